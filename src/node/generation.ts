@@ -31,7 +31,7 @@ export class Generation<Item> {
   readonly #sliceSize: number;
   readonly #syncBytes: number;
   /** Of the records that begin it. What was appended up to there is not in it. */
-  readonly #sequence: number;
+  readonly sequence: number;
   /** What the old file got since, and this one not yet. */
   #following: Item[] = [];
   #followingSize = 0;
@@ -56,7 +56,7 @@ export class Generation<Item> {
     this.#pieces = piecesOfAll(records, pieceSize);
     this.#sliceSize = Math.min(generationSliceCharacters, 4 * pieceSize);
     this.#syncBytes = generationSyncBytes;
-    this.#sequence = sequence;
+    this.sequence = sequence;
     this.file = folder.create();
   }
 
@@ -76,7 +76,7 @@ export class Generation<Item> {
 
   /** The old file gets these. */
   follow(sequence: number, items: readonly Item[], size: number): void {
-    if (sequence <= this.#sequence) return;
+    if (sequence <= this.sequence) return;
     for (const item of items) this.#following.push(item);
     this.#followingSize += size;
   }

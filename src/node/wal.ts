@@ -319,6 +319,8 @@ export class Wal<Item> {
       this.#synced = next.batch;
       this.#compactedBytes = next.file.bytes;
       this.#askedBytes = 0;
+      // The new file covers older records that are still queued. Written after it, they would be replayed twice.
+      this.#pending = this.#pending.filter(({ sequence }) => sequence >= next.sequence);
       // Another may have been begun meanwhile.
       if (this.#next === next) {
         this.#next = undefined;

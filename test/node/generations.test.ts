@@ -124,6 +124,18 @@ describe('generations of the log', () => {
     });
   }
 
+  it('never get a record again that was still queued for the old file', () => {
+    // The syncs of the old file stall, so the last records wait while the new file is written.
+    const stalled = Array.from({ length: 8 }, (): Action[] => [
+      'append',
+      'flush',
+      'overtake',
+    ]).flat();
+    const model = play([...stalled, 'compacted', 'append', 'flush']);
+    while (model.step('newest')) model.check();
+    assert.deepEqual([model.promised, model.check()], [10, 10]);
+  });
+
   it('keep every promise whatever comes between: appends, other generations, crashes', () => {
     const action = fc.oneof(
       { weight: 6, arbitrary: fc.constant<Action>('step') },
