@@ -29,7 +29,8 @@ import type { TraceSink } from './trace.ts';
 type AlgorithmEffect = Effect<unknown, unknown, LogCommand>;
 
 interface State {
-  readonly setup: ReplicaSetup;
+  /** Without the recovered log, which would otherwise stay in memory until the next restart. */
+  readonly setup: Pick<ReplicaSetup, 'config' | 'incarnation'>;
   readonly core: Algorithm<unknown, unknown, LogCommand>;
   readonly executor: Executor;
   readonly router: Router;
@@ -56,7 +57,7 @@ function createLogged(createLog: CreateLog, setup: ReplicaSetup): Replica {
   const trace: TraceSink =
     config.trace === false ? undefined : (event) => put(replica, { kind: 'trace', event });
   const replica: State = {
-    setup,
+    setup: { config, incarnation: setup.incarnation },
     core,
     executor: new Executor(setup, trace),
     router: new Router(patienceMs, config.internalLimits),

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
+import { stream } from '#packages/core/random/random';
 import { growingField } from '#src/builtin/checkers/bounded-state';
 import { measureState } from '#src/builtin/checkers/state-sizes';
 import { algorithms } from '#src/consensus/algorithms';
+import { createReplica } from '#src/consensus/create-replica';
+import { plainSignatures } from '#src/consensus/signatures';
 import { runSimulated } from '#src/random-tests/run-simulated';
 import { buildSpec } from '#src/run/build-spec';
 import { stalls } from '#src/run/findings';
 import { simulate } from '#src/run/simulate';
+import { systems } from '#src/systems/index';
 
 const specOf = (system, finalChecks = []) =>
   buildSpec(
@@ -74,6 +78,29 @@ describe('measuring state', () => {
     assert.equal(blamed(0, 500, 500), undefined);
     assert.equal(blamed(0, 4, 8), undefined);
   });
+});
+
+describe('a replica', () => {
+  for (const system of algorithms.keys()) {
+    it(`of ${system} does not keep the list of records that it recovered from`, () => {
+      const { algorithm, timing, limits, options } = systems
+        .get(system)
+        .simulated(specOf(system).systemOptions);
+      const durable = Object.assign([], { marker: 'x'.repeat(80_000) });
+      const replica = createReplica({
+        algorithm,
+        config: { self: 'n1', members: ['n1', 'n2', 'n3', 'n4', 'n5'], timing, limits },
+        options,
+        durable,
+        random: stream(1, 'replica'),
+        nowMs: 0,
+        incarnation: 1,
+        signatures: plainSignatures('n1'),
+      });
+      const holders = [...measureState(replica, [])].filter(([, size]) => size === 10_000);
+      assert.deepEqual(holders, []);
+    });
+  }
 });
 
 describe('the final checks of a simulated test', () => {

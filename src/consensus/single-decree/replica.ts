@@ -41,7 +41,8 @@ interface Instance {
 }
 
 interface State {
-  readonly setup: ReplicaSetup;
+  /** Without the recovered log, which would otherwise stay in memory until the next restart. */
+  readonly setup: Pick<ReplicaSetup, 'config' | 'random'>;
   readonly instances: Map<string, Instance>;
   /** Keys whose proposers are at work. Only they need to know that time passes. */
   readonly active: Set<string>;
@@ -59,7 +60,7 @@ interface State {
 /** Throws RangeError on an unusable configuration and BrokenInvariant on records that make no sense. */
 export function createDecreeReplica(setup: ReplicaSetup): Replica {
   const state: State = {
-    setup,
+    setup: { config: setup.config, random: setup.random },
     instances: new Map(),
     active: new Set(),
     unsynced: [],
@@ -88,7 +89,7 @@ export function createDecreeReplica(setup: ReplicaSetup): Replica {
       [...state.instances]
         .filter(([, { waiting }]) => waiting.length > 0)
         .slice(0, describedKeys)
-        .map(([key, { node }]) => proposerText(key, node.status(), setup.config.members)),
+        .map(([key, { node }]) => proposerText(key, node.status(), state.setup.config.members)),
     quietUntilMs: () => (state.active.size === 0 ? Number.POSITIVE_INFINITY : 0),
   };
 }
