@@ -63,6 +63,23 @@ describe('sim: disk in memory', () => {
     assert.deepEqual([...new Set(lengths)].sort(), [2, 3, 4]);
   });
 
+  it('with bytes: a second power loss takes nothing of what a torn write has left', () => {
+    const left = (key: number, ...crashes: readonly ('torn' | 'lost')[]) => {
+      const disk = new SimDisk(key, true);
+      starts(disk, ['write', 'sync', 'write', 'write']);
+      for (const crash of crashes) disk.crash(crash);
+      const { records } = disk.recover();
+      // What a node has recovered is durable.
+      disk.crash('lost');
+      assert.deepEqual(disk.recover().records, records);
+      return records;
+    };
+    for (let key = 0; key < 50; key += 1) {
+      assert.deepEqual(left(key, 'torn', 'lost'), left(key, 'torn'));
+      assert.deepEqual(left(key, 'torn', 'torn'), left(key, 'torn'));
+    }
+  });
+
   it('refuses damage, which needs bytes', () => {
     assert.throws(() => new MemoryDisk(1).damage({ kind: 'wiped' }), Unavailable);
   });

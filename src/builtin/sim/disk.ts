@@ -56,6 +56,8 @@ export class SimDisk extends MemoryDisk {
   /** The process dies, or the machine with it. */
   override crash(unsynced: Unsynced): void {
     this.crashes += 1;
+    // These bytes are on the disk itself, and the node has not run since they got there.
+    if (this.#image !== undefined) return;
     if (unsynced === 'lost') {
       this.batches.truncate(this.durable);
     } else if (unsynced === 'torn' && this.durable < this.batches.length) {
