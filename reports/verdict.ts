@@ -99,6 +99,7 @@ const stalls: ReadonlyMap<string, string> = new Map([
   ['state-is-bounded', 'has state that grows without bound'],
   ['transfer-completes', 'did not complete a leadership transfer in a healthy cluster'],
   ['membership-change-completes', 'did not complete a membership change in a healthy cluster'],
+  ['catch-up-keeps-leader', 'lost its leader whenever a follower caught up'],
 ]);
 
 function stallOf({ system, failure }: Results): string {

@@ -1,6 +1,7 @@
 /** Draws the checks that end a simulated test of a built-in algorithm. They cost as much as the test itself, so few tests have them. */
 
 import type { Random } from '#packages/core/random/random';
+import type { SimOptions } from '../builtin/sim/options.ts';
 import { streamIn, type TestSpec } from '../run/spec.ts';
 import { algorithmOf } from '../systems/index.ts';
 
@@ -18,29 +19,41 @@ export function withSmallRetention(spec: TestSpec): TestSpec {
   };
 }
 
-/** Adds or removes the check for unbounded growth. It does nothing in a test with large retention limits. */
-export function withGrowthCheck(spec: TestSpec, isChecked: boolean): TestSpec {
-  if (spec.sim === undefined || algorithmOf(spec.system) === undefined) return spec;
-  const others = (spec.sim.finalChecks ?? []).filter((name) => name !== 'bounded-state');
-  const finalChecks = isChecked ? [...others, 'bounded-state' as const] : others;
-  return { ...spec, sim: { ...spec.sim, finalChecks } };
-}
-
-/** The growth check costs in proportion to both. */
+/** The checks that serve rounds of requests cost in proportion to both. */
 export const isSmall = ({ nodes, clients }: TestSpec): boolean => nodes <= 5 && clients <= 8;
 
+type FinalCheck = NonNullable<SimOptions['finalChecks']>[number];
+
+/** These do nothing in a test with large retention limits. */
+const needsSmallRetention = (check: FinalCheck): boolean => check !== 'reconfiguration';
+
+/** A wide Multi-Paxos window makes every membership change slow. */
+const mayChange = ({ system, systemOptions }: TestSpec): boolean =>
+  algorithmOf(system)?.offers?.includes('membership') === true &&
+  Number(systemOptions['window'] ?? 0) <= 64;
+
+/** Replaces the final checks, and changes nothing else: the run stays the same until its workload ends. */
+export function withNewFinalChecks(spec: TestSpec, random: Random, probeOneIn = 4): TestSpec {
+  if (algorithmOf(spec.system) === undefined || spec.sim === undefined) return spec;
+  const odds: readonly (readonly [FinalCheck, oneIn: number])[] = [
+    ['reconfiguration', 8],
+    ['bounded-state', 20],
+    ['state-probe', probeOneIn],
+    ['catch-up', 16],
+  ];
+  const finalChecks = odds
+    .filter(([, oneIn]) => random.below(oneIn) === 0)
+    .map(([check]) => check)
+    .filter((check) => (needsSmallRetention(check) ? isSmall(spec) : mayChange(spec)));
+  const { finalChecks: _, ...sim } = spec.sim;
+  return { ...spec, sim: finalChecks.length === 0 ? sim : { ...sim, finalChecks } };
+}
+
+/** Draws the final checks of a test from its seed, and lowers its retention limits if they need that. */
 export function withFinalChecks(spec: TestSpec): TestSpec {
-  const algorithm = algorithmOf(spec.system);
-  if (algorithm === undefined || spec.sim === undefined) return spec;
-  const random: Random = streamIn(spec)(spec.seed, 'final-checks');
-  // A wide Multi-Paxos window makes every membership change slow.
-  const mayChange =
-    algorithm.offers?.includes('membership') === true &&
-    Number(spec.systemOptions['window'] ?? 0) <= 64;
-  const test: TestSpec =
-    random.below(8) === 0 && mayChange
-      ? { ...spec, sim: { ...spec.sim, finalChecks: ['reconfiguration'] } }
-      : spec;
-  const isChecked = random.below(20) === 0 && isSmall(spec);
-  return isChecked ? withGrowthCheck(withSmallRetention(test), true) : test;
+  // Few probes, because most tests should keep the retention limits that they drew.
+  const test = withNewFinalChecks(spec, streamIn(spec)(spec.seed, 'final-checks'), 16);
+  return test.sim?.finalChecks?.some(needsSmallRetention) === true
+    ? withSmallRetention(test)
+    : test;
 }

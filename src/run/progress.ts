@@ -30,6 +30,7 @@ const rules = [
   'state-is-bounded',
   'transfer-completes',
   'membership-change-completes',
+  'catch-up-keeps-leader',
 ] as const;
 
 /** A broken rule, and when the nodes were watched. */

@@ -11,7 +11,9 @@ import { stalls } from '#src/run/findings';
 import { simulate } from '#src/run/simulate';
 import { systems } from '#src/systems/index';
 
-const specOf = (system, finalChecks = []) =>
+const allChecks = ['reconfiguration', 'bounded-state', 'state-probe', 'catch-up'];
+
+const specOf = (system, finalChecks = [], seed = 1) =>
   buildSpec(
     {
       system,
@@ -32,7 +34,7 @@ const specOf = (system, finalChecks = []) =>
       sim: { finalChecks, limits: { forwardWindow: 4 } },
       schedule: [],
     },
-    1,
+    seed,
   );
 
 /** Calls `tamper` before a node handles a client's request. It may return false to swallow the request. */
@@ -106,18 +108,68 @@ describe('a replica', () => {
 describe('the final checks of a simulated test', () => {
   for (const system of algorithms.keys()) {
     it(`pass ${system}`, async () => {
-      const { verdict } = await runSimulated(specOf(system, ['reconfiguration', 'bounded-state']));
+      const { verdict } = await runSimulated(specOf(system, allChecks));
       assert.equal(verdict.kind, 'passed', JSON.stringify(verdict));
     });
   }
 
-  it('name a field that grows', async () => {
+  for (const check of ['bounded-state', 'state-probe']) {
+    it(`name a field that grows, by ${check}`, async () => {
+      const leak = ({ replica }, body) => {
+        replica.leaked = [...(replica.leaked ?? []), body];
+      };
+      const { verdict } = await runSimulated(specOf('raft', [check]), tampering(leak));
+      assert.equal(verdict.name, 'state-is-bounded');
+      assert.match(verdict.explanation, /^leaked of n\d grew from \d+ to \d+ to \d+ entries/);
+    });
+  }
+
+  it('end a probe early if nothing grows', async () => {
+    const lengthOf = async (check) => (await runSimulated(specOf('raft', [check], 2))).endNs;
+    assert.ok((await lengthOf('state-probe')) < (await lengthOf('bounded-state')) / 2);
+  });
+
+  it('find state that grows only with leadership transfers', async () => {
     const leak = ({ replica }, body) => {
+      if (body.kind !== 'transfer-leadership') return;
       replica.leaked = [...(replica.leaked ?? []), body];
     };
-    const { verdict } = await runSimulated(specOf('raft', ['bounded-state']), tampering(leak));
-    assert.equal(verdict.name, 'state-is-bounded');
-    assert.match(verdict.explanation, /^leaked of n\d grew from \d+ to \d+ to \d+ entries/);
+    const loads = new Set();
+    for (let seed = 1; seed <= 40 && !loads.has('a failing leadership transfer'); seed += 1) {
+      const spec = specOf('raft', ['bounded-state'], seed);
+      const { verdict } = await runSimulated(spec, tampering(leak));
+      loads.add(/rounds of requests with ([^,]+),/.exec(verdict.explanation ?? '')?.[1]);
+    }
+    assert.ok(
+      loads.has('a failing leadership transfer') && loads.has(undefined),
+      [...loads].join(),
+    );
+  });
+
+  it('report a follower that does not respond while it installs a snapshot', async () => {
+    const onCluster = (cluster) => {
+      for (const id of cluster.world.nodes) {
+        const node = cluster.node(id);
+        const peer = node.peer.bind(node);
+        let deafUntilNs = 0;
+        node.peer = (from, message) => {
+          const nowNs = cluster.timeline.nowNs();
+          if (nowNs >= deafUntilNs) peer(from, message);
+          if (message.message?.kind === 'snapshot' && nowNs > deafUntilNs)
+            deafUntilNs = nowNs + 2e8;
+        };
+      }
+    };
+    const verdicts = [];
+    for (let seed = 1; seed <= 6; seed += 1) {
+      const { verdict } = await runSimulated(specOf('raft', ['catch-up'], seed), { onCluster });
+      verdicts.push(verdict);
+    }
+    const found = verdicts.find(({ name }) => name === 'catch-up-keeps-leader');
+    assert.match(
+      found?.explanation ?? '',
+      /which it needed for a quorum, caught up from a snapshot/,
+    );
   });
 
   for (const [kind, name] of [

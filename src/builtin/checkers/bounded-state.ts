@@ -1,64 +1,37 @@
 /**
- * Finds state that grows without bound. The cluster serves a steady load that adds no data, first undisturbed and then with repeated
- * leader changes. Before, halfway through and after each phase, the nodes compact, go idle and are measured. No field may grow in both
- * halves and by more than the largest limit on what a node retains.
+ * Finds state that grows without bound. The cluster serves a steady load that adds no data, first undisturbed and then with one
+ * disturbance in every round. Before, halfway through and after each phase, the nodes compact, go idle and are measured. No field may
+ * grow in both halves and by more than the largest limit on what a node retains.
  */
 
-import { usuallyKeptEntries } from '../../consensus/limits.ts';
-import { defaultMaxSessions } from '../../consensus/state-machine/sessions.ts';
+import { pick, type Random } from '#packages/core/random/random';
 import type { SimNode } from '../sim/node.ts';
-import { type Failure, type HealthyCluster, wait } from './healthy-cluster.ts';
+import { disturbedRounds } from './disturbed-rounds.ts';
+import {
+  type Failure,
+  type HealthyCluster,
+  retentionMax,
+  retentionOf,
+  runningNodes,
+  serveRound,
+  wait,
+} from './healthy-cluster.ts';
 import { measureState, type Sizes } from './state-sizes.ts';
 
-/** A phase has twice as many rounds as the limit, so the check is skipped for larger ones. */
-const retentionMax = 32;
-
 /** In election timeouts: enough for an election, and for requests to time out inside the nodes. */
-const timeouts = { pause: 3, request: 4, idle: 4 } as const;
+const idleTimeouts = 4;
 
-/** The most entries, sessions or sequence numbers that a node may keep of the past. */
-const retentionOf = ({ program: { limits, options }, internalLimits }: SimNode): number =>
-  Math.max(
-    limits.keptEntries ?? usuallyKeptEntries,
-    limits.maxSessions ?? defaultMaxSessions,
-    internalLimits.forwardWindow,
-    2 * Number(options['checkpointEvery'] ?? 0),
-  );
-
-/** A new client at every node sends one request of each kind. */
-async function serveRound(healthy: HealthyCluster): Promise<void> {
-  const { cluster, servers, requests, electionTimeoutMs } = healthy;
-  await Promise.all(
-    servers.map(async (node) => {
-      const connection = cluster.connect(node);
-      for (const request of requests) {
-        const { kind } = await connection.call(request, timeouts.request * electionTimeoutMs);
-        if (kind !== 'ok') break;
-      }
-      connection.close();
-    }),
-  );
-}
-
-async function changeLeaderRound(healthy: HealthyCluster): Promise<void> {
-  const { cluster, servers } = healthy;
-  const [leader = servers[0] ?? ''] = await cluster.world.leaders();
-  const node = cluster.node(leader);
-  node.pause();
-  await Promise.all([serveRound(healthy), wait(healthy, timeouts.pause).then(() => node.resume())]);
-  await serveRound(healthy);
-}
+const sizesOf = ({ cluster }: HealthyCluster, { replica }: SimNode): Sizes =>
+  replica === undefined ? new Map() : measureState(replica, [cluster.timeline]);
 
 async function measureIdle(healthy: HealthyCluster, nodes: readonly SimNode[]): Promise<Sizes[]> {
   // Twice, because one node's snapshot lets another truncate its log.
   for (let pass = 0; pass < 2; pass += 1) {
-    await wait(healthy, timeouts.idle);
+    await wait(healthy, idleTimeouts);
     for (const node of nodes) node.compact();
   }
-  await wait(healthy, timeouts.idle);
-  return nodes.map(({ replica }) =>
-    replica === undefined ? new Map() : measureState(replica, [healthy.cluster.timeline]),
-  );
+  await wait(healthy, idleTimeouts);
+  return nodes.map((node) => sizesOf(healthy, node));
 }
 
 /** The field that grew most, with its three sizes. */
@@ -74,15 +47,17 @@ export function growingField(samples: readonly (Sizes | undefined)[], limit: num
 
 export async function checkBoundedState(
   healthy: HealthyCluster,
+  random: Random,
 ): Promise<Failure<'state-is-bounded'> | undefined> {
-  const { cluster, signal } = healthy;
-  const nodes = cluster.world.nodes.map((id) => cluster.node(id)).filter(({ isDown }) => !isDown);
+  const { signal } = healthy;
+  const nodes = runningNodes(healthy);
   const limit = Math.max(...nodes.map(retentionOf));
   if (limit > retentionMax) return undefined;
   const samples = [await measureIdle(healthy, nodes)];
+  const [disturbance, disturbed] = pick(random, disturbedRounds(healthy));
   for (const [round, load] of [
     [serveRound, 'rounds of requests'],
-    [changeLeaderRound, 'rounds of requests with a paused leader'],
+    [disturbed, `rounds of requests with ${disturbance}`],
   ] as const) {
     for (let half = 0; half < 2; half += 1) {
       for (let count = 0; count < limit && !signal.aborted; count += 1) await round(healthy);
@@ -102,4 +77,35 @@ export async function checkBoundedState(
     }
   }
   return undefined;
+}
+
+/** Enough for a leak of one entry per request to show. */
+const probeRounds = 2;
+
+/**
+ * Runs `checkBoundedState` only if a field of one node grows beyond the limit. That costs a tenth of the check, so many tests can look
+ * for a leak that a single fault has started: one of the test, or one disturbed round.
+ */
+export async function probeBoundedState(
+  healthy: HealthyCluster,
+  random: Random,
+): Promise<Failure<'state-is-bounded'> | undefined> {
+  const nodes = runningNodes(healthy);
+  const limit = Math.max(...nodes.map(retentionOf));
+  if (limit > retentionMax) return undefined;
+  const [, disturbed] = pick(random, disturbedRounds(healthy));
+  if (random.below(2) === 0) await disturbed(healthy);
+  const [leader] = await healthy.cluster.world.leaders();
+  // A leader has more state than the others.
+  const isOfLeader = leader !== undefined && random.below(3) > 0;
+  const node = isOfLeader ? healthy.cluster.node(leader) : pick(random, nodes);
+  node.compact();
+  const before = sizesOf(healthy, node);
+  for (let count = 0; count < probeRounds; count += 1) await serveRound(healthy);
+  await wait(healthy, 1);
+  node.compact();
+  const grows = [...sizesOf(healthy, node)].some(
+    ([path, size]) => size > Math.max(limit, before.get(path) ?? size),
+  );
+  return grows ? checkBoundedState(healthy, random) : undefined;
 }

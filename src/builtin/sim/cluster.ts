@@ -5,13 +5,14 @@ import { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import { liesOf } from '#nemesis/world/lying-nodes';
 import { MembersInForce } from '#nemesis/world/members-in-force';
 import type { Connection } from '#packages/core/client/connection';
+import type { AdminRequest } from '#packages/core/kv/command';
 import { algorithmNamed, lyingIn, rolesIn } from '../../consensus/algorithms.ts';
 import { memberSetsText } from '../../consensus/invariants/differences.ts';
 import type { PeerMessage } from '../../consensus/replica.ts';
 import { clientsKey, plainSignatures } from '../../consensus/signatures.ts';
 import { setText } from '../../consensus/waiting.ts';
 import { shortestAttemptMs } from '../../node/limits.ts';
-import type { Line, Time } from '../../node/line.ts';
+import type { Answer, Line, Time } from '../../node/line.ts';
 import type { NodeStatus } from '../../node/protocol.ts';
 import { QuorumLine } from '../../node/quorum-line.ts';
 import { connectOver, type Patience, usualPatience } from '../../node/session-client.ts';
@@ -165,6 +166,18 @@ export class PortableCluster {
     };
   }
 
+  /** One administrative request to one node, without retries. */
+  ask(node: Node, body: AdminRequest, timeoutMs: number): Promise<Answer> {
+    return new Promise((resolve) => {
+      const line = portOf(this.#ports, node).open();
+      line.ask(body, timeoutMs, (answer) => {
+        this.timeline.touch();
+        resolve(answer);
+        line.close();
+      });
+    });
+  }
+
   /** To this node, or to all where no single one is believed. */
   #openLine(node: Node): Line {
     const agreeing = this.#agreeing;
@@ -270,7 +283,6 @@ export class PortableCluster {
   }
 
   #createOperator({ program, upgraded }: SimClusterOptions): Operator {
-    const { timeline } = this;
     return createOperator({
       members: this.#members,
       damaged: this.#damaged,
@@ -281,15 +293,7 @@ export class PortableCluster {
         await this.node(node).start();
         return node;
       },
-      ask: (node, body, timeoutMs) =>
-        new Promise((resolve) => {
-          const line = portOf(this.#ports, node).open();
-          line.ask(body, timeoutMs, (answer) => {
-            timeline.touch();
-            resolve(answer);
-            line.close();
-          });
-        }),
+      ask: (node, body, timeoutMs) => this.ask(node, body, timeoutMs),
       reconfigure: (name, options) => {
         if (upgraded === undefined) throw new Unavailable('this system has no other options');
         const next =

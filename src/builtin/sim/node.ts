@@ -184,6 +184,11 @@ export class SimNode implements SimProcess {
     return this.#state.kind === 'up' ? this.#adversary : undefined;
   }
 
+  /** The peer whose message the running process handled last; empty before the first. */
+  get lastSender(): string {
+    return this.#sender;
+  }
+
   get internalLimits(): NodeLimits {
     return this.#parts.limits;
   }
@@ -361,6 +366,7 @@ export class SimNode implements SimProcess {
       this.#bytesSent = 0;
       this.#bytesPersisted = 0;
       this.#traced = 0;
+      this.#sender = '';
       this.#lastRequest = 0;
       const driver = this.#createDriver(records);
       const folder = this.#createLogFolder();

@@ -31,7 +31,7 @@ export const simOptionsSchema = z.strictObject({
     .exactOptional()
     .describe('whether both `bytesPerSecond` limits end when the faults are healed'),
   finalChecks: z
-    .array(z.enum(['reconfiguration', 'bounded-state']))
+    .array(z.enum(['reconfiguration', 'bounded-state', 'state-probe', 'catch-up']))
     .exactOptional()
     .describe('further liveness checks of a built-in algorithm at the end of the run'),
   limits: z

@@ -13,7 +13,7 @@ import { expendable } from '#packages/core/roles';
 import { rolesOf } from '../../run/roles.ts';
 import type { TestSpec } from '../../run/spec.ts';
 import type { Feature } from '../../sim/feature.ts';
-import { withGrowthCheck } from '../draw-final-checks.ts';
+import { withNewFinalChecks } from '../draw-final-checks.ts';
 import { drawPattern, drawSchedule } from '../draw-schedule.ts';
 import { type Anchor, drawReaction, type FaultSpace, faultSpaceOf } from '../draw-triggers.ts';
 import type { HuntSubject } from '../subject.ts';
@@ -86,7 +86,6 @@ function healedAt(random: Random, entry: ScheduleEntry, ms: number): ScheduleEnt
 interface Ending {
   readonly entries: readonly ScheduleEntry[];
   readonly endMs: number;
-  readonly checksGrowth?: true;
 }
 
 function drawEnding(mutation: Mutation, subject: HuntSubject, spec: TestSpec): Ending {
@@ -97,8 +96,8 @@ function drawEnding(mutation: Mutation, subject: HuntSubject, spec: TestSpec): E
     [() => ({ entries: reactions(mutation), endMs }), 6],
     [() => ({ entries: [...reactions(mutation), ...former], endMs }), 5],
     [() => ({ entries: continuation(mutation, subject, spec, endMs), endMs }), 3],
-    // The cluster has to recover from this very state, and must not have begun to leak.
-    [() => ({ entries: [], endMs: Math.ceil(feature.ms) + 1, checksGrowth: true }), 1],
+    // The cluster has to recover from this very state.
+    [() => ({ entries: [], endMs: Math.ceil(feature.ms) + 1 }), 1],
   ])();
 }
 
@@ -109,15 +108,14 @@ export function mutate(
   chooseTrigger: () => Trigger | undefined,
 ): TestSpec {
   const space = faultSpaceOf(subject, spec);
-  const ending = drawEnding({ random, space, feature, chooseTrigger }, subject, spec);
-  const { entries, endMs, checksGrowth = false } = ending;
+  const { entries, endMs } = drawEnding({ random, space, feature, chooseTrigger }, subject, spec);
   const before = spec.schedule.filter(({ at }) => at <= feature.ms);
   const schedule = [
     ...before.map((entry) => healedAt(random, entry, feature.ms)),
     ...inTimeOrder(entries.filter(({ at }) => at < endMs)),
   ];
   return {
-    ...withGrowthCheck(spec, checksGrowth),
+    ...withNewFinalChecks(spec, random),
     time: endMs / 1000,
     // With `nemesis`, the workload would go on until every kind of fault has taken effect.
     nemesis: [],
