@@ -8,6 +8,7 @@ import { weighted } from '#packages/core/random/weighted';
 import { shippedWorkloads } from '#workloads/index';
 import { type LimitName, limitNames, type NodeLimits } from '../builtin/sim/limits.ts';
 import { defaultSimOptions } from '../builtin/sim/options.ts';
+import { rolesOf } from '../run/roles.ts';
 import { streamIn, type TestSpec } from '../run/spec.ts';
 import { algorithmOf, systems } from '../systems/index.ts';
 
@@ -60,16 +61,20 @@ const candidates: Readonly<Record<LimitName, (scale: Scale) => readonly number[]
   redialMsMax: () => [50, 100],
 };
 
-/** In half of the tests, each limit has a chance of one in three to differ from its default. */
-function drawLimits(randomFor: (name: string) => Random, scale: Scale): Partial<NodeLimits> {
-  const isVaried = randomFor('limits').below(2) === 0;
+/** In half of the tests, each limit has a chance of one in three to differ from its default; in tight ones, of two in three. */
+function drawLimits(
+  randomFor: (name: string) => Random,
+  scale: Scale,
+  isTight: boolean,
+): Partial<NodeLimits> {
+  const isVaried = isTight || randomFor('limits').below(2) === 0;
   return Object.fromEntries(
     limitNames.flatMap((name) => {
       // An unbounded send queue would outlast the faults.
       const isRequired = name === 'maxPeerBufferedBytes';
       if (!isVaried && !isRequired) return [];
       const [random, values] = [randomFor(name), candidates[name](scale)];
-      if (values.length === 0 || (!isRequired && random.below(3) > 0)) return [];
+      if (values.length === 0 || (!isRequired && random.below(3) > Number(isTight))) return [];
       return [[name, Math.ceil(pick(random, values))]];
     }),
   );
@@ -95,8 +100,16 @@ function withLargeValues(spec: TestSpec, random: Random): TestSpec {
   return { ...spec, workloadOptions, rate };
 }
 
+function drawSnapshotMs(spec: TestSpec, random: Random, t: number): number | undefined {
+  if (random.below(4) > 0) return undefined;
+  // Nodes that only store data all block on the leader's snapshot, so frequent slow ones would leave no time for requests.
+  const { servers, voters } = rolesOf(spec);
+  const isBlocking = voters.some((node) => !servers.includes(node));
+  return t * pick(random, isBlocking ? [0.25] : [0.25, 1.5, 3]);
+}
+
 /** The test with sizes, bandwidths and limits drawn from its seed. */
-export function withSizes(test: TestSpec): TestSpec {
+export function withSizes(test: TestSpec, { isTight = false } = {}): TestSpec {
   if (algorithmOf(test.system) === undefined) return test;
   const randomFor = (name: string): Random => streamIn(test)(test.seed, `sizes/${name}`);
   const spec = withLargeValues(test, randomFor('values'));
@@ -110,15 +123,16 @@ export function withSizes(test: TestSpec): TestSpec {
     random.below(5) === 0 ? Math.ceil(perSecond * requestBytes * pick(random, [3, 12])) : undefined;
   const diskBytesPerSecond = bandwidth(Math.max(rate, 8000 / t));
   const networkBytesPerSecond = bandwidth(nodes * (rate + 1000 / Number(options['heartbeatMs'])));
-  const snapshotMs = random.below(4) === 0 ? t * pick(random, [0.25, 1.5, 3]) : undefined;
-  const limits = drawLimits(randomFor, {
+  const snapshotMs = drawSnapshotMs(spec, random, t);
+  const scale = {
     t,
     requestBytes,
     largeRequestBytes: 2000 + 1.5 * valueSize + (spec.oddValues === true ? 4000 : 0),
     options,
     fsyncMs: sim.disk.fsyncMs.mean,
     networkBytesPerSecond,
-  });
+  };
+  const limits = drawLimits(randomFor, scale, isTight);
   return {
     ...spec,
     sim: {

@@ -39,6 +39,12 @@ import type { PatternOptions } from './timing-patterns.ts';
  */
 export function drawTest(subject: HuntSubject, seed: number): TestSpec {
   if (isProgram(subject.system)) return drawProgramTest(subject, seed);
+  const test = drawUnsizedTest(subject, seed);
+  return subject.systemOptions === undefined ? withFinalChecks(withSizes(test)) : test;
+}
+
+/** A test of a built-in algorithm, before its sizes, internal limits and final checks are drawn. */
+export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
   const random = (name: string): Random => independentStream(seed, `swarm/${name}`);
   const nodes = fittingNodes(subject, drawNodes(subject, random('nodes')));
   const t = weighted(random('timing'), [
@@ -92,8 +98,7 @@ export function drawTest(subject: HuntSubject, seed: number): TestSpec {
   const spare = expendable(shape.nodes, rolesOf(draft)).length;
   const schedule = drawSchedule(subject, seed, { ...shape, spare }, pattern, draft);
   const timed = { ...draft, independentDraws: true, schedule };
-  const test = withTriggeredFaults(timed, subject, random('triggers'), shape.untilMs);
-  return subject.systemOptions === undefined ? withFinalChecks(withSizes(test)) : test;
+  return withTriggeredFaults(timed, subject, random('triggers'), shape.untilMs);
 }
 
 function drawNodes({ system }: HuntSubject, random: Random): number {

@@ -20,6 +20,17 @@ export interface Trial {
 /** Runs tests for as long as the caller, which keeps the budget, asks for more. */
 export type Search = (subject: HuntSubject, request: SearchRequest) => AsyncGenerator<Trial, void>;
 
+const withFeedback = (choose: 'next' | 'draw'): Search =>
+  async function* (subject, { seed: first, by }) {
+    const search = new GuidedSearch(subject);
+    for (let seed = first; ; seed += 1) {
+      const spec = search[choose](seed);
+      const { verdict, features = [] } = await runSimulated(spec, { by, features: true });
+      if (verdict.kind !== 'failed') search.learn(spec, features);
+      yield { verdict, seed, spec };
+    }
+  };
+
 export const searches: Readonly<Record<string, Search>> = {
   /** `dissent hunt`. */
   async *blind(subject, { seed: first, by }) {
@@ -38,15 +49,9 @@ export const searches: Readonly<Record<string, Search>> = {
     }
   },
   /** `dissent hunt --guided`. */
-  async *guided(subject, { seed: first, by }) {
-    const search = new GuidedSearch(subject);
-    for (let seed = first; ; seed += 1) {
-      const spec = search.next(seed);
-      const { verdict, features = [] } = await runSimulated(spec, { by, features: true });
-      if (verdict.kind !== 'failed') search.learn(spec, features);
-      yield { verdict, seed, spec };
-    }
-  },
+  guided: withFeedback('next'),
+  /** The same without mutations, to measure what they contribute. */
+  dense: withFeedback('draw'),
 };
 
 export const trialsOf: Search = async function* (subject, request) {

@@ -12,22 +12,25 @@ import { isSmall, withSmallRetention } from '../draw-final-checks.ts';
 import { faultSpaceOf } from '../draw-triggers.ts';
 import type { HuntSubject } from '../subject.ts';
 import { Corpus } from './corpus.ts';
+import { drawDenseTest } from './dense.ts';
 import { inTimeOrder, mutate } from './mutate.ts';
 
 /** Tests that are drawn from their seeds before the first mutation. */
 const warmUp = 24;
 /** Mutations keep a test's options and workload, so one test in this many is drawn anew. */
-const drawnOneIn = 4;
-/** Requests per election timeout in two of three drawn tests. Requests take most of the time, and aimed faults need few of them. */
+const drawnOneIn = 2;
+/** Requests per election timeout in two of three tests that are not dense. Requests take most of the time, and aimed faults need few of them. */
 const lightLoad = 4;
 /** Longer schedules are not mutated further. */
 const entriesMax = 60;
 
+const hasDrawnOptions = ({ system, systemOptions }: HuntSubject): boolean =>
+  systemOptions === undefined && !isProgram(system);
+
 /** With few requests, and with limits that let its mutants check for unbounded growth. */
 function lightened(subject: HuntSubject, spec: TestSpec): TestSpec {
   const rate = Math.min(spec.rate, Math.ceil((1000 * lightLoad) / faultSpaceOf(subject, spec).t));
-  const hasDrawnOptions = subject.systemOptions === undefined && !isProgram(spec.system);
-  return { ...(hasDrawnOptions && isSmall(spec) ? withSmallRetention(spec) : spec), rate };
+  return { ...(hasDrawnOptions(subject) && isSmall(spec) ? withSmallRetention(spec) : spec), rate };
 }
 
 export class GuidedSearch {
@@ -57,9 +60,19 @@ export class GuidedSearch {
     if (branch !== undefined) {
       return mutate(random, this.#subject, branch, () => this.corpus.chooseTrigger(random));
     }
-    const spec = drawTest(this.#subject, seed);
+    return this.draw(seed);
+  }
+
+  /** A test that is not derived from another. Two in three are dense, unless the user has chosen the program or its options. */
+  draw(seed: number): TestSpec {
+    const subject = this.#subject;
+    const random = independentStream(seed, 'guided/draw');
+    if (hasDrawnOptions(subject) && random.below(3) > 0) {
+      return drawDenseTest(subject, seed, (from) => this.corpus.chooseTrigger(from));
+    }
+    const spec = drawTest(subject, seed);
     const ordered = { ...spec, schedule: inTimeOrder(spec.schedule) };
-    return random.below(3) === 0 ? ordered : lightened(this.#subject, ordered);
+    return random.below(3) === 0 ? ordered : lightened(subject, ordered);
   }
 
   /** For tests that did not fail: the mutants of one that did would find the same failure again. */

@@ -4,10 +4,12 @@ import assert from 'node:assert/strict';
 import { independentStream } from '#packages/core/random/random';
 import { drawTest } from '#src/random-tests/draw';
 import { Corpus } from '#src/random-tests/guided/corpus';
+import { drawDenseTest } from '#src/random-tests/guided/dense';
 import { inTimeOrder, mutate } from '#src/random-tests/guided/mutate';
 import { GuidedSearch } from '#src/random-tests/guided/search';
 import { runSimulated } from '#src/random-tests/run-simulated';
 import { buildSpec } from '#src/run/build-spec';
+import { specSchema } from '#src/run/spec';
 
 const small = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 20, time: 3 };
 const specOf = (schedule) => buildSpec({ ...small, schedule }, 7);
@@ -82,8 +84,43 @@ describe('a mutated test', () => {
   }
 });
 
+describe('a dense test', () => {
+  const seeds = Array.from({ length: 40 }, (_, seed) => seed);
+  const subject = { system: 'raft' };
+
+  it('has more faults per request and more varied limits than a plain one', () => {
+    const mean = (specs, of) => specs.reduce((sum, spec) => sum + of(spec), 0) / specs.length;
+    const dense = seeds.map((seed) => drawDenseTest(subject, seed, () => undefined));
+    const plain = seeds.map((seed) => drawTest(subject, seed));
+    const density = (specs) =>
+      mean(specs, ({ schedule }) => schedule.length) / mean(specs, ({ rate, time }) => rate * time);
+    assert.ok(density(dense) > 3 * density(plain), `${density(dense)} and ${density(plain)}`);
+    const limits = ({ sim }) => Object.keys(sim.limits ?? {}).length;
+    assert.ok(mean(dense, limits) > 2 * mean(plain, limits));
+    for (const spec of dense) specSchema.parse(spec);
+  });
+
+  it('has only the faults that were asked for, some of them at the chosen events', () => {
+    const nemesis = ['kill', 'transfer'];
+    const entries = seeds.flatMap(
+      (seed) =>
+        drawDenseTest({ ...subject, nemesis }, seed, () => ({ event: 'restored' })).schedule,
+    );
+    assert.deepEqual([...new Set(entries.map(({ fault }) => fault.kind))].toSorted(), nemesis);
+    assert.ok(entries.some(({ on }) => on?.event === 'restored'));
+  });
+});
+
 describe('a guided search', () => {
-  it('runs stored tests first, each once, and then mostly mutants', () => {
+  it('keeps the system options that the user gave', () => {
+    const systemOptions = { electionTimeoutMs: 200, keptEntries: 100 };
+    const search = new GuidedSearch({ system: 'raft', systemOptions });
+    for (let seed = 0; seed < 10; seed += 1) {
+      assert.partialDeepStrictEqual(search.next(seed).systemOptions, systemOptions);
+    }
+  });
+
+  it('runs stored tests first, each once, and then mutants and new tests', () => {
     const stored = [specOf([]), { ...specOf([]), seed: 8 }];
     const search = new GuidedSearch({ system: 'raft' }, stored);
     const tests = Array.from({ length: 100 }, (_, i) => {
@@ -94,6 +131,6 @@ describe('a guided search', () => {
     assert.deepEqual(new Set(tests.slice(0, 2)), new Set(stored));
     assert.ok(!tests.slice(2).some((spec) => stored.includes(spec)));
     const mutants = tests.slice(50).filter(({ seed }) => seed === tests[0].seed);
-    assert.ok(mutants.length > 25 && mutants.length < 50, `${mutants.length} of 50`);
+    assert.ok(mutants.length > 12 && mutants.length < 38, `${mutants.length} of 50`);
   });
 });
