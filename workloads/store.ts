@@ -6,6 +6,7 @@ import { linearizable } from '#checkers/linearizable';
 import { cannotBeApplied, type StoreCommand } from '#checkers/linearizable/store';
 import type { Call, Outcome } from '#packages/core/client/connection';
 import type { Completion, Invocation } from '#packages/core/history/operation';
+import { tooLarge } from '#packages/core/kv/command';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { drawKeyed, keyedGenerator, keyedOptions, newestKeys, type ObjectPlan } from './keyed.ts';
 import type { Workload, WorkloadKind } from './workload.ts';
@@ -132,6 +133,9 @@ function answerOf(op: Invocation, result: unknown): unknown {
   );
 }
 
+const isRefusedByStore = (error: string): boolean =>
+  error.startsWith('bad-command') && !error.startsWith(`bad-command: ${tooLarge}`);
+
 function completion(op: Invocation, outcome: Outcome): Completion {
   const command = commandOf(op);
   const told = (answer: unknown): Completion => ({ type: 'ok', value: { ...command, answer } });
@@ -139,7 +143,7 @@ function completion(op: Invocation, outcome: Outcome): Completion {
     case 'ok':
       return told(answerOf(op, outcome.result));
     case 'fail':
-      if (outcome.error.startsWith('bad-command')) return told(cannotBeApplied);
+      if (isRefusedByStore(outcome.error)) return told(cannotBeApplied);
       return { type: 'fail', value: command, error: outcome.error };
     case 'unknown':
       return { type: op.f === 'read' ? 'fail' : 'info', value: command, error: outcome.error };

@@ -1,7 +1,7 @@
 /** Where clients (through their proxy) and the harness (directly) connect: requests and responses by id, see protocol.ts. */
 
 import type { Socket } from 'node:net';
-import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
+import { type ClientRequest, type ClientResponse, tooLarge } from '#packages/core/kv/command';
 import type { RequestId } from '../consensus/algorithm.ts';
 import { decodeRequest } from './decode-request.ts';
 import { errorMessage } from './error-message.ts';
@@ -112,7 +112,7 @@ export class ClientPort {
       if (this.#parts.control === undefined) return false;
       this.#send(client, { id, body: this.#parts.control(decoded.body) });
     } else if (bytes > this.#parts.maxRequestBytes) {
-      const detail = `the request has ${bytes} bytes; at most ${this.#parts.maxRequestBytes}`;
+      const detail = `${tooLarge}: it has ${bytes} bytes; at most ${this.#parts.maxRequestBytes}`;
       this.#send(client, { id, body: { kind: 'error', code: 'bad-command', detail } });
     } else {
       this.#lastRequest += 1;

@@ -41,6 +41,12 @@ const answers = (f: string, history: History = all): Operation[] =>
 const answerOf = ({ value }: Operation): unknown => (value as StoreCommand)['answer'];
 
 describe('the store workload', () => {
+  it('records an oversized request as failed, because the store has not seen it', () => {
+    const op = all.find(({ type, f }) => type === 'invoke' && f === 'apply') as Invocation;
+    const error = 'bad-command: the request is too large';
+    assert.equal(subject.completion(op, { kind: 'fail', error }).type, 'fail');
+  });
+
   it('agrees with our store on the answer to every command, also to those that say no', async () => {
     assert.equal(await judge(all), true);
     const asked = ['read', 'read-many', 'write', 'cas', 'append', 'add', 'insert', 'remove'];

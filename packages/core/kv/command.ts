@@ -120,3 +120,6 @@ export const asRepeated = (response: ClientResponse): ClientResponse =>
   response.kind === 'error' && response.code === 'session-unknown'
     ? { kind: 'error', code: 'answer-forgotten' }
     : response;
+
+/** How the detail of a `bad-command` begins if the node refused the request for its size, without passing it to the state machine. */
+export const tooLarge = 'the request is too large';

@@ -4,7 +4,7 @@
  */
 
 import type { Unsynced } from '#nemesis/world';
-import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
+import { type ClientRequest, type ClientResponse, tooLarge } from '#packages/core/kv/command';
 import type { Adversary } from '../../consensus/adversary.ts';
 import type { NodeId, TraceEvent } from '../../consensus/algorithm.ts';
 import { createAdversary } from '../../consensus/create-replica.ts';
@@ -98,7 +98,7 @@ const noBytes = new Uint8Array();
 const oversized: ClientResponse = {
   kind: 'error',
   code: 'bad-command',
-  detail: 'the request is too large',
+  detail: tooLarge,
 };
 
 export class SimNode implements SimProcess {

@@ -1,7 +1,7 @@
 /** PBFT as a node: clients ask every node, and every node answers by itself. */
 
 import { broken, unreachable } from '#packages/core/invariant';
-import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
+import { type ClientRequest, type ClientResponse, tooLarge } from '#packages/core/kv/command';
 import type { RequestId } from '../algorithm.ts';
 import { Outbox } from '../outbox.ts';
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSetup } from '../replica.ts';
@@ -116,7 +116,7 @@ function refusalOf(
   if (!areCalls([body as Call]) || !isRequest(pbft.keys, body)) {
     return refuse('clients of pbft sign their requests');
   }
-  if (isOversized(pbft, body as Call)) return refuse('the request is too large');
+  if (isOversized(pbft, body as Call)) return refuse(tooLarge);
   const { maxUncommitted } = pbft.config.limits;
   if (store.waiting >= maxUncommitted) return { kind: 'error', code: 'overloaded' };
   return store.refusalOf(body as Call);
