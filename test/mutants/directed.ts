@@ -28,7 +28,7 @@ export const directed: readonly Directed[] = [
   { scenario: 'paxos-fewer-decide', catches: ['F06', 'F08'] },
   { scenario: 'paxos-forgotten-promise', schedule: 'S6', catches: ['P08', 'P38p', 'P06'] },
   { scenario: 'paxos-restarted-leader', schedule: 'S7', catches: ['P10', 'P08'] },
-  { scenario: 'paxos-lagging-leader', schedule: 'S8', catches: ['P19'] },
+  { scenario: 'paxos-lagging-leader', schedule: 'S8', catches: ['P19', 'P43'] },
   { scenario: 'paxos-leader-change', catches: ['P01', 'P02', 'P03', 'P18g', 'P26', 'P33n'] },
   { scenario: 'paxos-compacted-acceptor', catches: ['P49a', 'P03'] },
   { scenario: 'paxos-new-members', catches: ['P22', 'P46'] },

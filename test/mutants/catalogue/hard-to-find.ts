@@ -122,4 +122,17 @@ export const hardToFind = [
     needs:
       "a power loss at the proposer of a register between an response and its own disk's write; a scenario shows K06",
   },
+  {
+    ids: ['R54n'],
+    needs: 'a compaction between the append and the truncation of a configuration entry',
+  },
+  {
+    ids: ['P47', 'P47m'],
+    needs:
+      'old members that are lost as soon as their replacement is confirmed, and for P47m a power loss at the new ones',
+  },
+  {
+    ids: ['P43'],
+    needs: 'a survivor that missed decisions and wins election after election; a scenario shows it',
+  },
 ];
