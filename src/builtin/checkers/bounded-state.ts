@@ -83,7 +83,7 @@ export async function checkBoundedState(
 const probeRounds = 2;
 
 /**
- * Runs `checkBoundedState` only if a field of one node grows beyond the limit. That costs a tenth of the check, so many tests can look
+ * Runs `checkBoundedState` only if a field of one node grows beyond the limit. That costs far less than the check, so many tests can look
  * for a leak that a single fault has started: one of the test, or one disturbed round.
  */
 export async function probeBoundedState(

@@ -1,5 +1,6 @@
 /** Rounds of requests during which something happens to the cluster. Each may leave state behind that an undisturbed round does not. */
 
+import { linksAround } from '#nemesis/links-around';
 import { type HealthyCluster, runningNodes, serveRound, wait } from './healthy-cluster.ts';
 
 type Round = (healthy: HealthyCluster) => Promise<void>;
@@ -24,13 +25,7 @@ const restart: Disturb = async ({ cluster: { world } }, node) => {
 
 /** Unlike a paused node, an isolated one accepts requests that it cannot complete, and starts elections that it cannot win. */
 const isolate: Disturb = async ({ cluster: { world } }, node) => {
-  const links = world.nodes
-    .filter((other) => other !== node)
-    .flatMap((other) => [
-      { from: node, to: other },
-      { from: other, to: node },
-    ]);
-  await world.links.cut(owner, links, 'drop');
+  await world.links.cut(owner, linksAround([node], world.nodes, 'both'), 'drop');
   return () => world.links.heal(owner);
 };
 
