@@ -9,7 +9,14 @@ import { linkText } from './links-around.ts';
 import { partitionLinks } from './partition-links.ts';
 import type { Harm } from './schedule/harm.ts';
 import { isOrAre } from './words.ts';
-import { type Change, type Node, type Operator, Unavailable, type World } from './world.ts';
+import {
+  type Change,
+  type Node,
+  type Operator,
+  type Said,
+  Unavailable,
+  type World,
+} from './world.ts';
 
 const schema = z.strictObject({
   kind: z.literal('membership'),
@@ -19,6 +26,8 @@ const schema = z.strictObject({
   cutOff: z.boolean().optional(),
   /** The leader is killed as soon as it has appended the change, if possible before it is committed. */
   crash: z.boolean().optional(),
+  /** During the change, the leader is asked to transfer leadership to the node that joins, or else to one that leaves. */
+  transfer: z.boolean().optional(),
 });
 type Membership = z.infer<typeof schema>;
 
@@ -27,6 +36,14 @@ interface Changed {
   readonly left?: readonly Node[];
   readonly joined?: Node;
   readonly members: readonly Node[];
+  /** The outcome of the overlapping leadership transfer. */
+  readonly transfer?: string;
+}
+
+/** Where members are changed, and whether a leadership transfer overlaps each change. */
+interface Changer {
+  readonly world: World;
+  readonly transfers: boolean;
 }
 
 export const operatorOf = ({ operator }: World): Operator => {
@@ -36,43 +53,57 @@ export const operatorOf = ({ operator }: World): Operator => {
   );
 };
 
+const outcomeOf = (said: Said): string => (said.kind === 'confirmed' ? said.kind : said.why);
+
 /** Throws Unavailable when the cluster does not confirm it. */
 async function changed(
-  world: World,
+  { world, transfers }: Changer,
   change: Change,
   about: Omit<Changed, 'members'>,
 ): Promise<Changed> {
-  const said = await operatorOf(world).changeMembers(change);
-  if (said.kind === 'confirmed') return { ...about, members: world.nodes };
+  const operator = operatorOf(world);
+  const over = new AbortController();
+  const to = transfers ? (about.joined ?? about.left?.[0]) : undefined;
+  const changing = operator.changeMembers(change);
+  const transferring =
+    to === undefined ? undefined : operator.handOverConcurrently?.(to, over.signal);
+  let said: Said;
+  try {
+    said = await changing;
+  } finally {
+    over.abort('the change is over');
+  }
+  const transfer = transferring && { transfer: outcomeOf(await transferring) };
+  if (said.kind === 'confirmed') return { ...about, members: world.nodes, ...transfer };
   const who = [...(about.left ?? []).map((node) => `without ${node}`), about.joined ?? []].flat();
   throw new Unavailable(`the cluster did not confirm members ${who.join(', ')}: ${said.why}`);
 }
 
-async function add(world: World): Promise<Changed> {
-  const joined = await operatorOf(world).startSpare();
+async function add(changer: Changer): Promise<Changed> {
+  const joined = await operatorOf(changer.world).startSpare();
   const change: Change = (members) => (members.includes(joined) ? undefined : [...members, joined]);
-  return changed(world, change, { joined });
+  return changed(changer, change, { joined });
 }
 
-async function remove(world: World, targets: readonly Node[]): Promise<Changed> {
+async function remove(changer: Changer, targets: readonly Node[]): Promise<Changed> {
   const change: Change = (members) => {
     const left = members.filter((node) => !targets.includes(node));
     if (left.length === 0) throw new Unavailable('no member would be left');
     return left.length === members.length ? undefined : left;
   };
-  return changed(world, change, { left: targets });
+  return changed(changer, change, { left: targets });
 }
 
-async function replace(world: World, target: Node): Promise<Changed> {
-  const joined = await operatorOf(world).startSpare();
+async function replace(changer: Changer, target: Node): Promise<Changed> {
+  const joined = await operatorOf(changer.world).startSpare();
   const change: Change = (members) =>
     members.includes(target) ? members.map((node) => (node === target ? joined : node)) : undefined;
-  return changed(world, change, { left: [target], joined });
+  return changed(changer, change, { left: [target], joined });
 }
 
 /** The other targets, one after the other, until one change is not confirmed. */
 async function replaceRest(
-  world: World,
+  changer: Changer,
   targets: readonly Node[],
   signal: Parameters<During>[1],
 ): Promise<unknown> {
@@ -80,9 +111,9 @@ async function replaceRest(
   for (const target of targets) {
     if (signal.aborted) break;
     // Removed by another fault.
-    if (!world.nodes.includes(target)) continue;
+    if (!changer.world.nodes.includes(target)) continue;
     try {
-      changes.push(await replace(world, target));
+      changes.push(await replace(changer, target));
     } catch (error) {
       if (!(error instanceof Unavailable)) throw error;
       return { changes, ended: error.message };
@@ -134,21 +165,26 @@ const inject = (parameters: Membership, firing: Firing): Promise<Injected> =>
 async function change(parameters: Membership, firing: Firing): Promise<Injected> {
   const { targets, world } = firing;
   const [first, ...rest] = targets;
-  operatorOf(world);
+  const changer = { world, transfers: parameters.transfer === true };
+  if (operatorOf(world).handOverConcurrently === undefined && changer.transfers) {
+    throw new Unavailable(
+      'this system cannot be asked for a leadership transfer during a membership change',
+    );
+  }
   const cut = parameters.cutOff === true ? { cut: await cutOff(firing) } : {};
   const before = world.nodes;
   const { change: kind } = parameters;
   if (kind === 'replace' && first !== undefined) {
-    const detail = { before, ...(await replace(world, first)), ...cut };
+    const detail = { before, ...(await replace(changer, first)), ...cut };
     if (rest.length === 0) return { kind: 'installed', detail };
-    const during: During = (_, signal) => replaceRest(world, rest, signal);
+    const during: During = (_, signal) => replaceRest(changer, rest, signal);
     return { kind: 'installed', detail, during };
   }
   if (kind === 'remove') {
-    return { kind: 'installed', detail: { before, ...(await remove(world, targets)), ...cut } };
+    return { kind: 'installed', detail: { before, ...(await remove(changer, targets)), ...cut } };
   }
   // One more counts for everybody.
-  return { kind: 'installed', detail: { before, ...(await add(world)), ...cut }, hit: before };
+  return { kind: 'installed', detail: { before, ...(await add(changer)), ...cut }, hit: before };
 }
 
 function plans(nodes: readonly Node[]): readonly Plan<Membership>[] {

@@ -175,6 +175,8 @@ export interface Operator {
   changeMembers(change: Change): Promise<Said>;
   /** This member is to lead; left out, the cluster chooses. `successor`: the new leader, if the operator has observed it. */
   handOver(to?: Node): Promise<Said & { readonly successor?: Node }>;
+  /** Requests a transfer to this node without waiting for other requests, repeatedly until it is confirmed, and once more after the signal is aborted. */
+  handOverConcurrently?(to: Node, signal: AbortSignal): Promise<Said>;
   /**
    * From its next start on the node has these options of the system; left out, the system chooses, and the first ones come back where the
    * node has others. Resolves with what is different now. Rejects with `Unavailable` when there are none.

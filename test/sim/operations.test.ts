@@ -88,6 +88,19 @@ describe('sim: changes of the members', () => {
     assert.deepEqual(serving(run), run.cluster.world.nodes.toSorted());
   });
 
+  it('overlap with a leadership transfer to the node that joins', async () => {
+    const asked = [];
+    const fault = { kind: 'membership', change: 'add', transfer: true };
+    const schedule = [{ at: 1500, for: 1500, fault, target: 'leader' }];
+    const about = { system: 'paxos', nodes: 3, clients: 3, rate: 20, time: 5, world: 'sim' };
+    const { faults } = await simulate(buildSpec({ ...about, schedule }, 3), {
+      observe: (event) => event.ev === 'handOverSent' && asked.push(event),
+    });
+    assert.partialDeepStrictEqual(faults[0].detail, { joined: 'n4', transfer: 'confirmed' });
+    assert.equal(asked[0].to, 'n4');
+    assert.ok(asked[0].timeNs < faults[0].startNs, 'asked only after the change was confirmed');
+  });
+
   it('are no fault when nobody confirms them, and the members stay', async () => {
     const run = await play([
       { fault: { kind: 'kill' }, target: 'n1,n2', at: 300, for: 9000 },

@@ -71,6 +71,7 @@ export function createOperator(parts: OperatorParts): Operator {
         return { kind: 'change-members', members: wanted };
       }),
     handOver: (to) => inTurn(() => handOver(to)),
+    handOverConcurrently: (to, signal) => transferUntil(parts, to, signal),
     async changing(signal) {
       while (!signal.aborted) {
         await time.sleep(lookMs, signal);
@@ -125,6 +126,22 @@ async function untilConfirmed(
     const isAimed = body.kind === 'transfer-leadership' && body.to !== undefined;
     if (isUseless(answer) && !isAimed) return { kind: 'unconfirmed', why };
     await time.sleep(pauseMs, never);
+  }
+}
+
+/** The pauses start short, so that a request falls into the step of a change in which the leader first accepts it. */
+async function transferUntil(
+  { members, time, ask, leaders }: OperatorParts,
+  to: Node,
+  signal: AbortSignal,
+): Promise<Said> {
+  for (let waitMs = lookMs; ; waitMs = Math.min(pauseMs, 1.25 * waitMs)) {
+    const isLast = signal.aborted;
+    const [node = members.nodes[0] ?? to] = await leaders();
+    const answer = await ask(node, { kind: 'transfer-leadership', to }, attemptMs);
+    if (answer.kind === 'answered' && answer.response.kind === 'ok') return { kind: 'confirmed' };
+    if (isLast) return { kind: 'unconfirmed', why: `${node}: ${reasonOf(answer)}` };
+    await time.sleep(waitMs, signal);
   }
 }
 
