@@ -154,7 +154,8 @@ export class SnapshotGatherer {
   #index = 0;
   #size = 0;
   #wanted = 0;
-  #joiner = new Joiner();
+  /** Undefined: the chunks so far were discarded. */
+  #joiner: Joiner | undefined;
 
   /** The chunk to ask this node for; undefined: nothing of a snapshot of its own is here yet. */
   wantedOf(from: NodeId): SnapshotPlace | undefined {
@@ -168,21 +169,27 @@ export class SnapshotGatherer {
 
   take(from: NodeId, chunk: SnapshotChunk): Gathered {
     const isSame = from === this.#from && chunk.index === this.#index && chunk.size === this.#size;
-    if (!isSame) this.#begin(from, chunk.index, chunk.size);
+    const joiner = (isSame && this.#joiner) || this.#begin(from, chunk.index, chunk.size);
     if (chunk.number !== this.#wanted) return { wanted: this.#wanted };
-    for (const piece of chunk.pieces) this.#joiner.push(piece);
+    for (const piece of chunk.pieces) joiner.push(piece);
     this.#wanted += 1;
     if (!chunk.last) return { wanted: this.#wanted };
-    const value = this.#joiner.take();
+    const value = joiner.take();
     this.#begin(undefined, 0, 0);
     return { value };
   }
 
-  #begin(from: NodeId | undefined, index: number, size: number): void {
+  /** The node has the state up to `index` by other means, so an unfinished snapshot that ends there or before only takes memory. */
+  discardThrough(index: number): void {
+    if (this.#index <= index) this.#joiner = undefined;
+  }
+
+  #begin(from: NodeId | undefined, index: number, size: number): Joiner {
     this.#from = from;
     this.#index = index;
     this.#size = size;
     this.#wanted = 0;
     this.#joiner = new Joiner();
+    return this.#joiner;
   }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
+import { pathTo } from '#src/builtin/checkers/state-sizes';
 import { defaultLimits, defaultTiming } from '#src/consensus/algorithm';
 import {
   type Gathered,
@@ -70,6 +71,18 @@ describe('a snapshot in chunks', () => {
     twin.chunk(0);
     assert.deepEqual(gatherer.take('n2', sent(twin.chunk(1))), { wanted: 0 });
     assert.deepEqual(transfer(twin, gatherer, 'n2'), { other: large });
+  });
+
+  it('is discarded once the node has what it covers, and then starts over', () => {
+    const gatherer = new SnapshotGatherer();
+    const sender = new SnapshotSender(7, large, pieceSize);
+    for (const number of [0, 1, 2]) gatherer.take('n1', sent(sender.chunk(number)));
+    gatherer.discardThrough(6);
+    assert.ok(pathTo('item 0', gatherer, []));
+    gatherer.discardThrough(7);
+    assert.equal(pathTo('item 0', gatherer, []), undefined);
+    assert.deepEqual(gatherer.take('n1', sent(sender.chunk(3))), { wanted: 0 });
+    assert.deepEqual(transfer(sender, gatherer), large);
   });
 
   it('goes on when the sender has forgotten how far it was, and does not when its chunks have another size', () => {

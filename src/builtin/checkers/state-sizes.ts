@@ -29,18 +29,17 @@ function fieldsOf(value: object, hidden: HiddenFields | undefined): readonly Fie
   ];
 }
 
-/** An object counts at the shortest path to it. The search does not enter the objects in `outside`. */
-export function measureState(root: object, outside: readonly object[]): Sizes {
+/** Told of every string, and of every object at the shortest path to it, with its number of entries. */
+type Visit = (path: string, value: string | object, entries: number) => void;
+
+/** The search does not enter the objects in `outside`. */
+function walk(root: object, outside: readonly unknown[], visit: Visit): void {
   using hidden = new HiddenFields();
-  const sizes = new Map<string, number>();
   const visits = new Map<string, number>();
   const seen = new Set<unknown>([root, ...outside]);
   const queue: (readonly [path: string, value: object])[] = [['', root]];
-  const note = (path: string, size: number): void => {
-    if (size > (sizes.get(path) ?? 0)) sizes.set(path, size);
-  };
   const reach = (path: string, value: unknown): void => {
-    if (typeof value === 'string') note(path, value.length >> 3);
+    if (typeof value === 'string') visit(path, value, value.length >> 3);
     if (typeof value !== 'object' || value === null || seen.has(value)) return;
     seen.add(value);
     queue.push([path, value]);
@@ -48,17 +47,37 @@ export function measureState(root: object, outside: readonly object[]): Sizes {
   for (const [path, value] of queue) {
     const elements = elementsOf(value);
     if (elements === undefined) {
-      note(path, Object.keys(value).length);
+      visit(path, value, Object.keys(value).length);
       const before = visits.get(path) ?? 0;
       visits.set(path, before + 1);
       for (const [name, field] of fieldsOf(value, before < inspectedMax ? hidden : undefined)) {
         reach(path === '' ? name : `${path}.${name}`, field);
       }
     } else {
-      note(path, elements.length);
+      visit(path, value, elements.length);
       const inner = `${path}.*`;
       for (const element of elements.toReversed()) reach(inner, element);
     }
   }
+}
+
+export function measureState(root: object, outside: readonly object[]): Sizes {
+  const sizes = new Map<string, number>();
+  walk(root, outside, (path, _, size) => {
+    if (size > (sizes.get(path) ?? 0)) sizes.set(path, size);
+  });
   return sizes;
+}
+
+/** The shortest path to a string that contains `text`. */
+export function pathTo(
+  text: string,
+  root: object,
+  outside: readonly unknown[],
+): string | undefined {
+  let found: string | undefined;
+  walk(root, outside, (path, value) => {
+    if (typeof value === 'string' && value.includes(text)) found ??= path;
+  });
+  return found;
 }

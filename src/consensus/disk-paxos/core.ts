@@ -158,6 +158,8 @@ export function follow<C>(processor: Processor<C>): void {
   if (role.kind === 'leader') {
     abandonRequests(processor, role);
     log.cut(processor.chosen);
+    // Only a leader saves snapshots, and an unfinished one would stay in memory.
+    for (const disk of processor.disks) disk.saving = undefined;
   }
   const { electionTimeoutMs, electionSpreadMs = electionTimeoutMs } = config.timing;
   processor.heardMs = processor.nowMs;
@@ -174,6 +176,7 @@ export function choose<C>(
   const { log, ballot: term, trace } = processor;
   if (slot <= processor.chosen) return;
   if (slot > log.last) broken(`${slot} is chosen, but the log ends at ${log.last}`);
+  processor.gatherer.discardThrough(slot);
   processor.chosen = slot;
   processor.known = Math.max(processor.known, slot);
   const role = matches === undefined ? 'follower' : 'leader';

@@ -141,6 +141,7 @@ export class DiskNode {
     this.#disk.keep(snapshot);
     this.#savedSequence = this.#out.supersede('installed', this.#records());
     this.#isFull = false;
+    for (const { gatherer } of this.#saving.values()) gatherer.discardThrough(snapshot.slot);
     this.#loading.clear();
   }
 

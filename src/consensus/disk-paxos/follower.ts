@@ -99,7 +99,6 @@ function campaign<C>(processor: Processor<C>): void {
     disk.checked = chosen;
     disk.confirmed = 0;
     disk.told = 0;
-    disk.saving = undefined;
   }
   const page = newPage(processor, chosen, config.limits.maxBatchEntries);
   turnTo(processor, { kind: 'candidate', page, found: [] });

@@ -23,6 +23,9 @@ export function isSnapshotDue<C>({ role, disks, snapshot, emitted }: Processor<C
 export function compact<C>(processor: Processor<C>, slot: number, state: unknown): void {
   if (slot !== processor.emitted) broken(`a snapshot of ${slot}, and ${processor.emitted} is done`);
   processor.snapshot = { slot, term: processor.emittedTerm, state };
+  // A disk that is back after a long silence gets the newest snapshot. An older one must not stay in memory until then.
+  const sinceMs = processor.nowMs - processor.config.timing.electionTimeoutMs;
+  for (const disk of processor.disks) if (disk.contactMs <= sinceMs) disk.saving = undefined;
 }
 
 /** The chunk that this disk lacks next. Undefined: none. */

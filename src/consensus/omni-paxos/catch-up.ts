@@ -190,6 +190,7 @@ export function compact<C>(omni: OmniPaxos<C>, index: number, state: unknown): v
   // Who the members were before the last change is forgotten.
   if (index <= (omni.snapshot?.index ?? 0) || index < membership.since) return;
   const term = log.termAt(index) ?? broken(`no entry at ${index} for a snapshot`);
+  omni.gatherer.discardThrough(index);
   omni.snapshot = { index, term, state, ...(membership.number > 0 && { membership }) };
   omni.out.supersede('compacted', generation(omni, omni.snapshot));
   log.forget(index - (omni.config.limits.keptEntries ?? usuallyKeptEntries));

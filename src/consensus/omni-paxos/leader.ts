@@ -116,6 +116,9 @@ function begin<C>(
 /** The follower is to begin where we began, or further on: never with less, since any of that may be decided. */
 function synchronise<C>(omni: OmniPaxos<C>, follower: Follower<C>): void {
   if (follower.promise === undefined) return;
+  // Its entries mattered only in phase 1, and would stay in memory for the whole ballot.
+  const { tail: _, ...claim } = follower.promise;
+  follower.promise = claim;
   const { log, promised: ballot, decided } = omni;
   const after = follower.promise.decided;
   follower.retriedMs = omni.nowMs;

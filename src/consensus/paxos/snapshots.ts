@@ -14,6 +14,7 @@ import type { MessageOf, PaxosRecord } from './messages.ts';
 export function compact<C>(paxos: Paxos<C>, slot: number, state: unknown): void {
   const { learner } = paxos;
   if (slot <= (learner.snapshot?.slot ?? 0)) return;
+  paxos.gatherer.discardThrough(slot);
   learner.compact(slot, state, paxos.config.limits.keptEntries ?? usuallyKeptEntries);
   paxos.sendings.forgetSilent(paxos.nowMs);
   paxos.out.supersede('compacted', [wholeState(paxos)]);

@@ -106,6 +106,7 @@ export function onStable(pbft: Pbft, proof: readonly Checkpoint[]): void {
   const [first] = proof;
   if (first === undefined || first.sequence <= stable.sequence) return;
   const { sequence, digest } = first;
+  pbft.gatherer.discardThrough(pbft.executed);
   const own = checkpoints.get(sequence);
   if (own === undefined) return;
   if (own.statement.digest !== digest) {

@@ -24,6 +24,7 @@ export function compact<C>(raft: Raft<C>, index: number, state: unknown): void {
   const { log, configurations } = raft;
   if (index > raft.emittedIndex) broken(`a snapshot of ${index}, which is not applied`);
   if (index <= (raft.snapshot?.index ?? 0)) return;
+  raft.incoming.discardThrough(index);
   const term = log.termAt(index) ?? broken(`no entry at ${index} for a snapshot`);
   raft.snapshot = { index, term, configuration: configurations.at(index), state };
   raft.out.supersede('compacted', generation(raft, raft.snapshot));

@@ -115,6 +115,7 @@ export function compact<C>(vr: Viewstamped<C>, index: number, state: unknown): v
   if (index > vr.emitted) broken(`a snapshot of ${index}, which is not applied`);
   if (index <= (vr.snapshot?.index ?? 0)) return;
   const term = log.termAt(index) ?? broken(`no operation at ${index} for a snapshot`);
+  vr.gatherer.discardThrough(index);
   vr.snapshot = { index, term, state };
   vr.out.supersede('compacted', generation(vr, vr.snapshot));
   log.forget(index - (vr.config.limits.keptEntries ?? usuallyKeptEntries));
