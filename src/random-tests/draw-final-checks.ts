@@ -2,6 +2,7 @@
 
 import type { Random } from '#packages/core/random/random';
 import type { SimOptions } from '../builtin/sim/options.ts';
+import { isFast } from '../run/final-checks.ts';
 import { streamIn, type TestSpec } from '../run/spec.ts';
 import { algorithmOf } from '../systems/index.ts';
 
@@ -32,7 +33,7 @@ const mayChange = ({ system, systemOptions }: TestSpec): boolean =>
   algorithmOf(system)?.offers?.includes('membership') === true &&
   Number(systemOptions['window'] ?? 0) <= 64;
 
-/** Replaces the final checks, and changes nothing else: the run stays the same until its workload ends. */
+/** Replaces the final checks and turns on the recovery audit. The run stays the same until its workload ends. */
 export function withNewFinalChecks(spec: TestSpec, random: Random, probeOneIn = 4): TestSpec {
   if (algorithmOf(spec.system) === undefined || spec.sim === undefined) return spec;
   const odds: readonly (readonly [FinalCheck, oneIn: number])[] = [
@@ -40,13 +41,23 @@ export function withNewFinalChecks(spec: TestSpec, random: Random, probeOneIn = 
     ['bounded-state', 20],
     ['state-probe', probeOneIn],
     ['catch-up', 16],
+    ['under-load', 2 * probeOneIn],
   ];
-  const finalChecks = odds
-    .filter(([, oneIn]) => random.below(oneIn) === 0)
-    .map(([check]) => check)
-    .filter((check) => (needsSmallRetention(check) ? isSmall(spec) : mayChange(spec)));
-  const { finalChecks: _, ...sim } = spec.sim;
+  const drawn = odds.filter(([, oneIn]) => random.below(oneIn) === 0).map(([check]) => check);
+  // The canary is planted as the run starts, so a test keeps it.
+  const kept = spec.sim.finalChecks?.filter((check) => check === 'canary') ?? [];
+  const finalChecks = [...kept, ...drawn]
+    .filter((check) => (needsSmallRetention(check) ? isSmall(spec) : mayChange(spec)))
+    .filter((check) => check !== 'under-load' || isFast(spec));
+  const { finalChecks: _, ...sim } = { ...spec.sim, auditsRecovery: true };
   return { ...spec, sim: finalChecks.length === 0 ? sim : { ...sim, finalChecks } };
+}
+
+/** Adds the `canary` check to one test in eight. */
+export function withCanary(spec: TestSpec, random: Random): TestSpec {
+  const { sim } = spec;
+  if (sim === undefined || random.below(8) > 0) return spec;
+  return { ...spec, sim: { ...sim, finalChecks: ['canary', ...(sim.finalChecks ?? [])] } };
 }
 
 /** Draws the final checks of a test from its seed, and lowers its retention limits if they need that. */

@@ -107,7 +107,13 @@ export async function runSimulated(
   const verdict =
     watch.violation() ?? crash(run, by, watch) ?? (await afterwards(run.spec ?? spec, run, by));
   const { history, faults, endNs, traceHash, assertions } = run;
-  const coverage = assertions ? assertionsReached({ assertions }) : watch.coverage();
+  const checked = Object.entries(run.finalChecks ?? {}).map(([name, count]) => [
+    `check-${name}`,
+    count,
+  ]);
+  const coverage = assertions
+    ? assertionsReached({ assertions })
+    : { ...watch.coverage(), ...Object.fromEntries(checked) };
   const outcome = { verdict, history, faults, endNs, coverage };
   const features = run.features ?? collector?.features;
   return { ...outcome, ...(traceHash && { traceHash }), ...(features && { features }) };

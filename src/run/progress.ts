@@ -31,6 +31,8 @@ const rules = [
   'transfer-completes',
   'membership-change-completes',
   'catch-up-keeps-leader',
+  'old-data-is-released',
+  'follower-catches-up',
 ] as const;
 
 /** A broken rule, and when the nodes were watched. */
@@ -265,8 +267,8 @@ async function untilStall(
 /** Writes it into the history, as a line of the nemesis. */
 export function recordStall(recorder: Recorder, stall: Stall, waiting?: readonly string[]): void {
   const { rule, explanation: error, fromNs, untilNs: time } = stall;
-  // Growth has nothing to do with waiting.
-  const value = { rule, fromNs, ...(waiting && rule !== 'state-is-bounded' && { waiting }) };
+  const isAboutMemory = rule === 'state-is-bounded' || rule === 'old-data-is-released';
+  const value = { rule, fromNs, ...(waiting && !isAboutMemory && { waiting }) };
   recorder.record({ time, type: 'info', process: 'nemesis', f: 'stall', value, error });
 }
 

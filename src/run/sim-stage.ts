@@ -4,7 +4,7 @@ import { shuffle } from '#packages/core/random/random';
 import { canGoOn, expendable } from '#packages/core/roles';
 import type { SimCluster } from '../builtin/sim/index.ts';
 import { systems } from '../systems/index.ts';
-import { runFinalChecks } from './final-checks.ts';
+import { type Evidence, prepareFinalChecks, runFinalChecks } from './final-checks.ts';
 import { known } from './known.ts';
 import { recordStall, stallMsOf, standingStill } from './progress.ts';
 import type { Recorder } from './recorder.ts';
@@ -21,11 +21,13 @@ export function stageOf(
   cluster: SimCluster,
   recorder: Recorder,
   which: Which | undefined,
+  evidence: Evidence = {},
 ): Stage {
   const { timeline } = cluster;
   const stage = { system: cluster, timeline, clock: timeline };
   const isLost = lostIn(spec, cluster);
   if (which === undefined) return { ...stage, isLost };
+  prepareFinalChecks(spec, cluster);
   let hasStalled = (): boolean => false;
   return {
     ...stage,
@@ -36,7 +38,7 @@ export function stageOf(
       return core;
     },
     isLost: (node, isServing) => isLost(node) || (!isServing && hasStalled()),
-    finalChecks: (core) => runFinalChecks(spec, cluster, core),
+    finalChecks: (core) => runFinalChecks(spec, cluster, core, evidence),
     describeWaiting: () => cluster.describeWaiting(),
   };
 }

@@ -20,13 +20,14 @@ import {
 import type { Feature } from '../sim/feature.ts';
 import { systems } from '../systems/index.ts';
 import { nodeNames } from './build-spec.ts';
+import type { Evidence } from './final-checks.ts';
 import { type OnProgress, perform } from './perform.ts';
 import type { ProgramJob } from './programs/jobs.ts';
 import { isProgram } from './programs/kinds.ts';
 import { simulateProgram } from './programs/simulate-program.ts';
 import { coreOf, settle, type Unsettled } from './progress.ts';
 import { workloadOf } from './recorded.ts';
-import { memoryRecorder } from './recorder.ts';
+import { memoryRecorder, type Recorder } from './recorder.ts';
 import { rolesOf } from './roles.ts';
 import { limitTraffic, stageOf, type Which } from './sim-stage.ts';
 import { spareNames } from './spares.ts';
@@ -96,6 +97,8 @@ export interface Simulated {
   readonly idle?: { readonly fromNs: number; readonly untilNs: number };
   /** Nodes that were not running at the end. */
   readonly down: readonly string[];
+  /** With `sim.finalChecks`. */
+  readonly finalChecks?: Readonly<Evidence>;
   /** Users' programs: the test, with workload options that fit the adapter's clients. */
   readonly spec?: TestSpec;
   /** Users' programs, with `isVerified`: output, messages and process changes. */
@@ -123,23 +126,19 @@ export async function simulate(spec: TestSpec, options: SimulateOptions = {}): P
   const orBreak = breaking(broken);
   const { observers, watchEvents } = simulatedEvents(spec, options);
   const cluster = createCluster(spec, { ...options, ...observers }, (end) => {
-    const { node, timeNs, error, cause, isForGood } = end;
     options.onEnd?.(end);
-    log(`${node} ended: ${error}`);
-    // What a fault made it do is no finding about the system.
-    if (cause === 'injected' && !isForGood) return;
-    const f = isForGood ? 'node-lost' : 'node-exit';
-    const line = { type: 'info', process: 'nemesis', f, node, error } as const;
-    orBreak(() => recorder.record({ time: timeNs, ...line }));
+    log(`${end.node} ended: ${end.error}`);
+    orBreak(() => recordEnd(recorder, end));
   });
   options.onCluster?.(cluster);
   const { timeline } = cluster;
   const stormy = new AbortController();
   if (options.core === 'some') limitTraffic(spec, cluster, recorder, stormy);
+  const finalChecks: Evidence = {};
   const performing = perform({
     spec,
     workload: workloadOf({ spec }),
-    stage: { ...stageOf(spec, cluster, recorder, options.core), watchEvents },
+    stage: { ...stageOf(spec, cluster, recorder, options.core, finalChecks), watchEvents },
     recorder,
     signal: AbortSignal.any([broken.signal, stormy.signal, ...(signal ? [signal] : [])]),
     orBreak,
@@ -173,7 +172,15 @@ export async function simulate(spec: TestSpec, options: SimulateOptions = {}): P
     ...unsettled,
     ...(idle === undefined ? {} : { idle }),
     down: cluster.down,
+    ...(spec.sim?.finalChecks && { finalChecks }),
   };
+}
+
+function recordEnd(recorder: Recorder, { node, timeNs, error, cause, isForGood }: NodeEnd): void {
+  // What a fault made it do is no finding about the system.
+  if (cause === 'injected' && !isForGood) return;
+  const f = isForGood ? 'node-lost' : 'node-exit';
+  recorder.record({ time: timeNs, type: 'info', process: 'nemesis', f, node, error });
 }
 
 /** What fails in a callback ends the run. */

@@ -10,8 +10,19 @@ import { buildSpec } from '#src/run/build-spec';
 import { stalls } from '#src/run/findings';
 import { simulate } from '#src/run/simulate';
 import { systems } from '#src/systems/index';
+import { hunted } from '../mutants/children.ts';
 
-const allChecks = ['reconfiguration', 'bounded-state', 'state-probe', 'catch-up'];
+const allChecks = [
+  'reconfiguration',
+  'bounded-state',
+  'state-probe',
+  'catch-up',
+  'canary',
+  'under-load',
+];
+
+/** With this seed, all nodes run until the end. */
+const wholeSeed = 2;
 
 const specOf = (system, finalChecks = [], seed = 1) =>
   buildSpec(
@@ -170,6 +181,59 @@ describe('the final checks of a simulated test', () => {
       found?.explanation ?? '',
       /which it needed for a quorum, caught up from a snapshot/,
     );
+  });
+
+  it('count only as reached if they could have failed', async () => {
+    const small = specOf('raft', allChecks, wholeSeed);
+    const counters = async (spec) => {
+      const { coverage } = await runSimulated(spec);
+      return Object.fromEntries(allChecks.map((check) => [check, coverage[`check-${check}`]]));
+    };
+    const all = (count) => Object.fromEntries(allChecks.map((check) => [check, count]));
+    assert.deepEqual(await counters(small), all(1));
+    const large = { ...small.systemOptions, keptEntries: 4096 };
+    assert.deepEqual(await counters({ ...small, systemOptions: large }), {
+      ...all(0),
+      reconfiguration: 1,
+      'under-load': 1,
+    });
+  });
+
+  it('name a field that keeps one overwritten value', async () => {
+    const keepFirst = ({ replica }, body) => {
+      if (body.command?.key === 'progress') replica.first ??= body;
+    };
+    const { verdict } = await runSimulated(
+      specOf('raft', ['canary'], wholeSeed),
+      tampering(keepFirst),
+    );
+    assert.equal(verdict.name, 'old-data-is-released');
+    assert.match(verdict.explanation, /^first\.command\.value of n1 still holds an overwritten/);
+  });
+
+  it('report a leadership transfer that waits for a moment without writes', async () => {
+    const onCluster = (cluster) => {
+      let writtenNs = 0;
+      tampering((_, { kind }) => {
+        const nowNs = cluster.timeline.nowNs();
+        if (kind === 'command') writtenNs = nowNs;
+        return kind !== 'transfer-leadership' || nowNs - writtenNs > 3e7;
+      }).onCluster(cluster);
+    };
+    const verdictOf = async (check) =>
+      (await runSimulated(specOf('raft', [check]), { onCluster })).verdict;
+    assert.equal((await verdictOf('reconfiguration')).kind, 'passed');
+    const { name, explanation } = await verdictOf('under-load');
+    assert.equal(name, 'transfer-completes');
+    assert.match(explanation, /^a leadership transfer failed in 3 of 3 attempts under load/);
+  });
+
+  it('report a follower whose snapshot transfer starts over at every compaction', async function () {
+    this.timeout(120_000);
+    const plain = specOf('raft', ['under-load'], wholeSeed);
+    const spec = { ...plain, systemOptions: { ...plain.systemOptions, pieceSize: 10 } };
+    const request = { system: 'raft', seed: 1, runs: 1, seconds: 60, by: ['liveness'], spec };
+    assert.equal((await hunted({ id: 'BD07' }, request)).name, 'follower-catches-up');
   });
 
   for (const [kind, name] of [

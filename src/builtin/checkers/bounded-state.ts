@@ -64,6 +64,7 @@ export async function checkBoundedState(
       if (signal.aborted) return undefined;
       samples.push(await measureIdle(healthy, nodes));
     }
+    healthy.noteEvidence();
     for (const [index, { id }] of nodes.entries()) {
       const field = growingField(
         samples.slice(-3).map((sample) => sample[index]),
@@ -104,6 +105,7 @@ export async function probeBoundedState(
   for (let count = 0; count < probeRounds; count += 1) await serveRound(healthy);
   await wait(healthy, 1);
   node.compact();
+  healthy.noteEvidence();
   const grows = [...sizesOf(healthy, node)].some(
     ([path, size]) => size > Math.max(limit, before.get(path) ?? size),
   );

@@ -8,6 +8,7 @@ import type { SimNode } from '../sim/node.ts';
 import {
   type Failure,
   type HealthyCluster,
+  leaderAndFollower,
   retentionMax,
   retentionOf,
   runningNodes,
@@ -39,19 +40,19 @@ async function follows(
 async function lostLeader(healthy: HealthyCluster): Promise<string | undefined> {
   const { cluster, roles } = healthy;
   const nodes = runningNodes(healthy);
-  const [leaderId] = await cluster.world.leaders();
-  const leader = nodes.find(({ id }) => id === leaderId);
-  const follower = nodes.findLast((node) => node !== leader && healthy.servers.includes(node.id));
+  const [leader, follower] = (await leaderAndFollower(healthy)) ?? [];
   if (leader === undefined || follower === undefined) return undefined;
   const others = nodes.filter((node) => node !== leader && node !== follower).map(({ id }) => id);
   if (!canGoOn([leader.id, ...others], roles)) return undefined;
   const term = leader.status()?.term;
   const leads = (): boolean => leader.status()?.role === 'leader' && leader.status()?.term === term;
 
+  const hadIndex = follower.replica?.status().lastIndex ?? 0;
   follower.kill('kept');
   for (let round = 0; round <= retentionOf(leader); round += 1) {
     await serveRound(healthy, [leader.id]);
   }
+  const needsSnapshot = (leader.status()?.commitIndex ?? 0) > hadIndex + retentionOf(leader);
   for (const node of nodes) node.compact();
   await wait(healthy, watchTimeouts);
   const hasStayed = leads();
@@ -65,6 +66,7 @@ async function lostLeader(healthy: HealthyCluster): Promise<string | undefined> 
   for (const node of paused) node.pause();
   await wait(healthy, watchTimeouts);
   const isKept = leads();
+  if (needsSnapshot) healthy.noteEvidence();
   for (const node of paused) node.resume();
   if (isKept) return undefined;
   return `${leader.id} lost its leadership while ${follower.id}, which it needed for a quorum, caught up from a snapshot`;

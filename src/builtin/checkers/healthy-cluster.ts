@@ -17,6 +17,8 @@ export interface HealthyCluster {
   readonly requests: readonly Call[];
   readonly electionTimeoutMs: number;
   readonly signal: AbortSignal;
+  /** A check calls this once it has come so far that it could have failed. */
+  readonly noteEvidence: () => void;
 }
 
 export interface Failure<Rule extends string> {
@@ -32,6 +34,17 @@ export const wait = (
 
 export const runningNodes = ({ cluster }: HealthyCluster): readonly SimNode[] =>
   cluster.world.nodes.map((id) => cluster.node(id)).filter(({ isDown }) => !isDown);
+
+/** The leader and a follower that serves clients, if both run. */
+export async function leaderAndFollower(
+  healthy: HealthyCluster,
+): Promise<readonly [leader: SimNode, follower: SimNode] | undefined> {
+  const nodes = runningNodes(healthy);
+  const [leaderId] = await healthy.cluster.world.leaders();
+  const leader = nodes.find(({ id }) => id === leaderId);
+  const follower = nodes.findLast((node) => node !== leader && healthy.servers.includes(node.id));
+  return leader && follower && [leader, follower];
+}
 
 /** The most entries, sessions or sequence numbers that a node may keep of the past. */
 export const retentionOf = ({ program: { limits, options }, internalLimits }: SimNode): number =>

@@ -36,12 +36,14 @@ export async function checkReconfiguration(healthy: HealthyCluster): Promise<Sta
   const transfer = async (to: string | undefined): Promise<Stalled | undefined> => {
     if (to === undefined || signal.aborted) return undefined;
     const why = await whyStalled(healthy, () => operator.handOver(to));
+    healthy.noteEvidence();
     if (why === undefined) return undefined;
     return { rule: 'transfer-completes', explanation: `the leadership transfer to ${to} ${why}` };
   };
   const change = async (members: readonly string[]): Promise<Stalled | undefined> => {
     if (signal.aborted) return undefined;
     const why = await whyStalled(healthy, () => operator.changeMembers(() => members));
+    healthy.noteEvidence();
     if (why === undefined) return undefined;
     const explanation = `the membership change to {${members.join(', ')}} ${why}`;
     return { rule: 'membership-change-completes', explanation };

@@ -9,7 +9,7 @@ import type { Adversary } from '../../consensus/adversary.ts';
 import type { NodeId, TraceEvent } from '../../consensus/algorithm.ts';
 import { createAdversary } from '../../consensus/create-replica.ts';
 import { maxRequestBytes } from '../../consensus/limits.ts';
-import type { PeerMessage, Replica } from '../../consensus/replica.ts';
+import type { PeerMessage, Replica, ReplicaSetup } from '../../consensus/replica.ts';
 import { plainSignatures } from '../../consensus/signatures.ts';
 import { defaultLogBounds } from '../../node/compaction.ts';
 import { Driver } from '../../node/driver.ts';
@@ -39,6 +39,7 @@ import type { NodeLimits } from './limits.ts';
 import { LogFiles, SimLogFolder, simTimer } from './log-folder.ts';
 import type { Disk } from './memory-disk.ts';
 import type { SimOptions } from './options.ts';
+import { RecoveryAudit } from './recovery-audit.ts';
 import { Ticker } from './ticker.ts';
 
 export interface SimNodeParts {
@@ -107,6 +108,8 @@ export class SimNode implements SimProcess {
   readonly clock: NodeClock;
   /** What it runs from its next start on. */
   program: SimProgram;
+  /** For inspection only: told of every message that it sends. */
+  onSend: ((message: PeerMessage) => void) | undefined;
   readonly #folder: SimFolder;
   readonly #files: LogFiles;
   readonly #parts: SimNodeParts;
@@ -458,7 +461,7 @@ export class SimNode implements SimProcess {
     const { id, members, observe, key, timeline } = this.#parts;
     const { program } = this;
     const nowMs = (): number => this.clock.nowMs(timeline.nowNs());
-    const replica = createAdversary({
+    const setup: ReplicaSetup = {
       algorithm: program.algorithm,
       config: {
         self: id,
@@ -475,15 +478,21 @@ export class SimNode implements SimProcess {
       incarnation: this.#incarnation,
       signatures: plainSignatures(id),
       ...(program.machine && { createMachine: program.machine.create }),
-    });
+    };
+    const replica = createAdversary(setup);
+    const audit =
+      this.#parts.options.auditsRecovery === true ? new RecoveryAudit(setup) : undefined;
     this.#toldBefore = this.#countTold();
     this.#adversary = replica;
     replica.lie?.(this.#lies);
     return new Driver(replica, {
-      persist: (sequence, records, supersedes) =>
-        this.#wal()?.append(sequence, records, supersedes),
+      persist: (sequence, records, supersedes) => {
+        audit?.persisted(records, supersedes);
+        this.#wal()?.append(sequence, records, supersedes);
+      },
       send: (to, message) => {
         this.#messagesSent += 1;
+        this.onSend?.(message);
         this.#bytesSent += this.#parts.network().send(this.index, to, message);
       },
       reply: (request, response) => {
@@ -492,7 +501,11 @@ export class SimNode implements SimProcess {
       },
       trace: (event) => this.#trace(event),
       nowMs,
-      stepped: () => this.#stepped(),
+      stepped: () => {
+        const problem = audit?.check(replica);
+        if (problem !== undefined) this.#fatal(`invariant: ${problem}`, 'system');
+        this.#stepped();
+      },
       broken: (error) =>
         this.#fatal(
           `invariant: ${error instanceof Error ? error.message : String(error)}`,

@@ -31,9 +31,24 @@ export const simOptionsSchema = z.strictObject({
     .exactOptional()
     .describe('whether both `bytesPerSecond` limits end when the faults are healed'),
   finalChecks: z
-    .array(z.enum(['reconfiguration', 'bounded-state', 'state-probe', 'catch-up']))
+    .array(
+      z.enum([
+        'reconfiguration',
+        'bounded-state',
+        'state-probe',
+        'catch-up',
+        'canary',
+        'under-load',
+      ]),
+    )
     .exactOptional()
     .describe('further liveness checks of a built-in algorithm at the end of the run'),
+  auditsRecovery: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      'whether a built-in node checks, as it writes, that it could recover its state from its log',
+    ),
   limits: z
     .partialRecord(z.enum(limitNames), z.int().positive())
     .exactOptional()

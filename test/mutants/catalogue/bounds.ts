@@ -1,4 +1,4 @@
-/** State that grows without bound, and reconfigurations that never complete. Clients notice neither. */
+/** State that grows or is never released, and transfers that never complete. Clients notice neither. */
 
 import type { Mutant } from '../mutant.ts';
 
@@ -104,5 +104,84 @@ export const boundsMutants: readonly Mutant[] = [
       },
     ],
     why: 'Under load the next entry hides it. In an idle cluster the change waits for ever.',
+  },
+  {
+    ...common,
+    id: 'BD07',
+    title: 'a snapshot transfer starts over at every compaction',
+    algorithm: 'raft',
+    breaks: ['follower-catches-up'],
+    edits: [
+      {
+        file: 'src/consensus/raft/snapshots.ts',
+        find: "progress.mode.kind === 'snapshot' && progress.contactMs <= sinceMs",
+        replace: "progress.mode.kind === 'snapshot'",
+      },
+    ],
+    why: 'While clients write, the leader compacts again before the last chunk is sent, so the follower never catches up.',
+  },
+  {
+    ...common,
+    id: 'BD08',
+    title: 'a deposed leader keeps the snapshot that it was saving',
+    class: 'P',
+    algorithm: 'disk-paxos',
+    breaks: ['old-data-is-released'],
+    edits: [
+      {
+        file: 'src/consensus/disk-paxos/core.ts',
+        find: '    for (const disk of processor.disks) disk.saving = undefined;\n',
+        replace: '',
+      },
+    ],
+    why: 'A whole old state stays in memory for as long as the processor follows.',
+  },
+  {
+    ...common,
+    id: 'BD09',
+    title: 'a node keeps the chunks of a snapshot that it no longer needs',
+    class: 'P',
+    algorithm: 'paxos',
+    breaks: ['old-data-is-released'],
+    edits: [
+      {
+        file: 'src/consensus/snapshot-transfer.ts',
+        find: 'if (this.#index <= index) this.#joiner = undefined;',
+        replace: '',
+      },
+    ],
+    why: 'It caught up from another node, and most of an old state stays in memory until the next transfer.',
+  },
+  {
+    ...common,
+    id: 'BD10',
+    title: 'a leader keeps an old snapshot for a silent disk',
+    class: 'P',
+    algorithm: 'disk-paxos',
+    breaks: ['old-data-is-released'],
+    edits: [
+      {
+        file: 'src/consensus/disk-paxos/snapshots.ts',
+        find: 'if (disk.contactMs <= sinceMs) disk.saving = undefined;',
+        replace: 'void disk;',
+      },
+    ],
+    why: 'A whole old state stays in memory while the disk is away.',
+  },
+  {
+    ...common,
+    id: 'BD11',
+    title: 'a leader keeps the entries that came with the promises',
+    class: 'P',
+    algorithm: 'omni-paxos',
+    breaks: ['old-data-is-released'],
+    edits: [
+      {
+        file: 'src/consensus/omni-paxos/leader.ts',
+        find: '  follower.promise = claim;\n',
+        replace: '',
+      },
+    ],
+    why: 'Up to a whole backlog per follower stays in memory until the next ballot.',
   },
 ];

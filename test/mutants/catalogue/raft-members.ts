@@ -225,6 +225,23 @@ export const raftMembers: readonly Mutant[] = [
   },
   {
     ...common,
+    id: 'R57r',
+    title: 'recovery keeps a configuration whose entry was truncated',
+    class: 'W',
+    breaks: ['I36'],
+    edits: [
+      {
+        file: 'src/consensus/raft/recovery.ts',
+        find: '      configurations.write(record.from, record.entries);',
+        replace:
+          '      if (record.entries.some((entry) => entry.configuration)) configurations.write(record.from, record.entries);',
+      },
+    ],
+    source: 'own',
+    why: 'After a restart, the node counts votes by members that were never committed.',
+  },
+  {
+    ...common,
     id: 'R53v',
     title: 'a node that is no member as far as it knows refuses its vote',
     class: 'L',
