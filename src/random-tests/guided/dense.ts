@@ -10,11 +10,11 @@ import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../run/spec.ts';
 import { drawUnsizedTest } from '../draw.ts';
-import { withNewFinalChecks, withSmallRetention } from '../draw-final-checks.ts';
+import { withCanary, withNewFinalChecks, withSmallRetention } from '../draw-final-checks.ts';
 import { withSizes } from '../draw-sizes.ts';
 import { type Anchor, drawReaction, type FaultSpace, faultSpaceOf } from '../draw-triggers.ts';
 import type { HuntSubject } from '../subject.ts';
-import { between } from '../timing-patterns.ts';
+import { between, logUniform } from '../timing-patterns.ts';
 import { inTimeOrder } from './mutate.ts';
 
 /** Each kind that stops a node or changes the cluster is in half of the tests, each other kind in an eighth. */
@@ -25,7 +25,13 @@ function someFaults(random: Random, all: readonly Fault[]): readonly Fault[] {
   return some.length > 0 ? some : all;
 }
 
-/** Half of the faults strike at a few events, again and again. */
+/** One membership change in three overlaps with a leadership transfer. */
+function overlapped(random: Random, entry: ScheduleEntry): ScheduleEntry {
+  if (entry.fault.kind !== 'membership' || random.below(3) > 0) return entry;
+  return { ...entry, fault: { ...entry.fault, transfer: true } };
+}
+
+/** Half of the faults strike at a few events, again and again. One in three follows the previous one so closely that their effects overlap. */
 function drawFaults(
   random: Random,
   space: FaultSpace,
@@ -35,23 +41,33 @@ function drawFaults(
   const gapMs = pick(random, [1, 2, 4]) * t;
   const endMs = 3 * t + between(random, 8, 20) * gapMs;
   const entries: ScheduleEntry[] = [];
-  for (let at = between(random, t, 3 * t); at < endMs; at += between(random, 0, 2 * gapMs)) {
+  const gap = (): number =>
+    random.below(3) === 0 ? logUniform(random, 1, t / 2) : between(random, 0, 3 * gapMs);
+  for (let at = between(random, t, 3 * t); at < endMs; at += gap()) {
     const anchor: Anchor =
       triggers.length > 0 && random.below(2) === 0
         ? { at, on: pick(random, triggers), target: triggerTarget }
         : { at, target: pick(random, ['leader', 'leader', 'follower', 'one']) };
-    entries.push(...drawReaction(random, anchor, space));
+    entries.push(...drawReaction(random, anchor, space).map((one) => overlapped(random, one)));
   }
   const schedule = inTimeOrder(entries.filter(({ at }) => at < endMs));
   return { time: endMs / 1000, schedule: [...entriesOf(validateSchedule(schedule, { nodes }))] };
 }
 
-/** Frequent compaction, and a Multi-Paxos window that makes membership changes cheap. */
+/** One chunk is in flight at a time, so a large state on a slow network needs larger ones, or its transfer would look like a stall. */
+function chunkScale({ sim, systemOptions, oddValues }: TestSpec): number {
+  const latencyMs = sim?.network.latencyMs.mean ?? 0;
+  const slowness = Math.max(1, (60 * latencyMs) / Number(systemOptions['electionTimeoutMs']));
+  return slowness * (oddValues === true ? 4 : 1);
+}
+
+/** Frequent compaction, snapshots in many chunks although the state is small, and a Multi-Paxos window that makes membership changes cheap. */
 function withSmallLogs(spec: TestSpec, random: Random): TestSpec {
   const options = spec.systemOptions;
   const caps = Object.entries({
     window: pick(random, [8, 64]),
     compactBytes: pick(random, [1, 1, 1000, Number.POSITIVE_INFINITY]),
+    pieceSize: Math.ceil(chunkScale(spec) * pick(random, [100, 300, Number.POSITIVE_INFINITY])),
   })
     .filter(([name]) => name in options)
     .map(([name, cap]) => [name, Math.min(cap, Number(options[name]))]);
@@ -78,5 +94,6 @@ export function drawDenseTest(
     clients: plain.nodes,
     rate: Math.min(plain.rate, Math.ceil((1000 * requestsPerTimeout) / space.t)),
   };
-  return withNewFinalChecks(withSmallRetention(withSizes(test, { isTight: true })), random);
+  const sized = withSmallRetention(withSizes(test, { isTight: true }));
+  return withNewFinalChecks(withCanary(sized, random), random);
 }

@@ -100,6 +100,20 @@ describe('a dense test', () => {
     for (const spec of dense) specSchema.parse(spec);
   });
 
+  it('sends snapshots in several chunks', async () => {
+    const sent = { snapshot: 0, snapshotWanted: 0 };
+    const witness = ({ kind, message }) => {
+      if (kind === 'sent' && message in sent) sent[message] += 1;
+    };
+    for (const seed of seeds) {
+      await runSimulated(
+        drawDenseTest(subject, seed, () => undefined),
+        { by: [], witness },
+      );
+    }
+    assert.ok(sent.snapshotWanted > sent.snapshot / 3, JSON.stringify(sent));
+  });
+
   it('has only the faults that were asked for, some of them at the chosen events', () => {
     const nemesis = ['kill', 'transfer'];
     const entries = seeds.flatMap(
