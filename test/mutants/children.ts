@@ -102,6 +102,12 @@ export async function shrunk(
   return JSON.parse(lines.at(-1) ?? '');
 }
 
+/** The output of trace-hashes.ts with the mutant; with the empty id, without any. */
+export async function traceHashes(id: string, args: readonly string[]): Promise<readonly string[]> {
+  const lines = await ask(id, './trace-hashes.ts', args, 3_600_000);
+  return JSON.parse(lines.at(-1) ?? '');
+}
+
 export interface Played {
   readonly file: string;
   readonly passed: boolean;

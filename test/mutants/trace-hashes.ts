@@ -1,0 +1,35 @@
+/**
+ * Runs tests in this process, where preload.ts may have planted a mutant, and prints their trace hashes as a JSON array.
+ * `trace-hashes.ts FILE` runs the tests in the file; `trace-hashes.ts FILE SYSTEM SEED COUNT` first writes those of a guided search there.
+ */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { GuidedSearch } from '#src/random-tests/guided/search';
+import { runSimulated } from '#src/random-tests/run-simulated';
+import type { TestSpec } from '#src/run/spec';
+
+const [file = '', system, first, count] = process.argv.slice(2);
+const hashes: (string | undefined)[] = [];
+
+if (system === undefined) {
+  for (const spec of JSON.parse(readFileSync(file, 'utf8')) as TestSpec[]) {
+    hashes.push((await runSimulated(spec, { by: [], hash: true })).traceHash);
+  }
+} else {
+  const subject = { system, systemOptions: undefined, workload: undefined, nemesis: undefined };
+  const search = new GuidedSearch(subject);
+  const specs: TestSpec[] = [];
+  while (specs.length < Number(count)) {
+    const spec = search.next(Number(first) + specs.length);
+    const { traceHash, features = [] } = await runSimulated(spec, {
+      by: [],
+      hash: true,
+      features: true,
+    });
+    search.learn(spec, features);
+    specs.push(spec);
+    hashes.push(traceHash);
+  }
+  writeFileSync(file, JSON.stringify(specs));
+}
+process.stdout.write(`${JSON.stringify(hashes)}\n`);
