@@ -99,6 +99,8 @@ const stalls: ReadonlyMap<string, string> = new Map([
   ['state-is-bounded', 'has state that grows without bound'],
   ['transfer-completes', 'did not complete a leadership transfer in a healthy cluster'],
   ['membership-change-completes', 'did not complete a membership change in a healthy cluster'],
+  ['old-data-is-released', 'keeps overwritten data in memory'],
+  ['follower-catches-up', 'has a follower that did not catch up under load'],
   ['catch-up-keeps-leader', 'lost its leader whenever a follower caught up'],
 ]);
 
