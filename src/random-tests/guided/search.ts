@@ -17,8 +17,10 @@ import { inTimeOrder, mutate } from './mutate.ts';
 
 /** Tests that are drawn from their seeds before the first mutation. */
 const warmUp = 24;
-/** Mutations keep a test's options and workload, so one test in this many is drawn anew. */
-const drawnOneIn = 2;
+/** Mutations keep a test's options and workload, so only one test in this many is a mutant. */
+const mutantOneIn = 2;
+/** Where dense tests exist, they reach more than mutants do until about this many tests have run. */
+const early = { tests: 1500, mutantOneIn: 8 } as const;
 /** Requests per election timeout in two of three tests that are not dense. Requests take most of the time, and aimed faults need few of them. */
 const lightLoad = 4;
 /** Longer schedules are not mutated further. */
@@ -55,7 +57,9 @@ export class GuidedSearch {
     if (this.#pending.length > 0 && (this.#tests < warmUp || random.below(2) === 0)) {
       return this.#pending.splice(random.below(this.#pending.length), 1)[0] as TestSpec;
     }
-    const isDrawn = this.#tests < warmUp || random.below(drawnOneIn) === 0;
+    const isEarly = this.#tests < early.tests && hasDrawnOptions(this.#subject);
+    const isDrawn =
+      this.#tests < warmUp || random.below(isEarly ? early.mutantOneIn : mutantOneIn) > 0;
     const branch = isDrawn ? undefined : this.corpus.choose(random);
     if (branch !== undefined) {
       return mutate(random, this.#subject, branch, () => this.corpus.chooseTrigger(random));

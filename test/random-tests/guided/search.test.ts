@@ -134,17 +134,19 @@ describe('a guided search', () => {
     }
   });
 
-  it('runs stored tests first, each once, and then mutants and new tests', () => {
+  it('runs stored tests first, each once, and then new tests and a growing share of mutants', () => {
     const stored = [specOf([]), { ...specOf([]), seed: 8 }];
     const search = new GuidedSearch({ system: 'raft' }, stored);
-    const tests = Array.from({ length: 100 }, (_, i) => {
+    const tests = Array.from({ length: 1700 }, (_, i) => {
       const spec = search.next(1000 + i);
       search.learn(spec, [{ label: 'becomeLeader', context: 0, cost: i, ms: 200 }]);
       return spec;
     });
     assert.deepEqual(new Set(tests.slice(0, 2)), new Set(stored));
     assert.ok(!tests.slice(2).some((spec) => stored.includes(spec)));
-    const mutants = tests.slice(50).filter(({ seed }) => seed === tests[0].seed);
-    assert.ok(mutants.length > 12 && mutants.length < 38, `${mutants.length} of 50`);
+    const mutantsIn = (some) => some.filter(({ seed }) => seed === tests[0].seed).length;
+    const [early, late] = [mutantsIn(tests.slice(50, 250)), mutantsIn(tests.slice(-200))];
+    assert.ok(early > 8 && early < 50, `${early} of 200`);
+    assert.ok(late > 70 && late < 130, `${late} of 200`);
   });
 });
