@@ -53,7 +53,20 @@ export const operatorOf = ({ operator }: World): Operator => {
   );
 };
 
-const outcomeOf = (said: Said): string => (said.kind === 'confirmed' ? said.kind : said.why);
+/** Resolves once the change has ended too, however it ends. */
+async function transferDuring(
+  operator: Operator,
+  to: Node,
+  changing: Promise<Said>,
+): Promise<Pick<Changed, 'transfer'> | undefined> {
+  const over = new AbortController();
+  const end = (): void => over.abort('the change is over');
+  const [said] = await Promise.all([
+    operator.handOverConcurrently?.(to, over.signal),
+    changing.then(end, end),
+  ]);
+  return said && { transfer: said.kind === 'confirmed' ? said.kind : said.why };
+}
 
 /** Throws Unavailable when the cluster does not confirm it. */
 async function changed(
@@ -62,18 +75,10 @@ async function changed(
   about: Omit<Changed, 'members'>,
 ): Promise<Changed> {
   const operator = operatorOf(world);
-  const over = new AbortController();
   const to = transfers ? (about.joined ?? about.left?.[0]) : undefined;
   const changing = operator.changeMembers(change);
-  const transferring =
-    to === undefined ? undefined : operator.handOverConcurrently?.(to, over.signal);
-  let said: Said;
-  try {
-    said = await changing;
-  } finally {
-    over.abort('the change is over');
-  }
-  const transfer = transferring && { transfer: outcomeOf(await transferring) };
+  const transfer = to === undefined ? undefined : await transferDuring(operator, to, changing);
+  const said = await changing;
   if (said.kind === 'confirmed') return { ...about, members: world.nodes, ...transfer };
   const who = [...(about.left ?? []).map((node) => `without ${node}`), about.joined ?? []].flat();
   throw new Unavailable(`the cluster did not confirm members ${who.join(', ')}: ${said.why}`);

@@ -1,7 +1,7 @@
 /**
  * Finds old data that a node keeps in memory, such as a superseded snapshot. That need not grow, so `bounded-state` misses it, but it can be
- * as large as the whole state. A marked value is written before the test's faults. The check disturbs the cluster once more, overwrites the value, and looks for it once every
- * retention limit has passed.
+ * as large as the whole state. A marked value is written before the test's faults. The check disturbs the cluster once more,
+ * overwrites the value, and looks for it once every retention limit has passed.
  */
 
 import type { Call } from '#packages/core/client/connection';
