@@ -38,17 +38,18 @@ const pauseTimeouts = 0.01;
 
 const owner = 'final check';
 
-/** Runs `act` while two clients write at the leader, which compacts its log after every round. */
+/** Runs `act` while two clients write at the leader. */
 async function underLoad<T>(
   healthy: HealthyCluster,
   leader: SimNode,
   act: () => Promise<T>,
+  afterRound?: () => void,
 ): Promise<T> {
   let isOver = false;
   const load = async (): Promise<void> => {
     do {
       await serveRound(healthy, [leader.id]);
-      leader.compact();
+      afterRound?.();
       await wait(healthy, pauseTimeouts);
     } while (!(isOver || healthy.signal.aborted));
   };
@@ -57,8 +58,20 @@ async function underLoad<T>(
   return result;
 }
 
+const commitIndexOf = (node: SimNode): number => node.status()?.commitIndex ?? 0;
+
+/** Whether the follower reaches this commit index in time. */
+async function reaches(healthy: HealthyCluster, follower: SimNode, goal: number): Promise<boolean> {
+  for (let look = 0; look < 10 * patience.catchUp && commitIndexOf(follower) < goal; look += 1) {
+    await wait(healthy, 0.1);
+  }
+  return commitIndexOf(follower) >= goal;
+}
+
 const transfer: Attempt = async (healthy, leader, follower) => {
-  if (!healthy.canTransfer) return undefined;
+  // A transfer rightly times out if its target first needs a large snapshot.
+  if (!healthy.canTransfer || !(await reaches(healthy, follower, commitIndexOf(leader))))
+    return undefined;
   const request = { kind: 'transfer-leadership', to: follower.id } as const;
   const answer = await underLoad(healthy, leader, async () => {
     await wait(healthy, 0.1);
@@ -82,18 +95,18 @@ const catchUp: Attempt = async (healthy, leader, follower) => {
   for (let round = 0; round <= retentionOf(leader); round += 1) {
     await serveRound(healthy, [leader.id]);
   }
-  const goal = leader.status()?.commitIndex ?? 0;
-  const reached = (): number => follower.status()?.commitIndex ?? 0;
+  const goal = commitIndexOf(leader);
   for (const node of others) node.compact();
   await follower.start().catch(() => undefined);
-  await underLoad(healthy, leader, async () => {
-    for (let look = 0; look < 10 * patience.catchUp && reached() < goal; look += 1) {
-      await wait(healthy, 0.1);
-    }
-  });
+  const hasCaughtUp = await underLoad(
+    healthy,
+    leader,
+    () => reaches(healthy, follower, goal),
+    () => leader.compact(),
+  );
   healthy.noteEvidence();
-  if (reached() >= goal) return undefined;
-  return `after ${patience.catchUp} election timeouts, ${follower.id} was at index ${reached()}, below index ${goal} that was committed before its restart`;
+  if (hasCaughtUp) return undefined;
+  return `after ${patience.catchUp} election timeouts, ${follower.id} was at index ${commitIndexOf(follower)}, below index ${goal} that was committed before its restart`;
 };
 
 /** How the last attempt stalled, if all did. */

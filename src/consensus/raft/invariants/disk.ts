@@ -93,12 +93,14 @@ export class RaftDisk {
         event,
       );
     }
+    // One write can hold a vote and a later term, of which the trace shows only the term. The node never votes in the earlier one again.
+    const hasLeftTerm = node.diskTerm > event.term;
     switch (promise.kind) {
       case 'append':
         this.#appendLeft(node, promise.event, promise.entry);
         return;
       case 'vote':
-        if (node.votes.get(event.term)?.candidate !== promise.event.candidate) {
+        if (!hasLeftTerm && node.votes.get(event.term)?.candidate !== promise.event.candidate) {
           this.#early(
             node,
             `${event.node} votes for ${promise.event.candidate} in term ${event.term} before the vote is on its disk`,
@@ -108,7 +110,7 @@ export class RaftDisk {
         this.#grant(node, promise.event.candidate, promise.event);
         return;
       case 'ask':
-        if (node.votes.get(event.term)?.candidate !== event.node) {
+        if (!hasLeftTerm && node.votes.get(event.term)?.candidate !== event.node) {
           this.#early(
             node,
             `${event.node} campaigns in term ${event.term} before its own vote is on its disk`,
