@@ -132,6 +132,10 @@ export const hardToFind = [
       'old members that are lost as soon as their replacement is confirmed, and for P47m a power loss at the new ones',
   },
   {
+    ids: ['BD07'],
+    needs: 'a snapshot in many chunks and the check `under-load`; a guided hunt generates both',
+  },
+  {
     ids: ['P43'],
     needs: 'a survivor that missed decisions and wins election after election; a scenario shows it',
   },
