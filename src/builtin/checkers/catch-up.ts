@@ -9,10 +9,10 @@ import {
   type Failure,
   type HealthyCluster,
   leaderAndFollower,
+  leaveBehind,
   retentionMax,
   retentionOf,
   runningNodes,
-  serveRound,
   wait,
 } from './healthy-cluster.ts';
 
@@ -47,13 +47,7 @@ async function lostLeader(healthy: HealthyCluster): Promise<string | undefined> 
   const term = leader.status()?.term;
   const leads = (): boolean => leader.status()?.role === 'leader' && leader.status()?.term === term;
 
-  const hadIndex = follower.replica?.status().lastIndex ?? 0;
-  follower.kill('kept');
-  for (let round = 0; round <= retentionOf(leader); round += 1) {
-    await serveRound(healthy, [leader.id]);
-  }
-  const needsSnapshot = (leader.status()?.commitIndex ?? 0) > hadIndex + retentionOf(leader);
-  for (const node of nodes) node.compact();
+  const needsSnapshot = await leaveBehind(healthy, leader, follower);
   await wait(healthy, watchTimeouts);
   const hasStayed = leads();
   await follower.start().catch(() => undefined);

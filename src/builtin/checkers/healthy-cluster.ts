@@ -77,3 +77,18 @@ export async function serveRound(
     }),
   );
 }
+
+/** Kills the follower, writes past the retention limit and compacts all logs. Returns whether the follower now needs a snapshot. */
+export async function leaveBehind(
+  healthy: HealthyCluster,
+  leader: SimNode,
+  follower: SimNode,
+): Promise<boolean> {
+  const hadIndex = follower.replica?.status().lastIndex ?? 0;
+  follower.kill('kept');
+  for (let round = 0; round <= retentionOf(leader); round += 1) {
+    await serveRound(healthy, [leader.id]);
+  }
+  for (const node of runningNodes(healthy)) node.compact();
+  return (leader.status()?.commitIndex ?? 0) > hadIndex + retentionOf(leader);
+}

@@ -11,6 +11,7 @@ import {
   type Failure,
   type HealthyCluster,
   leaderAndFollower,
+  leaveBehind,
   retentionMax,
   retentionOf,
   runningNodes,
@@ -91,12 +92,8 @@ const catchUp: Attempt = async (healthy, leader, follower) => {
     healthy.roles,
   );
   if (!canSpare || retentionOf(leader) > retentionMax) return undefined;
-  follower.kill('kept');
-  for (let round = 0; round <= retentionOf(leader); round += 1) {
-    await serveRound(healthy, [leader.id]);
-  }
+  const needsSnapshot = await leaveBehind(healthy, leader, follower);
   const goal = commitIndexOf(leader);
-  for (const node of others) node.compact();
   await follower.start().catch(() => undefined);
   const hasCaughtUp = await underLoad(
     healthy,
@@ -104,7 +101,7 @@ const catchUp: Attempt = async (healthy, leader, follower) => {
     () => reaches(healthy, follower, goal),
     () => leader.compact(),
   );
-  healthy.noteEvidence();
+  if (needsSnapshot) healthy.noteEvidence();
   if (hasCaughtUp) return undefined;
   return `after ${patience.catchUp} election timeouts, ${follower.id} was at index ${commitIndexOf(follower)}, below index ${goal} that was committed before its restart`;
 };
