@@ -108,7 +108,7 @@ export async function runSimulated(
     watch.violation() ?? crash(run, by, watch) ?? (await afterwards(run.spec ?? spec, run, by));
   const { history, faults, endNs, traceHash, assertions } = run;
   const checked = Object.entries(run.finalChecks ?? {}).map(([name, count]) => [
-    `check-${name}`,
+    `final-check-${name}`,
     count,
   ]);
   const coverage = assertions

@@ -187,7 +187,9 @@ describe('the final checks of a simulated test', () => {
     const small = specOf('raft', allChecks, wholeSeed);
     const counters = async (spec) => {
       const { coverage } = await runSimulated(spec);
-      return Object.fromEntries(allChecks.map((check) => [check, coverage[`check-${check}`]]));
+      return Object.fromEntries(
+        allChecks.map((check) => [check, coverage[`final-check-${check}`]]),
+      );
     };
     const all = (count) => Object.fromEntries(allChecks.map((check) => [check, count]));
     assert.deepEqual(await counters(small), all(1));

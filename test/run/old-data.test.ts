@@ -15,7 +15,7 @@ describe('nodes release old data', function () {
       const spec = JSON.parse(readFileSync(new URL(name, folder), 'utf8'));
       const { verdict, coverage } = await runSimulated(spec);
       assert.notEqual(verdict.kind, 'failed', verdict.explanation);
-      assert.equal(coverage['check-canary'], 1);
+      assert.equal(coverage['final-check-canary'], 1);
       const request = {
         system: spec.system,
         seed: 1,
