@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '#src/builtin/node/client';
-import { Cluster, eventually } from '#test/node/support/cluster';
+import { Cluster, eventually } from '#test/builtin/node/support/cluster';
 
 const entries = Number(process.argv[2] ?? 1_000_000);
 const minutes = Number(process.argv[3] ?? 0);

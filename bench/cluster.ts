@@ -5,7 +5,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { Cluster } from '#test/node/support/cluster';
+import { Cluster } from '#test/builtin/node/support/cluster';
 import { BareDisk } from './cluster/bare-disk.ts';
 import { EtcdNodes } from './cluster/etcd-nodes.ts';
 import { etcdPipe } from './cluster/etcd-pipe.ts';

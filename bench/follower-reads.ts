@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { defaultTiming } from '#src/builtin/consensus/algorithm';
-import { Cluster } from '#test/node/support/cluster';
+import { Cluster } from '#test/builtin/node/support/cluster';
 import { load, type Operation } from './cluster/load.ts';
 import { ownPipe } from './cluster/own-pipe.ts';
 

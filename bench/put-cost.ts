@@ -5,7 +5,7 @@
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
-import { Cluster } from '#test/node/support/cluster';
+import { Cluster } from '#test/builtin/node/support/cluster';
 import { load } from './cluster/load.ts';
 import { ownPipe } from './cluster/own-pipe.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Address } from '#packages/core/address';
 import { freePorts } from '#src/cluster/ports';
-import { eventually } from '#test/node/support/cluster';
+import { eventually } from '#test/builtin/node/support/cluster';
 
 /** Asked over its JSON gateway. */
 async function leads({ host, port }: Address): Promise<boolean> {

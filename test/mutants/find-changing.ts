@@ -4,7 +4,7 @@
  */
 
 import fc from 'fast-check';
-import { type Changing, changingMembers } from '../consensus/support/changing-members.ts';
+import { type Changing, changingMembers } from '../builtin/consensus/support/changing-members.ts';
 
 const [runs = '200', seed = '1', algorithm = 'raft'] = process.argv.slice(2);
 const outcome = fc.check(changingMembers(algorithm as Changing, new Map()), {

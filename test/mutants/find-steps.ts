@@ -3,7 +3,7 @@
  * change: `find-steps.ts RUNS SEED` prints what gave it away as one JSON document.
  */
 
-import { playSteps } from '../consensus/support/paxos-steps.ts';
+import { playSteps } from '../builtin/consensus/support/paxos-steps.ts';
 
 const [runs, first] = [process.argv[2] ?? 400, process.argv[3] ?? 1].map(Number) as [
   number,

@@ -8,7 +8,7 @@ import type { Call, Connection } from '#packages/core/client/connection';
 import { connect } from '#src/builtin/node/client';
 import { decodeLog } from '#src/builtin/node/wal-format';
 import { freePorts } from '#src/cluster/ports';
-import { Cluster, eventually } from '#test/node/support/cluster';
+import { Cluster, eventually } from '#test/builtin/node/support/cluster';
 import { skip } from '#test/support/skip';
 
 const write = (key: string, value: unknown): Call => ({ f: 'write', key, value });

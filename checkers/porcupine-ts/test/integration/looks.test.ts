@@ -1,10 +1,10 @@
 /** How much is done between two looks at the clock: counted, as busy machines make times mean little. */
 
 import assert from 'node:assert/strict';
-import { casRegister, check, type Model, type Operation } from '../src/index.ts';
-import { large } from './oracle/large.ts';
-import { random } from './oracle/random.ts';
-import { registerHistory } from './support/generated.ts';
+import { casRegister, check, type Model, type Operation } from '../../src/index.ts';
+import { large } from '../oracle/large.ts';
+import { random } from '../oracle/random.ts';
+import { registerHistory } from '../support/generated.ts';
 
 type AnyModel = Model<unknown, unknown, unknown>;
 

@@ -1,9 +1,9 @@
 /** Traces of whole test clusters with crashes, recorded once. */
 
 import type { Traced } from '#src/builtin/consensus/invariants/index';
-import { Clients } from '#test/consensus/support/clients';
-import { Cluster } from '#test/consensus/support/cluster';
-import { Watch } from '#test/consensus/support/watch';
+import { Clients } from '#test/builtin/consensus/support/clients';
+import { Cluster } from '#test/builtin/consensus/support/cluster';
+import { Watch } from '#test/builtin/consensus/support/watch';
 
 export const members = ['n1', 'n2', 'n3'];
 

@@ -6,7 +6,7 @@ import { catalogue, corners, createCoverage } from '#src/builtin/consensus/invar
 import { members, recordedTrace } from './support/recorded.ts';
 import { PaxosScript, RaftScript } from './support/script.ts';
 
-const page = readFileSync(new URL('../../../docs/invariants.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/invariants.md', import.meta.url), 'utf8');
 const tests = [...algorithms.values()]
   .filter(traceKindOf)
   .map(({ name }) => readFileSync(new URL(`./${name}.test.ts`, import.meta.url), 'utf8'));

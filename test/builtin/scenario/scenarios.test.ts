@@ -13,7 +13,7 @@ import { parseScenario } from '#src/builtin/scenario/parse';
 import { playScenario } from '#src/builtin/scenario/play';
 import { hasTraits, scenarioSystems, systemsWith } from '#src/builtin/scenario/systems';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const files = globSync('examples/scenarios/*.yaml', { cwd: root }).sort();
 
 const play = (text: string) => playScenario(parseScenario('test.yaml', text));

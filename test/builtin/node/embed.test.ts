@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connectTo, type EmbeddedNode, type NodeOptions, startNode } from 'dissent/state-machine';
 import { freePorts } from '#src/cluster/ports';
-import { createChat } from '../../examples/machines/chat.ts';
+import { createChat } from '../../../examples/machines/chat.ts';
 
 describe('nodes in a program of its own', () => {
   let folder: string;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { changingMembers } from './support/changing-members.ts';
+import { changingMembers } from '../../builtin/consensus/support/changing-members.ts';
 
 const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 80);
 const seed = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 20262);

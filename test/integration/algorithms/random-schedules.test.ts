@@ -6,10 +6,10 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { algorithmNamed } from '#src/builtin/consensus/algorithms';
-import { asList, Clients } from './support/clients.ts';
-import { Cluster, calm, testTiming } from './support/cluster.ts';
-import { faultPhaseMs, type Plan, plans, schedule } from './support/plan.ts';
-import { Watch } from './support/watch.ts';
+import { asList, Clients } from '../../builtin/consensus/support/clients.ts';
+import { Cluster, calm, testTiming } from '../../builtin/consensus/support/cluster.ts';
+import { faultPhaseMs, type Plan, plans, schedule } from '../../builtin/consensus/support/plan.ts';
+import { Watch } from '../../builtin/consensus/support/watch.ts';
 
 const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 120);
 const seed = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 20261);
