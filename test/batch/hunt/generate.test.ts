@@ -1,6 +1,8 @@
 /** What seeds generate for external systems, and from a partial request. */
 
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
+import { drawDenseTest } from '#src/batch/hunt/builtin/dense';
 import { drawTest, strategyOf } from '#src/batch/hunt/strategies';
 import { loadSystemFile } from '#src/run/spec/system-files';
 import { systems } from '#src/systems/index';
@@ -32,6 +34,16 @@ describe('the tests of a hunt', () => {
       );
     });
   }
+
+  it('are sometimes dense for a simulated built-in algorithm, unless its options are fixed', () => {
+    const isDense = (subject) => (spec) =>
+      isDeepStrictEqual(spec, drawDenseTest(subject, spec.seed));
+    const dense = testsOf('sim', { system: 'raft' }).filter(isDense({ system: 'raft' }));
+    assert.ok(dense.length > 4 && dense.length < 20);
+    assert.ok(dense.some(({ schedule }) => schedule.some(({ on }) => on?.event !== undefined)));
+    const fixed = { system: 'raft', systemOptions: { pieceSize: 5000 } };
+    assert.ok(testsOf('sim', fixed).every(({ systemOptions }) => systemOptions.pieceSize === 5000));
+  });
 
   it('cut links only in the way that the system supports', () => {
     const subject = { system: 'maelstrom', systemOptions: { bin: './node' } };

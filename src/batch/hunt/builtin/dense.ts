@@ -32,19 +32,19 @@ function withSmallLogs(spec: TestSpec, random: Random): TestSpec {
   return { ...spec, systemOptions: { ...options, ...Object.fromEntries(caps) } };
 }
 
-/** `chooseTrigger` names an event that earlier tests have reached. */
+/** `chooseTrigger` names an event that earlier tests have reached. Without it, any event of the algorithm may be a trigger. */
 export function drawDenseTest(
   subject: HuntSubject,
   seed: number,
-  chooseTrigger: (random: Random) => Trigger | undefined,
+  chooseTrigger?: (random: Random) => Trigger | undefined,
 ): TestSpec {
   const random = independentStream(seed, 'dense');
   const plain = withSmallLogs(drawUnsizedTest(subject, seed), random);
   const whole = faultSpace(subject, plain);
   const space = { ...whole, faults: someFaults(random, whole.faults) };
-  const triggers = Array.from({ length: random.below(5) }, () => chooseTrigger(random)).filter(
-    (on) => on !== undefined,
-  );
+  const triggers = Array.from({ length: random.below(5) }, () =>
+    chooseTrigger ? chooseTrigger(random) : pick(random, whole.triggers),
+  ).filter((on) => on !== undefined);
   const requestsPerTimeout = pick(random, [2, 6]);
   const test = {
     ...plain,

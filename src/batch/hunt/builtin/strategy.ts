@@ -1,14 +1,24 @@
 /** The strategy for built-in algorithms in simulation. */
 
+import { independentStream } from '#packages/core/random/random';
+import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimulatedStrategy } from '../generate/strategy.ts';
+import type { HuntSubject } from '../subject.ts';
 import { drawDenseTest } from './dense.ts';
 import { defaultKinds, drawBuiltinTest, faultSpace, hasRandomOptions } from './draw.ts';
 import { isSmall, withNewFinalChecks, withSmallRetention } from './draw-final-checks.ts';
 
+/** One test in four is dense, as for other systems. Its small limits need options that the user has left to the hunt. */
+function generate(subject: HuntSubject, seed: number): TestSpec {
+  const isDense =
+    hasRandomOptions(subject) && independentStream(seed, 'schedule-style').below(4) === 0;
+  return isDense ? drawDenseTest(subject, seed) : drawBuiltinTest(subject, seed);
+}
+
 export const builtinStrategy: SimulatedStrategy = {
   faultWorld: 'sim',
   defaultKinds,
-  generate: drawBuiltinTest,
+  generate,
   faultSpace,
   isCostly: false,
   tuning: (subject) =>

@@ -51,6 +51,9 @@ export function drawDenseSchedule(
         : { at, target: pick(random, ['leader', 'leader', 'follower', 'one']) };
     entries.push(...drawReaction(random, anchor, space).map((one) => overlapped(random, one)));
   }
-  const schedule = inTimeOrder(entries.filter(({ at }) => at < endMs));
+  const schedule = inTimeOrder(entries.filter(({ at }) => at < endMs)).map((entry) => ({
+    ...entry,
+    for: Math.min(entry.for, endMs - entry.at),
+  }));
   return { time: endMs / 1000, schedule: [...entriesOf(validateSchedule(schedule, { nodes }))] };
 }
