@@ -21,14 +21,15 @@ export async function systemsGiven(
   const names: string[] = [];
   for (const one of given) {
     const name = await systemGiven(one, machine);
-    const file = systems.get(name)?.file;
-    const earlier = files.get(name);
+    const [system = ''] = name.split(':', 1);
+    const file = systems.get(system)?.file;
+    const earlier = files.get(system);
     if (earlier !== undefined && earlier !== file) {
       throw new BadInput(
-        `${earlier} and ${file} both call their system "${name}".\nnext: change \`name\` in one of them`,
+        `${earlier} and ${file} both call their system "${system}".\nnext: change \`name\` in one of them`,
       );
     }
-    files.set(name, file);
+    files.set(system, file);
     names.push(name);
   }
   return names;

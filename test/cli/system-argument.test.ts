@@ -7,6 +7,11 @@ import { join } from 'node:path';
 import { systemsGiven } from '#src/batch/system-argument';
 
 describe('systems on a command line', () => {
+  it('may be a file with options', async () => {
+    const file = 'examples/systems/kv.yaml';
+    assert.deepEqual(await systemsGiven([file, `${file}:bug=a.js`]), ['kv', 'kv:bug=a.js']);
+  });
+
   it('are refused when two files call theirs by one name', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-systems-'));
     const files = ['old.yaml', 'new.yaml'].map((name) => join(folder, name));

@@ -32,14 +32,16 @@ export async function loadMachineFile(path: string, algorithm: string): Promise<
   throw new BadInput(`--machine ${path}: ${algorithm} replicates no machine; allowed: ${allowed}`);
 }
 
-/** The name of a system. A file such as `./mine.ts` is loaded first. Throws BadInput for a missing file, or one of another type. */
+/** The name of a system, with its options. A file such as `./mine.ts` is loaded first. Throws BadInput for a missing file, or one of another type. */
 export async function systemNamed(given: string): Promise<string> {
   // An option of a known system may name a script too: `maelstrom:bin=./node.js`.
-  if (systems.has(given.replace(/:[\w-]+=.*/s, ''))) return given;
-  if (isSystemFile(given)) {
-    if (existsSync(given)) return loadSystemFile(given);
+  const bare = given.replace(/:[\w-]+=.*/s, '');
+  if (systems.has(bare)) return given;
+  const file = isSystemFile(bare) && !existsSync(given) ? bare : given;
+  if (isSystemFile(file)) {
+    if (existsSync(file)) return (await loadSystemFile(file)) + given.slice(file.length);
     throw new BadInput(
-      `cannot load the system ${given}: there is no such file.\nnext: \`npx dissent init\``,
+      `cannot load the system ${file}: there is no such file.\nnext: \`npx dissent init\``,
     );
   }
   // Anything else is a name, perhaps with options (`raft:reads=lease`), or the folder of a stored run.
