@@ -39,14 +39,14 @@ async function bareEtcd(): Promise<number> {
 
 await using postgres = await startPostgres(store.path);
 const etcd = { system: 'etcd', nodes: 3, clients: 32 };
-// etcd's own default, as in the baseline.
-const systemOptions = { snapshotCount: 100_000 };
+// etcd's own default and no polling of its metrics, as in the baseline.
+const systemOptions = { snapshotCount: 100_000, metrics: false };
 const puts = { readShare: 0, cas: false, activeKeys: 100 };
 const keys = 100;
 const subjects: Readonly<Record<string, () => Promise<number>>> = {
   'etcd, puts, baseline': bareEtcd,
   'etcd, puts, Dissent': () => tested({ ...etcd, systemOptions, workloadOptions: puts }),
-  'etcd, list-append, Dissent': () => tested({ ...etcd, workload: 'list-append' }),
+  'etcd, list-append, Dissent': () => tested({ ...etcd, systemOptions, workload: 'list-append' }),
   'PostgreSQL, list-append, pgbench': () => pgbench(postgres.url, { clients: 8, keys, seconds }),
   'PostgreSQL, list-append, Dissent': () =>
     tested({

@@ -2,8 +2,8 @@
  * etcd, through the public adapter interface only.
  *
  *     read, write, cas     a range, a put (of null: a delete), a put if the value is the expected one
- *     update               read the keys, put the new values if none of the keys was written meanwhile; else again
- *     acquire, release     a key that is bound to a lease of the client, and goes with it
+ *     update               read the keys, put the new values if no key has changed, and otherwise retry
+ *     acquire, release     a key that is attached to the client's lease
  */
 
 import type { Address, At, Client, Status, System } from '../../adapter/system.ts';
@@ -19,14 +19,14 @@ interface MemberStatus {
   readonly raftTerm: string;
   readonly raftIndex: string;
 }
-/** Without a TTL the lease is over. */
+/** An expired lease has no TTL. */
 interface KeptAlive {
   readonly result?: { readonly TTL?: string };
 }
 interface Members {
   readonly members: readonly {
     readonly ID: string;
-    /** Left out until it has started. */
+    /** Omitted until the member has started. */
     readonly name?: string;
     readonly peerURLs: readonly string[];
   }[];
@@ -34,7 +34,7 @@ interface Members {
 
 const isMissing = (key: string) => ({ key: base64(key), target: 'VERSION', version: 0 });
 
-/** Gives the lease of a client, which lives on from every time that it is asked for. */
+/** Returns a function that renews the client's lease, or grants a new one if it has expired. */
 function leaseOf(address: Address, ttlSeconds: number, signal: AbortSignal): () => Promise<string> {
   let lease: string | undefined;
   const isAlive = async (ID: string): Promise<boolean> => {
@@ -61,13 +61,13 @@ function transactionsOf(send: Send, isSerializable: boolean) {
     revision = Number(committed.header.revision);
     return committed;
   };
-  /** All of them at one moment. */
+  /** Reads the keys atomically. */
   const pairsAt = async (keys: readonly string[]): Promise<readonly (Pair | undefined)[]> => {
     const success = keys.map((key) => getting(key, isSerializable));
     // etcd serves a transaction without any request locally, too.
     if (!isSerializable && keys.length > 0) return pairsIn(await commit([], success));
     revision = undefined;
-    // A node without a leader can still say what it has.
+    // A member without a leader still serves its local state.
     return pairsIn(await send({ success }, true));
   };
   return { commit, pairsAt, revision: () => revision };
@@ -123,7 +123,7 @@ function connect(address: Address, at: At): Client {
   };
 }
 
-/** Of a metric in Prometheus' text format, over all labels. */
+/** Sums a metric in Prometheus' text format over all labels. */
 const sumOf = (metrics: string, name: string): number =>
   [...metrics.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'gm'))].reduce(
     (sum, [, value]) => sum + Number(value),
@@ -148,6 +148,7 @@ const metricsTimeoutMs = 350;
 /** A busy etcd is slow to render its metrics, which must not hide who leads. It does not count messages. */
 async function countersOf({ host, port }: Address): Promise<Pick<Status, 'counters'>> {
   const metrics = await fetch(`http://${host}:${port}/metrics`, {
+    headers: { 'accept-encoding': 'identity' },
     signal: AbortSignal.timeout(metricsTimeoutMs),
   })
     .then((response) => response.text())
@@ -162,11 +163,11 @@ async function countersOf({ host, port }: Address): Promise<Pick<Status, 'counte
   };
 }
 
-async function leads({ node, listen: { client }, isSimulated }: At): Promise<Status> {
+async function leads({ node, listen: { client }, options, isSimulated }: At): Promise<Status> {
   const [status, counters] = await Promise.all([
     ask<MemberStatus>(client, 'maintenance/status'),
     // Rendering the metrics would take most of the CPU time of a simulation.
-    isSimulated ? {} : countersOf(client),
+    isSimulated || options['metrics'] === false ? {} : countersOf(client),
   ]);
   const leader = await nameOf(status.leader, client);
   return {
@@ -190,7 +191,7 @@ async function add(at: At, [first]: readonly At[]): Promise<void> {
   if (first === undefined) throw new Error('no member runs');
   const url = peerUrlOf(at, at.node);
   const isKnown = (await membersOf(first)).some(({ peerURLs }) => peerURLs.includes(url));
-  // It has to be known before it starts.
+  // A member must be added before it starts.
   if (!isKnown) await ask(first.listen.client, 'cluster/member/add', { peerURLs: [url] });
 }
 
@@ -240,7 +241,7 @@ export const adapter: System = {
   name: 'etcd',
   summary: 'etcd 3.4 or newer; linearizable or serializable reads',
   options: {
-    /** Serializable ones are answered by a node from what it has, which may be old. */
+    /** A member serves serializable reads from its local state, which may be stale. */
     reads: ['linearizable', 'serializable'],
     heartbeatMs: 50,
     electionTimeoutMs: 300,
@@ -250,8 +251,10 @@ export const adapter: System = {
     snapshotCount: 1000,
     /** How long old revisions are kept; 0 keeps them all. */
     compactionMs: 0,
-    /** How long a client that is gone keeps its locks. */
+    /** How long the locks of a disconnected client last. */
     leaseSeconds: 60,
+    /** Polls `/metrics` for the cost per operation. Each response costs a member as much CPU time as dozens of operations. */
+    metrics: true,
   },
   checkOptions: ({ heartbeatMs, electionTimeoutMs, compactionMs }) => ({
     ...(Number(compactionMs) >= 0 ? {} : { compactionMs: 'must not be negative' }),
@@ -262,7 +265,7 @@ export const adapter: System = {
       ? {}
       : { electionTimeoutMs: `must be at least ${heartbeatsPerTimeout} times heartbeatMs` }),
   }),
-  // etcd leaves no choice about this.
+  // etcd always enables it.
   settings: { checkQuorum: true },
   flags: [
     {
@@ -308,6 +311,7 @@ export const adapter: System = {
       snapshotCount: [20, 1000, 100_000],
       compactionMs: [0, 200, 500, 2000],
       leaseSeconds: [3600],
+      metrics: [false],
     },
     time: 30,
   },

@@ -3,7 +3,7 @@
 import { Agent, request } from 'node:http';
 import { type Address, refused } from '../../adapter/system.ts';
 
-/** Errors that come before anything is proposed, or of a proposal that was not taken. Whoever waits for one that was may be told anything. */
+/** Errors that mean that nothing was proposed. After any other error, the request may still commit. */
 const definite: ReadonlySet<string> = new Set([
   'etcdserver: no leader',
   'etcdserver: not capable',
@@ -19,7 +19,7 @@ const definite: ReadonlySet<string> = new Set([
 export const errorOf = (message: string): Error =>
   definite.has(message) ? refused(message) : new Error(message);
 
-/** 64-bit numbers are texts, and what is 0 or empty is left out. */
+/** 64-bit integers are strings, and fields that are 0 or empty are omitted. */
 export interface Pair {
   readonly value?: string;
   readonly mod_revision: string;
@@ -30,7 +30,10 @@ interface Range {
 export interface Committed {
   readonly header: { readonly revision: string };
   readonly succeeded?: boolean;
-  readonly responses?: readonly { readonly response_range?: Range }[];
+  readonly responses?: readonly {
+    readonly response_range?: Range;
+    readonly response_delete_range?: { readonly deleted?: string };
+  }[];
 }
 
 export const base64 = (text: string): string => Buffer.from(text).toString('base64');

@@ -32,7 +32,14 @@ const pair: Message = { mod_revision: [3, 'int'], value: [5, 'bytes'] };
 export const txnResponse: Message = {
   header: [1, { revision: [3, 'int'] }],
   succeeded: [2, 'bool'],
-  responses: [3, { response_range: [1, { kvs: [2, pair, true] }] }, true],
+  responses: [
+    3,
+    {
+      response_range: [1, { kvs: [2, pair, true] }],
+      response_delete_range: [3, { deleted: [2, 'int'] }],
+    },
+    true,
+  ],
 };
 
 const wireTypes = { varint: 0, delimited: 2 } as const;

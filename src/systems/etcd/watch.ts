@@ -7,17 +7,8 @@ import {
   type WorkloadClient,
   watchClient,
 } from '../../adapter/system.ts';
-import {
-  ask,
-  base64,
-  type Committed,
-  getting,
-  needsLeader,
-  type Pair,
-  pairsIn,
-  putting,
-  valueIn,
-} from './gateway.ts';
+import { base64, getting, type Pair, pairsIn, putting, valueIn } from './gateway.ts';
+import { senderTo } from './transactions.ts';
 
 interface Message {
   readonly error?: { readonly message?: string };
@@ -29,11 +20,6 @@ interface Message {
     readonly compact_revision?: string;
     readonly events?: readonly { readonly type?: string; readonly kv: Pair & { key: string } }[];
   };
-}
-
-interface Written {
-  readonly header: Committed['header'];
-  readonly responses: readonly { readonly response_delete_range?: { readonly deleted?: string } }[];
 }
 
 const valueAt = (pair: Pair | undefined) => valueIn(pair) as number | null;
@@ -82,15 +68,15 @@ async function* stream(
   }
 }
 
-export const watch: Connect<WorkloadClient<'watch'>> = (address, { options }, { prefix }) => {
+export const watch: Connect<WorkloadClient<'watch'>> = (address, at, { prefix }) => {
   const closing = new AbortController();
   const { signal } = closing;
-  const isSerializable = options['reads'] === 'serializable';
-  const commit = <T>(success: readonly object[]): Promise<T> =>
-    ask<T>(address, 'kv/txn', { success }, { headers: needsLeader, signal });
+  const isSerializable = at.options['reads'] === 'serializable';
+  const send = senderTo(address, at, signal);
+  const commit = (success: readonly object[]) => send({ success });
   return watchClient({
     async write(changes) {
-      const { header, responses } = await commit<Written>(
+      const { header, responses = [] } = await commit(
         Object.entries(changes).map(([key, value]) => putting(`${prefix}/${key}`, value)),
       );
       const hasChanged = responses.some(
@@ -100,7 +86,7 @@ export const watch: Connect<WorkloadClient<'watch'>> = (address, { options }, { 
     },
     async read(keys) {
       const ranges = keys.map((key) => getting(`${prefix}/${key}`, isSerializable));
-      const committed = await commit<Committed>(ranges);
+      const committed = await commit(ranges);
       const pairs = pairsIn(committed);
       return {
         revision: Number(committed.header.revision),
