@@ -114,6 +114,7 @@ describe('swarm tests', () => {
         },
         'a disk error': ({ schedule }) => schedule.some(({ fault }) => fault['mode'] === 'error'),
         'a log trigger': ({ schedule }) => schedule.some(({ on }) => on?.log !== undefined),
+        'a disk trigger': ({ schedule }) => schedule.some(({ on }) => on?.disk !== undefined),
         'one node': ({ nodes }) => nodes === 1,
         'a low rate': ({ rate }) => rate <= 20,
         'a closed loop': ({ closedLoop }) => closedLoop === true,
@@ -126,10 +127,16 @@ describe('swarm tests', () => {
     });
 
     it('combine the features of each focus within any eight seeds', () => {
+      const repeats = ({ schedule }, pattern) =>
+        schedule.some(({ fault }) => fault['pattern'] === pattern);
       const has = ({ schedule }, mode) => schedule.some(({ fault }) => fault['mode'] === mode);
       const foci = {
         durability: (spec) => spec.nodes === 1 && has(spec, 'slow') && spec.schedule.some(isCrash),
         'catch-up': (spec) => spec.nodes === 5 && spec.rate <= 20 && spec.schedule.some(isCrash),
+        'a crash loop under full load': (spec) =>
+          spec.closedLoop && spec.nodes === 3 && repeats(spec, 'loop'),
+        'a crash of all nodes': ({ schedule }) =>
+          schedule.some((one) => isCrash(one) && one.target === 'all'),
         races: (spec) => spec.closedLoop && !kindsIn([spec]).has('disk'),
         'disk errors': (spec) => has(spec, 'error'),
       };
@@ -140,11 +147,30 @@ describe('swarm tests', () => {
       }
     });
 
-    it('isolate a node of three for longer than an election within any eight seeds', () => {
+    it('isolate a node of three for longer than an election within any nine seeds', () => {
       const isolates = ({ fault, for: ms }) => fault['shape'] === 'isolate' && ms >= 1000;
       const fits = ({ nodes, schedule }) => nodes === 3 && schedule.filter(isolates).length > 2;
       const all = tests({ system: 'etcd' }, 24);
-      for (let from = 0; from < 16; from += 1) assert.ok(all.slice(from, from + 8).some(fits));
+      for (let from = 0; from < 16; from += 1) assert.ok(all.slice(from, from + 9).some(fits));
+    });
+
+    it('let a node fall far behind at full load and default thresholds within any nine seeds', () => {
+      const fits = ({ closedLoop, schedule, systemOptions }) =>
+        closedLoop &&
+        schedule.some(({ fault, for: ms }) => fault['shape'] === 'isolate' && ms >= 15_000) &&
+        systemOptions.snapshotCount === 1000 &&
+        systemOptions.compactionMs === 0 &&
+        systemOptions.leaseSeconds === 3600;
+      const all = tests({ system: 'etcd' }, 36);
+      for (let from = 0; from < 28; from += 1) assert.ok(all.slice(from, from + 9).some(fits));
+    });
+
+    it('retire keys only as early as the final reads can afford', () => {
+      for (const { nodes, rate, closedLoop, workloadOptions } of specs) {
+        const keysPerSecond =
+          (closedLoop ? 1000 : rate) / Number(workloadOptions['operationsPerKey']);
+        assert.ok(nodes * keysPerSecond <= 200);
+      }
     });
 
     it('give disk errors to a minority at most', () => {

@@ -2,6 +2,7 @@
 
 import { faults, isOffered, maintenance, shippedKinds } from '#nemesis/index';
 import { pick, type Random } from '#packages/core/random/random';
+import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
 import { known } from '../../../run/spec/known.ts';
@@ -71,10 +72,18 @@ export function omittedKinds(
   );
 }
 
-/** The user's options, and a random value for each other option that may vary. */
-export const variedOptions = (subject: HuntSubject, space: HuntSpace, random: Random) => ({
-  ...Object.fromEntries(
-    Object.entries(space.options ?? {}).map(([name, values]) => [name, pick(random, values)]),
-  ),
-  ...subject.systemOptions,
-});
+/** The user's options, and a value for each other option that may vary. With `prefersDefaults`, that is its default if it is listed. */
+export function variedOptions(
+  subject: HuntSubject,
+  space: HuntSpace,
+  random: Random,
+  prefersDefaults = false,
+): Options {
+  const adapter = adapterOf(subject.system);
+  const defaults = prefersDefaults && adapter ? defaultOptions(adapter) : {};
+  const varied = Object.entries(space.options ?? {}).map(([name, values]) => [
+    name,
+    values.find((value) => value === defaults[name]) ?? pick(random, values),
+  ]);
+  return { ...Object.fromEntries(varied), ...subject.systemOptions };
+}

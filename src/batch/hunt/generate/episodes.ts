@@ -2,13 +2,16 @@
  * Episodes: short sequences of faults that share a cause of bugs in storage and recovery. A swarm test strings several together.
  *
  *     crashes              -xx--x---xxx-      restarts in quick succession
- *     crash-on-slow-disk   -~~~~xx-~~~xx      a crash while syncs are pending
+ *     crash loop           -x-x-x-x-x-x-      of one node, while the others serve
+ *     crash on slow disk   -~~~~xx-~~~xx      a crash while syncs are pending
  *     staggered            -xxxxxxxxxxx-      one node stays down
  *                          ---xx---xxxxxx     while others restart
- *     maintenance-crash    -mmmmxxmm----      a crash during or just after maintenance
+ *     maintenance crash    -mmmmxxmm----      a crash during or just after maintenance
+ *     long outage          -////////----      one node falls far behind
  */
 
 import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import type { FaultSpace } from './reactions.ts';
@@ -18,7 +21,7 @@ export interface Episode {
   /** Whether the space has the faults and nodes that it needs. */
   fits(space: FaultSpace): boolean;
   /** Its entries, from time 0. */
-  generate(random: Random, space: FaultSpace): readonly ScheduleEntry[];
+  generate(random: Random, space: FaultSpace, testMs: number): readonly ScheduleEntry[];
 }
 
 export const allows = ({ faults }: FaultSpace, kind: string): boolean =>
@@ -44,12 +47,27 @@ export const crashes: Episode = {
   generate(random, space) {
     const { t } = space;
     let at = 0;
-    return Array.from({ length: 1 + random.below(4) }, () => {
-      const target = pick(random, ['leader', 'leader', 'one', 'one', 'majority', 'all']);
+    // Without replacement, because a test of a slow system has only a dozen crashes.
+    const targets = shuffle(random, ['leader', 'one', 'majority', 'all', 'all']);
+    return targets.slice(0, between(random, 2, 5)).map((target) => {
       const entry = { at, for: logUniform(random, 10, 2 * t), fault: crash(random, space), target };
       at += entry.for + logUniform(random, t / 4, 3 * t);
       return entry;
     });
+  },
+};
+
+/** The others keep serving, so every crash interrupts a node under full load, or while it catches up. */
+export const crashLoop: Episode = {
+  fits: (space) => allows(space, 'kill') && space.nodes.length > 2,
+  generate(random, { t }) {
+    const fault = {
+      kind: 'kill',
+      pattern: 'loop',
+      downMs: 10,
+      upMs: logUniform(random, t / 4, 1.5 * t),
+    };
+    return [{ at: 0, for: between(random, 6 * t, 12 * t), fault, target: 'follower' }];
   },
 };
 
@@ -67,33 +85,46 @@ export const crashOnSlowDisk: Episode = {
   },
 };
 
+/** Each restart waits for the previous one, however long a node needs to start. Whichever node leads afterwards has caught up itself. */
+function rollingRestart(random: Random, { t, nodes }: FaultSpace): readonly ScheduleEntry[] {
+  const pauses = { downMs: between(random, t / 8, t / 2), upMs: between(random, t / 2, t) };
+  const rollingMs = nodes.length * between(random, 2 * t, 3 * t);
+  return [
+    {
+      at: t,
+      for: rollingMs,
+      fault: { kind: 'kill', pattern: 'rolling', ...pauses },
+      target: 'all',
+    },
+    { at: rollingMs + 3 * t, for: 2 * t, fault: { kind: 'kill' }, target: 'leader' },
+  ];
+}
+
+function someRestarts(random: Random, space: FaultSpace, others: readonly string[]) {
+  const { t } = space;
+  let endMs = 0;
+  return Array.from({ length: 1 + random.below(3) }, (): ScheduleEntry => {
+    const at = endMs + between(random, t / 2, 3.5 * t);
+    const target = random.below(2) === 0 ? 'leader' : pick(random, others);
+    const entry = { at, for: between(random, t / 4, 3 * t), fault: crash(random, space), target };
+    endMs = at + entry.for;
+    return entry;
+  });
+}
+
 /** The absent node returns to peers whose logs, terms and caches have all changed. */
 export const staggered: Episode = {
   fits: (space) => canCrash(space) && space.nodes.length > 2,
   generate(random, space) {
     const { t } = space;
     const [absent = '', ...others] = shuffle(random, space.nodes);
-    // After a rolling restart, whichever node leads next has recovered and caught up itself.
-    const isRolling = random.below(3) > 0;
-    const anyOther = (): string => (random.below(2) === 0 ? 'leader' : pick(random, others));
-    const targets = isRolling
-      ? [...others, 'leader']
-      : Array.from({ length: 1 + random.below(3) }, anyOther);
-    const mostMs = isRolling ? t : 3 * t;
-    let endMs = 0;
-    const restarts = targets.map((target) => {
-      const at = endMs + between(random, t / 2, t / 2 + mostMs);
-      const entry = {
-        at,
-        for: between(random, t / 4, mostMs),
-        fault: crash(random, space),
-        target,
-      };
-      endMs = at + entry.for;
-      return entry;
-    });
+    const isRolling = allows(space, 'kill') && random.below(3) > 0;
+    const restarts = isRolling
+      ? rollingRestart(random, space)
+      : someRestarts(random, space, others);
+    const endMs = Math.max(...restarts.map((one) => one.at + one.for));
     // It returns during the last restart, or after it.
-    const downMs = between(random, restarts.at(-1)?.at ?? 0, endMs + 2 * t);
+    const downMs = between(random, endMs - t, endMs + 2 * t);
     const outage = { at: 0, for: downMs, fault: crash(random, space), target: absent };
     if (random.below(3) > 0) return [outage, ...restarts];
     // What it has just received may not be durable yet.
@@ -109,12 +140,26 @@ export const maintenanceCrash: Episode = {
     const { t } = space;
     const target = stableTarget(random, space);
     const at = between(random, t / 2, 2 * t);
-    const fault = { kind: 'maintenance', ...(random.below(3) > 0 && { everyMs: 1 }) };
+    const isRepeated = random.below(3) > 0;
+    const fault = { kind: 'maintenance', ...(isRepeated && { everyMs: 1 }) };
+    // Maintenance usually ends by renaming a new file over an old one.
+    const on = space.triggers.find(({ disk }) => disk === 'rename');
+    const anchor =
+      on && isRepeated && random.below(2) === 0
+        ? { at, on, target: triggerTarget }
+        : { at, target };
     return [
       { at: 0, for: at + t, fault, target },
-      { at, for: logUniform(random, 10, t), fault: crash(random, space), target },
+      { ...anchor, for: logUniform(random, 10, t), fault: crash(random, space) },
     ];
   },
+};
+
+const isolate: FaultSpec = {
+  kind: 'partition',
+  shape: 'isolate',
+  direction: 'both',
+  style: 'drop',
 };
 
 /** The isolated node keeps serving its clients while the others elect a leader. It may also lead other groups than the one that Dissent sees. */
@@ -124,14 +169,36 @@ export const isolation: Episode = {
     {
       at: 0,
       for: between(random, 2 * t, 4 * t),
-      fault: { kind: 'partition', shape: 'isolate', direction: 'both', style: 'drop' },
+      fault: isolate,
       target: pick(random, ['leader', 'one']),
     },
   ],
 };
 
+/** The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and its clients stay connected. */
+export const longOutage: Episode = {
+  fits: isolation.fits,
+  generate(random, space, testMs) {
+    const [absent = '', ...others] = shuffle(random, space.nodes);
+    const outage = {
+      at: 0,
+      for: between(random, testMs / 2, 0.7 * testMs),
+      fault: isolate,
+      target: absent,
+    };
+    if (!canCrash(space) || random.below(3) === 0) return [outage];
+    // A restarted node has only the log since its last snapshot, however much it retained in memory.
+    const at = Math.round(0.8 * outage.for);
+    return [
+      outage,
+      ...others.map((target) => ({ at, for: 10, fault: crash(random, space), target })),
+    ];
+  },
+};
+
 export const crashEpisodes: readonly Episode[] = [
   crashes,
+  crashLoop,
   crashOnSlowDisk,
   staggered,
   maintenanceCrash,

@@ -5,9 +5,11 @@
 
 import {
   crashes,
+  crashLoop,
   crashOnSlowDisk,
   type Episode,
   isolation,
+  longOutage,
   maintenanceCrash,
   staggered,
 } from './episodes.ts';
@@ -16,12 +18,15 @@ import {
 export interface Focus {
   /** The fault kinds that the system must tolerate; of an inner list, any one. */
   readonly needs?: readonly (readonly string[])[];
+  readonly needsReplicas?: true;
   /** Most episodes of the test are one of these. An empty list means few faults. */
   readonly episodes?: readonly Episode[];
-  /** `replicated`: the smallest that survives the loss of a node. */
+  /** `replicated`: the smallest that survives the loss of a node, if there is one. */
   readonly size?: 'smallest' | 'replicated' | 'largest';
   readonly pace?: 'low' | 'steady' | 'closed';
   readonly hasShortKeys?: true;
+  /** Options keep their defaults, so that their thresholds decide how a node catches up. */
+  readonly hasDefaultOptions?: true;
   /** `default`: the system's own default, whose final reads show a loss. `sensitive`: one that reveals most bugs. */
   readonly workload?: 'default' | 'sensitive';
   /** `faulty`: the test may have disk faults. `errors`: it ends with some. `plain`: it runs without the slower file system that injects them. */
@@ -30,7 +35,18 @@ export interface Focus {
 
 const crash = ['kill', 'power-loss'];
 
+/** The default seed, 1, starts with the second. */
 const foci: Readonly<Record<string, Focus>> = {
+  anything: {},
+  // The more entries a node applies, the likelier a crash falls between two of its writes.
+  recovery: {
+    needs: [crash],
+    episodes: [crashes, crashLoop],
+    size: 'replicated',
+    pace: 'closed',
+    hasShortKeys: true,
+    workload: 'default',
+  },
   // Replication hides a node's missing sync.
   durability: {
     needs: [crash, ['disk']],
@@ -41,16 +57,6 @@ const foci: Readonly<Record<string, Focus>> = {
     workload: 'default',
     disks: 'faulty',
   },
-  // The others must keep a quorum while one node is absent and another restarts.
-  catchUp: {
-    needs: [crash],
-    episodes: [staggered],
-    size: 'largest',
-    pace: 'low',
-    hasShortKeys: true,
-    workload: 'default',
-    disks: 'plain',
-  },
   races: {
     episodes: [],
     size: 'smallest',
@@ -59,30 +65,53 @@ const foci: Readonly<Record<string, Focus>> = {
     workload: 'sensitive',
     disks: 'plain',
   },
+  // The others must keep a quorum while one node is absent and another restarts.
+  logCatchUp: {
+    needs: [crash],
+    needsReplicas: true,
+    episodes: [staggered],
+    size: 'largest',
+    pace: 'low',
+    hasShortKeys: true,
+    hasDefaultOptions: true,
+    workload: 'default',
+    disks: 'plain',
+  },
+  // A comparison of the replicas shows an entry that was skipped or applied twice.
+  maintenance: {
+    needs: [crash, ['maintenance']],
+    episodes: [maintenanceCrash],
+    size: 'replicated',
+    pace: 'steady',
+    workload: 'sensitive',
+  },
+  diskErrors: { needs: [['disk']], episodes: [], pace: 'steady', disks: 'errors' },
+  snapshotCatchUp: {
+    needs: [['partition']],
+    needsReplicas: true,
+    episodes: [longOutage],
+    size: 'replicated',
+    pace: 'closed',
+    hasDefaultOptions: true,
+    workload: 'sensitive',
+    disks: 'plain',
+  },
   failover: {
     needs: [['partition']],
+    needsReplicas: true,
     episodes: [isolation],
     size: 'replicated',
     pace: 'steady',
     workload: 'sensitive',
     disks: 'plain',
   },
-  recovery: { needs: [crash], episodes: [crashes], pace: 'steady' },
-  maintenance: {
-    needs: [crash, ['maintenance']],
-    episodes: [maintenanceCrash],
-    pace: 'steady',
-    workload: 'sensitive',
-  },
-  diskErrors: { needs: [['disk']], episodes: [], pace: 'steady', disks: 'errors' },
-  anything: {},
 };
 
 export function focusOf(seed: number, kinds: readonly string[], largestSize: number): Focus {
   const fitting = Object.values(foci).filter(
-    ({ needs = [], size }) =>
+    ({ needs = [], needsReplicas }) =>
       needs.every((anyOf) => anyOf.some((kind) => kinds.includes(kind))) &&
-      (size === undefined || size === 'smallest' || largestSize > 2),
+      (!needsReplicas || largestSize > 2),
   );
   return fitting[seed % fitting.length] ?? {};
 }

@@ -35,8 +35,10 @@ const singleFault: Episode = {
 /** The entry waits while later episodes run, which cause the event. */
 const triggered: Episode = {
   fits: () => true,
-  generate: (random, space) =>
-    drawReaction(random, { at: 0, on: pick(random, logTriggers), target: triggerTarget }, space),
+  generate(random, space) {
+    const on = pick(random, [...logTriggers, ...space.triggers]);
+    return drawReaction(random, { at: 0, on, target: triggerTarget }, space);
+  },
 };
 
 /** One of the patterns for consensus protocols, for a few election timeouts. */
@@ -58,13 +60,16 @@ function inSequence(
   { gap, untilMs }: { readonly gap: number; readonly untilMs: number },
 ): readonly ScheduleEntry[] {
   const entries: ScheduleEntry[] = [];
+  let deck: Episode[] = [];
   for (let startMs = 0; ; ) {
-    const episode = pick(random, episodes);
+    // Without replacement, so that even a test with few episodes has the chosen mix.
+    if (deck.length === 0) deck = [...shuffle(random, episodes)];
+    const episode = deck.pop() as Episode;
     const space = spaceOf(episode);
     startMs += between(random, space.t / 2, (entries.length === 0 ? 2 : gap) * space.t);
     if (startMs >= untilMs) return entries;
     const fromMs = startMs;
-    for (const entry of episode.generate(random, space)) {
+    for (const entry of episode.generate(random, space, untilMs)) {
       const at = fromMs + entry.at;
       if (at < untilMs) entries.push({ ...entry, at, for: Math.min(entry.for, untilMs - at) });
       if (entry.on === undefined) startMs = Math.max(startMs, at + entry.for);
@@ -102,12 +107,12 @@ function withOrWithoutDisks(random: Random, space: FaultSpace, { disks }: Focus)
 }
 
 function chooseEpisodes(random: Random, spec: TestSpec, space: FaultSpace, focus: Focus) {
-  const others = halfOf(random, [singleFault, triggered, protocolPattern(spec)]);
+  const others = halfOf(random, [singleFault, triggered]);
   const { episodes: focused } = focus;
   const chosen = (
     focused === undefined
-      ? [...halfOf(random, crashEpisodes), ...others]
-      : [...focused, ...focused, ...focused, ...(focused.length > 0 ? others.slice(0, 2) : [])]
+      ? [...halfOf(random, [...crashEpisodes, protocolPattern(spec)]), ...others]
+      : [...focused, ...focused, ...focused, ...(focused.length > 0 ? others : [])]
   ).filter((episode) => episode.fits(space));
   return chosen.some((one) => one !== triggered) ? chosen : [...chosen, singleFault];
 }

@@ -11,7 +11,7 @@ import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { toleratedKinds, variedOptions } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
-import { type FaultSpace, faultSpaceOf } from './reactions.ts';
+import { diskTriggers, type FaultSpace, faultSpaceOf } from './reactions.ts';
 import { episodeSchedule } from './swarm-schedule.ts';
 import { between, logUniform } from './timing-patterns.ts';
 import { drawWorkload } from './workload.ts';
@@ -44,7 +44,12 @@ export function adapterFaultSpace(spec: TestSpec, kinds: readonly string[]): Fau
   const t = Math.min(Math.max(declaredMs, minTimeScaleMs), (spec.time * 1000) / timeoutsPerTest);
   const usable = kinds.filter((kind) => spec.nodes > 1 || !needsPeers(kind));
   // Kinds that cannot take effect stay if there are no others, so that the hunt reports them as never reached.
-  return faultSpaceOf(spec, usable.length > 0 ? usable : kinds, Math.max(40, Math.ceil(t)), []);
+  const allowed = usable.length > 0 ? usable : kinds;
+  // On real servers, only the fault-injecting file system sees disk operations.
+  const triggers = allowed.some((kind) => ['disk', 'power-loss'].includes(kind))
+    ? diskTriggers
+    : [];
+  return faultSpaceOf(spec, allowed, Math.max(40, Math.ceil(t)), triggers);
 }
 
 function clusterSizes(subject: HuntSubject, { nodes = defaultNodes }: HuntSpace) {
@@ -56,8 +61,9 @@ function clusterSizes(subject: HuntSubject, { nodes = defaultNodes }: HuntSpace)
 
 function generateNodes(sizes: readonly number[], { size }: Focus, random: Random): number {
   if (size === undefined) return pick(random, sizes);
-  if (size === 'replicated') return Math.min(...sizes.filter((count) => count > 2));
-  return size === 'smallest' ? Math.min(...sizes) : Math.max(...sizes);
+  if (size === 'smallest') return Math.min(...sizes);
+  const replicated = size === 'replicated' ? sizes.filter((count) => count > 2) : [];
+  return Math.min(...replicated, Math.max(...sizes));
 }
 
 /** At a low rate, a node that was away catches up from its peers' logs instead of a snapshot. A closed loop maximizes races. */
@@ -71,7 +77,7 @@ function generateLoad(
   const { rate: usual = defaultRate, opTimeoutMs = 1000 } =
     systems.get(subject.system)?.defaults ?? {};
   const paces = {
-    low: { rate: logUniform(random, 3, 20) },
+    low: { rate: logUniform(random, 3, 12) },
     steady: { rate: logUniform(random, usual / 2, 3 * usual) },
     closed: subject.rate === undefined ? { closedLoop: true } : {},
   };
@@ -81,15 +87,27 @@ function generateLoad(
   return { rate: Math.min(rateMax, 'rate' in pace ? pace.rate : rateMax), clients, opTimeoutMs };
 }
 
+/** The final reads visit every key on every node. This many for each second of the workload take a tenth of its time. */
+const finalReadsPerSecond = 100;
+const closedLoopRate = 1000;
+
 /** A later write hides a lost one, and the first write of a key takes another code path. So half of the tests retire keys early. */
 function withKeyLifetime(
   options: Readonly<Record<string, unknown>>,
   random: Random,
   { hasShortKeys }: Focus,
+  { nodes, rate = closedLoopRate }: { readonly nodes: number; readonly rate?: number },
 ) {
-  const name = ['operationsPerKey', 'writesPerKey'].find((one) => one in options);
-  if (name === undefined || (!hasShortKeys && random.below(2) === 0)) return options;
-  return { ...options, [name]: between(random, 3, 10) };
+  if (!hasShortKeys && random.below(2) === 0) return options;
+  const lifetime = between(random, 3, 10);
+  if ('writesPerKey' in options) return { ...options, writesPerKey: lifetime };
+  if (!('operationsPerKey' in options)) return options;
+  return {
+    ...options,
+    operationsPerKey: Math.max(lifetime, Math.ceil((nodes * rate) / finalReadsPerSecond)),
+    // Otherwise most keys would never be written.
+    ...(Number(options['readShare']) > 0.5 && { readShare: 0.5 }),
+  };
 }
 
 export function generateAdapterTest(
@@ -104,17 +122,17 @@ export function generateAdapterTest(
   const focus = focusOf(seed, kinds, Math.max(...sizes));
   const nodes = fittingNodes(subject, generateNodes(sizes, focus, random('nodes')));
   const workload = drawWorkload(subject, random('workload'), focus.workload);
+  const load = { nodes, ...generateLoad(subject, nodes, focus, random('load'), world) };
   const spec = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
-    systemOptions: variedOptions(subject, space, random('options')),
+    systemOptions: variedOptions(subject, space, random('options'), focus.hasDefaultOptions),
     ...workload,
-    workloadOptions: withKeyLifetime(workload.workloadOptions, random('keys'), focus),
+    workloadOptions: withKeyLifetime(workload.workloadOptions, random('keys'), focus, load),
     oddValues: takesOddValues(subject) && random('values').below(4) === 0,
     // Refuses kinds that the system cannot have.
     nemesis: kinds,
     schedule: [],
-    nodes,
-    ...generateLoad(subject, nodes, focus, random('load'), world),
+    ...load,
     time: testSeconds(space),
     world: world.name,
     ...world.request,
