@@ -72,7 +72,11 @@ function runSeed(subject: RealHuntOptions, seed: number, out: string) {
 /** Hunts until the bug is found or the time is up. Other failures are counted, and the hunt goes on. */
 async function measure(bug: KnownBug, release: 'buggy' | 'fixed') {
   const binary = installed(bug[release], resolve(values.cache));
-  const subject = { system: bug.system, systemOptions: { binary } };
+  const subject = {
+    system: bug.system,
+    systemOptions: { binary },
+    ...(bug.nodes && { nodes: bug.nodes }),
+  };
   const total = { runs: 0, seconds: 0, inconclusive: 0, found: '' };
   const others: string[] = [];
   const budget = 60 * Number(values.minutes);

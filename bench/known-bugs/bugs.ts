@@ -25,6 +25,8 @@ export interface KnownBug {
   readonly name: string;
   readonly source: string;
   readonly system: string;
+  /** Only for a system whose replication loses writes by design. */
+  readonly nodes?: number;
   readonly buggy: Release;
   readonly fixed: Release;
   /** Whether the witness, or the server's files, fit this bug. */
@@ -57,7 +59,31 @@ const lacksDeletionAtCompaction = (run: FailedRun): boolean =>
 const hasHad = ({ results }: FailedRun, ...kinds: readonly string[]): boolean =>
   results.faults.some(({ kind, outcome }) => kinds.includes(kind) && outcome.kind === 'installed');
 
+const hasDiverged = (run: FailedRun): boolean =>
+  run.results.checkers['replicas']?.valid === false && hasHad(run, 'kill', 'power-loss');
+
 export const bugs: readonly KnownBug[] = [
+  {
+    // A member commits the index of an entry before it has applied the entry, and skips it after a crash.
+    name: 'etcd-13766',
+    source: 'https://github.com/etcd-io/etcd/issues/13766',
+    system: 'etcd',
+    buggy: etcdServer('3.5.0'),
+    fixed: etcdServer('3.5.16'),
+    matches: (run) => hasDiverged(run) && !hasLogged(run, 'defragmenting'),
+  },
+  {
+    // A leader that was paused during a retry of ReadIndex serves a stale read.
+    name: 'etcd-20418',
+    source: 'https://github.com/etcd-io/etcd/issues/20418',
+    system: 'etcd',
+    buggy: etcdServer('3.5.0'),
+    fixed: etcdServer('3.7.5'),
+    matches: (run) =>
+      hasAnomaly(run, 'stale-read') &&
+      !hasDiverged(run) &&
+      hasLogged(run, 'waiting for ReadIndex response took too long'),
+  },
   {
     // A single node acknowledges a write before it has synced its log.
     name: 'etcd-14370',
@@ -75,10 +101,7 @@ export const bugs: readonly KnownBug[] = [
     system: 'etcd',
     buggy: etcdServer('3.5.5'),
     fixed: etcdServer('3.5.7'),
-    matches: (run) =>
-      run.results.checkers['replicas']?.valid === false &&
-      hasHad(run, 'kill', 'power-loss') &&
-      hasLogged(run, 'defragmenting'),
+    matches: (run) => hasDiverged(run) && hasLogged(run, 'defragmenting'),
   },
   {
     // A member that receives a snapshot replays old events to its open watches.
@@ -173,5 +196,15 @@ export const bugs: readonly KnownBug[] = [
     buggy: conda('postgresql', 'postgres', '12.3'),
     fixed: conda('postgresql', 'postgres', '13.23'),
     matches: (run) => hasAnomaly(run, 'G2-item'),
+  },
+  {
+    // An AOF rewrite renames its files without syncing their directory.
+    name: 'redis-10737',
+    source: 'https://github.com/redis/redis/pull/10737',
+    system: 'redis',
+    nodes: 1,
+    buggy: conda('redis-server', 'redis-server', '7.0.0'),
+    fixed: conda('redis-server', 'redis-server', '7.0.4'),
+    matches: (run) => hasHad(run, 'power-loss') && hasLogged(run, 'AOF rewrite'),
   },
 ];
