@@ -59,8 +59,11 @@ const lacksDeletionAtCompaction = (run: FailedRun): boolean =>
 const hasHad = ({ results }: FailedRun, ...kinds: readonly string[]): boolean =>
   results.faults.some(({ kind, outcome }) => kinds.includes(kind) && outcome.kind === 'installed');
 
+/** The revisions of a single node decrease too, when it loses a write. */
 const hasDiverged = (run: FailedRun): boolean =>
-  run.results.checkers['replicas']?.valid === false && hasHad(run, 'kill', 'power-loss');
+  run.nodes.length > 1 &&
+  run.results.checkers['replicas']?.valid === false &&
+  hasHad(run, 'kill', 'power-loss');
 
 export const bugs: readonly KnownBug[] = [
   {
