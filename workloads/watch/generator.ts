@@ -39,8 +39,8 @@ interface State {
 type Drawn = readonly [Invocation, State];
 
 const revisionsKept = 128;
-/** The mean number of polls of one stream. */
-const pollsPerStream = { writer: 3, watcher: 200 } as const;
+/** The mean number of polls of one stream. A watcher's must outlast a long fault, also in a closed loop of 40 polls per second. */
+const pollsPerStream = { writer: 3, watcher: 4000 } as const;
 
 /** A key is deleted at most once, so that the event names its write. It may then be created again, until a new key replaces it. */
 function drawWrite(random: Random, state: State, options: WatchOptions): Drawn {
