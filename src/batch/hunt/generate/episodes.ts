@@ -186,7 +186,7 @@ export const longOutage: Episode = {
       fault: isolate,
       target: absent,
     };
-    if (!canCrash(space) || random.below(3) === 0) return [outage];
+    if (!canCrash(space)) return [outage];
     // A restarted node has only the log since its last snapshot, however much it retained in memory.
     const at = Math.round(0.8 * outage.for);
     return [

@@ -82,7 +82,9 @@ function generateLoad(
     closed: subject.rate === undefined ? { closedLoop: true } : {},
   };
   const pace = paces[focus.pace ?? pick(random, ['low', 'steady', 'closed'] as const)];
-  const clients = nodes * Math.ceil(pick(random, [5, 10, 15]) / nodes);
+  // In a closed loop the clients are the load, and servers batch only concurrent requests.
+  const counts = 'closedLoop' in pace && rateMax === undefined ? [10, 15, 20] : [5, 10, 15];
+  const clients = nodes * Math.ceil(pick(random, counts) / nodes);
   if (rateMax === undefined) return { ...pace, clients, opTimeoutMs };
   return { rate: Math.min(rateMax, 'rate' in pace ? pace.rate : rateMax), clients, opTimeoutMs };
 }
@@ -95,18 +97,19 @@ const closedLoopRate = 1000;
 function withKeyLifetime(
   options: Readonly<Record<string, unknown>>,
   random: Random,
-  { hasShortKeys }: Focus,
+  { hasShortKeys, workload }: Focus,
   { nodes, rate = closedLoopRate }: { readonly nodes: number; readonly rate?: number },
 ) {
   if (!hasShortKeys && random.below(2) === 0) return options;
   const lifetime = between(random, 3, 10);
   if ('writesPerKey' in options) return { ...options, writesPerKey: lifetime };
   if (!('operationsPerKey' in options)) return options;
+  // Most keys must be written. To find a loss, the final reads suffice.
+  const readShare = workload === 'default' ? 0.2 : 0.5;
   return {
     ...options,
     operationsPerKey: Math.max(lifetime, Math.ceil((nodes * rate) / finalReadsPerSecond)),
-    // Otherwise most keys would never be written.
-    ...(Number(options['readShare']) > 0.5 && { readShare: 0.5 }),
+    ...(Number(options['readShare']) > readShare && { readShare }),
   };
 }
 
