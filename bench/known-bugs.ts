@@ -14,7 +14,7 @@ import type { Results } from '#reports/run/results';
 import type { HuntFailure } from '#src/batch/formats/hunt-result';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 import { huntReal, type RealHuntOptions } from '#src/batch/hunt/hunt';
-import { bugs, type FailedRun, type KnownBug } from './known-bugs/bugs.ts';
+import { bugs, type FailedRun, type KnownBug, openBugs } from './known-bugs/bugs.ts';
 import { installed } from './known-bugs/install.ts';
 import { huntInSimulation, type SimulatedBug, simulatedBugs } from './known-bugs/simulated.ts';
 
@@ -54,7 +54,8 @@ const unrecognized = 'unrecognized';
 
 /** The name of the bug that a run shows. A release may also have another of the known bugs. */
 const recognized = (bug: KnownBug, run: FailedRun): string =>
-  [bug, ...bugs].find((one) => one.system === bug.system && one.matches(run))?.name ?? unrecognized;
+  [bug, ...bugs, ...openBugs].find((one) => one.system === bug.system && one.matches(run))?.name ??
+  unrecognized;
 
 /** Runs one seed of a hunt, and does not shrink its failure. */
 function runSeed(subject: RealHuntOptions, seed: number, out: string) {

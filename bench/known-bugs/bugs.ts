@@ -65,6 +65,15 @@ const hasDiverged = (run: FailedRun): boolean =>
   run.results.checkers['replicas']?.valid === false &&
   hasHad(run, 'kill', 'power-loss');
 
+/** Bugs without a fixed release, which a control may show too. */
+export const openBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[] = [
+  {
+    name: 'etcd-compactor-crash',
+    system: 'etcd',
+    matches: (run) => run.by === 'crash' && hasLogged(run, 'v3compactor.(*Periodic).Run'),
+  },
+];
+
 export const bugs: readonly KnownBug[] = [
   {
     // A member commits the index of an entry before it has applied the entry, and skips it after a crash.

@@ -1,7 +1,11 @@
 /** The findings of the catalogue, one line each. */
 
+export { etcdCompactorCrash } from './entries/etcd-compactor-crash.ts';
+export { etcdDefragmentationDivergence } from './entries/etcd-defragmentation-divergence.ts';
 export { etcdSingleNodeLoss } from './entries/etcd-single-node-loss.ts';
 export { etcdStaleReads } from './entries/etcd-stale-reads.ts';
+export { etcdWatchLostDeletion } from './entries/etcd-watch-lost-deletion.ts';
+export { etcdWatchReplay } from './entries/etcd-watch-replay.ts';
 export { kafkaAcksLeader } from './entries/kafka-acks-leader.ts';
 export { kafkaPowerLoss } from './entries/kafka-power-loss.ts';
 export { mariadbLostUpdate } from './entries/mariadb-lost-update.ts';

@@ -1,4 +1,4 @@
-/** An entry of the catalogue: a published anomaly of a real system, a test that shows it, and a control that must not. */
+/** An entry of the catalogue: a known anomaly of a real system, a test that shows it, and a control that must not. */
 
 import type { TestRequest } from '../../run/spec/build-spec.ts';
 
