@@ -84,7 +84,13 @@ const isDiskError = ({ fault }: ScheduleEntry): boolean =>
  * A server may stop serving after a disk error until it is restarted, so errors must not reach more nodes than the cluster can spare.
  * They come last, so that no restart repairs what they did.
  */
-function diskErrors(random: Random, space: FaultSpace, spare: number, fromMs: number) {
+function diskErrors(
+  random: Random,
+  space: FaultSpace,
+  spare: number,
+  fromMs: number,
+  isFocus: boolean,
+) {
   return Array.from({ length: 1 + random.below(Math.max(1, spare)) }, (_, i) => ({
     at: fromMs + i * space.t,
     for: between(random, space.t / 2, space.t),
@@ -94,7 +100,8 @@ function diskErrors(random: Random, space: FaultSpace, spare: number, fromMs: nu
       code: pick(random, ['EIO', 'EIO', 'ENOSPC']),
       once: random.below(2) === 0,
     },
-    target: pick(random, ['leader', 'leader', 'one']),
+    // A hunt has time for few such tests, and a leader that cannot write harms the whole cluster.
+    target: i === 0 && isFocus ? 'leader' : pick(random, ['leader', 'one']),
   }));
 }
 
@@ -145,7 +152,9 @@ export function episodeSchedule(
     ...inSequence(random, episodes, spaceOf, { gap, untilMs }).filter(
       (entry) => !isDiskError(entry),
     ),
-    ...(hasErrors ? diskErrors(random, space, spare, untilMs + 2 * space.t) : []),
+    ...(hasErrors
+      ? diskErrors(random, space, spare, untilMs + 2 * space.t, focus.disks === 'errors')
+      : []),
   ]
     .filter(({ at }) => at < endMs)
     .map((entry) => (space.isLeaderless ? withoutRoles(entry) : entry));
