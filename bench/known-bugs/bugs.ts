@@ -72,6 +72,16 @@ export const openBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[] 
     system: 'etcd',
     matches: (run) => run.by === 'crash' && hasLogged(run, 'v3compactor.(*Periodic).Run'),
   },
+  {
+    name: 'nats-stalled-consumer',
+    system: 'nats',
+    matches: (run) => hasAnomaly(run, 'lost') && hasLogged(run, 'Critical write error'),
+  },
+  {
+    name: 'zookeeper-log-gap',
+    system: 'zookeeper',
+    matches: (run) => hasHad(run, 'power-loss') && hasLogged(run, 'cached out of order'),
+  },
 ];
 
 export const bugs: readonly KnownBug[] = [
@@ -144,7 +154,8 @@ export const bugs: readonly KnownBug[] = [
     buggy: natsServer('2.10.24'),
     fixed: natsServer('2.14.5'),
     // A skipped message is `lost` if its only delivery went to a receive that timed out.
-    matches: (run) => hasWitness(run, /every receive found the queue empty/),
+    matches: (run) =>
+      hasWitness(run, /every receive found the queue empty/) && !hasHad(run, 'disk'),
   },
   {
     // Serializable transactions miss a conflict with an insert that races a bitmap scan, or a scan of an empty index.

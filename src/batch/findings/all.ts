@@ -13,6 +13,7 @@ export { mariadbUndurableRead } from './entries/mariadb-undurable-read.ts';
 export { mongodbRollback } from './entries/mongodb-rollback.ts';
 export { natsCorruption } from './entries/nats-corruption.ts';
 export { natsPowerLoss } from './entries/nats-power-loss.ts';
+export { natsStalledConsumer } from './entries/nats-stalled-consumer.ts';
 export { natsStreamDeletion } from './entries/nats-stream-deletion.ts';
 export { natsStuckLeader } from './entries/nats-stuck-leader.ts';
 export { postgresAsyncCommit } from './entries/postgres-async-commit.ts';
@@ -21,4 +22,5 @@ export { postgresUnserializableInsert } from './entries/postgres-unserializable-
 export { postgresWriteSkew } from './entries/postgres-write-skew.ts';
 export { redisSentinelLostWrites } from './entries/redis-sentinel-lost-writes.ts';
 export { zookeeperLaggingFollower } from './entries/zookeeper-lagging-follower.ts';
+export { zookeeperLogGap } from './entries/zookeeper-log-gap.ts';
 export { zookeeperStaleReads } from './entries/zookeeper-stale-reads.ts';
