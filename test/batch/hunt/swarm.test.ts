@@ -138,7 +138,8 @@ describe('swarm tests', () => {
         'a crash of all nodes': ({ schedule }) =>
           schedule.some((one) => isCrash(one) && one.target === 'all'),
         races: (spec) => spec.closedLoop && !kindsIn([spec]).has('disk'),
-        'disk errors': (spec) => has(spec, 'error'),
+        'a failing disk on the leader': ({ schedule }) =>
+          schedule.some(({ fault, target }) => fault['once'] === false && target === 'leader'),
       };
       for (let from = 0; from + 8 <= specs.length; from += 1) {
         for (const [name, fits] of Object.entries(foci)) {

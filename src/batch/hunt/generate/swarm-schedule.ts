@@ -86,23 +86,24 @@ const isDiskError = ({ fault }: ScheduleEntry): boolean =>
  */
 function diskErrors(
   random: Random,
-  space: FaultSpace,
+  { t }: FaultSpace,
   spare: number,
   fromMs: number,
-  isFocus: boolean,
+  focus: Focus,
 ) {
-  return Array.from({ length: 1 + random.below(Math.max(1, spare)) }, (_, i) => ({
-    at: fromMs + i * space.t,
-    for: between(random, space.t / 2, space.t),
-    fault: {
-      kind: 'disk',
-      mode: 'error',
-      code: pick(random, ['EIO', 'EIO', 'ENOSPC']),
-      once: random.below(2) === 0,
-    },
-    // A hunt has time for few such tests, and a leader that cannot write harms the whole cluster.
-    target: i === 0 && isFocus ? 'leader' : pick(random, ['leader', 'one']),
-  }));
+  return Array.from({ length: 1 + random.below(Math.max(1, spare)) }, (_, i) => {
+    // A hunt has time for few tests with this focus, so each has the most harmful error. A single failed call reaches only one file.
+    const { target, ...error } =
+      i === 0 && focus.disks === 'errors'
+        ? { target: 'leader', code: 'EIO', once: false }
+        : {
+            target: pick(random, ['leader', 'one']),
+            code: pick(random, ['EIO', 'ENOSPC']),
+            once: random.below(2) === 0,
+          };
+    const fault = { kind: 'disk', mode: 'error', ...error };
+    return { at: fromMs + i * t, for: between(random, t / 2, t), fault, target };
+  });
 }
 
 /** A quarter of the tests leave the disks alone, and so run without the slower fault-injecting file system. */
@@ -152,9 +153,7 @@ export function episodeSchedule(
     ...inSequence(random, episodes, spaceOf, { gap, untilMs }).filter(
       (entry) => !isDiskError(entry),
     ),
-    ...(hasErrors
-      ? diskErrors(random, space, spare, untilMs + 2 * space.t, focus.disks === 'errors')
-      : []),
+    ...(hasErrors ? diskErrors(random, space, spare, untilMs + 2 * space.t, focus) : []),
   ]
     .filter(({ at }) => at < endMs)
     .map((entry) => (space.isLeaderless ? withoutRoles(entry) : entry));
