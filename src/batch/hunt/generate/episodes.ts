@@ -162,9 +162,12 @@ const isolate: FaultSpec = {
   style: 'drop',
 };
 
+const canIsolate = (space: FaultSpace): boolean =>
+  allows(space, 'partition') && space.nodes.length > 2;
+
 /** The isolated node keeps serving its clients while the others elect a leader. It may also lead other groups than the one that Dissent sees. */
 export const isolation: Episode = {
-  fits: (space) => allows(space, 'partition') && space.nodes.length > 2,
+  fits: canIsolate,
   generate: (random, { t }) => [
     {
       at: 0,
@@ -177,7 +180,7 @@ export const isolation: Episode = {
 
 /** The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and its clients stay connected. */
 export const longOutage: Episode = {
-  fits: isolation.fits,
+  fits: canIsolate,
   generate(random, space, testMs) {
     const [absent = '', ...others] = shuffle(random, space.nodes);
     const outage = {
