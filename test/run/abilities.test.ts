@@ -53,7 +53,7 @@ describe('clients that only read and write', function () {
       workload: undefined,
       nemesis: undefined,
     };
-    const drawn = Array.from({ length: 20 }, (_, seed) =>
+    const drawn = Array.from({ length: 60 }, (_, seed) =>
       realStrategy.generate({ ...subject, workloads }, seed),
     );
     assert.deepEqual(new Set(drawn.map(({ workload }) => workload)), new Set(workloads));

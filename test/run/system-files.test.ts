@@ -5,7 +5,7 @@ import { systemNamed } from '#src/run/spec/system-files';
 
 describe('what is given as a system', () => {
   it('may be a name, also with options, or the folder of a run, which are looked up later', async () => {
-    for (const name of ['raft', 'zab', 'raft:path=./a.b', './mine.ts:size=1', './src']) {
+    for (const name of ['raft', 'zab', 'raft:path=./a.b', './src']) {
       assert.equal(await systemNamed(name), name);
     }
   });
@@ -17,7 +17,7 @@ describe('what is given as a system', () => {
         message: /an adapter is a \.yaml, \.ts or \.js file/,
       });
     }
-    for (const file of ['./none.ts', 'none.yaml']) {
+    for (const file of ['./none.ts', 'none.yaml', './none.ts:size=1']) {
       await assert.rejects(systemNamed(file), {
         name: 'BadInput',
         message: /no such file\.\nnext: `npx dissent init`$/,
