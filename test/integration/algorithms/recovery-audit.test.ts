@@ -5,7 +5,7 @@ import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
 import { algorithms } from '#src/builtin/consensus/algorithms';
 import { createReplica } from '#src/builtin/consensus/create-replica';
 import { RecoveryAudit } from '#src/builtin/sim/recovery-audit';
-import { hunted } from '../mutants/children.ts';
+import { hunted } from '../../mutants/children.ts';
 
 const members = ['n1', 'n2', 'n3'];
 const setup = {

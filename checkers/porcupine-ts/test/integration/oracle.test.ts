@@ -1,13 +1,13 @@
 /** Everything that `check` says, compared with the definition. The long form is `npm run test:oracle`. */
 
 import assert from 'node:assert/strict';
-import { mutex } from '../src/index.ts';
-import { specification } from './oracle/brute-force.ts';
-import { campaign, mustAgree, shrunk } from './oracle/campaign.ts';
-import { generate, small } from './oracle/generate.ts';
-import { againstDefinition, fastAgainstSearch } from './oracle/judge.ts';
-import { random, seedOf } from './oracle/random.ts';
-import { fastSubjects, knownSubjects, subjects, walkSubjects } from './oracle/subjects.ts';
+import { mutex } from '../../src/index.ts';
+import { specification } from '../oracle/brute-force.ts';
+import { campaign, mustAgree, shrunk } from '../oracle/campaign.ts';
+import { generate, small } from '../oracle/generate.ts';
+import { againstDefinition, fastAgainstSearch } from '../oracle/judge.ts';
+import { random, seedOf } from '../oracle/random.ts';
+import { fastSubjects, knownSubjects, subjects, walkSubjects } from '../oracle/subjects.ts';
 
 /** DISSENT_FUZZ multiplies the number of histories. */
 const factor = Number(process.env['DISSENT_FUZZ'] ?? 1);
