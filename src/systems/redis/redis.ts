@@ -11,7 +11,7 @@ import { maintenance } from './maintenance.ts';
 import { rememberSentinels, service } from './sentinels.ts';
 import { urlProblems } from './urls.ts';
 
-/** A Sentinel gives a silent primary up after this long, ms. */
+/** A Sentinel considers a primary down after this long without a response, ms. */
 const downAfterMs = 700;
 
 const common = ({ listen, from, dir }: At): string[] => [
@@ -63,11 +63,22 @@ async function ask(address: Address | undefined, ...words: readonly string[]): P
   }
 }
 
+/** A node counts as ready when its server is, and the Sentinel beside it may start later. */
+async function untilListening(sentinel: Address | undefined): Promise<Reply> {
+  for (const deadlineMs = performance.now() + 10_000; ; await delay(50)) {
+    try {
+      return await ask(sentinel, 'PING');
+    } catch (error) {
+      if (performance.now() > deadlineMs) throw error;
+    }
+  }
+}
+
 const lengthOf = (reply: Reply | undefined): number => (Array.isArray(reply) ? reply.length : 0);
 
 /**
- * Sentinels are told of the primary when it has its replicas, for which they look every ten seconds only. Until all of them know all
- * others nobody fails over, and faults would test nothing.
+ * Sentinels discover replicas only every ten seconds, so they start to monitor the primary once it has all of them. There is no failover
+ * until every Sentinel knows all others.
  */
 async function form(all: readonly At[]): Promise<void> {
   const [first] = all;
@@ -86,6 +97,7 @@ async function form(all: readonly At[]): Promise<void> {
   const quorum = Math.floor(sentinels.length / 2) + 1;
   for (const at of sentinels) {
     const tell = (...words: readonly string[]) => ask(sentinelOf(at), 'SENTINEL', ...words);
+    await untilListening(sentinelOf(at));
     await tell('MONITOR', service, first.host('n1'), `${first.listen.client.port}`, `${quorum}`);
     await tell('SET', service, 'down-after-milliseconds', `${downAfterMs}`);
     await tell('SET', service, 'failover-timeout', '3000');

@@ -20,6 +20,15 @@ describe('Redis with Sentinel', function () {
     skip(this, 'needs Linux and redis-server (Debian: apt-get install redis-server)');
   });
 
+  it('waits for a Sentinel that starts after its server', async () => {
+    const binary = join(store.path, 'slow-sentinel');
+    const script = '#!/bin/sh\n[ "$2" = --sentinel ] && sleep 2\nexec redis-server "$@"\n';
+    writeFileSync(binary, script, { mode: 0o755 });
+    const options = ['--system-options', JSON.stringify({ binary }), '--out', store.path];
+    const run = await dissent(['test', 'redis', '--nodes', '1', '--time', '1', ...options]);
+    assert.equal(run.exitCode, 0, String(run.stderr));
+  });
+
   it('can lose only a Sentinel', async () => {
     const file = join(store.path, 'sentinel.json');
     writeFileSync(file, '[{"at": 300, "for": 1200, "fault": "kill", "target": "sentinel:one"}]');
