@@ -98,7 +98,7 @@ describe('Maelstrom nodes', function () {
     assert.deepEqual((await runNodes(options)).reasons, []);
     // Only read-only transactions are stale: have many, so that a slow machine sees one too.
     const workloadOptions = { stepsMax: 1, activeKeys: 1 };
-    const wrong = await runNodes({ ...options, workloadOptions, args: ['seq-kv'] });
+    const wrong = await runNodes({ ...options, workloadOptions, time: 10, args: ['seq-kv'] });
     assert.equal(wrong.checkers['list-append']?.valid, false);
   });
 
