@@ -114,7 +114,10 @@ export const bugs: readonly KnownBug[] = [
     buggy: conda('etcd', 'etcd', '3.4.16'),
     fixed: debianEtcd,
     matches: (run) =>
-      run.by === 'checker' && run.nodes.length === 1 && hasHad(run, 'kill', 'power-loss'),
+      run.by === 'checker' &&
+      !lacksDeletionAtCompaction(run) &&
+      run.nodes.length === 1 &&
+      hasHad(run, 'kill', 'power-loss'),
   },
   {
     // Defragmentation commits applied entries without their index, so a member that crashes then applies them twice.
