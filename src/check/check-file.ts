@@ -20,6 +20,7 @@ import {
   readToCheck,
   validateHistory,
 } from '#packages/core/history/index';
+import { invocationCounts } from '#packages/core/history/long';
 import { checkAllOrders } from './coarse-clock.ts';
 import { fittingModels } from './fitting-models.ts';
 import { withIncrementResults } from './increments.ts';
@@ -145,12 +146,8 @@ async function readValid(
   return read;
 }
 
-function invocationsIn(history: History): number {
-  let count = 0;
-  for (const { type, process } of history)
-    if (type === 'invoke' && process !== 'nemesis') count += 1;
-  return count;
-}
+const invocationsIn = (history: History): number =>
+  [...invocationCounts(history).values()].reduce((sum, count) => sum + count, 0);
 
 /** If the model refuses an operation, the error names the file and the models that would accept it. */
 async function checkOrRefuse(

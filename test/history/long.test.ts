@@ -7,6 +7,7 @@ import fc from 'fast-check';
 import { readLong } from '#checkers/porcupine-ts/src/history/long/read-long';
 import { withReduction } from '#checkers/reduce';
 import { parseHistory, serializeHistory, validateHistory } from '#packages/core/history/index';
+import { invocationCounts } from '#packages/core/history/long';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pairs, pairsByKey } from '#packages/core/history/pairs';
 import { attemptsOf } from '#packages/core/metrics/attempts';
@@ -183,5 +184,20 @@ describe('a long history', () => {
     const found = long(serializeHistory(history({ type: 'ok', value: 7 })));
     assert.ok(found !== undefined);
     assert.throws(() => validateHistory(found), /a completion without an invocation/);
+  });
+});
+
+describe('the invocation counts of a history', () => {
+  it('are the same whether it is long or not, and omit the nemesis', () => {
+    const lines = [
+      ['invoke', 0, 'read'],
+      ['info', 'nemesis', 'kill'],
+      ['invoke', 1, 'write'],
+      ['ok', 0, 'read'],
+      ['invoke', 0, 'read'],
+    ].map(([type, process, f], index) => ({ index, time: index, type, process, f, value: 1 }));
+    const expected = new Map(Object.entries({ read: 2, write: 1 }));
+    assert.deepEqual(invocationCounts(lines), expected);
+    assert.deepEqual(invocationCounts(long(serializeHistory(lines))), expected);
   });
 });

@@ -1,3 +1,3 @@
 /** Fast access to long histories, which are stored in columns. */
 
-export { type ListSource, remarksIn, sourceOf } from 'porcupine-ts/history/long';
+export { invocationCounts, type ListSource, remarksIn, sourceOf } from 'porcupine-ts/history/long';

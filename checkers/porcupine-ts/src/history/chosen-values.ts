@@ -1,6 +1,7 @@
 /** Refuses updates whose argument is only in the completion. A checker would take them for updates of nil. */
 
 import { isNil } from '../unknown-values.ts';
+import { invocationCounts } from './long/functions.ts';
 import type { Operation } from './operation.ts';
 import type { ReadHistory } from './reader.ts';
 import { badOperation } from './source.ts';
@@ -11,6 +12,7 @@ const updates: ReadonlySet<string> = new Set(
 
 /** Throws BadInput for the first such update. */
 export function refuseChosenValues(read: ReadHistory): void {
+  if (![...invocationCounts(read.history).keys()].some((f) => updates.has(f))) return;
   const open = new Map<Operation['process'], Operation>();
   for (const op of read.history) {
     if (!updates.has(op.f) || op.process === 'nemesis') continue;

@@ -1,5 +1,6 @@
 /** Other recorders' names for the functions of the models. */
 
+import { invocationCounts } from './long/functions.ts';
 import type { History, Operation } from './operation.ts';
 import type { ReadHistory } from './reader.ts';
 import { inShort } from './whole.ts';
@@ -91,7 +92,7 @@ export function withFunctionsOf(model: string, history: History): History {
     return word;
   };
   const isOther = ({ process, f }: Operation): boolean => process !== 'nemesis' && wordFor(f) !== f;
-  if (!history.some(isOther)) return history;
+  if ([...invocationCounts(history).keys()].every((f) => wordFor(f) === f)) return history;
   return history.map((op) => (isOther(op) ? inWords(op, wordFor(op.f)) : op));
 }
 

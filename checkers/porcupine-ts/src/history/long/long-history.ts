@@ -64,6 +64,17 @@ export class LongHistory {
     this.#remarks.set(this.length - 1, op);
   }
 
+  invocationCounts(): ReadonlyMap<string, number> {
+    const counts = new Map<string, number>();
+    for (let at = 0; at < this.length; at += 1) {
+      if (this.#process[at] === absent) continue;
+      const f = this.texts.valueOf(this.#f[at] as number) as string;
+      const isInvocation = types[this.#type[at] as number] === 'invoke';
+      counts.set(f, (counts.get(f) ?? 0) + (isInvocation ? 1 : 0));
+    }
+    return counts;
+  }
+
   /** The operation at a place; undefined when there is none. */
   at(index: number): Operation | undefined {
     if (!(index >= 0 && index < this.length)) return undefined;

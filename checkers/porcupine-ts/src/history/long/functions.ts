@@ -1,0 +1,16 @@
+/** The functions of a history's clients. Iterating over a long history would parse every value. */
+
+import type { History } from '../operation.ts';
+import { sourceOf } from './list.ts';
+import { LongHistory } from './long-history.ts';
+
+/** The number of invocations of each function that occurs in a client's operation. */
+export function invocationCounts(history: History): ReadonlyMap<string, number> {
+  const source = sourceOf(history);
+  if (source instanceof LongHistory) return source.invocationCounts();
+  const counts = new Map<string, number>();
+  for (const { process, type, f } of history) {
+    if (process !== 'nemesis') counts.set(f, (counts.get(f) ?? 0) + (type === 'invoke' ? 1 : 0));
+  }
+  return counts;
+}
