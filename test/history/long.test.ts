@@ -67,6 +67,19 @@ function broken(valid: History, pick: number): Operation[] {
 describe('a long history', () => {
   after(() => rmSync(folder, { recursive: true }));
 
+  it('has the same invocation counts as a short one, without the nemesis', () => {
+    const lines = [
+      ['invoke', 0, 'read'],
+      ['info', 'nemesis', 'kill'],
+      ['invoke', 1, 'write'],
+      ['ok', 0, 'read'],
+      ['invoke', 0, 'read'],
+    ].map(([type, process, f], index) => ({ index, time: index, type, process, f, value: 1 }));
+    const expected = new Map(Object.entries({ read: 2, write: 1 }));
+    assert.deepEqual(invocationCounts(lines), expected);
+    assert.deepEqual(invocationCounts(long(serializeHistory(lines))), expected);
+  });
+
   it('has the same operations as any other', () => {
     fc.assert(
       fc.property(anyHistory, (lines) => {
@@ -184,20 +197,5 @@ describe('a long history', () => {
     const found = long(serializeHistory(history({ type: 'ok', value: 7 })));
     assert.ok(found !== undefined);
     assert.throws(() => validateHistory(found), /a completion without an invocation/);
-  });
-});
-
-describe('the invocation counts of a history', () => {
-  it('are the same whether it is long or not, and omit the nemesis', () => {
-    const lines = [
-      ['invoke', 0, 'read'],
-      ['info', 'nemesis', 'kill'],
-      ['invoke', 1, 'write'],
-      ['ok', 0, 'read'],
-      ['invoke', 0, 'read'],
-    ].map(([type, process, f], index) => ({ index, time: index, type, process, f, value: 1 }));
-    const expected = new Map(Object.entries({ read: 2, write: 1 }));
-    assert.deepEqual(invocationCounts(lines), expected);
-    assert.deepEqual(invocationCounts(long(serializeHistory(lines))), expected);
   });
 });
