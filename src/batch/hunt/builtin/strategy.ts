@@ -24,6 +24,7 @@ export const builtinStrategy: SimulatedStrategy = {
   tuning: (subject) =>
     hasRandomOptions(subject)
       ? {
+          sparse: (seed) => drawBuiltinTest(subject, seed),
           dense: (seed, chooseTrigger) => drawDenseTest(subject, seed, chooseTrigger),
           // Small limits let the mutants check for unbounded growth.
           forMutation: (spec) => (isSmall(spec) ? withSmallRetention(spec) : spec),

@@ -30,6 +30,8 @@ export interface SimulatedStrategy extends Strategy {
 }
 
 export interface Tuning {
+  /** The test of a seed without a dense schedule. */
+  sparse(seed: number): TestSpec;
   /** A test with a dense schedule, and options that suit it. `chooseTrigger` returns an event that earlier tests have reached. */
   dense(seed: number, chooseTrigger: (random: Random) => Trigger | undefined): TestSpec;
   /** The test with options under which its mutants can be checked more closely. */

@@ -67,7 +67,7 @@ export class GuidedSearch {
     if (tuning !== undefined && random.below(3) > 0) {
       return tuning.dense(seed, (from) => this.corpus.chooseTrigger(from));
     }
-    const plain = this.#strategy.generate(subject, seed);
+    const plain = tuning?.sparse(seed) ?? this.#strategy.generate(subject, seed);
     const spec = { ...plain, schedule: inTimeOrder(plain.schedule) };
     if (random.below(3) === 0) return spec;
     const { t } = this.#strategy.faultSpace(subject, spec);
