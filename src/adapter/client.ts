@@ -9,6 +9,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection, Outcome } from '#packages/core/client/connection';
+import { retryPauseMs } from '#packages/core/client/retries';
 import { Inapplicable, isMistake, messageOf, placeOf } from './mistakes.ts';
 import { isAborted, isRefusal } from './system.ts';
 
@@ -25,6 +26,8 @@ export interface Dialler<Request> {
   connect(node: string): Promise<Invoker<Request>>;
   /** Told of an error in the user's own code. */
   onMistake(what: string): void;
+  /** The pause after every node has refused a request, if it is not the usual one. */
+  readonly retryPauseMs?: number | undefined;
 }
 
 type Attempt =
@@ -32,7 +35,6 @@ type Attempt =
   /** It had no effect. `next`: whom to ask instead, if that is known. */
   | { readonly kind: 'refused'; readonly error: string; readonly next: string | undefined };
 
-const retryPauseMs = 30;
 const shortestAttemptMs = 100;
 
 const closedError = 'the connection was closed';
@@ -92,7 +94,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
       const other = this.#other(asked, node, next);
       if (other === undefined) {
         asked = new Set();
-        await delay(retryPauseMs);
+        const pauseMs = this.#dialler.retryPauseMs ?? retryPauseMs;
+        await delay(Math.max(0, Math.min(pauseMs, deadlineMs - performance.now())));
       }
       node = other ?? this.#where;
       if (deadlineMs - performance.now() < shortestAttemptMs) {

@@ -25,6 +25,7 @@ export interface Target {
   readonly file: string;
   readonly external: boolean;
   readonly context: Pick<StartContext<unknown>, 'onBadInput' | 'onHarnessFailure' | 'onWarning'>;
+  readonly retryPauseMs?: number | undefined;
   /** The current members. */
   nodes(): readonly string[];
   leaders(): Promise<readonly string[]>;
@@ -50,6 +51,7 @@ const diallerOf = <Request>(
   },
   isUp: (node) => target.isUp(node),
   connect,
+  retryPauseMs: target.retryPauseMs,
   onMistake(what) {
     const error = failure(target, what);
     if (error instanceof BadInput) target.context.onBadInput(error);

@@ -10,6 +10,8 @@ export interface SimulatedContext
   readonly simulation: Simulation;
   readonly spares: readonly string[] | undefined;
   readonly workload: StartContext<unknown>['workload'] | undefined;
+  /** The pause of an adapter's clients after every node has refused a request. */
+  readonly retryPauseMs?: number | undefined;
   /** For an adapter with `go`: its server, built for simulation. */
   readonly goModule?: string | undefined;
   /** Writes a line to the user's terminal. Undefined in runs without a run folder. */

@@ -20,8 +20,8 @@ export interface Stage {
   readonly timeline: Timeline;
   /** The same time, with promises. */
   readonly clock: Clock;
-  /** Whether waiting costs the user's time. */
-  readonly isRealTime?: boolean;
+  /** Whether waiting for a cluster that does not serve takes long, in real time or in CPU time. */
+  readonly isWaitingCostly?: boolean;
   /** The time between two polls of the nodes' statuses, if it is not the usual one. */
   readonly sampleEveryMs?: number | undefined;
   /** The events that can trigger faults. */

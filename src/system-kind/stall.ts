@@ -44,6 +44,8 @@ export interface Core {
   statuses(): Promise<readonly NodeStatus[]>;
   /** The nodes that are known to have left client requests without a response. */
   owing(): readonly string[];
+  /** The time between two polls of the statuses, if it is not the usual one. */
+  readonly pollMs?: number | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }

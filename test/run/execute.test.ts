@@ -56,7 +56,7 @@ describe('execute', () => {
       sleepUntil: (ns: number) =>
         new Promise((resolve) => void timeline.at(ns, () => resolve(undefined))),
     };
-    const stage = { system, timeline, clock, isRealTime: true, chooseCore: () => ['n1'] };
+    const stage = { system, timeline, clock, isWaitingCostly: true, chooseCore: () => ['n1'] };
     const environment = { system, control: new RunControl(), open: () => stage };
     const { history } = await timeline.runUntil(execute(spec, environment, {}));
     const rules = stalls({ spec, history }).map(({ rule }) => rule);

@@ -177,7 +177,8 @@ async function compile(plan: Plan, { onProgress }: BuildOptions): Promise<GoBuil
 /** For a large server, even Go's check that nothing has changed takes seconds. */
 async function compileRelease(plan: Plan, options: BuildOptions): Promise<GoBuild> {
   const { directory, environment, simulated, ownShims } = plan;
-  const shims = [...Object.values(builtinShims).map(({ source }) => source), ...ownShims];
+  const builtin = Object.values(builtinShims).flat();
+  const shims = [...builtin.map(({ source }) => source), ...ownShims];
   const record = join(
     directory,
     `${digest(JSON.stringify([environment, simulated?.standard, shims]))}.json`,

@@ -36,10 +36,10 @@ function shimsOf({ ImportPath, Dir = '', GoFiles = [] }: GoPackage, own: Files):
   if (given.length > 0) {
     return new Map(given.map(([path, text]) => [relative(ImportPath, path), text]));
   }
-  const shim = shims[ImportPath];
-  const isNeeded =
-    shim && !GoFiles.some((file) => shim.unless.test(readFileSync(join(Dir, file), 'utf8')));
-  return new Map(isNeeded ? [['dissent_wasip1.go', shim.source]] : []);
+  const needed = (shims[ImportPath] ?? []).filter(
+    ({ unless }) => !GoFiles.some((file) => unless.test(readFileSync(join(Dir, file), 'utf8'))),
+  );
+  return new Map(needed.map(({ source }, i) => [`dissent${i || ''}_wasip1.go`, source]));
 }
 
 /** By absolute path. A downloaded module with shims is replaced by a link to it, in an overlay of `go.mod`. */

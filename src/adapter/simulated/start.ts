@@ -91,6 +91,7 @@ export async function startAdapter(
     system,
     file,
     external: false,
+    retryPauseMs: context.retryPauseMs,
     context: {
       onBadInput: (error) => simulation.abort(error),
       onHarnessFailure: (reason) => simulation.abort(new HarnessFailure(reason)),

@@ -201,7 +201,8 @@ async function checkLiveness(run: Performance, nodes: readonly string[]): Promis
   const roles = rolesOf(spec, stage.system.world.nodes);
   if (!canGoOn(nodes, roles)) return;
   // The recovery timeout has already expired, which decides the verdict. A second wait could take minutes.
-  if (stage.isRealTime && unservedNodes({ spec, history: recorder.operations }).length > 0) return;
+  const history = recorder.operations;
+  if (stage.isWaitingCostly && unservedNodes({ spec, history }).length > 0) return;
   run.onPhase?.('checking liveness');
   const kind = known(systems, 'system', spec.system);
   const servers = nodes.filter((node) => roles.servers.includes(node));

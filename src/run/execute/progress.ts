@@ -21,7 +21,7 @@ import {
 const progressLimits = { stall: stallTimeouts, again: 10, total: 600, rest: 20 } as const;
 
 export const coreOf = (
-  { system, clock }: Pick<Stage, 'system' | 'clock'>,
+  { system, clock, sampleEveryMs }: Pick<Stage, 'system' | 'clock' | 'sampleEveryMs'>,
   nodes: readonly string[],
   signal: AbortSignal,
 ): Core => ({
@@ -32,6 +32,7 @@ export const coreOf = (
   connect: (node) => system.connect(node),
   statuses: async () => (await system.statuses()).filter(({ node }) => nodes.includes(node)),
   owing: () => nodes.filter((node) => system.owing?.has(node)),
+  pollMs: sampleEveryMs,
   clock,
   signal,
 });
@@ -162,7 +163,7 @@ function newestLeader(statuses: readonly NodeStatus[]): string {
   return newest === undefined ? 'none' : `${newest.node} in term ${newest.term}`;
 }
 
-const pollMs = 20;
+const usualPollMs = 20;
 
 interface Limit {
   /** The limit without progress. */
@@ -181,7 +182,7 @@ async function untilStall(
   { stallMs, totalMs }: Limit,
   countLeft: (statuses: readonly NodeStatus[]) => number,
 ): Promise<boolean> {
-  const { clock, signal } = core;
+  const { clock, signal, pollMs = usualPollMs } = core;
   const fromNs = clock.nowNs();
   const stalledNs = stallTimer(clock);
   let fewest = { left: Number.POSITIVE_INFINITY, sinceNs: fromNs };

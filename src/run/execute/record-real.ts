@@ -131,7 +131,7 @@ function environmentOf(
         system,
         timeline,
         clock: wallClock(nowNs),
-        isRealTime: true,
+        isWaitingCostly: true,
         chooseCore: () => notEnded(history, system.world.nodes),
         watchEvents: realEvents(system.world, folder, control.guard),
       };

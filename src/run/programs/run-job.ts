@@ -98,6 +98,7 @@ class ProgramTest {
       seed: spec.seed,
       options: spec.systemOptions,
       workload: nativeWorkloadOf(spec),
+      retryPauseMs: spec.sim?.clients.retryPauseMs,
       signal: this.#control.signal,
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
       onEnd: (end) => this.#onEnd(end),
@@ -132,6 +133,7 @@ class ProgramTest {
       chooseCore: () => world.nodes.filter((node) => !isGone(node)),
       watchEvents: this.#triggers.watchEvents,
       outlastsScript: true,
+      isWaitingCostly: true,
       sampleEveryMs: sim?.statusMs,
     };
   }

@@ -13,6 +13,8 @@ export async function open({ host, port }: Address): Promise<NatsConnection> {
     reconnect: false,
     ignoreClusterUpdates: true,
     timeout: 5000,
+    // Otherwise every request captures stack traces, in case it fails.
+    noAsyncTraces: true,
   });
 }
 

@@ -56,8 +56,8 @@ function drawGoroutines(random: Random) {
   };
 }
 
-/** A status request costs a Go server as much as an operation. */
-const goStatusMs = 1000;
+/** A status request or a refused attempt costs a Go server as much as an operation. */
+const goPolling = { statusMs: 1000, clients: { retryPauseMs: 400 } };
 
 const isGo = (system: string): boolean => adapterOf(system)?.go !== undefined;
 
@@ -71,10 +71,7 @@ function drawSimulation({ system }: HuntSubject, random: Streams) {
     checkTimeoutMs: 120_000,
     sim: {
       ...drawEnvironment(random('environment')),
-      ...(isGo(system) && {
-        goroutines: drawGoroutines(random('goroutines')),
-        statusMs: goStatusMs,
-      }),
+      ...(isGo(system) && { goroutines: drawGoroutines(random('goroutines')), ...goPolling }),
     },
   };
 }

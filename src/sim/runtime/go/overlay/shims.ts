@@ -44,14 +44,35 @@ func Mlock([]byte) error { return nil }
 func Munlock([]byte) error { return nil }
 `;
 
-/** By import path. */
-export const shims: Readonly<Record<string, Shim>> = {
-  'github.com/boltdb/bolt': boltLimits('bolt', 'maxMapSize', 'maxAllocSize'),
-  'go.etcd.io/bbolt': boltLimits('bbolt', 'maxMapSize', 'maxAllocSize'),
-  'go.etcd.io/bbolt/internal/common': boltLimits('common', 'MaxMapSize', 'MaxAllocSize'),
-  'golang.org/x/sys/unix': { unless: /^func Mmap\(/m, source: unix },
-  'github.com/sirupsen/logrus': {
-    unless: /^func isTerminal\(/m,
-    source: 'package logrus\n\nfunc isTerminal(int) bool { return false }\n',
+const sockaddr: readonly Shim[] = [
+  {
+    unless: /^type routeInfo /m,
+    source: 'package sockaddr\n\ntype routeInfo struct{ cmds map[string][]string }\n',
   },
+  {
+    unless: /^func NewRouteInfo\(/m,
+    source: `package sockaddr
+
+import "errors"
+
+func NewRouteInfo() (routeInfo, error) { return routeInfo{}, errors.ErrUnsupported }
+
+func (routeInfo) GetDefaultInterfaceName() (string, error) { return "", errors.ErrUnsupported }
+`,
+  },
+];
+
+/** By import path. */
+export const shims: Readonly<Record<string, readonly Shim[]>> = {
+  'github.com/boltdb/bolt': [boltLimits('bolt', 'maxMapSize', 'maxAllocSize')],
+  'go.etcd.io/bbolt': [boltLimits('bbolt', 'maxMapSize', 'maxAllocSize')],
+  'go.etcd.io/bbolt/internal/common': [boltLimits('common', 'MaxMapSize', 'MaxAllocSize')],
+  'golang.org/x/sys/unix': [{ unless: /^func Mmap\(/m, source: unix }],
+  'github.com/hashicorp/go-sockaddr': sockaddr,
+  'github.com/sirupsen/logrus': [
+    {
+      unless: /^func isTerminal\(/m,
+      source: 'package logrus\n\nfunc isTerminal(int) bool { return false }\n',
+    },
+  ],
 };
