@@ -1,7 +1,7 @@
 /** The file system calls of a Go process, on the same descriptors and disk as those of a Node program. */
 
 import { constants } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { Descriptors } from '../fs/descriptors.ts';
 import { Directory, File, type Inode } from '../fs/inodes.ts';
 import { PathCalls } from '../fs/path-calls.ts';
@@ -21,6 +21,13 @@ export const fileType = (inode: Inode): number => (inode instanceof Directory ? 
 /** Libraries probe these for metrics and limits, and do without them on other systems than Linux. */
 const kernelFiles = /^\/(proc|sys)(\/|$)/;
 
+/**
+ * What a program sees as its working directory. The real name would change its allocations, and so its whole run, with the directory of the
+ * adapter. The extra levels let relative paths reach the parents of the real one.
+ */
+export const workingDirectory = '/dissent-cwd/_/_/_';
+const belowAlias = /^\/dissent-cwd(\/|$)/;
+
 interface OpenFile {
   readonly path: string;
   readonly inode: Inode;
@@ -39,10 +46,12 @@ export class GoFiles {
   readonly #open = new Map<number, OpenFile>();
   readonly #syncs = new Map<number, () => void>();
   readonly #root: number;
+  readonly #cwd: string;
   #lastTicket = 0;
 
   constructor(process: VirtualProcess, memory: Memory) {
     this.#memory = memory;
+    this.#cwd = process.cwd;
     this.#files = new Descriptors(process);
     this.#paths = new PathCalls(this.#files);
     this.#root = this.#add('/', O_RDONLY);
@@ -252,7 +261,7 @@ export class GoFiles {
   #path(base: number, at: number, size: number): string {
     const path = join(this.#get(base).path, this.#memory.text(at, size));
     if (kernelFiles.test(path)) throw fileError('ENOENT', 'open', path);
-    return path;
+    return belowAlias.test(path) ? resolve(this.#cwd, relative(workingDirectory, path)) : path;
   }
 
   #stat(inode: Inode, out: number): number {

@@ -8,9 +8,8 @@ import { Timer } from '../globals/timers.ts';
 import { cannotSimulate, refusing } from '../kernel/escapes.ts';
 import { exited, type VirtualProcess } from '../kernel/process.ts';
 import { WasiCalls } from '../wasi/calls.ts';
-import { WebAssembly } from '../wasi/engine.ts';
-import { beforeInstance, compileGo } from './engine.ts';
-import { fileType, GoFiles } from './files.ts';
+import { compileGo, type GoModule, type Import } from './engine.ts';
+import { fileType, GoFiles, workingDirectory } from './files.ts';
 import { GoMappings } from './mappings.ts';
 import { errno, errnoOf, Memory } from './memory.ts';
 import { GoScheduler } from './scheduler.ts';
@@ -57,7 +56,7 @@ class GoProcess {
   #hasParked = false;
   #busyProblem = '';
 
-  constructor(process: VirtualProcess, module: object, { args, env }: GoCommand) {
+  constructor(process: VirtualProcess, module: GoModule, { args, env }: GoCommand) {
     const memory = this.#memory;
     this.#process = process;
     this.#scheduler = new GoScheduler(process, memory);
@@ -68,21 +67,17 @@ class GoProcess {
     const variables = Object.entries(env).map(([name, value]) => `${name}=${String(value)}`);
     const wasi = new WasiCalls(process, args, variables);
     const owners = [this, this.#scheduler, this.#files, this.#sockets, mappings, wasi];
-    const imports: Record<string, Record<string, unknown>> = {};
-    for (const { module: namespace, name } of WebAssembly.Module.imports(module)) {
-      imports[namespace] = { ...imports[namespace], [name]: importOf(owners, name) };
-    }
-    beforeInstance();
-    const { exports } = new WebAssembly.Instance(module, imports);
-    memory.attach(exports.memory);
-    wasi.memory = exports.memory;
-    this.#start = exports._start;
+    const instance = module.instantiate((name) => importOf(owners, name));
+    memory.attach(instance.memory);
+    wasi.memory = instance.memory;
+    this.#start = instance.start;
     // The simulation keeps its dead processes, which must not keep their memory.
     const close = (): void => {
       mappings.close();
       this.#start = undefined;
       wasi.memory = { buffer: new ArrayBuffer(0) };
       memory.attach(wasi.memory);
+      instance.release();
     };
     process.resources.add({ close });
   }
@@ -199,10 +194,10 @@ class GoProcess {
 }
 
 /** The method of the first owner that has it. An undefined result is 0 in WebAssembly, which is success. */
-function importOf(owners: readonly object[], name: string): unknown {
+function importOf(owners: readonly object[], name: string): Import {
   const owner = owners.find((one) => typeof Reflect.get(one, name) === 'function');
   if (owner === undefined) return refusing(`the system call ${name}`);
-  const method = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
+  const method = Reflect.get(owner, name) as Import;
   return (...args: unknown[]) => {
     try {
       return method.apply(owner, args);
@@ -215,7 +210,8 @@ function importOf(owners: readonly object[], name: string): unknown {
 export function startGo(process: VirtualProcess, command: GoCommand): void {
   const { file, delayMs } = command;
   const module = compileGo(file);
-  const env = { GOGC: gcPercent, HOSTNAME: process.machine.name, PWD: process.cwd, ...command.env };
+  const { name } = process.machine;
+  const env = { GOGC: gcPercent, HOSTNAME: name, PWD: workingDirectory, ...command.env };
   process.handles += 1;
   process.request(delayMs, () => {
     const program = new GoProcess(process, module, { ...command, env });
