@@ -10,6 +10,7 @@ import { realStrategy } from './generate/real.ts';
 import { pageFrom, reproReport } from './repro/explain.ts';
 import { unshrunkRepro } from './repro/repro.ts';
 import { saveFailure } from './repro/save-failure.ts';
+import { retryingStart } from './retry-start.ts';
 import type { HuntLimits, HuntWorld, TestedSeed } from './run-hunt.ts';
 import { discard, type RealOutcome, realCandidates, runReal } from './run-real.ts';
 import type { Run } from './runner.ts';
@@ -31,13 +32,16 @@ export async function openReal(
 ): Promise<HuntWorld & AsyncDisposable> {
   const { out, toxiproxy, network, signal, runsPerCandidate, shrinkBudgetMs: budgetMs } = options;
   const store = join(out, 'runs');
-  const running = { store, toxiproxy, signal };
+  const runTest = retryingStart(
+    (spec) => runReal(spec, { store, toxiproxy, signal }),
+    options.onTrouble,
+  );
 
   function saveRun(failed: Run<RealOutcome>, seed: number, onRun: ShrinkLimits['onRun']) {
     // Shrinking discards all runs but the smallest failing one.
     const folders = [failed.outcome.folder];
     async function run(spec: TestSpec) {
-      const outcome = await runReal(spec, running);
+      const outcome = await runTest(spec);
       if (outcome !== undefined) folders.push(outcome.folder);
       return outcome;
     }
@@ -57,7 +61,7 @@ export async function openReal(
   /** An interrupted run has no verdict, unless it had failed by then. */
   async function test(seed: number): Promise<readonly TestedSeed[]> {
     const spec = { ...realStrategy.generate(subject, seed), ...(network && { network }) };
-    const outcome = await runReal(spec, running);
+    const outcome = await runTest(spec);
     if (outcome === undefined) return [];
     const { verdict } = outcome;
     if (verdict.kind !== 'failed') {

@@ -35,6 +35,7 @@ import { clientUse } from './client-use.ts';
 import { RunControl } from './control.ts';
 import { type Environment, execute } from './execute.ts';
 import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts';
+import { failToStart } from './start-failure.ts';
 
 /** Starts the cluster, executes the test, and stops the cluster, whatever happens. */
 export async function recordReal(run: RunInFolder): Promise<void> {
@@ -48,11 +49,12 @@ export async function recordReal(run: RunInFolder): Promise<void> {
   const log = (line: string): void =>
     appendTo(runFiles.log)(`${new Date().toISOString()} ${line}\n`);
   let isUp = false;
-  await using system = await kind.start({
+  const starting = kind.start({
     ...contextOf(run),
     ...listenersOf(kind, control, log, () => isUp),
     signal: control.signal,
   });
+  await using system = await starting.catch(failToStart);
   isUp = true;
   if (system.client !== undefined) control.throwIfFailed();
   const recordRemoved = await watchDirectories(folder, system.world.nodes);
