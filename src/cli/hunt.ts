@@ -158,7 +158,7 @@ export function huntCommand(): Command {
     .option('--failures <n>', 'stop after this many failures', number, huntDefaults.failuresMax)
     .option(
       '--shrink-budget <seconds>',
-      'time to shrink each failure (default: 60 simulated, 300 real)',
+      'time to shrink each failure (default: 60 simulated, 180 for a Go server, 300 real)',
       number,
     )
     .option(

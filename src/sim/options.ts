@@ -8,12 +8,22 @@ export const spread = z
   .strictObject({ min: ms, mean: ms })
   .refine(({ min, mean }) => mean >= min, { message: 'mean must not be below min' });
 
+const sitesSchema = z
+  .strictObject({ from: share, to: share })
+  .refine(({ from, to }) => to > from, { message: 'to must be above from' });
+export type StallSites = z.infer<typeof sitesSchema>;
+
+export const allSites: StallSites = { from: 0, to: 1 };
+
 const goroutinesSchema = z.strictObject({
   yields: share
     .default(0.02)
     .describe('fraction of lock and channel operations before which another goroutine runs'),
   stalls: share.default(0).describe('fraction of them before which the goroutine sleeps'),
   stallMs: spread.default({ min: 0, mean: 10 }).describe('duration of such a sleep'),
+  sites: sitesSchema
+    .exactOptional()
+    .describe('limits stalls to the call paths whose hash, from 0 to 1, is in this range'),
 });
 export type Goroutines = z.infer<typeof goroutinesSchema>;
 

@@ -10,7 +10,7 @@ import type { HuntResult } from '../formats/hunt-result.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { openReal, type RealSettings } from './real.ts';
 import { type HuntLimits, runHunt } from './run-hunt.ts';
-import { openSimulated, type SimulatedSettings } from './simulated.ts';
+import { isSlow, openSimulated, type SimulatedSettings } from './simulated.ts';
 import { strategyOf } from './strategies.ts';
 import { canHave, fixedPartsOf, type HuntSubject, loadCustomParts } from './subject.ts';
 
@@ -27,8 +27,8 @@ export const huntDefaults = {
 
 /** Shrinking gets more time where every run takes seconds. */
 const worlds = {
-  sim: { open: openSimulated, shrinkBudgetMs: 60_000 },
-  real: { open: openReal, shrinkBudgetMs: 300_000 },
+  sim: { open: openSimulated, shrinkSeconds: (of: HuntSubject) => (isSlow(of) ? 180 : 60) },
+  real: { open: openReal, shrinkSeconds: () => 300 },
 };
 
 /** A simulated hunt. It needs `runs`, `timeBudgetSeconds` or both. */
@@ -55,7 +55,8 @@ export async function huntIn(
   if (request.runs === undefined && request.timeBudgetSeconds === undefined) {
     throw new BadInput('a hunt needs a limit: specify --runs, --time-budget, or both');
   }
-  const { open, shrinkBudgetMs } = worlds[world];
+  const { open, shrinkSeconds } = worlds[world];
+  const shrinkBudgetMs = 1000 * shrinkSeconds(request);
   const defaults = { ...huntDefaults, workers: availableParallelism(), shrinkBudgetMs };
   const options = { ...defaults, ...withoutUndefined(request) };
   const strategy = strategyOf(request.system, world);

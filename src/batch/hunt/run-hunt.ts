@@ -36,7 +36,7 @@ export interface HuntLimits {
   readonly shard: { readonly index: number; readonly of: number };
   /** No new seed starts after this many failures. Default: 1. */
   readonly failuresMax: number;
-  /** The time to shrink each failure. Default: 60 s in simulation, 300 s on real clusters. */
+  /** The time to shrink each failure. Default: 60 s in simulation, 180 s for a simulated Go server, 300 s on real clusters. */
   readonly shrinkBudgetMs: number;
   /** The directory for repro files. Default: `store/hunt`. */
   readonly out: string;

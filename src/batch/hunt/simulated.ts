@@ -34,7 +34,7 @@ const seedsPerJob = (before: number): number => Math.min(256, 4 + Math.floor(bef
 const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(before));
 
 /** A test of a Go server takes seconds, which the rest of a job would add to the time budget and to a failure's report. */
-const isSlow = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
+export const isSlow = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
 /** Rejects with Undecided for a program that cannot be simulated. */
 export async function openSimulated(

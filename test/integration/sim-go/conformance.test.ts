@@ -70,6 +70,23 @@ describe('a Go program in the simulator', function () {
     assert.match(results.get('writable-mmap').refusal, /^Undecided: n1 uses a writable shared/);
   });
 
+  it('reads files relative to its directory, but cannot learn its name', async () => {
+    const cases = ['conformance', 'kv'].map((name) => ({ name: 'cwd', cwd: join(programs, name) }));
+    const [one, other] = (await simulate(cases)).map(({ stdout }) => stdout.trim().split(' '));
+    assert.deepEqual(one, [other[0], '<nil>', 'files.go']);
+    assert.deepEqual(other.slice(1), ['<nil>', 'main.go']);
+  });
+
+  it('stalls only at the chosen sites, and logs them if they are few', async () => {
+    const parts = Array.from({ length: 256 }, (_, i) => ({ from: i / 256, to: (i + 1) / 256 }));
+    const runs = await simulate(
+      parts.map((sites) => ({ name: 'orders', goroutines: { yields: 0, stalls: 1, sites } })),
+    );
+    const interleaved = runs.filter(({ stdout }) => !/^(?:(.)\1){3}$/.test(stdout));
+    assert.equal(interleaved.length, 1);
+    assert.match(interleaved[0].stderr, /stalls at sync\S+Lock .* \S+\/goroutines\.go:55 /);
+  });
+
   it('runs its goroutines in an order that the seed and the rates determine', async () => {
     const seeds = Array.from({ length: 40 }, (_, seed) => seed);
     const rates = [{ yields: 0 }, { yields: 0.5 }, { yields: 0, stalls: 0.5 }, { yields: 0.5 }];

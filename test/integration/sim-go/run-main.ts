@@ -1,4 +1,4 @@
-/** Runs a Go module once for each `{ name, seed, goroutines }` in a JSON argument, and prints what became of each run as JSON. */
+/** Runs a Go module once for each `{ name, seed, cwd, goroutines }` in a JSON argument, and prints what became of each run as JSON. */
 
 import { environmentSchema } from '#src/sim/options';
 import { installRuntime } from '#src/sim/runtime/install';
@@ -12,7 +12,7 @@ const run = installRuntime((error) => {
 
 const [goModule, cases] = host.argv.slice(2);
 const results = [];
-for (const { name, seed = 1, ...environment } of JSON.parse(cases)) {
+for (const { name, seed = 1, cwd = '/', ...environment } of JSON.parse(cases)) {
   const result = { stdout: '', stderr: '' };
   const options = { seed, environment: environmentSchema.parse(environment), limitMs: 3_600_000 };
   await run(options, (simulation) => {
@@ -23,7 +23,7 @@ for (const { name, seed = 1, ...environment } of JSON.parse(cases)) {
       result[stream] += text;
     };
     const words = ['conformance', name, '/scratch'];
-    launch(program, { words, cwd: '/', env: {}, hasInput: false, goModule }, 1);
+    launch(program, { words, cwd, env: {}, hasInput: false, goModule }, 1);
     return new Promise((resolve) => {
       program.onExit = ({ code, error }) =>
         simulation.harness.at(0, () => resolve({ code, crash: error?.message }));

@@ -5,8 +5,12 @@ import { resolve } from 'node:path';
 import { goSourceOf } from '#src/adapter/go/source';
 import { checkedSystem } from '#src/adapter/problems';
 import { pinnedSpec } from '#src/batch/hunt/repro/repro';
+import { stallSitesIn } from '#src/batch/hunt/repro/stall-sites';
+import { shrink } from '#src/batch/hunt/shrink/shrink';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { logsInMemory } from '#src/run/folder/node-logs';
 import { Memory } from '#src/sim/runtime/go/memory';
+import { stallMarker } from '#src/sim/runtime/go/overlay/runtime';
 import { standardOverlay } from '#src/sim/runtime/go/overlay/standard-library';
 import { GoScheduler } from '#src/sim/runtime/go/scheduler';
 import { crashIn } from '#src/sim/runtime/go/traces';
@@ -88,5 +92,39 @@ describe('Go servers', () => {
     }
     const build = { hash: '', toolchain: '', version: 'v3.6.18' };
     assert.equal(pinnedSpec({ spec: tests[0], build }).systemOptions.serverVersion, 'v3.6.18');
+  });
+});
+
+describe('a failure that needs a goroutine to stall at one site', () => {
+  const site = 0.3001;
+  const operations = [1, 2, 3].map((at) => ({ at, thread: 0, f: 'read' }));
+  const goroutines = { yields: 0.2, stalls: 0.01, stallMs: { min: 0, mean: 10 } };
+  const test = { seed: 1, time: 0.1, nodes: 1, clients: 1, schedule: [], operations };
+  const shrunk = async (fails) => {
+    const options = { fails: async (one) => fails(one), budgetMs: 1e6, nowMs: () => 0, seeds: 1 };
+    return (await shrink({ ...test, sim: { goroutines } }, options)).test.sim.goroutines;
+  };
+
+  it('is shrunk to that site, although only some seeds show it', async () => {
+    const { sites, yields, stalls } = await shrunk(({ seed, sim }) => {
+      const { stalls, sites: { from, to } = { from: 0, to: 1 } } = sim.goroutines;
+      const isLucky = (seed + Math.log2(to - from)) % 3 === 0;
+      return stalls > 0 && from <= site && site < to && (to - from === 1 || isLucky);
+    });
+    assert.ok(sites.from <= site && site < sites.to && sites.to - sites.from === 1 / 4096);
+    assert.ok(yields === 0 && stalls > 0);
+  });
+
+  it('names no site if it needs none', async () => {
+    const { stalls } = await shrunk(({ seed, sim }) => seed > 1 || sim.goroutines.stalls > 0);
+    assert.equal(stalls, 0);
+  });
+
+  it('is reported with the frames of the program, once for all nodes', async () => {
+    const line = `${stallMarker} sync.(*Mutex).Lock sync/mutex.go:45 a.org/kv.(*S).put a.org/kv/s.go:7 main.main kv/main.go:3`;
+    const logs = logsInMemory(new Map(['n1', 'n2'].map((node) => [node, `started\n${line}\n`])));
+    assert.deepEqual(await stallSitesIn(logs.values()), [
+      'kv.(*S).put (a.org/kv/s.go:7) ← main.main (kv/main.go:3)',
+    ]);
   });
 });

@@ -36,6 +36,19 @@ describe('the client of a user', () => {
     assert.deepEqual(await connection.call(write, 500), { kind: 'ok', result: null });
   });
 
+  it('pauses as long as it is told to after every node has refused, but not beyond the timeout', async () => {
+    let attempts = 0;
+    const refusing = () => Promise.reject(refused(`attempt ${++attempts}`));
+    const dialler = {
+      nodes: ['n1'],
+      isUp: () => true,
+      connect: async () => ({ invoke: refusing }),
+      retryPauseMs: 60_000,
+    };
+    const outcome = await connectUser('n1', dialler).call(write, 300);
+    assert.deepEqual(outcome, { kind: 'fail', error: 'attempt 1' });
+  });
+
   it('with nothing but `update` serves every workload, and computes again when the keys changed', async () => {
     const store = new Map<string, unknown>([['k', [1]]]);
     let tries = 0;

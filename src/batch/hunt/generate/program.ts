@@ -45,14 +45,19 @@ const drawEnvironment = (random: Random) => ({
 /**
  * A crash or a timer falls between two steps of a goroutine only while it stalls there, so most tests stall as much as a cluster can
  * bear: a request passes some hundred locks and channels, and takes up to a few hundred ms. Each stall costs an event, so they are long.
+ * Most tests concentrate them on a few sites, because a race that is open most of the time survives shrinking.
  */
 function drawGoroutines(random: Random) {
-  const msPerOperation = pick(random, [0, 0.05, 0.25, 0.25, 0.5, 0.5]);
-  const mean = pick(random, [10, 25, 50]);
+  const msPerOperation = pick(random, [0, 0.1, 0.25, 0.25, 0.5, 0.5]);
+  const mean = pick(random, [5, 10, 25]);
+  const yields = pick(random, [0, 0.01, 0.05, 0.2]);
+  const parts = pick(random, [1, 8, 16, 16, 32]);
+  const part = random.below(parts);
   return {
-    yields: pick(random, [0, 0.01, 0.05, 0.2]),
-    stalls: msPerOperation / mean,
+    yields,
+    stalls: Math.min(0.5, (parts * msPerOperation) / mean),
     stallMs: { min: 0, mean },
+    sites: { from: part / parts, to: (part + 1) / parts },
   };
 }
 
@@ -80,8 +85,12 @@ function adapterTest(subject: HuntSubject, space: HuntSpace, seed: number, rando
   // The declared duration makes up for the slow start of a real cluster. A shorter test is quicker to shrink.
   const time = Math.max(minSeconds, Math.round(testSeconds(space) / 3));
   const request = { ...drawSimulation(subject, random), time, oddValues: false };
-  const rateMax = pick(random('load'), isGo(subject.system) ? [20, 20, 40] : [20, 40, 40, 80]);
-  const spec = generateAdapterTest(subject, space, seed, { name: 'sim', rateMax, request });
+  const hasStalls = isGo(subject.system);
+  const rateMax = pick(random('load'), hasStalls ? [20, 20, 40] : [20, 40, 40, 80]);
+  // A stall matters only while other requests are in progress.
+  const closedLoopRate = hasStalls ? 80 : rateMax;
+  const world = { name: 'sim', rateMax, closedLoopRate, request } as const;
+  const spec = generateAdapterTest(subject, space, seed, world);
   // Only the simulator sees disk operations.
   const untilMs = Math.ceil(spec.time * 1000);
   return withTriggeredFaults(spec, faultSpace(subject, spec), random('triggers'), untilMs);

@@ -21,6 +21,8 @@ export interface AdapterTestWorld {
   readonly name: TestSpec['world'];
   /** Operations per second. It also takes the place of a closed loop. */
   readonly rateMax?: number;
+  /** Replaces `rateMax` if the test's focus asks for a closed loop. */
+  readonly closedLoopRate?: number;
   /** Replaces or adds to what a real cluster would get. */
   readonly request: Partial<TestRequest>;
 }
@@ -72,8 +74,9 @@ function generateLoad(
   nodes: number,
   focus: Focus,
   random: Random,
-  { rateMax }: AdapterTestWorld,
+  world: AdapterTestWorld,
 ) {
+  const rateMax = focus.pace === 'closed' ? world.closedLoopRate : world.rateMax;
   const { rate: usual = defaultRate, opTimeoutMs = 1000 } =
     systems.get(subject.system)?.defaults ?? {};
   const paces = {
@@ -91,14 +94,14 @@ function generateLoad(
 
 /** The final reads visit every key on every node. This many for each second of the workload take a tenth of its time. */
 const finalReadsPerSecond = 100;
-const closedLoopRate = 1000;
+const realClosedLoopRate = 1000;
 
 /** A later write hides a lost one, and the first write of a key takes another code path. So half of the tests retire keys early. */
 function withKeyLifetime(
   options: Readonly<Record<string, unknown>>,
   random: Random,
   { hasShortKeys, workload }: Focus,
-  { nodes, rate = closedLoopRate }: { readonly nodes: number; readonly rate?: number },
+  { nodes, rate = realClosedLoopRate }: { readonly nodes: number; readonly rate?: number },
 ) {
   if (!hasShortKeys && random.below(2) === 0) return options;
   const lifetime = between(random, 3, 10);

@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { logsInFolder } from '#checkers/log-pattern';
 import { renderHtml } from '#reports/kit/html';
 import type { ReportData } from '#reports/run/types';
 import { failureTitle } from '#reports/verdict/failure-title';
@@ -12,6 +13,7 @@ import { runTest } from '../../../run/run-test.ts';
 import { runSimulated } from '../run-simulated.ts';
 import { factsOf } from './explain-facts.ts';
 import type { Repro } from './repro.ts';
+import { stallSitesIn } from './stall-sites.ts';
 
 export interface FailurePage {
   readonly html: string;
@@ -31,10 +33,11 @@ export async function reproReport(
   command: string,
 ): Promise<ReportData> {
   const data = await readReport(folder);
-  return {
-    ...data,
-    test: { ...data.test, command, more: { ...data.test.more, ...factsOf(repro) } },
-  };
+  const canStall = (repro.spec.sim?.goroutines?.stalls ?? 0) > 0;
+  const sites = canStall ? await stallSitesIn(logsInFolder(folder).values()) : [];
+  const stalls = sites.length > 0 && { 'goroutines stall at': sites.join('; ') };
+  const more = { ...data.test.more, ...factsOf(repro), ...stalls };
+  return { ...data, test: { ...data.test, command, more } };
 }
 
 /** For a simulated repro. */

@@ -6,6 +6,7 @@
  * A candidate fails if one of its runs fails in the same way. A deterministic world needs one run for that, a real cluster several.
  */
 
+import type { Verdict } from '../../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { operationsIn, originOf, type Repro, reproOf, scripted } from '../repro/repro.ts';
 import { type Outcome, type Run, type RunTest, repeated, reproduce } from '../runner.ts';
@@ -36,6 +37,12 @@ export interface ShrinkLimits {
   /** Called after every run, with the number of runs. */
   readonly onRun?: ((runs: number) => void) | undefined;
 }
+
+/** Whether a client's checker or only the comparison of replicas shows a divergence depends on which keys are read. */
+const isSameDivergence = (verdict: Verdict, failure: Repro['failure']): boolean =>
+  verdict.kind === 'failed' &&
+  [verdict, failure].every(({ by }) => by === 'checker') &&
+  [verdict.name, failure.name].includes('replicas');
 
 /** Runs one candidate at a time, and discards all runs but the smallest failing one. */
 export const shrinkFailure = <O extends Outcome>(
@@ -99,8 +106,9 @@ class FailureShrinker<O extends Outcome> {
 
   async #fails(spec: TestSpec): Promise<boolean> {
     for await (const run of this.#runsOf(spec, () => this.#nowMs() >= this.#deadlineMs)) {
-      this.#keepIf(run.isSame, run);
-      if (run.isSame) return true;
+      const isKept = run.isSame || isSameDivergence(run.outcome.verdict, this.#failure);
+      this.#keepIf(isKept, run);
+      if (isKept) return true;
     }
     return false;
   }

@@ -3,6 +3,7 @@
  * rest still fails in the same way.
  *
  *     end earlier, and remove chunks of faults and operations, so that later candidates run faster
+ *     bisect the sites at which a Go server's goroutines stall
  *     remove single faults, operations, nodes and clients, until nothing more can be removed
  *     start earlier, and shorten the faults
  */
@@ -14,7 +15,7 @@ import type { ScriptedOperation } from '#packages/core/generator/script';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { leaveOutChunks } from './delta-debugging.ts';
-import { withLowerRate } from './goroutines.ts';
+import { withHalfOfSites, withLowerRate } from './goroutines.ts';
 
 /** A test with a script of operations in place of a generator. */
 export type ScriptedTest = TestSpec & { readonly operations: ScriptedOperation[] };
@@ -61,6 +62,9 @@ interface Durations {
   readonly lengths: readonly number[];
 }
 
+/** Any change to the stalls gives another execution, so each half of the sites gets this many runs. */
+const runsPerHalf = 6;
+
 class Shrinker {
   best: ScriptedTest;
   tried = 0;
@@ -79,6 +83,7 @@ class Shrinker {
     await this.#endSooner();
     // A failure that needs neither yields nor stalls survives more steps without them. One that needs them would survive fewer.
     await this.#lowerRates([0]);
+    await this.#narrowStalls();
     await this.#removeChunks();
     for (let before = Number.POSITIVE_INFINITY; sizeOf(this.best) < before; ) {
       before = sizeOf(this.best);
@@ -116,11 +121,15 @@ class Shrinker {
   async #removeChunks(): Promise<void> {
     const without = <Part extends Partial<ScriptedTest>>(part: Part): Promise<boolean> =>
       this.#isOver() ? Promise.resolve(false) : this.#keeps({ ...this.best, ...part });
+    const removeFaults = () =>
+      leaveOutChunks(this.best.schedule, (schedule) => without({ schedule }));
+    // Under the whole load, most crashes hit a stalled goroutine, so few are needed. They are also the costly part of a run.
+    if ((this.best.sim?.goroutines?.stalls ?? 0) > 0) await removeFaults();
     let before: number;
     do {
       before = sizeOf(this.best);
       await leaveOutChunks(this.best.operations, (operations) => without({ operations }));
-      await leaveOutChunks(this.best.schedule, (schedule) => without({ schedule }));
+      await removeFaults();
     } while (this.#options.isCostly === true && sizeOf(this.best) < before);
   }
 
@@ -132,6 +141,24 @@ class Shrinker {
         if (candidate !== undefined && !this.#isOver()) await this.#keeps(candidate);
       }
     }
+  }
+
+  async #narrowStalls(): Promise<void> {
+    while (await this.#keepsAny(withHalfOfSites(this.best)));
+    // Every half fails if the failure needs no stall at all.
+    const without = withLowerRate(this.best, 'stalls', 0);
+    if (without !== undefined) await this.#keepsAny([without], runsPerHalf / 2);
+  }
+
+  /** Tries the candidates in turn, with further seeds, until one fails or each has had its runs. */
+  async #keepsAny(candidates: readonly ScriptedTest[], runs = runsPerHalf): Promise<boolean> {
+    for (let offset = 0; offset < runs; offset += this.#options.seeds) {
+      for (const candidate of candidates) {
+        if (this.#isOver()) return false;
+        if (await this.#keeps({ ...candidate, seed: candidate.seed + offset })) return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the candidate fails; then it is the best. */

@@ -1,12 +1,23 @@
 /** The host's side of Go's scheduler: the process's clocks, and the seeded choice of goroutines, yields and stalls. */
 
 import { draw } from '../../mix.ts';
-import { defaultGoroutines, type Goroutines } from '../../options.ts';
+import { allSites, defaultGoroutines, type Goroutines, type StallSites } from '../../options.ts';
 import { epochMs, type VirtualProcess } from '../kernel/process.ts';
 import type { Memory } from './memory.ts';
 
 /** The offsets in `simState` of `overlay/runtime.ts`. */
-const field = { running: 16, random: 24, yieldBelow: 28, stallBelow: 32, interrupted: 36 } as const;
+const field = {
+  running: 16,
+  random: 24,
+  yieldBelow: 28,
+  stallBelow: 32,
+  interrupted: 36,
+  firstSite: 40,
+  siteCount: 44,
+} as const;
+
+/** A process logs where its goroutines stall if the test's range of sites is at most this wide. */
+const loggedSitesMax = 1 / 256;
 
 /** The offset of the stack limit in a goroutine, which Go's ABI fixes, and a value that fails every stack check. */
 const stackGuard = { offset: 16, failing: -1314n } as const;
@@ -19,12 +30,14 @@ const realTime = 0;
 
 const threshold = (share: number): number => Math.min(2 ** 32 - 1, Math.round(share * 2 ** 32));
 
-/** `attach`, `stall` and `clock_time_get` are the imports of that name. */
+/** `attach`, `stall`, `is_new_site` and `clock_time_get` are the imports of that name. */
 export class GoScheduler {
   isInterrupted = false;
   readonly #process: VirtualProcess;
   readonly #memory: Memory;
   readonly #goroutines: Goroutines;
+  readonly #sites: StallSites;
+  readonly #loggedSites = new Set<number>();
   #state: number | undefined;
   #clockReads = 0;
   #lastNs = 0;
@@ -33,12 +46,15 @@ export class GoScheduler {
     this.#process = process;
     this.#memory = memory;
     this.#goroutines = process.simulation.environment.goroutines ?? defaultGoroutines;
+    this.#sites = this.#goroutines.sites ?? allSites;
   }
 
   attach(state: number): void {
-    const { yields, stalls } = this.#goroutines;
+    const { from, to } = this.#sites;
     this.#state = state;
-    this.#memory.set32(state + field.yieldBelow, threshold(yields + stalls));
+    this.#memory.set32(state + field.yieldBelow, threshold(this.#goroutines.yields));
+    this.#memory.set32(state + field.firstSite, threshold(from));
+    this.#memory.set32(state + field.siteCount, threshold(to - from));
     this.beforeTurn();
     // Stalls begin with the second turn: they would stretch the initialization of packages to seconds.
     this.#memory.set32(state + field.stallBelow, 0);
@@ -56,6 +72,13 @@ export class GoScheduler {
 
   stall(): bigint {
     return BigInt(Math.ceil(draw(this.#goroutines.stallMs, this.#process.bits('stall')) * 1e6));
+  }
+
+  is_new_site(site: number): number {
+    const { from, to } = this.#sites;
+    if (to - from > loggedSitesMax || this.#loggedSites.has(site)) return 0;
+    this.#loggedSites.add(site);
+    return 1;
   }
 
   /** How far reading it has put the clock ahead of the machine's. */

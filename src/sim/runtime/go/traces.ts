@@ -25,6 +25,9 @@ const isProgram = ({ name, place }: Frame): boolean =>
   (name.startsWith('main.') || /^[^/]*\.[^/]*\//.test(place)) &&
   !/^(go\.uber\.org\/zap|github\.com\/sirupsen\/logrus)\b|\.(Panic|Fatal)(f|ln)?$/.test(name);
 
+export const programFrames = (frames: readonly Frame[]): readonly Frame[] =>
+  frames.filter(isProgram);
+
 export const crashStart = /^(?:panic|fatal error): .*/;
 
 /** The panic or fatal error with which `trace` begins, and its place in the program; undefined if no stack follows. */

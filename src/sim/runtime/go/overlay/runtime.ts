@@ -1,5 +1,8 @@
 /** Files added to Go's packages `runtime` and `sync`. `../scheduler.ts` is the host's side. */
 
+/** Begins the line of a node's log that says where a goroutine stalls. */
+export const stallMarker = 'dissent: a goroutine stalls at';
+
 export const runtimeSource = `package runtime
 
 import "unsafe"
@@ -11,6 +14,7 @@ var simState struct {
 	random                 uint32 // Seeded again whenever the process resumes.
 	yieldBelow, stallBelow uint32
 	interrupted            uint32
+	firstSite, siteCount   uint32 // The sites at which goroutines stall.
 }
 
 //go:wasmimport dissent attach
@@ -18,6 +22,9 @@ func simAttach(state unsafe.Pointer)
 
 //go:wasmimport dissent stall
 func simStall() int64
+
+//go:wasmimport dissent is_new_site
+func simIsNewSite(site uint32) uint32
 
 // simPark returns to the host. The next call of _start continues after it.
 func simPark()
@@ -49,7 +56,10 @@ func poll_oneoff(in *subscription, out *event, n size, ready *size) errno {
 
 func simRandom() uint32 {
 	simState.random += 0x9e3779b9
-	x := simState.random
+	return simMix(simState.random)
+}
+
+func simMix(x uint32) uint32 {
 	x = (x ^ x>>16) * 0x85ebca6b
 	x = (x ^ x>>13) * 0xc2b2ae35
 	return x ^ x>>16
@@ -63,21 +73,41 @@ func simSync() {
 	r := simRandom()
 	// Computing takes no virtual time, so a goroutine that spins would keep timers and sockets waiting forever.
 	spins := simSteps > 20000
-	if r >= simState.yieldBelow && !spins {
+	gp := getg()
+	// A site is a goroutine's function and the depth of its stack, which identify a call path without unwinding it.
+	site := simMix(simMix(uint32(gp.startpc)) + uint32(gp.stack.hi-uintptr(unsafe.Pointer(&r))))
+	stalls := r < simState.stallBelow && site-simState.firstSite <= simState.siteCount
+	if !stalls && ^r >= simState.yieldBelow && !spins {
 		return
 	}
-	if gp := getg(); gp != gp.m.curg || !canPreemptM(gp.m) || isSystemGoroutine(gp, false) {
+	if gp != gp.m.curg || !canPreemptM(gp.m) || isSystemGoroutine(gp, false) {
 		return
 	}
 	switch {
 	case spins:
 		simSteps = 0
 		timeSleep(1e6)
-	case r < simState.stallBelow:
+	case stalls:
+		if simIsNewSite(site) != 0 {
+			simPrintSite()
+		}
 		timeSleep(simStall())
 	default:
 		goyield()
 	}
+}
+
+// simPrintSite prints the callers of simSync on one line.
+func simPrintSite() {
+	pcs := make([]uintptr, 12)
+	frames := CallersFrames(pcs[:callers(2, pcs)])
+	print("${stallMarker}")
+	for more := true; more; {
+		var frame Frame
+		frame, more = frames.Next()
+		print(" ", frame.Function, " ", frame.File, ":", frame.Line)
+	}
+	print("\\n")
 }
 
 // simShuffle moves a random runnable goroutine to the front.

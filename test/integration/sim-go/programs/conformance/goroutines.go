@@ -61,6 +61,12 @@ func init() {
 		group.Wait()
 	}
 
+	cases["cwd"] = func() {
+		os.Chdir(startDirectory)
+		_, err := os.Stat("../go.mod")
+		fmt.Println(startDirectory, err, must(os.ReadDir("."))[0].Name())
+	}
+
 	cases["outside"] = func() { net.LookupHost("outside.invalid") }
 
 	cases["writable-mmap"] = func() {

@@ -10,6 +10,8 @@ import (
 
 var cases = map[string]func(){}
 
+var startDirectory = must(os.Getwd())
+
 func main() {
 	if err := os.Chdir(os.Args[2]); err != nil {
 		panic(err)
