@@ -57,6 +57,11 @@ const recognized = (bug: KnownBug, run: FailedRun): string =>
   [bug, ...bugs, ...openBugs].find((one) => one.system === bug.system && one.matches(run))?.name ??
   unrecognized;
 
+function tally(names: readonly string[]): string {
+  const groups = Map.groupBy(names, (name) => name);
+  return [...groups].map(([name, { length }]) => `${length} × ${name}`).join(', ') || 'none';
+}
+
 /** Runs one seed of a hunt, and does not shrink its failure. */
 function runSeed(subject: RealHuntOptions, seed: number, out: string) {
   const failed = new AbortController();
@@ -109,7 +114,7 @@ async function measure(bug: KnownBug, release: 'buggy' | 'fixed') {
     total.found || 'no',
     `${total.seconds.toFixed(0)} s`,
     String(total.runs),
-    others.join(', ') || 'none',
+    tally(others),
     String(total.inconclusive),
     `${Math.round((100 * workloadSeconds) / total.seconds)} %`,
   ];
@@ -126,7 +131,7 @@ async function measureSimulated(bug: SimulatedBug, release: 'buggy' | 'fixed') {
     found || 'no',
     `${total.seconds.toFixed(0)} CPU s`,
     String(total.runs),
-    others.join(', ') || 'none',
+    tally(others),
     String(total.inconclusive),
     '',
   ];

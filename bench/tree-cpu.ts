@@ -21,9 +21,22 @@ function sample(pid: number, ticks: Map<number, number>): void {
   }
 }
 
-export async function withCpuTime(file: string, args: readonly string[]) {
+const secondsIn = (ticks: ReadonlyMap<number, number>): number =>
+  [...ticks.values()].reduce((sum, one) => sum + one, 0) / ticksPerSecond;
+
+/** Of this process and its running descendants. */
+export function ownCpuSeconds(): number {
+  const ticks = new Map<number, number>();
+  sample(process.pid, ticks);
+  return secondsIn(ticks);
+}
+
+/** The signal interrupts the command. */
+export async function withCpuTime(file: string, args: readonly string[], signal?: AbortSignal) {
   const startMs = performance.now();
   const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const interrupt = (): void => void child.kill('SIGINT');
+  signal?.addEventListener('abort', interrupt);
   const ticks = new Map<number, number>();
   const timer = setInterval(() => child.pid && sample(child.pid, ticks), sampleMs);
   const [stdout, stderr] = await Promise.all([
@@ -32,10 +45,11 @@ export async function withCpuTime(file: string, args: readonly string[]) {
     once(child, 'close'),
   ]);
   clearInterval(timer);
+  signal?.removeEventListener('abort', interrupt);
   return {
     stdout: stdout.join(''),
     stderr: stderr.join(''),
-    cpuSeconds: [...ticks.values()].reduce((sum, one) => sum + one, 0) / ticksPerSecond,
+    cpuSeconds: secondsIn(ticks),
     wallSeconds: (performance.now() - startMs) / 1000,
   };
 }

@@ -3,9 +3,12 @@
 import { join } from 'node:path';
 import type { HuntResult } from '#src/batch/formats/hunt-result';
 import { type Repro, readRepro } from '#src/batch/hunt/repro/repro';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { SimWorker } from '#src/run/programs/worker';
-import { withCpuTime } from '../tree-cpu.ts';
+import { ownCpuSeconds, withCpuTime } from '../tree-cpu.ts';
+
+type Failure = Pick<Repro, 'spec' | 'failure'>;
 
 export interface SimulatedBug {
   readonly name: string;
@@ -13,20 +16,20 @@ export interface SimulatedBug {
   readonly system: string;
   readonly buggy: string;
   readonly fixed: string;
-  /** Whether the shrunk failure fits this bug. */
-  matches(repro: Repro): boolean;
+  /** Whether a failure fits this bug. */
+  matches(repro: Failure): boolean;
 }
 
-const has = ({ spec }: Repro, ...kinds: readonly string[]): boolean =>
+const has = ({ spec }: Failure, ...kinds: readonly string[]): boolean =>
   spec.schedule.some(({ fault }) => kinds.includes(fault.kind));
 
-const hasCrash = (repro: Repro): boolean => has(repro, 'kill', 'power-loss');
+const hasCrash = (repro: Failure): boolean => has(repro, 'kill', 'power-loss');
 
 /** The watch checker names the deletion that a watch has skipped. */
-const lacksDeletion = ({ failure }: Repro): boolean =>
+const lacksDeletion = ({ failure }: Failure): boolean =>
   failure.name === 'watch' && failure.explanation.includes('deletion');
 
-const isAnomaly = (repro: Repro): boolean =>
+const isAnomaly = (repro: Failure): boolean =>
   repro.failure.by === 'checker' && !lacksDeletion(repro);
 
 const etcd = { system: 'etcd', buggy: '3.5.0', fixed: '3.6.18' };
@@ -83,9 +86,13 @@ export const simulatedBugs: readonly SimulatedBug[] = [
   },
 ];
 
-const recognized = (repro: Repro): string =>
+/** A read-only transaction whose client has gone makes etcd 3.5.0 panic (issue 14110). */
+const otherName = ({ failure }: Failure): string =>
+  failure.explanation.includes('unexpected error during txn') ? 'etcd-14110' : 'unrecognized';
+
+const recognized = (repro: Failure): string =>
   simulatedBugs.find((one) => one.system === repro.spec.system && one.matches(repro))?.name ??
-  'unrecognized';
+  otherName(repro);
 
 async function build(system: string, serverVersion: string): Promise<void> {
   using worker = new SimWorker();
@@ -100,32 +107,45 @@ interface Limits {
   readonly signal: AbortSignal;
 }
 
-/** Runs `dissent hunt` until it has found and shrunk the bug, or the time is up. After another failure it goes on with the next seed. */
+/** Runs `dissent hunt` on a failing seed, which shrinks it. */
+async function shrunk(system: string, version: string, seed: number, { out, signal }: Limits) {
+  const command = join(import.meta.dirname, '../../bin/dissent.js');
+  const flags = `--world sim --server-version ${version} --workers 1 --json --seed ${seed} --runs 1`;
+  const words = [command, 'hunt', system, ...flags.split(' '), '--out', out];
+  const { stdout, stderr, cpuSeconds } = await withCpuTime(process.execPath, words, signal);
+  const [failure] = (JSON.parse(stdout || '{}') as Partial<HuntResult>).failures ?? [];
+  if (failure === undefined) throw new Error(stderr);
+  const size = `${failure.faults} faults and ${failure.operations} operations`;
+  console.error(`shrunk to ${size} in ${cpuSeconds.toFixed(0)} CPU s: ${failure.repro}`);
+  return { name: recognized(readRepro(failure.repro)), cpuSeconds };
+}
+
+/**
+ * Runs the tests of a default hunt until one shows the bug, also after shrinking, or the time is up. A release may have several of the
+ * bugs, so other failures are counted without being shrunk.
+ */
 export async function huntInSimulation(bug: SimulatedBug, version: string, limits: Limits) {
-  await build(bug.system, version);
+  const { system } = bug;
+  await build(system, version);
   const total = { runs: 0, seconds: 0, inconclusive: 0, found: '', others: [] as string[] };
   while (total.found === '' && total.seconds < limits.seconds && !limits.signal.aborted) {
-    const budget = Math.ceil(limits.seconds - total.seconds);
-    const flags = `--world sim --server-version ${version} --workers 1 --json --seed ${limits.seed + total.runs} --time-budget ${budget}`;
-    const { stdout, stderr, cpuSeconds } = await withCpuTime(process.execPath, [
-      join(import.meta.dirname, '../../bin/dissent.js'),
-      'hunt',
-      bug.system,
-      ...flags.split(' '),
-      '--out',
-      limits.out,
-    ]);
-    const result: Partial<HuntResult> = JSON.parse(stdout || '{}');
-    if (result.runs === undefined) throw new Error(stderr);
-    total.runs += result.runs;
-    total.seconds += cpuSeconds;
-    total.inconclusive += result.undecided ?? 0;
-    for (const { seed, repro, explanation } of result.failures ?? []) {
-      const name = recognized(readRepro(repro));
-      if (name === bug.name) total.found = `seed ${seed}`;
-      else total.others.push(name);
-      console.error(`${version}, seed ${seed}: ${name}: ${explanation.split('\n')[0]} (${repro})`);
+    const seed = limits.seed + total.runs++;
+    const spec = drawTest({ system, systemOptions: { serverVersion: version } }, seed);
+    const before = ownCpuSeconds();
+    const { verdict } = await runSimulated(spec);
+    total.seconds += ownCpuSeconds() - before;
+    if (verdict.kind === 'undecided') total.inconclusive += 1;
+    if (verdict.kind !== 'failed') continue;
+    let name = recognized({ spec, failure: verdict });
+    const [what] = verdict.explanation.split('\n');
+    console.error(`${version}, ${total.seconds.toFixed(0)} CPU s, seed ${seed}: ${name}: ${what}`);
+    if (name === bug.name) {
+      const small = await shrunk(system, version, seed, limits);
+      total.seconds += small.cpuSeconds;
+      name = small.name;
     }
+    if (name === bug.name) total.found = `seed ${seed}`;
+    else total.others.push(name);
   }
   return total;
 }
