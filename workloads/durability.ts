@@ -17,6 +17,10 @@ export const durability = (
   options: LostWritesOptions,
   mayBeStale = allowsStaleReads(options.consistencyModels),
 ): { readonly finalReads: FinalReads; readonly checker: Checker } => ({
-  finalReads: { read, missing: (history) => keysMissingWrites(history, options), mayBeStale },
+  finalReads: {
+    read,
+    missing: (history) => keysMissingWrites(history, { ...options, mayBeStale }),
+    mayBeStale,
+  },
   checker: lostWrites(options),
 });

@@ -26,7 +26,7 @@ export interface WorkloadSettings {
 export interface FinalReads {
   /** The operation that reads a key. */
   read(key: Key): Invocation;
-  /** The keys whose latest reads lack an acknowledged write. They are read again until they converge. Default: none. */
+  /** The keys whose latest reads lack a write. They are read again until they converge. Default: none. */
   missing?(history: History): readonly Key[];
   /** Whether the guarantee allows stale reads. Replicas then have the whole recovery timeout to converge. */
   readonly mayBeStale?: boolean;

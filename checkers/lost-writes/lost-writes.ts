@@ -29,10 +29,14 @@ export interface LostWritesOptions extends Data {
 /** Lost writes that are explained, each of another key; all are counted. */
 const examplesMax = 8;
 
-/** The keys whose latest reads in the final phase lack an acknowledged write. */
-export function keysMissingWrites(history: History, data: Data): readonly Key[] {
-  const { missing } = audit(history, phaseIndex(history, 'final') ?? Infinity, data);
-  return [...new Set(missing.map(({ write }) => write.key))];
+/** The keys whose latest reads in the final phase lack an acknowledged write; with `mayBeStale`, also an element that another node shows. */
+export function keysMissingWrites(
+  history: History,
+  data: Data & { readonly mayBeStale?: boolean },
+): readonly Key[] {
+  const { missing, unconverged } = audit(history, phaseIndex(history, 'final') ?? Infinity, data);
+  const lacking = missing.map(({ write }) => write.key);
+  return [...new Set(data.mayBeStale === true ? [...lacking, ...unconverged] : lacking)];
 }
 
 const nodesIn = (reads: readonly Access[]): string => reads.map(nodeOf).sort().join(', ');

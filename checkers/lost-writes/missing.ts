@@ -30,6 +30,8 @@ export interface Audit {
   /** Keys with an acknowledged write, and those of them without a final read. */
   readonly keys: number;
   readonly unread: readonly Key[];
+  /** Collections whose last reads disagree about an element. */
+  readonly unconverged: readonly Key[];
   readonly acknowledged: number;
   /** Acknowledged writes to the unread keys. */
   readonly unreadable: number;
@@ -63,6 +65,12 @@ function lastReads(all: readonly Pair[], finalFrom: number, data: Data) {
   }
   return last;
 }
+
+const keysOfDiffering = (last: ReturnType<typeof lastReads>): Key[] =>
+  [...last].flatMap(([key, byNode]) => {
+    const [first = new Set(), ...others] = byNode.values().map(({ values }) => values);
+    return others.some((values) => values.symmetricDifference(first).size > 0) ? [key] : [];
+  });
 
 /** Compares every write before `finalFrom`, a position in the history, with the reads from there on. */
 export function audit(history: History, finalFrom: number, data: Data): Audit {
@@ -107,6 +115,7 @@ export function audit(history: History, finalFrom: number, data: Data): Audit {
     missing: missing.sort((a, b) => endOf(a.write) - endOf(b.write)),
     keys: lastWrite.size,
     unread: [...lastWrite.keys()].filter((key) => !last.has(key)),
+    unconverged: data.kind === 'collection' ? keysOfDiffering(last) : [],
     acknowledged,
     unreadable,
     newest,

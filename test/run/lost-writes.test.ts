@@ -14,12 +14,14 @@ const isQuery = (call) =>
 
 /**
  * Writes go to one log. A node reads the entries that `sees(node, entry, nowMs)` accepts; `fails(call, nowMs)` refuses a request.
+ * Writes after `silentFromMs` are indeterminate.
  * Keys retire quickly, so most of them are not among those that every client reads at the end.
  */
 async function run(
   request,
   sees = (_node, _entry, _nowMs) => true,
   fails = (_call, _nowMs) => false,
+  silentFromMs = Infinity,
 ) {
   const size = request.workload.includes('-re') || request.workload === 'list-append';
   const workloadOptions =
@@ -40,8 +42,9 @@ async function run(
     const { result } = call.f.startsWith('read')
       ? stateOf(node).query(call)
       : stateOf(isQuery(call) ? node : 'n1').apply(call);
-    if (!isQuery(call)) log.push({ call, atMs: nowMs() });
-    return { kind: 'ok', result };
+    if (isQuery(call)) return { kind: 'ok', result };
+    log.push({ call, atMs: nowMs() });
+    return nowMs() > silentFromMs ? { kind: 'unknown', error: 'timeout' } : { kind: 'ok', result };
   };
   const connect = (node) => ({
     call: (call) =>
@@ -92,6 +95,14 @@ describe('final reads', () => {
       assert.ok(endMs < 3500, `${endMs}`);
     });
   }
+
+  it('waits for a lagging replica of a weak set, although it lacks only indeterminate adds', async () => {
+    const lags = (node, { atMs }, nowMs) => node === 'n1' || atMs <= 2000 || nowMs > 5000;
+    const request = { workload: 'set-full', consistencyModels: ['read-uncommitted'] };
+    const { results, endMs } = await run(request, lags, undefined, 2000);
+    for (const [name, { valid }] of Object.entries(results)) assert.equal(valid, true, name);
+    assert.ok(results['set-full'].recovered > 0 && endMs > 5000);
+  });
 
   it('asks again after a final read failed', async () => {
     let failures = 0;

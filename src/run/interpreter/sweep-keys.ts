@@ -1,5 +1,5 @@
 /**
- * The end of the final phase: every key of the run is read on every node that serves clients. Keys that lack an acknowledged write are
+ * The end of the final phase: every key of the run is read on every node that serves clients. Keys that lack a write are
  * read again, at growing intervals, until they converge or their time is up; that is what separates a lost write from a stale read.
  */
 
