@@ -6,14 +6,15 @@
  * It needs root, micromamba, Go, Maven and apt; the rows `sim-…` need only Go. Exits with 1 if a fixed release fails, unless by another of the known bugs.
  */
 
-import { globSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { aligned } from '#reports/kit/aligned';
 import type { Results } from '#reports/run/results';
-import type { HuntFailure } from '#src/batch/formats/hunt-result';
+import type { HuntFailure, HuntResult } from '#src/batch/formats/hunt-result';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 import { huntReal, type RealHuntOptions } from '#src/batch/hunt/hunt';
+import { isStartFailure } from '#src/run/execute/start-failure';
 import { bugs, type FailedRun, type KnownBug, openBugs } from './known-bugs/bugs.ts';
 import { installed } from './known-bugs/install.ts';
 import { huntInSimulation, type SimulatedBug, simulatedBugs } from './known-bugs/simulated.ts';
@@ -62,8 +63,13 @@ function tally(names: readonly string[]): string {
   return [...groups].map(([name, { length }]) => `${length} × ${name}`).join(', ') || 'none';
 }
 
-/** Runs one seed of a hunt, and does not shrink its failure. */
-function runSeed(subject: RealHuntOptions, seed: number, out: string) {
+/** Runs one seed of a hunt, and does not shrink its failure. Each is a hunt's first test, which gets no second start by itself. */
+function runSeed(
+  subject: RealHuntOptions,
+  seed: number,
+  out: string,
+  startsLeft = 3,
+): Promise<HuntResult> {
   const failed = new AbortController();
   return huntReal({
     ...subject,
@@ -72,6 +78,11 @@ function runSeed(subject: RealHuntOptions, seed: number, out: string) {
     runs: 1,
     signal: AbortSignal.any([signal, failed.signal]),
     onProgress: ({ failures }) => failures > 0 && failed.abort(),
+  }).catch((error: unknown) => {
+    if (startsLeft === 1 || !isStartFailure(error)) throw error;
+    console.error(`seed ${seed} did not start: ${error.message.split('\n')[0]}`);
+    rmSync(out, { recursive: true });
+    return runSeed(subject, seed, out, startsLeft - 1);
   });
 }
 
