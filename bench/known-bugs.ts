@@ -15,7 +15,7 @@ import type { HuntFailure, HuntResult } from '#src/batch/formats/hunt-result';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 import { huntReal, type RealHuntOptions } from '#src/batch/hunt/hunt';
 import { isStartFailure } from '#src/run/execute/start-failure';
-import { bugs, type FailedRun, type KnownBug, openBugs } from './known-bugs/bugs.ts';
+import { bugs, type FailedRun, type KnownBug, otherBugs } from './known-bugs/bugs.ts';
 import { installed } from './known-bugs/install.ts';
 import { huntInSimulation, type SimulatedBug, simulatedBugs } from './known-bugs/simulated.ts';
 
@@ -55,7 +55,7 @@ const unrecognized = 'unrecognized';
 
 /** The name of the bug that a run shows. A release may also have another of the known bugs. */
 const recognized = (bug: KnownBug, run: FailedRun): string =>
-  [bug, ...bugs, ...openBugs].find((one) => one.system === bug.system && one.matches(run))?.name ??
+  [bug, ...bugs, ...otherBugs].find((one) => one.system === bug.system && one.matches(run))?.name ??
   unrecognized;
 
 function tally(names: readonly string[]): string {

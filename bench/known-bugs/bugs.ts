@@ -65,8 +65,8 @@ const hasDiverged = (run: FailedRun): boolean =>
   run.results.checkers['replicas']?.valid === false &&
   hasHad(run, 'kill', 'power-loss');
 
-/** Bugs without a fixed release, which a control may show too. */
-export const openBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[] = [
+/** Bugs without a row of their own, which any release may show too. */
+export const otherBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[] = [
   {
     name: 'etcd-compactor-crash',
     system: 'etcd',
@@ -81,6 +81,14 @@ export const openBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[] 
     name: 'zookeeper-log-gap',
     system: 'zookeeper',
     matches: (run) => hasHad(run, 'power-loss') && hasLogged(run, 'cached out of order'),
+  },
+  {
+    // After a crash just before the new epoch's file is renamed, a server refuses to start.
+    name: 'zookeeper-4269',
+    system: 'zookeeper',
+    matches: (run) =>
+      hasLogged(run, 'is older than the last zxid') &&
+      run.nodes.some((node) => existsSync(join(node, 'data', 'version-2', 'currentEpoch.tmp'))),
   },
 ];
 
