@@ -7,7 +7,7 @@ import { programFrames } from '../../../sim/runtime/go/traces.ts';
 const sitesShown = 3;
 const framesShown = 5;
 
-/** Without the import path, which the file's repeats. */
+/** Without the import path, which the frame's file name already has. */
 const shortName = (name: string): string => name.slice(name.lastIndexOf('/') + 1);
 
 /** Innermost frames first. Nodes log their sites only if few are left. */
