@@ -94,6 +94,14 @@ describe('between two looks at the clock', function () {
   // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
   this.timeout(0);
 
+  // The checker polls more often when the machine is slow. A frozen clock gives the fewest polls, and the same number in every run.
+  before(() => {
+    performance.now = () => 0;
+  });
+  after(() => {
+    Reflect.deleteProperty(performance, 'now');
+  });
+
   for (const { name, model, history } of subjects()) {
     it(`a ${name} is not worked on for long`, () => {
       const all = counted(model, history);
