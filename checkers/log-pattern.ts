@@ -36,6 +36,9 @@ export interface LogPatternOptions {
 export const troublePattern =
   /^\W*fatal\b|\bpanic(?:ked)?\b|\binvariant\b.*\b(?:broken|violated)\b|\buncaught\b|\bunhandled\b.*\brejection\b|\bassertion (?:failed|error)\b|\bAssertionError\b|\bsegmentation fault\b|\bheap out of memory\b/i;
 
+/** Begins the line that the simulator adds to a Go server's log where a goroutine stalls. Its function names are not the server's output. */
+export const stallMarker = 'dissent: a goroutine stalls at';
+
 /**
  * The history events for a node exit that a fault caused. Their `error` is the line that the node logged. For an external program that
  * line is unknown, and a panic spans many, so the `error` ends with the range of lines that the affected process wrote.
@@ -108,7 +111,8 @@ async function search(context: CheckContext, pattern: RegExp): Promise<LogPatter
   let done = 0;
   for (const [node, log] of logs) {
     try {
-      const isExcused = (text: string, number: number): boolean => isExpected(node, text, number);
+      const isExcused = (text: string, number: number): boolean =>
+        text.startsWith(stallMarker) || isExpected(node, text, number);
       const tested = { log, file: join('nodes', node, 'log'), pattern, isExcused };
       await searchFile(tested, deadline, found);
     } catch (error) {

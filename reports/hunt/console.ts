@@ -39,6 +39,7 @@ export interface HuntSummary {
     readonly invariant: string;
     readonly explanation: string;
     readonly headline?: string | undefined;
+    readonly stallSites?: string | undefined;
     readonly faults: number;
     readonly operations: number;
     readonly repro: string;
@@ -163,6 +164,9 @@ const failureLines = (failure: Failure): string[] => [
   ...(failure.repro === ''
     ? []
     : [`  ${reproSize(failure)} in ${duration(failure.shrinkSeconds * 1000)}`]),
+  ...(failure.stallSites === undefined
+    ? []
+    : [`  goroutines stall at ${plain(failure.stallSites)}`]),
   ...(failure.trouble === undefined ? [] : [`  ${plain(failure.trouble)}`]),
   ...(failure.repro === '' ? [] : [`  replay: ${replayLine(failure)}`]),
   ...(failure.page === undefined ? [] : [`  report: ${failure.page}`]),

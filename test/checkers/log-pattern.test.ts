@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { logPattern, troublePattern } from '#checkers/log-pattern';
+import { logPattern, stallMarker, troublePattern } from '#checkers/log-pattern';
 
 describe('log-pattern', () => {
   let folder = '';
@@ -37,6 +37,11 @@ describe('log-pattern', () => {
       explanation: 'nodes/n2/log:2: uncaught Error: boom',
       operations: [],
     });
+  });
+
+  it('ignores the stack frames of a stall site, which the simulator logs', async () => {
+    log('n1', `${stallMarker} main.guard kv/panic.go:7\n`);
+    assert.equal((await check()).valid, true);
   });
 
   it('finds the last line of a node that gave up', async () => {

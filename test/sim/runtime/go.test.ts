@@ -2,15 +2,17 @@
 
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
+import { stallMarker } from '#checkers/log-pattern';
+import { huntSummary } from '#reports/hunt/console';
 import { goSourceOf } from '#src/adapter/go/source';
 import { checkedSystem } from '#src/adapter/problems';
+import { noCounts } from '#src/batch/formats/hunt-result';
 import { pinnedSpec } from '#src/batch/hunt/repro/repro';
 import { stallSitesIn } from '#src/batch/hunt/repro/stall-sites';
 import { shrink } from '#src/batch/hunt/shrink/shrink';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { logsInMemory } from '#src/run/folder/node-logs';
 import { Memory } from '#src/sim/runtime/go/memory';
-import { stallMarker } from '#src/sim/runtime/go/overlay/runtime';
 import { standardOverlay } from '#src/sim/runtime/go/overlay/standard-library';
 import { GoScheduler } from '#src/sim/runtime/go/scheduler';
 import { crashIn } from '#src/sim/runtime/go/traces';
@@ -126,5 +128,18 @@ describe('a failure that needs a goroutine to stall at one site', () => {
     assert.deepEqual(await stallSitesIn(logs.values()), [
       'kv.(*S).put (a.org/kv/s.go:7) ← main.main (kv/main.go:3)',
     ]);
+  });
+
+  it('is named in the summary of the hunt', () => {
+    const failure = { seed: 1, by: 'checker', invariant: 'replicas', explanation: '', repro: '' };
+    const failures = [{ ...failure, stallSites: 'kv.put (s.go:7)' }];
+    const summary = huntSummary({
+      ...noCounts,
+      seconds: 1,
+      seedsPerSecond: 1,
+      neverReached: [],
+      failures,
+    });
+    assert.ok(summary.includes('  goroutines stall at kv.put (s.go:7)'));
   });
 });

@@ -19,11 +19,20 @@ export interface FailurePage {
   readonly html: string;
   /** Omitted if the test no longer fails. */
   readonly headline?: string;
+  /** Only for a Go server whose failure needs stalls. */
+  readonly stallSites?: string;
 }
+
+const stallsLabel = 'goroutines stall at';
 
 export function pageFrom(data: ReportData): FailurePage {
   const { evidence } = data.results;
-  return { html: renderHtml(data), ...(evidence && { headline: evidence.headline }) };
+  const stallSites = data.test.more?.[stallsLabel];
+  return {
+    html: renderHtml(data),
+    ...(evidence && { headline: evidence.headline }),
+    ...(stallSites && { stallSites }),
+  };
 }
 
 /** The report of a run of the repro. `command` replays it. */
@@ -35,7 +44,7 @@ export async function reproReport(
   const data = await readReport(folder);
   const canStall = (repro.spec.sim?.goroutines?.stalls ?? 0) > 0;
   const sites = canStall ? await stallSitesIn(logsInFolder(folder).values()) : [];
-  const stalls = sites.length > 0 && { 'goroutines stall at': sites.join('; ') };
+  const stalls = sites.length > 0 && { [stallsLabel]: sites.join('; ') };
   const more = { ...data.test.more, ...factsOf(repro), ...stalls };
   return { ...data, test: { ...data.test, command, more } };
 }

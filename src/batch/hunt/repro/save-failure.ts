@@ -54,18 +54,18 @@ export async function saveFailure(stemPath: string, source: FailureSource): Prom
   };
 }
 
-/** Returns the path of the page and its headline, or undefined if it could not be written. */
+/** Returns the path of the page and its summary, or undefined if it could not be written. */
 async function writePage(
   path: string,
   repro: Repro,
   source: FailureSource,
-): Promise<Pick<HuntFailure, 'page' | 'headline'> | undefined> {
+): Promise<Pick<HuntFailure, 'page' | 'headline' | 'stallSites'> | undefined> {
   try {
     const page = await source.explain?.(repro, replayCommand(path));
     if (page === undefined) return undefined;
-    const { html, ...headline } = page;
+    const { html, ...summary } = page;
     writeFileSync(pageOf(path), html);
-    return { page: pageOf(path), ...headline };
+    return { page: pageOf(path), ...summary };
   } catch (error) {
     if (error instanceof HarnessFailure || 'syscall' in Object(error)) return undefined;
     throw error;

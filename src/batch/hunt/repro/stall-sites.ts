@@ -1,7 +1,7 @@
 /** Where the goroutines of a shrunk Go failure stall. That is usually the window of the race. */
 
 import type { NodeLog } from '#checkers/checker';
-import { stallMarker } from '../../../sim/runtime/go/overlay/runtime.ts';
+import { stallMarker } from '#checkers/log-pattern';
 import { programFrames } from '../../../sim/runtime/go/traces.ts';
 
 const sitesShown = 3;

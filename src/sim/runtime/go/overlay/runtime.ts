@@ -1,7 +1,6 @@
 /** Files added to Go's packages `runtime` and `sync`. `../scheduler.ts` is the host's side. */
 
-/** Begins the line of a node's log that says where a goroutine stalls. */
-export const stallMarker = 'dissent: a goroutine stalls at';
+import { stallMarker } from '#checkers/log-pattern';
 
 export const runtimeSource = `package runtime
 
