@@ -7,10 +7,11 @@ import { withoutUndefined } from '#packages/core/fields';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { offeredByAll, systems } from '../../systems/index.ts';
 import type { HuntResult } from '../formats/hunt-result.ts';
+import { isGo } from './generate/program.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { openReal, type RealSettings } from './real.ts';
 import { type HuntLimits, runHunt } from './run-hunt.ts';
-import { isSlow, openSimulated, type SimulatedSettings } from './simulated.ts';
+import { openSimulated, type SimulatedSettings } from './simulated.ts';
 import { strategyOf } from './strategies.ts';
 import { canHave, fixedPartsOf, type HuntSubject, loadCustomParts } from './subject.ts';
 
@@ -27,7 +28,7 @@ export const huntDefaults = {
 
 /** Shrinking gets more time where every run takes seconds. */
 const worlds = {
-  sim: { open: openSimulated, shrinkSeconds: (of: HuntSubject) => (isSlow(of) ? 180 : 60) },
+  sim: { open: openSimulated, shrinkSeconds: (of: HuntSubject) => (isGo(of) ? 180 : 60) },
   real: { open: openReal, shrinkSeconds: () => 300 },
 };
 

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { Undecided } from '#packages/core/errors';
-import { adapterOf } from '../../systems/index.ts';
 import type { HuntFailure } from '../formats/hunt-result.ts';
 import { Pool } from '../pool.ts';
 import { omittedKinds } from './generate/declared.ts';
+import { isGo } from './generate/program.ts';
 import { CorpusFolder } from './guided/corpus-folder.ts';
 import { Guide, type GuideOptions } from './guided/guide.ts';
 import type { Attempt, HuntJob, HuntResponses, Origin } from './jobs.ts';
@@ -33,9 +33,6 @@ const seedsPerJob = (before: number): number => Math.min(256, 4 + Math.floor(bef
 /** Small jobs give the search its feedback sooner. */
 const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(before));
 
-/** A test of a Go server takes seconds, which the rest of a job would add to the time budget and to a failure's report. */
-export const isSlow = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
-
 /** Rejects with Undecided for a program that cannot be simulated. */
 export async function openSimulated(
   subject: HuntSubject,
@@ -55,7 +52,8 @@ export async function openSimulated(
     world: 'sim',
     workers,
     omittedFaults: omittedKinds(subject, 'sim'),
-    seedsPerJob: isSlow(subject) ? () => 1 : usualSize,
+    // A test of a Go server takes seconds, which the rest of a job would add to the time budget and to a failure's report.
+    seedsPerJob: isGo(subject) ? () => 1 : usualSize,
     guide,
     async attempt(seeds) {
       const attempts = await (guide?.attempt(seeds) ?? request({ kind: 'attempt', seeds }));

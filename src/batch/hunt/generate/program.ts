@@ -64,19 +64,19 @@ function drawGoroutines(random: Random) {
 /** A status request or a refused attempt costs a Go server as much as an operation. */
 const goPolling = { statusMs: 1000, clients: { retryPauseMs: 400 } };
 
-const isGo = (system: string): boolean => adapterOf(system)?.go !== undefined;
+export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
 type Streams = (name: string) => Random;
 
 /** The parts of a test that every simulated program gets. */
-function drawSimulation({ system }: HuntSubject, random: Streams) {
-  const defaults = systems.get(system)?.defaults;
+function drawSimulation(subject: HuntSubject, random: Streams) {
+  const defaults = systems.get(subject.system)?.defaults;
   return {
     recoveryTimeoutMs: Math.max(recoveryTimeoutMs, defaults?.recoveryTimeoutMs ?? 0),
     checkTimeoutMs: 120_000,
     sim: {
       ...drawEnvironment(random('environment')),
-      ...(isGo(system) && { goroutines: drawGoroutines(random('goroutines')), ...goPolling }),
+      ...(isGo(subject) && { goroutines: drawGoroutines(random('goroutines')), ...goPolling }),
     },
   };
 }
@@ -85,11 +85,11 @@ function adapterTest(subject: HuntSubject, space: HuntSpace, seed: number, rando
   // The declared duration makes up for the slow start of a real cluster. A shorter test is quicker to shrink.
   const time = Math.max(minSeconds, Math.round(testSeconds(space) / 3));
   const request = { ...drawSimulation(subject, random), time, oddValues: false };
-  const hasStalls = isGo(subject.system);
-  const rateMax = pick(random('load'), hasStalls ? [20, 20, 40] : [20, 40, 40, 80]);
+  const hasStalls = isGo(subject);
+  const open = pick(random('load'), hasStalls ? [20, 20, 40] : [20, 40, 40, 80]);
   // A stall matters only while other requests are in progress.
-  const closedLoopRate = hasStalls ? 80 : rateMax;
-  const world = { name: 'sim', rateMax, closedLoopRate, request } as const;
+  const rateMax = { open, closed: hasStalls ? 80 : open };
+  const world = { name: 'sim', rateMax, request } as const;
   const spec = generateAdapterTest(subject, space, seed, world);
   // Only the simulator sees disk operations.
   const untilMs = Math.ceil(spec.time * 1000);

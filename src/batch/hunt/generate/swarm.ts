@@ -19,10 +19,8 @@ import { drawWorkload } from './workload.ts';
 /** What a world contributes to its swarm tests. */
 export interface AdapterTestWorld {
   readonly name: TestSpec['world'];
-  /** Operations per second. It also takes the place of a closed loop. */
-  readonly rateMax?: number;
-  /** Replaces `rateMax` if the test's focus asks for a closed loop. */
-  readonly closedLoopRate?: number;
+  /** Operations per second, which also take the place of a closed loop. `closed` applies if the test's focus asks for one. */
+  readonly rateMax?: { readonly open: number; readonly closed: number };
   /** Replaces or adds to what a real cluster would get. */
   readonly request: Partial<TestRequest>;
 }
@@ -76,7 +74,7 @@ function generateLoad(
   random: Random,
   world: AdapterTestWorld,
 ) {
-  const rateMax = focus.pace === 'closed' ? world.closedLoopRate : world.rateMax;
+  const rateMax = world.rateMax?.[focus.pace === 'closed' ? 'closed' : 'open'];
   const { rate: usual = defaultRate, opTimeoutMs = 1000 } =
     systems.get(subject.system)?.defaults ?? {};
   const paces = {
