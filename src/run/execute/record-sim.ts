@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { eventLogRedirect, withHistory } from '#reports/trace/event-log';
 import { writeTest } from '../folder/folder.ts';
+import { writeRemoved } from '../folder/removed-directories.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { append, BufferedFiles, writeHistory } from '../folder/write-files.ts';
 import { rolesOf } from '../spec/roles.ts';
@@ -27,10 +28,15 @@ export async function recordSimulated(run: RunInFolder): Promise<void> {
     ...(signal && { signal }),
     onProgress: progressOn(run),
   });
-  const { spec = run.spec, history, traceHash, build } = simulated;
+  const { spec = run.spec, history, traceHash, build, removed = [] } = simulated;
   const version = build?.version?.replace(/^v/, '');
   writeHistory(join(folder, runFiles.history), history);
   writeEventLog(run, simulated);
+  const byMs = (timeNs: number): number => Date.parse(startedAt) + Math.ceil(timeNs / 1e6);
+  await writeRemoved(
+    folder,
+    removed.map(({ node, path, timeNs }) => ({ node, path, byMs: byMs(timeNs) })),
+  );
   writeTest(folder, {
     spec,
     circumstances: { ...begun, groups: rolesOf(spec).groups, traceHash, version },

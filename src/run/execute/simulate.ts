@@ -10,7 +10,7 @@ import type { NodeEnd } from '../../sim/process.ts';
 import type { ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { ClusterSummary, InProcessOptions } from '../../system-kind/simulator.ts';
 import { type BuiltinObservers, systems } from '../../systems/index.ts';
-import type { ProgramJob } from '../programs/jobs.ts';
+import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { simulateProgram } from '../programs/simulate-program.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
@@ -62,6 +62,8 @@ export interface Simulated extends ClusterSummary {
   readonly spec?: TestSpec;
   /** Programs: what each node printed. */
   readonly logs?: ReadonlyMap<string, string>;
+  /** Programs: the directories that disappeared from the nodes' data. */
+  readonly removed?: ProgramRun['removed'];
   /** Programs, with `isVerified`: output, messages and process changes. */
   readonly events?: readonly LoggedEvent[];
   /** Programs, with `features`: what the nodes reached during the workload, in order of time. */

@@ -1,4 +1,4 @@
-/** Records the directories that disappear from the nodes' data during a real run, as when a server deletes a stream or a table. */
+/** Records the directories that disappear from the nodes' data during a run, as when a server deletes a stream or a table. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, stat, writeFile } from 'node:fs/promises';
@@ -9,7 +9,7 @@ export interface RemovedDirectory {
   readonly node: string;
   /** Relative to the node's data directory. */
   readonly path: string;
-  /** The last change of its parent, since the Unix epoch. It was removed no later. */
+  /** Since the Unix epoch; it was removed no later. For a real node, the last change of the parent directory. */
   readonly byMs: number;
 }
 
@@ -32,7 +32,7 @@ async function removedByMs(path: string): Promise<number | undefined> {
   return isGone ? (await stat(dirname(path)).catch(() => undefined))?.mtimeMs : undefined;
 }
 
-/** Lists the directories now, and returns the function that records which of them are gone. */
+/** For real nodes. Lists the directories now, and returns the function that records which of them are gone. */
 export async function watchDirectories(
   folder: string,
   nodes: readonly string[],
@@ -47,12 +47,17 @@ export async function watchDirectories(
           removed.push({ node, path: relative(dataOf(folder, node), path), byMs });
       }
     }
-    // The verdict does not depend on it.
-    if (removed.length > 0)
-      await writeFile(join(folder, runFiles.removed), JSON.stringify(removed)).catch(
-        () => undefined,
-      );
+    await writeRemoved(folder, removed);
   };
+}
+
+/** Never rejects, because the verdict does not depend on it. */
+export async function writeRemoved(
+  folder: string,
+  removed: readonly RemovedDirectory[],
+): Promise<void> {
+  if (removed.length === 0) return;
+  await writeFile(join(folder, runFiles.removed), JSON.stringify(removed)).catch(() => undefined);
 }
 
 export function readRemoved(folder: string): readonly RemovedDirectory[] {

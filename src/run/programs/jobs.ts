@@ -6,6 +6,7 @@ import type { History } from '#packages/core/history/operation';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import type { Feature } from '../../sim/feature.ts';
 import type { NodeEnd } from '../../sim/process.ts';
+import type { Removal } from '../../sim/runtime/fs/removals.ts';
 import type { ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import type { SentError } from '../execute/sent-error.ts';
@@ -37,6 +38,8 @@ export interface ProgramRun {
   readonly counts: Readonly<Record<'messages' | 'bytes' | 'fsyncs' | 'events', number>>;
   readonly ends: readonly NodeEnd[];
   readonly down: readonly string[];
+  /** The directories that existed before the workload and are gone at the end, on the clock of the history. */
+  readonly removed: readonly (Removal & { readonly node: string })[];
   /** On the clock of the history, so the start of the cluster has negative times. Empty without `logsEvents`. */
   readonly events: readonly LoggedEvent[];
   /** What each node printed. */

@@ -9,6 +9,7 @@ import { plainLines } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { placeOf } from '../../adapter/mistakes.ts';
 import type { NodeEnd } from '../../sim/process.ts';
+import { watchRemovals } from '../../sim/runtime/fs/removals.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
 import type { NodeEvent, Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import { prepareProcess } from '../../sim/runtime/launch.ts';
@@ -69,6 +70,7 @@ class ProgramTest {
   readonly #simulation: Simulation;
   readonly #control = new RunControl();
   readonly #ends: NodeEnd[] = [];
+  readonly #removals = new Map<string, ReturnType<typeof watchRemovals>>();
   readonly #triggers = programEvents((run) => this.#simulation.harness.at(0, run));
 
   constructor(job: ProgramJob, host: JobHost, simulation: Simulation) {
@@ -86,6 +88,10 @@ class ProgramTest {
   /** On the clock of the history. */
   get ends(): readonly NodeEnd[] {
     return this.#ends.map((end) => ({ ...end, timeNs: Math.max(0, end.timeNs - this.originNs) }));
+  }
+
+  get removed(): ProgramRun['removed'] {
+    return [...this.#removals].flatMap(([node, list]) => list().map((one) => ({ node, ...one })));
   }
 
   start(startSystem: StartSystem): Promise<SimulatedSystem> {
@@ -123,6 +129,9 @@ class ProgramTest {
     this.#simulation.stallsUntilNs = this.originNs + time * 1e9;
     this.#stopAfterCrash();
     const timeline = timelineFrom(this.#simulation, this.originNs);
+    for (const { id, disk } of system.nodes) {
+      this.#removals.set(id, watchRemovals(disk, timeline.nowNs));
+    }
     const world: World = Object.create(system.world, { nowNs: { value: () => timeline.nowNs() } });
     const isGone = (node: string): boolean =>
       this.#ends.some((end) => end.node === node && (end.cause === 'system' || end.isForGood));
@@ -209,6 +218,7 @@ function summary(
     traceHash: hash.digest(),
     counts: { ...system.traffic(), fsyncs, events: timeline.events },
     ends: test.ends,
+    removed: test.removed,
     assertions: [...simulation.assertions.values()].map((one) => ({
       ...one,
       atMs: Math.max(0, (one.atMs ?? 0) - test.originNs / 1e6),

@@ -2,9 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { readReport } from '#src/run/analyze/render';
 import { runProgram, runProgramTwice } from '#src/run/programs/run-program';
+import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadSystemFile } from '#src/run/spec/system-files';
+import { temporaryStore } from '../../batch/agreement.ts';
 import { probeFile, probeTest } from './support.ts';
 
 async function observe(fault: object, mode?: string) {
@@ -193,5 +196,20 @@ describe('faults of simulated programs', function () {
       runProgramTwice({ spec, stopsAtCrash: true }),
       /two simulations of seed 1 differ.*\n.*first message that differs:\n.* n1 to client/,
     );
+  });
+});
+
+describe('the report of a simulated program', () => {
+  const store = temporaryStore();
+
+  it('names a directory that existed before the workload and is gone at the end', async () => {
+    const { folder } = await runTest(await probeTest(undefined, 'cleanup'), { store });
+    const { events } = await readReport(folder);
+    const found = events.list.filter(({ text }) => text.endsWith('has been removed'));
+    assert.deepEqual(
+      found.map(({ node, text, isNotable }) => [node, text.split(',')[0], isNotable]),
+      [['n2', 'the directory table', true]],
+    );
+    assert.ok(found[0].timeMs > 1500 && found[0].timeMs <= 2001, `at ${found[0].timeMs} ms`);
   });
 });

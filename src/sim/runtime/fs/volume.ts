@@ -45,6 +45,8 @@ export class Volume implements ProcessDisk {
   onChange: (undo: () => void) => void = () => undefined;
   /** Receives each operation, when it is called, for the event log, and what each power loss discarded. Has no effect on the run. */
   record: ((kind: 'disk' | 'discarded', text: string) => void) | undefined;
+  /** Receives each path that is removed or renamed, relative to the data directory if it is inside. */
+  onRemove: ((path: string) => void) | undefined;
   /** Only while recording: the latest name of everything that the program has named. */
   readonly #paths = new WeakMap<Inode, string>();
   #dataPath = '';
@@ -104,6 +106,7 @@ export class Volume implements ProcessDisk {
     const undo = entries.map(([parent, name]): Entry => [parent, name, parent.get(name)]);
     this.#journal.push({ undo, what: this.#recordBinding(changes) });
     for (const [parent, name, inode] of entries) parent.set(name, inode);
+    for (const [path, inode] of changes) if (!inode) this.onRemove?.(this.#relative(path));
   }
 
   /** Call before changing a file. Throws if a fault makes the call fail. */
