@@ -65,6 +65,14 @@ const hasDiverged = (run: FailedRun): boolean =>
   run.results.checkers['replicas']?.valid === false &&
   hasHad(run, 'kill', 'power-loss');
 
+function hasLostStream({ nodes }: FailedRun): boolean {
+  const stores = nodes.map((node) => join(node, 'data', 'jetstream'));
+  const emptied = stores.filter(
+    (store) => existsSync(store) && !existsSync(join(store, '$G', 'streams', 'dissent')),
+  );
+  return 2 * emptied.length > nodes.length;
+}
+
 /** Bugs without a row of their own, which any release may show too. */
 export const otherBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[] = [
   {
@@ -76,6 +84,12 @@ export const otherBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[]
     name: 'nats-stalled-consumer',
     system: 'nats',
     matches: (run) => hasAnomaly(run, 'lost') && hasLogged(run, 'Critical write error'),
+  },
+  {
+    // Until 2.10.23, `sync_interval: always` does not apply to the Raft logs, so a power loss can also lose the stream.
+    name: 'nats-unsynced-raft-log',
+    system: 'nats',
+    matches: (run) => hasHad(run, 'power-loss') && hasLogged(run, 'Version:  2.10.22'),
   },
   {
     name: 'zookeeper-log-gap',
@@ -178,19 +192,13 @@ export const bugs: readonly KnownBug[] = [
     matches: (run) => hasAnomaly(run, 'G2'),
   },
   {
-    // After crashes, the servers delete the stream.
+    // After process crashes, the servers delete the stream.
     name: 'nats-6888',
     source: 'https://github.com/nats-io/nats-server/issues/6888',
     system: 'nats',
     buggy: natsServer('2.10.22'),
     fixed: natsServer('2.10.23'),
-    matches({ nodes }) {
-      const stores = nodes.map((node) => join(node, 'data', 'jetstream'));
-      const emptied = stores.filter(
-        (store) => existsSync(store) && !existsSync(join(store, '$G', 'streams', 'dissent')),
-      );
-      return 2 * emptied.length > nodes.length;
-    },
+    matches: (run) => hasLostStream(run) && !hasHad(run, 'power-loss'),
   },
   {
     // A leader whose write failed stays the leader.

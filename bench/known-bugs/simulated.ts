@@ -5,6 +5,7 @@ import type { HuntResult } from '#src/batch/formats/hunt-result';
 import { type Repro, readRepro } from '#src/batch/hunt/repro/repro';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
+import { runProgram } from '#src/run/programs/run-program';
 import { SimWorker } from '#src/run/programs/worker';
 import { ownCpuSeconds, withCpuTime } from '../tree-cpu.ts';
 
@@ -17,7 +18,7 @@ export interface SimulatedBug {
   readonly buggy: string;
   readonly fixed: string;
   /** Whether a failure fits this bug. */
-  matches(repro: Failure): boolean;
+  matches(repro: Failure): boolean | Promise<boolean>;
 }
 
 const has = ({ spec }: Failure, ...kinds: readonly string[]): boolean =>
@@ -31,6 +32,13 @@ const lacksDeletion = ({ failure }: Failure): boolean =>
 
 const isAnomaly = (repro: Failure): boolean =>
   repro.failure.by === 'checker' && !lacksDeletion(repro);
+
+/** Runs the test again, to look at the servers' files. */
+async function hasLostStream({ spec }: Failure): Promise<boolean> {
+  const { removed } = await runProgram({ spec, stopsAtCrash: true });
+  const emptied = removed.filter(({ path }) => 'jetstream/$G/streams/dissent'.startsWith(path));
+  return 2 * emptied.length > spec.nodes;
+}
 
 const etcd = { system: 'etcd', buggy: '3.5.0', fixed: '3.6.18' };
 
@@ -73,26 +81,32 @@ export const simulatedBugs: readonly SimulatedBug[] = [
     matches: lacksDeletion,
   },
   {
-    // After crashes, the servers delete the stream.
+    // After process crashes, the servers delete the stream.
     name: 'sim-nats-6888',
     source: 'https://github.com/nats-io/nats-server/issues/6888',
     system: 'nats',
     buggy: '2.10.22',
     fixed: '2.10.23',
     matches: (repro) =>
-      repro.failure.by === 'liveness' &&
-      has(repro, 'kill') &&
-      !repro.spec.schedule.some(({ fault }) => fault['mode'] === 'error'),
+      repro.failure.by === 'liveness' && !has(repro, 'power-loss') && hasLostStream(repro),
   },
 ];
 
-/** A read-only transaction whose client has gone makes etcd 3.5.0 panic (issue 14110). */
-const otherName = ({ failure }: Failure): string =>
-  failure.explanation.includes('unexpected error during txn') ? 'etcd-14110' : 'unrecognized';
+/** Bugs without a row of their own. */
+function otherName(repro: Failure): string {
+  const { failure, spec } = repro;
+  // A read-only transaction whose client has gone makes etcd 3.5.0 panic.
+  if (failure.explanation.includes('unexpected error during txn')) return 'etcd-14110';
+  const isUnsynced = spec.systemOptions['serverVersion'] === '2.10.22' && has(repro, 'power-loss');
+  return isUnsynced ? 'nats-unsynced-raft-log' : 'unrecognized';
+}
 
-const recognized = (repro: Failure): string =>
-  simulatedBugs.find((one) => one.system === repro.spec.system && one.matches(repro))?.name ??
-  otherName(repro);
+async function recognized(repro: Failure): Promise<string> {
+  for (const bug of simulatedBugs) {
+    if (bug.system === repro.spec.system && (await bug.matches(repro))) return bug.name;
+  }
+  return otherName(repro);
+}
 
 async function build(system: string, serverVersion: string): Promise<void> {
   using worker = new SimWorker();
@@ -117,7 +131,7 @@ async function shrunk(system: string, version: string, seed: number, { out, sign
   if (failure === undefined) throw new Error(stderr);
   const size = `${failure.faults} faults and ${failure.operations} operations`;
   console.error(`shrunk to ${size} in ${cpuSeconds.toFixed(0)} CPU s: ${failure.repro}`);
-  return { name: recognized(readRepro(failure.repro)), cpuSeconds };
+  return { name: await recognized(readRepro(failure.repro)), cpuSeconds };
 }
 
 /**
@@ -136,7 +150,7 @@ export async function huntInSimulation(bug: SimulatedBug, version: string, limit
     total.seconds += ownCpuSeconds() - before;
     if (verdict.kind === 'undecided') total.inconclusive += 1;
     if (verdict.kind !== 'failed') continue;
-    let name = recognized({ spec, failure: verdict });
+    let name = await recognized({ spec, failure: verdict });
     const [what] = verdict.explanation.split('\n');
     console.error(`${version}, ${total.seconds.toFixed(0)} CPU s, seed ${seed}: ${name}: ${what}`);
     if (name === bug.name) {
