@@ -10,12 +10,15 @@ export type NamesRule = 'journaled' | 'strict';
 
 /** Paths are relative to the root of the folder, as they were at that time. */
 export type NameChange = {
-  /** The file or directory that is named. */
-  readonly inode: number;
   /** In which something changed. */
   readonly directories: readonly number[];
 } & (
-  | { readonly kind: 'made'; readonly path: string; readonly isDirectory: boolean }
+  | {
+      readonly kind: 'made';
+      readonly inode: number;
+      readonly path: string;
+      readonly isDirectory: boolean;
+    }
   /** `kept`: where the file has been moved to. */
   | { readonly kind: 'removed'; readonly path: string; readonly kept: string }
   | {
@@ -49,9 +52,9 @@ export class NamesLog {
     this.#changes.push(change);
   }
 
-  /** Whether a name of this file has changed. */
-  names(inode: number): boolean {
-    return this.#changes.some((change) => change.inode === inode);
+  /** Whether the creation of this file is not durable yet. A rename does not count: on ext4, `fdatasync` does not commit it. */
+  isNew(inode: number): boolean {
+    return this.#changes.some((change) => change.kind === 'made' && change.inode === inode);
   }
 
   /** The place after the last change in this directory. */

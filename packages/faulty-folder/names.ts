@@ -154,14 +154,12 @@ export class Names {
     renameSync(source, target);
     this.#log.add({
       kind: 'moved',
-      inode: this.#inodes.known(from.parent, from.name, moving.ino),
       directories: [from.parent, to.parent],
       from: this.#relative(from.parent, from.name),
       to: this.#relative(to.parent, to.name),
       kept,
     });
     this.#inodes.moved(from, to);
-    this.#forgetOwn(to.parent, to.name);
     this.#limit();
   }
 
@@ -170,7 +168,7 @@ export class Names {
    */
   syncedFile(inode: number, dataOnly: boolean, bringsSize: boolean): () => void {
     const commits =
-      this.#rule === 'journaled' && (!dataOnly || bringsSize || this.#log.names(inode));
+      this.#rule === 'journaled' && (!dataOnly || bringsSize || this.#log.isNew(inode));
     return this.#settling(commits ? this.#log.end : 0);
   }
 
@@ -227,9 +225,8 @@ export class Names {
 
   #remove(parent: number, name: string): void {
     const path = this.#relative(parent, name);
-    const inode = this.#inodes.named(parent, name) ?? 0;
     const kept = this.#keep(parent, name);
-    this.#log.add({ kind: 'removed', inode, directories: [parent], path, kept });
+    this.#log.add({ kind: 'removed', directories: [parent], path, kept });
     this.#limit();
   }
 
@@ -244,12 +241,6 @@ export class Names {
     this.#inodes.unnamed(parent, name);
     if (inode !== undefined && nlink === 1) this.#inodes.gone(inode);
     return kept;
-  }
-
-  /** Of a lookup that was ours and not the kernel's. */
-  #forgetOwn(parent: number, name: string): void {
-    const inode = this.#inodes.named(parent, name);
-    if (inode !== undefined) this.#inodes.forget(inode, 1);
   }
 
   #relative(parent: number, name: string): string {

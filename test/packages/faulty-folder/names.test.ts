@@ -211,6 +211,26 @@ describe('names in a faulty folder', () => {
     });
   });
 
+  it('keep a rename after fsync of the renamed file, but not after fdatasync', () => {
+    for (const [dataOnly, left] of [
+      [false, 'db='],
+      [true, 'snapshot='],
+    ] as const) {
+      withFolder('journaled', ({ names, tree }) => {
+        const { inode } = names.makeFile(rootInode, 'snapshot', 0o644, root);
+        names.settle();
+        names.move(
+          { parent: rootInode, name: 'snapshot' },
+          { parent: rootInode, name: 'db' },
+          false,
+        );
+        names.syncedFile(inode, dataOnly, false)();
+        names.lose('lost', stream(1, 'torn'));
+        assert.deepEqual(tree(), [left]);
+      });
+    }
+  });
+
   it('lead to the same file before and after it is moved, and to another one once it is replaced', () => {
     withFolder('journaled', ({ names }) => {
       const wal = names.makeFile(rootInode, 'wal', 0o644, root).inode;
