@@ -135,7 +135,7 @@ async function measureSimulated(bug: SimulatedBug, release: 'buggy' | 'fixed') {
   const { seed, minutes, out } = values;
   const limits = { seed: Number(seed), seconds: 60 * Number(minutes), out, signal };
   const { found, others, ...total } = await huntInSimulation(bug, bug[release], limits);
-  if (release === 'fixed' && (found !== '' || others.length > 0)) process.exitCode = 1;
+  if (release === 'fixed' && (found !== '' || others.includes(unrecognized))) process.exitCode = 1;
   return [
     bug.name,
     `${bug[release]} (${release})`,

@@ -33,6 +33,9 @@ export interface KnownBug {
   matches(run: FailedRun): boolean;
 }
 
+/** What a power loss discards in the finding `etcd-snapshot-divergence`. */
+export const undoneSnapshot = /undone: .*?\.snap\.db to member\/snap\/db/;
+
 const hasAnomaly = ({ results }: FailedRun, name: string): boolean =>
   Object.values(results.checkers).some(({ anomalies = [] }) =>
     anomalies.some((anomaly) => anomaly.name === name),
@@ -59,11 +62,16 @@ const lacksDeletionAtCompaction = (run: FailedRun): boolean =>
 const hasHad = ({ results }: FailedRun, ...kinds: readonly string[]): boolean =>
   results.faults.some(({ kind, outcome }) => kinds.includes(kind) && outcome.kind === 'installed');
 
+const hasLostSnapshot = ({ results }: FailedRun): boolean =>
+  results.checkers['replicas']?.valid === false &&
+  undoneSnapshot.test(JSON.stringify(results.evidence));
+
 /** The revisions of a single node decrease too, when it loses a write. */
 const hasDiverged = (run: FailedRun): boolean =>
   run.nodes.length > 1 &&
   run.results.checkers['replicas']?.valid === false &&
-  hasHad(run, 'kill', 'power-loss');
+  hasHad(run, 'kill', 'power-loss') &&
+  !hasLostSnapshot(run);
 
 function hasLostStream({ nodes }: FailedRun): boolean {
   const stores = nodes.map((node) => join(node, 'data', 'jetstream'));
@@ -80,6 +88,7 @@ export const otherBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[]
     system: 'etcd',
     matches: (run) => run.by === 'crash' && hasLogged(run, 'v3compactor.(*Periodic).Run'),
   },
+  { name: 'etcd-snapshot-divergence', system: 'etcd', matches: hasLostSnapshot },
   {
     name: 'nats-stalled-consumer',
     system: 'nats',

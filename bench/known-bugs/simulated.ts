@@ -8,6 +8,7 @@ import { drawTest } from '#src/batch/hunt/strategies';
 import { runProgram } from '#src/run/programs/run-program';
 import { SimWorker } from '#src/run/programs/worker';
 import { ownCpuSeconds, withCpuTime } from '../tree-cpu.ts';
+import { undoneSnapshot } from './bugs.ts';
 
 type Failure = Pick<Repro, 'spec' | 'failure'>;
 
@@ -38,6 +39,12 @@ async function hasLostStream({ spec }: Failure): Promise<boolean> {
   const { removed } = await runProgram({ spec, stopsAtCrash: true });
   const emptied = removed.filter(({ path }) => 'jetstream/$G/streams/dissent'.startsWith(path));
   return 2 * emptied.length > spec.nodes;
+}
+
+async function hasLostSnapshot(repro: Failure): Promise<boolean> {
+  if (!isAnomaly(repro) || !has(repro, 'power-loss')) return false;
+  const { events } = await runProgram({ spec: repro.spec, stopsAtCrash: true, logsEvents: true });
+  return events.some(({ kind, text }) => kind === 'discarded' && undoneSnapshot.test(text));
 }
 
 const etcd = { system: 'etcd', buggy: '3.5.0', fixed: '3.6.18' };
@@ -102,6 +109,8 @@ function otherName(repro: Failure): string {
 }
 
 async function recognized(repro: Failure): Promise<string> {
+  // It would also fit the rows of other divergences.
+  if (await hasLostSnapshot(repro)) return 'etcd-snapshot-divergence';
   for (const bug of simulatedBugs) {
     if (bug.system === repro.spec.system && (await bug.matches(repro))) return bug.name;
   }

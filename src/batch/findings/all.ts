@@ -3,6 +3,7 @@
 export { etcdCompactorCrash } from './entries/etcd-compactor-crash.ts';
 export { etcdDefragmentationDivergence } from './entries/etcd-defragmentation-divergence.ts';
 export { etcdSingleNodeLoss } from './entries/etcd-single-node-loss.ts';
+export { etcdSnapshotDivergence } from './entries/etcd-snapshot-divergence.ts';
 export { etcdStaleReads } from './entries/etcd-stale-reads.ts';
 export { etcdWatchLostDeletion } from './entries/etcd-watch-lost-deletion.ts';
 export { etcdWatchReplay } from './entries/etcd-watch-replay.ts';
