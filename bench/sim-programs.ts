@@ -3,11 +3,11 @@
  *
  *     node bench/sim-programs.ts [--subjects kv,lin-kv,etcd-raft] [--seeds 500] [--real-seeds 5] [--replays 50] [--heap-runs 500]
  *
- *     node bench/sim-programs.ts --subjects etcd,nats --seeds 40 --real-seeds 0 --replays 5 --heap-runs 20
+ *     node bench/sim-programs.ts --subjects etcd,nats --seeds 40 --real-seeds 0 --replays 5 --heap-runs 20 [--light]
  *
  * Tests last 10 s. Rates are of the whole `dissent hunt` command with one worker: start-up, the determinism check and the checkers are included,
  * but not the build of a Go server.
- * A count of 0 skips that measurement.
+ * `--light` fixes the load and the faults, which a hunt otherwise varies. A count of 0 skips that measurement.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -30,8 +30,11 @@ const { values } = parseArgs({
     'real-seeds': count(5),
     replays: count(50),
     'heap-runs': count(500),
+    light: { type: 'boolean', default: false },
   },
 });
+
+const lightTest = '--workload register --nodes 3 --clients 5 --rate 20 --nemesis kill,partition';
 
 const root = join(import.meta.dirname, '..');
 const scratch = mkdtempSync(join(tmpdir(), 'dissent-bench-'));
@@ -74,6 +77,7 @@ async function hunt(subject: Subject, world: string, runs: number): Promise<stri
     ),
     ...(world === 'sim' ? ['--workers', '1', '--time', '10'] : []),
     ...(bin === undefined ? [] : ['--bin', bin, '--workload', 'lin-kv']),
+    ...(values.light ? lightTest.split(' ') : []),
     '--out',
     join(scratch, 'store'),
     subject.system,
@@ -109,16 +113,17 @@ async function replay(spec: TestSpec, runs: number): Promise<string> {
 
 async function heapGrowth(draw: (seed: number) => TestSpec, runs: number): Promise<string> {
   using worker = new SimWorker();
-  const warmUp = 5;
-  let before = { heap: 0, resident: 0 };
-  for (let seed = 1; seed <= warmUp + runs; seed += 1) {
+  const samples = [];
+  for (let seed = 1; seed <= runs; seed += 1) {
     await hashIn(worker, shortened(draw(seed), 0.3));
-    if (seed === warmUp) before = await worker.memoryBytes();
+    if (seed % Math.ceil(runs / 5) === 0) samples.push({ seed, ...(await worker.memoryBytes()) });
   }
-  const after = await worker.memoryBytes();
-  const change = (part: keyof typeof before): string =>
-    `${part} ${(before[part] / 1e6).toFixed(1)} to ${(after[part] / 1e6).toFixed(1)} MB`;
-  return `memory over ${runs} short runs: ${change('heap')}, ${change('resident')}`;
+  const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(0);
+  const lines = samples.map(
+    ({ seed, heap, resident }) =>
+      `\n    after ${seed}: heap ${megabytes(heap)} MB, resident ${megabytes(resident)} MB`,
+  );
+  return `memory over short runs:${lines.join('')}`;
 }
 
 try {
