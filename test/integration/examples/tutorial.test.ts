@@ -95,4 +95,4 @@ function follow(page: string, server?: string): void {
 }
 
 describe('the tutorial @nightly', () => follow('docs/tutorial.md'));
-describe('testing a real database', () => follow('docs/first-database.md', 'etcd'));
+describe('testing a real database @nightly', () => follow('docs/first-database.md', 'etcd'));

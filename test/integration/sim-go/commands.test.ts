@@ -88,7 +88,7 @@ describe('commands on a Go server', function () {
     ['loop', /at main\.\(\*store\)\.put \(\S+\/kv\/main\.go:\d+\)/],
     ['tight-loop', /at \S*main\.\S*store\S*\.put/],
   ] as const) {
-    it(`stops a busy loop, and says where: ${bug}`, async () => {
+    it(`stops a busy loop, and says where: ${bug}${bug === 'loop' ? '' : ' @nightly'}`, async () => {
       const flags = '--nodes 1 --time 1 --seed 1 --nemesis none';
       const { exitCode, stderr } = await run('test', bug, flags, { DISSENT_SIM_BUSY_SECONDS: '2' });
       assert.equal(exitCode, 2, stderr);

@@ -67,7 +67,8 @@ describe('all commands agree', function () {
 
   for (const [kind, subjectOf] of Object.entries(kinds)) {
     for (const isBuggy of [true, false]) {
-      const tier = kind === 'a Maelstrom node' ? ' @nightly' : '';
+      const isInGate = kind === 'a built-in algorithm' || (kind === 'a Node program' && isBuggy);
+      const tier = isInGate ? '' : ' @nightly';
       it(`that ${kind} ${isBuggy ? 'has a' : 'has no'} violation${tier}`, async () => {
         const subject = await subjectOf(isBuggy);
         await assertSameVerdicts(subject, store, 1);
