@@ -27,6 +27,9 @@ const has = ({ spec }: Failure, ...kinds: readonly string[]): boolean =>
 
 const hasCrash = (repro: Failure): boolean => has(repro, 'kill', 'power-loss');
 
+const hasDiskError = ({ spec }: Failure): boolean =>
+  spec.schedule.some(({ fault }) => fault['mode'] === 'error');
+
 /** The watch checker names the deletion that a watch has skipped. */
 const lacksDeletion = ({ failure }: Failure): boolean =>
   failure.name === 'watch' && failure.explanation.includes('deletion');
@@ -97,13 +100,29 @@ export const simulatedBugs: readonly SimulatedBug[] = [
     matches: (repro) =>
       repro.failure.by === 'liveness' && !has(repro, 'power-loss') && hasLostStream(repro),
   },
+  {
+    // A new consumer leader skips messages. As in the row for real servers, the witness fits several fixes.
+    name: 'sim-nats-6469',
+    source: 'https://github.com/nats-io/nats-server/pull/6469',
+    system: 'nats',
+    buggy: '2.10.24',
+    fixed: '2.14.5',
+    matches: (repro) =>
+      repro.failure.explanation.includes('every receive found the queue empty') &&
+      !hasDiskError(repro),
+  },
 ];
 
 /** Bugs without a row of their own. */
-function otherName(repro: Failure): string {
+async function otherName(repro: Failure): Promise<string> {
   const { failure, spec } = repro;
   // A read-only transaction whose client has gone makes etcd 3.5.0 panic.
   if (failure.explanation.includes('unexpected error during txn')) return 'etcd-14110';
+  if (hasDiskError(repro)) {
+    const { logs } = await runProgram({ spec, stopsAtCrash: true });
+    const hasStopped = [...logs.values()].some((log) => log.includes('Critical write error'));
+    if (hasStopped) return failure.by === 'liveness' ? 'nats-7788' : 'nats-stalled-consumer';
+  }
   const isUnsynced = spec.systemOptions['serverVersion'] === '2.10.22' && has(repro, 'power-loss');
   return isUnsynced ? 'nats-unsynced-raft-log' : 'unrecognized';
 }
