@@ -1,4 +1,4 @@
-/** Every command reports a failure with the headline of its run, in every format. The tutorial's store fails under any partition. */
+/** Every command reports a failure with the headline of its run, in every format. The tutorial's store fails under partitions. */
 
 import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -57,7 +57,7 @@ describe('the headline of a failure @nightly', function () {
     it(`is the same in a hunt, its page and its replay (${world})`, async () => {
       const once = world === 'real' ? '--runs-per-candidate 1' : '--workers 1';
       const hunted = await dissent(
-        `hunt ${subject()} --nodes 3 --nemesis partition --runs 5 --time-budget 600 --shrink-budget 1 ${once}`,
+        `hunt ${subject()} --nodes 3 --nemesis partition --runs 20 --time-budget 600 --shrink-budget 1 ${once}`,
       );
       const [{ headline, page, repro }] = hunted.result.failures;
       const kept = globSync(join(store, 'runs', '*', '2*'));
