@@ -91,4 +91,9 @@ export const discard = ({ folder }: RealOutcome): void =>
 export const realCandidates = (
   run: RunTest<RealOutcome>,
   runsPerCandidate: number,
-): Candidates<RealOutcome> => ({ run, runsPerCandidate, passes: () => [{ seeds: 1 }], discard });
+): Candidates<RealOutcome> => ({
+  run,
+  runsPerCandidate,
+  passes: () => [{ seeds: 1, isCostly: true }],
+  discard,
+});

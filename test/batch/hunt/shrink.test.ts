@@ -102,6 +102,17 @@ describe('shrinking a test', () => {
     assert.deepEqual([small.operations[0]?.thread, small.clients], [0, 1]);
   });
 
+  it('shortens the durations of a costly test in steps of 100 ms, with fewer runs', async () => {
+    const test = { ...base, schedule: [fault(0)] };
+    const fails = async ({ time, schedule }) => time >= 1.234 && schedule[0]?.for >= 567;
+    const exact = await shrink(test, { ...forever, fails });
+    const coarse = await shrink(test, { ...forever, fails, isCostly: true });
+    const durations = ({ test }) => [test.time, test.schedule[0].for];
+    assert.deepEqual(durations(exact), [1.234, 567]);
+    assert.deepEqual(durations(coarse), [1.3, 600]);
+    assert.ok(coarse.tried < 0.6 * exact.tried, `${coarse.tried} of ${exact.tried}`);
+  });
+
   it('finds the seed with which a smaller test still fails', async () => {
     const operations = [1, 2, 3].map(operation);
     const fails = (test: ScriptedTest) =>

@@ -31,7 +31,7 @@ export interface ShrinkOptions {
   readonly seeds: number;
   /** When the failure showed, in ms since the start of the workload, if known. */
   readonly shownMs?: number;
-  /** Candidates take long to run: chunks are removed until that stops working, before single elements are tried. */
+  /** Candidates take long to run: chunks are removed until that stops working, and durations are shortened in coarse steps. */
   readonly isCostly?: boolean;
   readonly onProgress?: (best: ScriptedTest, tried: number) => void;
 }
@@ -64,6 +64,9 @@ interface Durations {
 
 /** Any change to the stalls gives another execution, so each half of the sites gets this many runs. */
 const runsPerHalf = 6;
+
+/** Bisecting a duration down to the millisecond would take seven more runs. */
+const costlyStepMs = 100;
 
 class Shrinker {
   best: ScriptedTest;
@@ -223,10 +226,10 @@ class Shrinker {
     if (!Number.isFinite(firstMs) || firstMs < 1) return;
     const keep = fc.integer({ min: 0, max: firstMs });
     await this.#try(keep, firstMs, (kept) => {
-      const sooner = firstMs - kept;
+      const sooner = firstMs - this.#rounded(kept, firstMs);
       return {
         ...this.best,
-        time: Math.max(0.1, time - sooner / 1000),
+        time: Math.max(100, time * 1000 - sooner) / 1000,
         schedule: schedule.map((entry) => ({ ...entry, at: entry.at - sooner })),
         operations: operations.map((one) => ({ ...one, at: one.at - sooner })),
       };
@@ -246,9 +249,18 @@ class Shrinker {
     });
     await this.#try<Durations>(arbitrary, start, ({ timeMs, lengths }) => ({
       ...this.best,
-      time: timeMs / 1000,
-      schedule: schedule.map((entry, i) => ({ ...entry, for: lengths[i] ?? entry.for })),
+      time: this.#rounded(timeMs, start.timeMs) / 1000,
+      schedule: schedule.map((entry, i) => ({
+        ...entry,
+        for: this.#rounded(lengths[i] ?? entry.for, Math.ceil(entry.for)),
+      })),
     }));
+  }
+
+  /** Rounds a duration up to a step. Candidates that become equal run only once. */
+  #rounded(ms: number, maxMs: number): number {
+    const stepMs = this.#options.isCostly === true ? costlyStepMs : 1;
+    return Math.min(maxMs, Math.ceil(ms / stepMs) * stepMs);
   }
 
   #isOver(): boolean {
