@@ -36,6 +36,7 @@ const createdSchema = (name: string) =>
     call: mustBeFunction,
     completion: mustBeFunction,
     finalOperations: mustBeFunction.optional(),
+    rebinding: mustBeFunction.optional(),
     checkers: must(
       'a list of {name, summary, check}, at least one',
       z.array(z.object({ name: text, check: aFunction })).min(1),

@@ -5,6 +5,7 @@ import type { Checker } from '#checkers/checker';
 import type { Scope } from '#checkers/consistency';
 import type { Call, Outcome } from '#packages/core/client/connection';
 import type { Generator } from '#packages/core/generator/generator';
+import type { Rebinding } from '#packages/core/generator/script';
 import type {
   Completion,
   History,
@@ -46,6 +47,8 @@ export interface Workload<Request = Call> {
   readonly claim: string;
   /** May be infinite: the run limits its duration and rate. */
   readonly generator: Generator;
+  /** Needed if operations carry data from earlier responses that the checkers rely on. Otherwise a shrunk test can fail on a correct system. */
+  rebinding?(): Rebinding;
   /** Requests that every client thread sends once before the workload. They are not recorded, and each must succeed. */
   readonly setup?: readonly Request[];
   /** The quiet period between healing the last fault and the final operations. Default 0. */

@@ -8,6 +8,7 @@ import { completing } from '../keyed.ts';
 import type { WorkloadKind } from '../workload.ts';
 import { drain } from './drain.ts';
 import { type AckQueueOptions, ackQueueGenerator, queueName } from './generator.ts';
+import { ownReceipts } from './receipts.ts';
 
 const options = z.strictObject({
   queues: z.int().min(1).max(100).default(3).describe('number of queues'),
@@ -50,6 +51,7 @@ export const ackQueueWorkload: WorkloadKind<AckQueueOptions, Invocation> = {
     claim:
       'Every enqueued message is delivered, and delivered again until a consumer acknowledges it. Nothing else is delivered.',
     generator: ackQueueGenerator(chosen),
+    rebinding: ownReceipts,
     probe,
     finalOperations: () => [probe],
     finalFollowUp: drain,

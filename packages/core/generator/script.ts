@@ -1,8 +1,8 @@
 /** Operations at fixed times on fixed threads: the operations of a run, for replaying or shrinking. */
 
 import { z } from 'zod';
-import type { History, Invocation } from '../history/operation.ts';
-import type { Context, Generator, Next } from './generator.ts';
+import type { History, Invocation, Operation } from '../history/operation.ts';
+import type { Context, Generator, Next, Thread } from './generator.ts';
 import { done, emit, pending } from './source.ts';
 
 export const scriptedOperationSchema = z.strictObject({
@@ -15,6 +15,19 @@ export const scriptedOperationSchema = z.strictObject({
 });
 export type ScriptedOperation = z.infer<typeof scriptedOperationSchema>;
 
+/**
+ * Adapts scripted operations that depend on earlier responses, such as the ack of a delivery. A shrunk or replayed script gets other
+ * responses than the recorded run, and a client that ignored them would break the protocol. It has state, so it serves one run.
+ */
+export interface Rebinding {
+  /** Receives every completion. */
+  learn(completed: Operation, thread: Thread): void;
+  /** The operation to invoke instead, or undefined to skip it. It may depend only on what this thread has completed. */
+  rebind(op: Invocation, thread: Thread): Invocation | undefined;
+}
+
+const unchanged: Rebinding = { learn: () => undefined, rebind: (op) => op };
+
 const invocationOf = ({ f, key, value }: ScriptedOperation): Invocation => ({
   f,
   ...(key === undefined ? {} : { key }),
@@ -25,10 +38,16 @@ const invocationOf = ({ f, key, value }: ScriptedOperation): Invocation => ({
 class Script implements Generator {
   readonly #queues: readonly (readonly ScriptedOperation[])[];
   readonly #done: readonly number[];
+  readonly #rebinding: Rebinding;
 
-  constructor(queues: readonly (readonly ScriptedOperation[])[], doneOf: readonly number[]) {
+  constructor(
+    queues: readonly (readonly ScriptedOperation[])[],
+    doneOf: readonly number[],
+    rebinding: Rebinding,
+  ) {
     this.#queues = queues;
     this.#done = doneOf;
+    this.#rebinding = rebinding;
   }
 
   next(context: Context): Next {
@@ -48,17 +67,25 @@ class Script implements Generator {
     const after = new Script(
       this.#queues,
       this.#done.with(thread, (this.#done[thread] as number) + 1),
+      this.#rebinding,
     );
-    return emit({ kind: 'invoke', timeNs, thread, op: invocationOf(soonest) }, after);
+    const op = this.#rebinding.rebind(invocationOf(soonest), thread);
+    if (op !== undefined) return emit({ kind: 'invoke', timeNs, thread, op }, after);
+    const message = `client ${thread} skips a scripted ${soonest.f}: the response that it depends on is missing`;
+    return emit({ kind: 'log', timeNs, thread, message }, after);
   }
 
-  update(): Generator {
+  update(_context: Context, event: Operation, thread: Thread): Generator {
+    if (event.type !== 'invoke') this.#rebinding.learn(event, thread);
     return this;
   }
 }
 
 /** Emits each operation once, on its thread, at its time or as soon afterwards as the thread is free. */
-export function scripted(operations: readonly ScriptedOperation[]): Generator {
+export function scripted(
+  operations: readonly ScriptedOperation[],
+  rebinding: Rebinding = unchanged,
+): Generator {
   const threads = operations.reduce((most, { thread }) => Math.max(most, thread + 1), 0);
   const queues = Array.from({ length: threads }, (_, thread) =>
     operations.filter((one) => one.thread === thread).toSorted((a, b) => a.at - b.at),
@@ -66,6 +93,7 @@ export function scripted(operations: readonly ScriptedOperation[]): Generator {
   return new Script(
     queues,
     queues.map(() => 0),
+    rebinding,
   );
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { Context, Generator, Next, Thread } from '#packages/core/generator/generator';
+import type { Rebinding } from '#packages/core/generator/script';
 import { emit, pending } from '#packages/core/generator/source';
 import type { Invocation, Operation } from '#packages/core/history/operation';
 import type { Random } from '#packages/core/random/random';
@@ -68,6 +69,37 @@ function assigned(before: Consumer | undefined, asked: readonly string[], commit
   return { positions: Object.fromEntries(positions) as Offsets };
 }
 
+function learned(event: Operation, before: Consumer | undefined): Consumer | undefined {
+  // A new process replaces it, without any assignment.
+  if (event.type === 'info') return undefined;
+  if (event.f === 'assign' && event.type === 'ok') {
+    const { asked, committed } = event.value as { asked: string[]; committed: Offsets };
+    return assigned(before, asked, committed);
+  }
+  if (before === undefined) return undefined;
+  if (event.f === 'commit') return { positions: before.positions };
+  if (event.f !== 'poll' || event.type !== 'ok') return before;
+  const polled = lastOf(polledIn(event));
+  if (Object.keys(polled).length === 0) return before;
+  return { positions: { ...before.positions, ...plusOne(polled) }, polled };
+}
+
+/** A script polls from the consumer's position and commits what it has polled. Recorded offsets would skip messages. */
+export function ownOffsets(): Rebinding {
+  const consumers = new Map<Thread, Consumer | undefined>();
+  return {
+    learn(event, thread) {
+      consumers.set(thread, learned(event, consumers.get(thread)));
+    },
+    rebind(op, thread) {
+      const consumer = consumers.get(thread);
+      if (op.f === 'poll') return consumer && pollOf(consumer.positions);
+      if (op.f === 'commit') return consumer?.polled && { ...op, value: consumer.polled };
+      return op;
+    },
+  };
+}
+
 export class KafkaGenerator implements Generator {
   readonly #options: KafkaOptions;
   readonly #state: State;
@@ -117,27 +149,12 @@ export class KafkaGenerator implements Generator {
     if (event.type === 'invoke' || thread === 'nemesis') return this;
     const { consumers } = this.#state;
     const before = consumers.get(thread);
-    const after = this.#learned(event, before);
+    const after = learned(event, before);
     if (after === before) return this;
     const others = new Map(consumers);
     if (after === undefined) others.delete(thread);
     else others.set(thread, after);
     return this.#with({ consumers: others });
-  }
-
-  #learned(event: Operation, before: Consumer | undefined): Consumer | undefined {
-    // A new process replaces it, without any assignment.
-    if (event.type === 'info') return undefined;
-    if (event.f === 'assign' && event.type === 'ok') {
-      const { asked, committed } = event.value as { asked: string[]; committed: Offsets };
-      return assigned(before, asked, committed);
-    }
-    if (before === undefined) return undefined;
-    if (event.f === 'commit') return { positions: before.positions };
-    if (event.f !== 'poll' || event.type !== 'ok') return before;
-    const polled = lastOf(polledIn(event));
-    if (Object.keys(polled).length === 0) return before;
-    return { positions: { ...before.positions, ...plusOne(polled) }, polled };
   }
 
   #with(change: Partial<State>): KafkaGenerator {

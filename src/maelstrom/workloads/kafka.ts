@@ -6,7 +6,7 @@ import type { WorkloadKind } from '#workloads/workload';
 import { kafka as logs, type Offsets } from '../checkers/kafka.ts';
 import type { Body } from '../protocol.ts';
 import { finalPolls, nextFinalPoll } from './kafka-final.ts';
-import { KafkaGenerator } from './kafka-generator.ts';
+import { KafkaGenerator, ownOffsets } from './kafka-generator.ts';
 import { sharedCheckers, withRest } from './options.ts';
 import { like, listOf, ofType, speaking } from './words.ts';
 
@@ -77,6 +77,7 @@ export const kafka: WorkloadKind<z.infer<typeof options>, Body> = {
     name: 'kafka',
     claim: 'Logs keep every acknowledged message at its offset, and consumers miss none.',
     generator: new KafkaGenerator(chosen),
+    rebinding: ownOffsets,
     probe: { f: 'assign', value: ['0'] },
     restMs: 1000 * chosen.rest,
     finalOperations: finalPolls,

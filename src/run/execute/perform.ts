@@ -152,7 +152,8 @@ function wholeRun(run: Performance, nemesis: Nemesis, chooseCore: () => void): G
 function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Generator {
   const paced =
     spec.closedLoop === true ? workload.generator : stagger(1000 / spec.rate, workload.generator);
-  const operations = spec.operations === undefined ? paced : scripted(spec.operations);
+  const operations =
+    spec.operations === undefined ? paced : scripted(spec.operations, workload.rebinding?.());
   const whole = timeLimit(spec.time * 1000, clients(operations), nemesis.isOwing);
   const isPadded = stage.outlastsScript === true && spec.operations !== undefined;
   const timed = isPadded ? phases(whole, pause(spec.time * 1e9)) : whole;

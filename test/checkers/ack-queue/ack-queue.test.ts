@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { ackQueue } from '#checkers/ack-queue/ack-queue';
 import { BadInput } from '#packages/core/errors';
-import { clients, limit, phases, stagger } from '#packages/core/generator/index';
+import {
+  clients,
+  limit,
+  phases,
+  scripted,
+  scriptOf,
+  stagger,
+} from '#packages/core/generator/index';
 import { simulate } from '#packages/core/generator/simulate';
 import { emit, pending } from '#packages/core/generator/source';
 import { pick, stream } from '#packages/core/random/random';
@@ -125,7 +132,7 @@ describe('the ack-queue checker', () => {
 });
 
 /** The workload and its final phase, in virtual time. A tenth of the operations of the main phase fail or are indeterminate. */
-async function run(seed, bug?) {
+async function run(seed, bug?, script?) {
   const workload = workloadNamed('ack-queue');
   const broker = new Broker(bug);
   const history = [];
@@ -152,12 +159,14 @@ async function run(seed, bug?) {
       undefined,
       workload.finalFollowUp(history),
     );
-  const main = clients(limit(600, stagger(30, generator)));
+  const main = clients(
+    script ? scripted(script, workload.rebinding()) : limit(600, stagger(30, generator)),
+  );
   const { endNs } = simulate(recording(phases(main, lazily(final))), {
     concurrency: 4,
     seed,
     answer(op, random, n) {
-      const fate = n < 600 ? random.below(30) : 9;
+      const fate = n < 600 && !script ? random.below(30) : 9;
       const result = fate > 1 ? broker.invoke(op) : undefined;
       const outcome = {
         kind: ['fail', 'unknown', 'unknown'][fate] ?? 'ok',
@@ -167,8 +176,8 @@ async function run(seed, bug?) {
       return { afterNs: 1 + random.below(1e7), completion: workload.completion(op, outcome) };
     },
   });
-  const drainMs = (endNs - history[1199].time) / 1e6;
-  return { drainMs, ...(await checkers[0].check({ history, timeLimitMs: 60_000 })) };
+  const drainMs = (endNs - history[1199]?.time) / 1e6;
+  return { drainMs, history, ...(await checkers[0].check({ history, timeLimitMs: 60_000 })) };
 }
 
 describe('the ack-queue workload', () => {
@@ -178,6 +187,17 @@ describe('the ack-queue workload', () => {
       assert.equal(valid, true, reason);
       assert.ok(redelivered > 10 && drainMs < 3000, `${redelivered} in ${drainMs} ms`);
     }
+  });
+
+  it('passes a correct broker on part of a script, whose recorded receipts name other messages', async () => {
+    const script = scriptOf((await run(1)).history.slice(0, 1200), 4);
+    const part = script.filter((_, index) => index % 3 > 0);
+    const { valid, reason, history } = await run(1, undefined, part);
+    assert.equal(valid, true, reason);
+    assert.ok(
+      history.some(({ f }) => f === 'nack'),
+      'the drain sends no nack, so this one is from the script',
+    );
   });
 
   for (const [bug, anomaly] of Object.entries(bugs)) {

@@ -19,7 +19,8 @@ export class Broker {
   readonly #bug: keyof typeof bugs | undefined;
   /** By queue and value: when the message is next available. */
   readonly #queues = new Map<unknown, Map<number, number>>();
-  #receipts = 0;
+  /** The message of each receipt. */
+  readonly #receipts = new Map<string, number>();
 
   constructor(bug?: keyof typeof bugs) {
     this.#bug = bug;
@@ -34,7 +35,9 @@ export class Broker {
   invoke({ f, key, value }: Invocation): unknown {
     if (f === 'receive') return this.#receive(this.#queue(key), Number(value));
     if (f === 'enqueue') this.#enqueue(key, Number(value));
-    else for (const [one] of value as Delivery[]) this.#reply(f, this.#queue(key), one);
+    else
+      for (const [, receipt] of value as Delivery[])
+        this.#reply(f, this.#queue(key), Number(this.#receipts.get(receipt)));
     return undefined;
   }
 
@@ -49,8 +52,9 @@ export class Broker {
     return [...due.take(count)].map(([value]) => {
       if (this.#bug === 'forgets deliveries') queue.delete(value);
       else queue.set(value, this.nowMs + redeliveryMs);
-      this.#receipts += 1;
-      return [value, `r${this.#receipts}`];
+      const receipt = `r${this.#receipts.size}`;
+      this.#receipts.set(receipt, value);
+      return [value, receipt];
     });
   }
 
