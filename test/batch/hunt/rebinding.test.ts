@@ -15,7 +15,7 @@ describe('a script whose operations depend on earlier responses', function () {
     const again = scripted({ spec, outcome: await runSimulated(whole) });
     const byThread = ({ operations }) =>
       Object.groupBy(
-        operations.map(({ at: _, ...op }) => op),
+        operations.map((op) => ({ ...op, at: 0 })),
         ({ thread }) => thread,
       );
     assert.deepEqual(byThread(again), byThread(whole));
