@@ -19,6 +19,12 @@ import { probeFile } from './support.ts';
 
 const fixtures = join(import.meta.dirname, 'fixtures');
 
+/** The number of the probe's line that contains the text. */
+const lineOf = (text: string): number =>
+  readFileSync(join(fixtures, 'probe.mjs'), 'utf8')
+    .split('\n')
+    .findIndex((line) => line.includes(text)) + 1;
+
 describe('commands on simulated programs', function () {
   this.timeout(300_000);
   let store = '';
@@ -52,7 +58,9 @@ describe('commands on simulated programs', function () {
       assert.deepEqual([failure.faults, failure.operations], [0, 1]);
       assert.match(
         failure.explanation,
-        /RangeError: cannot store it at respond \(\S+probe\.mjs:25:\d+\)/,
+        new RegExp(
+          String.raw`RangeError: cannot store it at respond \(\S+probe\.mjs:${lineOf('new RangeError')}:\d+\)`,
+        ),
       );
     });
 
@@ -93,7 +101,10 @@ describe('commands on simulated programs', function () {
             (_, line) => map.findEntry(line, 2).originalLine,
           );
           send('Debugger.setBreakpoint', {
-            location: { scriptId: params.scriptId, lineNumber: lines.indexOf(24) },
+            location: {
+              scriptId: params.scriptId,
+              lineNumber: lines.indexOf(lineOf('new RangeError') - 1),
+            },
           });
         } else if (method === 'Debugger.paused') {
           const { callFrameId } = params.callFrames[0];
@@ -128,7 +139,9 @@ describe('commands on simulated programs', function () {
     assert.equal(exitCode, 2, stderr);
     assert.match(
       stderr,
-      /n1 uses child_process\.execSync, which cannot be simulated\n {2}at respond \(\S+probe\.mjs:24:\d+\)\nnext: run it with --world real/,
+      new RegExp(
+        String.raw`n1 uses child_process\.execSync, which cannot be simulated\n {2}at respond \(\S+probe\.mjs:${lineOf('execSync(')}:\d+\)\nnext: run it with --world real`,
+      ),
     );
   });
 
@@ -137,7 +150,9 @@ describe('commands on simulated programs', function () {
       DISSENT_SIM_BUSY_SECONDS: '2',
     });
     assert.equal(exitCode, 2, stderr);
-    assert.match(stderr, /n1 is in a busy loop.*\n {2}at spin \(\S+probe\.mjs:1[678]:\d+\)/);
+    const [, line] =
+      /n1 is in a busy loop.*\n {2}at spin \(\S+probe\.mjs:(\d+):\d+\)/.exec(stderr) ?? [];
+    assert.ok(Math.abs(Number(line) - lineOf('for (;;)')) <= 1, stderr);
   });
 
   it('a program that is not Node is refused', async () => {
