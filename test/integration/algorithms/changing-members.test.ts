@@ -15,7 +15,7 @@ const corners = {
 } as const;
 
 for (const algorithm of ['raft', 'paxos', 'omni-paxos'] as const) {
-  describe(`${algorithm} while its members change`, function () {
+  describe(`${algorithm} while its members change @nightly`, function () {
     this.timeout(0);
 
     it('keeps its promises, and reaches the corners where they could break', () => {

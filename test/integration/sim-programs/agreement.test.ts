@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { removeFault } from '#nemesis/index';
 import { chaos, loadSystemFile } from '#src/index';
 import { hunt, readRepro, replayRepro } from '#src/sim-api';
+import { removeWorkload } from '#workloads/index';
 import { assertCommandsAgree, assertSameVerdicts, temporaryStore } from '../../batch/agreement.ts';
 
 describe('all commands agree', function () {
@@ -67,8 +69,7 @@ describe('all commands agree', function () {
 
   for (const [kind, subjectOf] of Object.entries(kinds)) {
     for (const isBuggy of [true, false]) {
-      const isInGate = kind === 'a built-in algorithm' || (kind === 'a Node program' && isBuggy);
-      const tier = isInGate ? '' : ' @nightly';
+      const tier = kind === 'a built-in algorithm' ? '' : ' @nightly';
       it(`that ${kind} ${isBuggy ? 'has a' : 'has no'} violation${tier}`, async () => {
         const subject = await subjectOf(isBuggy);
         await assertSameVerdicts(subject, store, 1);
@@ -78,6 +79,11 @@ describe('all commands agree', function () {
   }
 
   describe('with custom parts', () => {
+    // Later files run in the same process, and some iterate over the registries.
+    after(() => {
+      removeFault('nap');
+      removeWorkload('reads');
+    });
     const small = { nodes: 3, rate: 10, time: 1 };
     const limits = { system: 'raft', ...small, runs: 8, workers: 1, out: store };
 
