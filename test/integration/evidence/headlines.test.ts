@@ -15,6 +15,9 @@ client:
   write: { PUT: '/kv/{key}', body: '{value}' }
 `;
 
+/** With few reads per key, a real run shows the stale read only sometimes. */
+const manyReads = '{"activeKeys":1,"operationsPerKey":600,"readShare":0.8}';
+
 describe('the headline of a failure @nightly', function () {
   const pages = pagesInBrowser(this);
   this.timeout(900_000);
@@ -51,13 +54,14 @@ describe('the headline of a failure @nightly', function () {
     JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')).evidence.headline;
 
   for (const world of ['sim', 'real']) {
+    // The partitions of this seed outlast the store's timeout for its peers, or refuse connections.
     const subject = () =>
-      `${join(store, 'notes.yaml')} --world ${world} --workload register --seed 1`;
+      `${join(store, 'notes.yaml')} --world ${world} --workload register --workload-options ${manyReads} --seed 2`;
 
     it(`is the same in a hunt, its page and its replay (${world})`, async () => {
       const once = world === 'real' ? '--runs-per-candidate 1' : '--workers 1';
       const hunted = await dissent(
-        `hunt ${subject()} --nodes 3 --nemesis partition --runs 20 --time-budget 600 --shrink-budget 1 ${once}`,
+        `hunt ${subject()} --nodes 3 --nemesis partition --runs 1 --time-budget 600 --shrink-budget 1 ${once}`,
       );
       const [{ headline, page, repro }] = hunted.result.failures;
       const kept = globSync(join(store, 'runs', '*', '2*'));
