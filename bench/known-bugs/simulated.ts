@@ -118,8 +118,8 @@ async function otherName(repro: Failure): Promise<string> {
   const { failure, spec } = repro;
   // A read-only transaction whose client has gone makes etcd 3.5.0 panic.
   if (failure.explanation.includes('unexpected error during txn')) return 'etcd-14110';
-  // After a restart, etcd 3.6 compacts its log before Raft knows that it is applied. An election in between panics.
-  if (failure.explanation.includes('error scanning unapplied')) return 'etcd-early-compaction';
+  // etcd 3.6.18 can panic in an election after a restart. The likely cause is a compaction before Raft knows that the log is applied.
+  if (failure.explanation.includes('error scanning unapplied')) return 'etcd-restart-panic';
   if (hasDiskError(repro)) {
     const { logs } = await runProgram({ spec, stopsAtCrash: true });
     const hasStopped = [...logs.values()].some((log) => log.includes('Critical write error'));

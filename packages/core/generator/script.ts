@@ -81,7 +81,7 @@ class Script implements Generator {
   }
 }
 
-/** Emits each operation once, on its thread, at its time or as soon afterwards as the thread is free. */
+/** Emits each operation once, on its thread, at its time or as soon afterwards as the thread is free. A rebinding may change or skip it. */
 export function scripted(
   operations: readonly ScriptedOperation[],
   rebinding: Rebinding = unchanged,
