@@ -16,17 +16,17 @@ import {
 import type { Operation } from '#packages/core/history/operation';
 import { deaf, forever, fs, invoked, timesMs } from './support.ts';
 
-const share = (all: readonly string[], f: string): number =>
+const fraction = (all: readonly string[], f: string): number =>
   all.filter((one) => one === f).length / all.length;
 
 describe('mix', () => {
-  it('draws evenly, and in proportion to how often a part is given', () => {
+  it('chooses uniformly, so a generator listed twice has double weight', () => {
     const all = fs(invoked(mix(forever('r'), forever('w'), forever('w')), { operationsMax: 6000 }));
-    assert.ok(Math.abs(share(all, 'r') - 1 / 3) < 0.05);
-    assert.ok(Math.abs(share(all, 'w') - 2 / 3) < 0.05);
+    assert.ok(Math.abs(fraction(all, 'r') - 1 / 3) < 0.05);
+    assert.ok(Math.abs(fraction(all, 'w') - 2 / 3) < 0.05);
   });
 
-  it('is not held up by a part that is pending, wherever it stands', () => {
+  it('is not blocked by a pending generator in any position', () => {
     for (const parts of [
       [deaf(), limit(50, forever('r'))],
       [limit(50, forever('r')), deaf()],
@@ -39,24 +39,24 @@ describe('mix', () => {
     }
   });
 
-  it('passes events on to its parts', () => {
-    const heard: Operation[] = [];
-    const source = limit(10, mix(deaf(heard), forever('r')));
-    assert.equal(heard.length, 0);
+  it('forwards events to its generators', () => {
+    const received: Operation[] = [];
+    const source = limit(10, mix(deaf(received), forever('r')));
+    assert.equal(received.length, 0);
     const run = simulate(source);
     assert.equal(run.invocations.length, 10);
-    // The last completions come after the end.
-    assert.ok(heard.length >= 10);
-    assert.ok(heard.some((event) => event.type === 'ok'));
+    // The last completions arrive after the generator is exhausted.
+    assert.ok(received.length >= 10);
+    assert.ok(received.some((event) => event.type === 'ok'));
   });
 
-  it('a part that waits for a success gets to hear of it', () => {
+  it('forwards a success to a nested untilOk', () => {
     const run = simulate(mix(untilOk(forever('a')), limit(20, forever('b'))), { concurrency: 1 });
     assert.equal(fs(run.invocations).filter((f) => f === 'a').length, 1);
     assert.equal(fs(run.invocations).filter((f) => f === 'b').length, 20);
   });
 
-  it('does everything of all parts', () => {
+  it('emits every operation of every generator', () => {
     fc.assert(
       fc.property(
         fc.array(fc.nat(30), { minLength: 1, maxLength: 6 }),
@@ -73,24 +73,24 @@ describe('mix', () => {
     );
   });
 
-  it('answers the same whose turn it is when it is asked again', () => {
-    // A slow part keeps its turn: its share does not shrink because the others are asked more often.
+  it('keeps its choice when polled again', () => {
+    // Choosing again on each poll would starve the slow generator.
     const all = fs(
       invoked(mix(delay(10, forever('slow')), forever('fast')), {
         operationsMax: 1000,
         answer: perfect(1),
       }),
     );
-    assert.ok(Math.abs(share(all, 'slow') - 0.5) < 0.06, `${share(all, 'slow')}`);
+    assert.ok(Math.abs(fraction(all, 'slow') - 0.5) < 0.06, `${fraction(all, 'slow')}`);
   });
 
-  it('of nothing is nothing', () => {
+  it('is empty without generators', () => {
     assert.deepEqual(invoked(mix()), []);
   });
 });
 
 describe('anyOf', () => {
-  it('takes the soonest', () => {
+  it('emits the earliest operation', () => {
     const source = anyOf(delay(10, limit(3, forever('slow'))), delay(4, limit(5, forever('fast'))));
     const seen = invoked(source).map(({ operation }) => `${operation.f} ${operation.time / 1e6}`);
     assert.deepEqual(seen.toSorted(), [
@@ -105,14 +105,14 @@ describe('anyOf', () => {
     ]);
   });
 
-  it('draws fairly among equals', () => {
+  it('breaks ties uniformly', () => {
     const all = fs(
       invoked(anyOf(forever('a'), forever('b'), forever('c')), { operationsMax: 6000 }),
     );
-    for (const f of ['a', 'b', 'c']) assert.ok(Math.abs(share(all, f) - 1 / 3) < 0.04);
+    for (const f of ['a', 'b', 'c']) assert.ok(Math.abs(fraction(all, f) - 1 / 3) < 0.04);
   });
 
-  it('ends when all have ended, shortestAny when one has', () => {
+  it('ends with its last generator, shortestAny with its first', () => {
     const parts = [limit(3, forever('a')), limit(50, forever('b'))] as const;
     assert.equal(invoked(anyOf(...parts)).length, 53);
     const short = fs(invoked(shortestAny(...parts)));
@@ -120,18 +120,20 @@ describe('anyOf', () => {
     assert.ok(short.length < 50);
   });
 
-  it('tells every part of every event', () => {
-    const heard: Operation[] = [];
-    simulate(anyOf(deaf(heard), phases(limit(4, forever('a')), { f: 'b' })), { operationsMax: 5 });
+  it('forwards every event to every generator', () => {
+    const received: Operation[] = [];
+    simulate(anyOf(deaf(received), phases(limit(4, forever('a')), { f: 'b' })), {
+      operationsMax: 5,
+    });
     assert.deepEqual(
-      heard.map((event) => event.type),
+      received.map((event) => event.type),
       [...Array(4).fill('invoke'), ...Array(4).fill('ok'), 'invoke', 'ok'],
     );
   });
 });
 
 describe('flipFlop', () => {
-  it('alternates and ends with either', () => {
+  it('alternates until either generator is exhausted', () => {
     assert.deepEqual(fs(invoked(flipFlop(forever('a'), limit(2, forever('b'))))), [
       'a',
       'b',
@@ -147,15 +149,15 @@ describe('flipFlop', () => {
     ]);
   });
 
-  it('waits for the one whose turn it is', () => {
+  it('waits for a pending generator instead of skipping it', () => {
     const thread0 = onThreads({ name: 'thread 0', choose: () => [0] }, forever('a'));
     const run = invoked(limit(6, flipFlop(thread0, forever('b'))), { concurrency: 3 });
     assert.deepEqual(fs(run), ['a', 'b', 'a', 'b', 'a', 'b']);
     assert.deepEqual(timesMs(run), [0, 0, 10, 10, 20, 20]);
   });
 
-  it('passes events on to both', () => {
-    // Without events untilOk would never end, and the flip-flop neither.
+  it('forwards events to both generators', () => {
+    // untilOk ends only if it receives events.
     const run = simulate(flipFlop(untilOk(forever('a')), forever('b')), { concurrency: 1 });
     assert.deepEqual(fs(run.invocations), ['a', 'b']);
     assert.equal(run.ended, 'exhausted');

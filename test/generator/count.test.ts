@@ -17,7 +17,7 @@ import {
 import { forever, fs, invoked, values } from './support.ts';
 
 describe('sources', () => {
-  it('a value is done once, a function for ever, a list in turn', () => {
+  it('a value is emitted once, a function repeatedly, a list in order', () => {
     assert.deepEqual(fs(invoked({ f: 'read' })), ['read']);
     assert.equal(invoked(forever('read'), { operationsMax: 123 }).length, 123);
     assert.deepEqual(fs(invoked([{ f: 'a' }, [{ f: 'b' }, { f: 'c' }], { f: 'd' }])), [
@@ -28,7 +28,7 @@ describe('sources', () => {
     ]);
   });
 
-  it('a function ends with undefined', () => {
+  it('a function ends by returning undefined', () => {
     assert.deepEqual(
       fs(
         invoked([(context) => (context.timeNs > 0 ? undefined : { f: 'a' }), { f: 'b' }], {
@@ -39,7 +39,7 @@ describe('sources', () => {
     );
   });
 
-  it('a function may return lists, again and again, without growing', () => {
+  it('a function can return thousands of lists without unbounded nesting', () => {
     const pairs = limit(20_000, () => [{ f: 'a' }, { f: 'b' }]);
     const done = fs(invoked(pairs, { concurrency: 1, operationsMax: 50_000 }));
     assert.equal(done.length, 20_000);
@@ -53,7 +53,7 @@ describe('sources', () => {
     );
   });
 
-  it('numbered values have no gaps, whatever happens around them', () => {
+  it('numbered values have no gaps for any concurrency and outcome', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 20 }), (seed, concurrency) => {
         const writes = limit(
@@ -70,7 +70,7 @@ describe('sources', () => {
     );
   });
 
-  it('what is not a source is named', () => {
+  it('an invalid source is quoted in the error', () => {
     assert.throws(
       // @ts-expect-error: what a JavaScript user may write
       () => limit(1, { g: 'read' }),
@@ -115,7 +115,7 @@ describe('limit', () => {
     assert.deepEqual(fs(invoked(once([{ f: 'a' }, { f: 'b' }]))), ['a']);
   });
 
-  it('refuses counts that are none', () => {
+  it('rejects invalid counts', () => {
     assert.throws(() => limit(-1, { f: 'a' }), /limit must be an integer of at least 0, not -1/);
     assert.throws(() => limit(1.5, { f: 'a' }), /not 1.5/);
     assert.throws(() => repeat({ f: 'a' }, Number.NaN), /repeat must be .* not NaN/);
@@ -127,7 +127,7 @@ describe('repeat and cycle', () => {
     assert.deepEqual(fs(invoked(repeat([{ f: 'a' }, { f: 'b' }], 3))), ['a', 'a', 'a']);
   });
 
-  it('repeat goes on for ever', () => {
+  it('repeat is infinite by default', () => {
     assert.equal(invoked(repeat({ f: 'a' }), { operationsMax: 77 }).length, 77);
   });
 
@@ -137,14 +137,14 @@ describe('repeat and cycle', () => {
     assert.deepEqual(fs(invoked(cycle(two), { operationsMax: 5 })), ['a', 'b', 'a', 'b', 'a']);
   });
 
-  it('cycle of nothing ends', () => {
+  it('cycle of an empty generator terminates', () => {
     assert.deepEqual(invoked(cycle([])), []);
     assert.deepEqual(fs(invoked(sequence(cycle(limit(0, { f: 'a' })), { f: 'b' }))), ['b']);
   });
 });
 
 describe('processLimit', () => {
-  it('never lets more processes take part, and uses them all', () => {
+  it('runs up to the process limit without exceeding it', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 10 }),
@@ -167,14 +167,14 @@ describe('processLimit', () => {
     );
   });
 
-  it('says when it could never begin', () => {
+  it('rejects a limit below the thread count', () => {
     assert.throws(
       () => simulate(processLimit(3, forever('w')), { concurrency: 4 }),
       /processLimit 3 is less than the 4 threads/,
     );
   });
 
-  it('counts anew in each phase', () => {
+  it('counts each phase separately', () => {
     const part = processLimit(2, limit(10, forever('w')));
     assert.equal(invoked(phases(part, part), { concurrency: 2 }).length, 20);
   });

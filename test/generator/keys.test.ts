@@ -22,7 +22,7 @@ const writes = (count: number) =>
   );
 
 describe('independentKeys', () => {
-  it('one key after another with all threads', () => {
+  it('runs keys sequentially on all threads by default', () => {
     const run = invoked(independentKeys({ keys: ['a', 'b', 'c'], each: () => writes(4) }), {
       concurrency: 3,
     });
@@ -32,7 +32,7 @@ describe('independentKeys', () => {
     );
   });
 
-  it('concurrent: n threads per key, every key completely, by one group only', () => {
+  it('with threadsPerKey, runs each key to completion on a single thread group', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 4 }),
@@ -80,7 +80,7 @@ describe('independentKeys', () => {
     assert.equal(spans(run.events).length, 60);
   });
 
-  it('a fresh key does not hear of the key before it', () => {
+  it("does not deliver the previous key's completions to the next key", () => {
     // The last operation on a key is still running when the next key begins.
     const answer = (_op: unknown, _random: unknown, n: number) => ({
       afterNs: n === 0 ? 5e6 : 20e6,
@@ -100,7 +100,7 @@ describe('independentKeys', () => {
     assert.equal(run.ended, 'exhausted');
   });
 
-  it('keys may come without end, and are read only as needed', () => {
+  it('consumes an infinite key iterator lazily', () => {
     let read = 0;
     function* keys() {
       for (;;) {
@@ -115,7 +115,7 @@ describe('independentKeys', () => {
     assert.ok(read <= 12, `${read} keys read`);
   });
 
-  it('fits beside a nemesis and into a reserved range', () => {
+  it('composes with a nemesis and with reserve', () => {
     const lifted = independentKeys({ keys: [1, 2, 3, 4], threadsPerKey: 2, each: () => writes(3) });
     const source = anyOf(
       clients(reserve([[4, lifted]], limit(5, forever('other')))),
@@ -144,7 +144,7 @@ describe('independentKeys', () => {
     assert.equal(invocations.filter(({ operation }) => operation.time < 1e9).length, 3);
   });
 
-  it('keys without operations are passed over; only such keys are an error', () => {
+  it('skips empty keys, and throws on an endless run of them', () => {
     const source = independentKeys({
       keys: [1, 2, 3],
       each: (key) => (key === 2 ? writes(2) : []),
@@ -159,7 +159,7 @@ describe('independentKeys', () => {
     );
   });
 
-  it('groups that do not divide the threads are an error', () => {
+  it('rejects a group size that does not divide the thread count', () => {
     assert.throws(
       () =>
         simulate(independentKeys({ threadsPerKey: 3, each: () => writes(1) }), { concurrency: 10 }),
@@ -167,7 +167,7 @@ describe('independentKeys', () => {
     );
   });
 
-  it('an operation with a key of its own is an error', () => {
+  it('rejects an operation with a different key', () => {
     assert.throws(
       () => simulate(independentKeys({ keys: ['a'], each: () => ({ f: 'read', key: 'b' }) })),
       /returned an operation with another key/,

@@ -47,7 +47,7 @@ describe('phases', () => {
     );
   });
 
-  it('wait for the nemesis too, unless they are among clients', () => {
+  it('wait for the nemesis too, unless nested in clients()', () => {
     const slowNemesis = (op: { f: string }) => ({
       afterNs: op.f === 'fault' ? 100e6 : 1e6,
       completion: { type: 'ok' as const },
@@ -72,7 +72,7 @@ describe('phases', () => {
     );
   });
 
-  it('empty phases are passed over', () => {
+  it('skip empty phases', () => {
     assert.deepEqual(fs(invoked(phases([], { f: 'a' }, [], [], { f: 'b' }, []))), ['a', 'b']);
   });
 
@@ -88,7 +88,7 @@ describe('untilOk', () => {
     completion: { type: n >= good ? ('ok' as const) : ('fail' as const) },
   });
 
-  it('goes on until it succeeds', () => {
+  it('retries until an operation succeeds', () => {
     assert.equal(invoked(untilOk(forever('a')), { concurrency: 1, answer: okAt(7) }).length, 8);
   });
 
@@ -99,7 +99,7 @@ describe('untilOk', () => {
     );
   });
 
-  it('does not take the success of another for its own', () => {
+  it('ignores the successes of other generators', () => {
     const answer = (op: { f: string }, _random: unknown, n: number) => ({
       afterNs: 1e6,
       completion: { type: op.f === 'other' || n > 50 ? ('ok' as const) : ('fail' as const) },
@@ -112,7 +112,7 @@ describe('untilOk', () => {
     assert.ok(fs(run).filter((f) => f === 'own').length > 30);
   });
 
-  it('an info is not a success, also for the process after it', () => {
+  it('keeps retrying after info, under the new process ID', () => {
     const answer = (_op: unknown, _random: unknown, n: number) => ({
       afterNs: 1e6,
       completion: { type: n >= 5 ? ('ok' as const) : ('info' as const) },
@@ -129,7 +129,7 @@ describe('map and fMap', () => {
     assert.equal(run.log.length, 1);
   });
 
-  it('fMap renames what is listed', () => {
+  it('fMap renames only the listed functions', () => {
     assert.deepEqual(fs(invoked(fMap({ a: 'x' }, [{ f: 'a' }, { f: 'toString' }]))), [
       'x',
       'toString',

@@ -21,7 +21,7 @@ const sorted = (operations: readonly ScriptedOperation[]) =>
   operations.toSorted((a, b) => a.thread - b.thread || a.at - b.at);
 
 describe('scripted operations', () => {
-  it('are each done once, on their thread, and at their time when the thread is free', () => {
+  it('run once each, on their thread, at the scheduled time', () => {
     fc.assert(
       fc.property(operationsOf(4), (operations) => {
         const { events } = simulate(scripted(operations), {
@@ -42,7 +42,7 @@ describe('scripted operations', () => {
     );
   });
 
-  it('wait for their thread, and for nobody else', () => {
+  it('are delayed only by their own thread', () => {
     const at0 = { at: 0, f: 'read' };
     const { events } = simulate(
       scripted([
@@ -63,7 +63,7 @@ describe('scripted operations', () => {
     );
   });
 
-  it('of a history with crashed processes are the operations of its threads, up to a time', () => {
+  it('are recovered per thread from a history with crashed processes, up to a cutoff', () => {
     const script = Array.from({ length: 40 }, (_, i) => ({
       at: 10 * i,
       thread: i % 3,

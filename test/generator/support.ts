@@ -1,4 +1,4 @@
-/** Short names for what the tests of generators look at. */
+/** Helpers for the generator tests. */
 
 import type { Generator, Thread } from '#packages/core/generator/generator';
 import {
@@ -23,22 +23,22 @@ export const timesMs = (events: readonly Simulated[]): number[] =>
 export const invoked = (source: Source, options?: SimulationOptions): readonly Simulated[] =>
   simulate(source, options).invocations;
 
-/** Always in the mood for one more. */
+/** An infinite source of `f` operations. */
 export const forever = (f: string) => () => ({ f });
 
-/** Never has anything to do, is never over, and counts what it hears. */
-export function deaf(heard: Operation[] = []): Generator {
+/** A generator that is always pending and records the events it receives. */
+export function deaf(received: Operation[] = []): Generator {
   const self: Generator = {
     next: () => pending(self),
     update(_context, event: Operation, _thread: Thread) {
-      heard.push(event);
+      received.push(event);
       return self;
     },
   };
   return self;
 }
 
-/** Invocations and their completions as [start, end] in ns with the name of the operation. */
+/** The interval of each operation, from invocation to completion, in ns. */
 export function spans(
   events: readonly Simulated[],
 ): { f: string; thread: Thread; start: number; end: number }[] {

@@ -18,7 +18,7 @@ import {
 import { deaf, forever, fs, invoked, spans, timesMs, values } from './support.ts';
 
 describe('clients and nemesis', () => {
-  it('keep to their threads', () => {
+  it('run only on their own threads', () => {
     const run = simulate(
       anyOf(clients(limit(100, forever('c'))), nemesis(limit(20, forever('n')))),
       {
@@ -34,7 +34,7 @@ describe('clients and nemesis', () => {
     assert.equal(run.invocations.length, 120);
   });
 
-  it('say when there is no such thread, instead of waiting for ever', () => {
+  it('throw instead of hanging if no thread matches', () => {
     assert.throws(
       () => simulate(nemesis({ f: 'x' }), { concurrency: 3 }),
       /nemesis: there is no such thread among 0, 1, 2/,
@@ -45,19 +45,19 @@ describe('clients and nemesis', () => {
     );
   });
 
-  it('hear of their own threads only', () => {
-    const heard: { process: unknown }[] = [];
+  it("receive only their own threads' events", () => {
+    const received: { process: unknown }[] = [];
     simulate(
-      anyOf(clients(deaf()), nemesis(deaf(heard as never)), clients(limit(5, forever('c')))),
+      anyOf(clients(deaf()), nemesis(deaf(received as never)), clients(limit(5, forever('c')))),
       {
         nemesis: true,
         operationsMax: 5,
       },
     );
-    assert.deepEqual(heard, []);
+    assert.deepEqual(received, []);
   });
 
-  it('a process that crashed makes way for a new one', () => {
+  it('replace a crashed process with a new one', () => {
     const run = simulate(limit(60, forever('w')), { concurrency: 4, answer: imperfect() });
     const dead = new Set<unknown>();
     for (const { operation, thread } of run.events) {
@@ -70,7 +70,7 @@ describe('clients and nemesis', () => {
 });
 
 describe('reserve', () => {
-  it('keeps to its ranges, for any of them', () => {
+  it('confines each generator to its thread range', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 5 }),
@@ -98,7 +98,7 @@ describe('reserve', () => {
     );
   });
 
-  it('nests: counts are of the threads it sees', () => {
+  it('counts relative to the enclosing range when nested', () => {
     const inner = reserve([[1, forever('b')]], forever('c'));
     const run = simulate(reserve([[2, forever('a')]], inner), {
       concurrency: 5,
@@ -109,7 +109,7 @@ describe('reserve', () => {
     }
   });
 
-  it('leaves the nemesis alone', () => {
+  it('never uses the nemesis thread', () => {
     const run = simulate(limit(50, reserve([[1, forever('a')]], forever('b'))), {
       concurrency: 2,
       nemesis: true,
@@ -117,7 +117,7 @@ describe('reserve', () => {
     assert.ok(run.events.every(({ thread }) => thread !== 'nemesis'));
   });
 
-  it('counts that do not fit are an error, not a hang', () => {
+  it('throws instead of hanging if the counts do not fit the threads', () => {
     assert.throws(
       () => simulate(reserve([[3, forever('a')]]), { concurrency: 2 }),
       /reserve: 0..2 needs 3 client threads, but here are 2/,
@@ -168,14 +168,14 @@ describe('eachThread', () => {
     );
   });
 
-  it('of single values ends, also inside a phase', () => {
+  it('terminates for single values, including inside a phase', () => {
     const run = invoked(phases(eachThread({ f: 'a' }), eachThread({ f: 'b' })), { concurrency: 3 });
     assert.deepEqual(fs(run), ['a', 'a', 'a', 'b', 'b', 'b']);
     assert.deepEqual(timesMs(run), [0, 0, 0, 10, 10, 10]);
     assert.deepEqual(invoked(eachThread([])), []);
   });
 
-  it('goes on while one thread is stuck', () => {
+  it('continues while one thread is blocked', () => {
     const slowFirst = (_op: unknown, _random: unknown, n: number) => ({
       afterNs: n === 0 ? 1e12 : 1e6,
       completion: { type: 'ok' as const },
@@ -199,7 +199,7 @@ describe('onThreads and concurrencyLimit', () => {
     assert.deepEqual([...new Set(run.map(({ thread }) => thread))].toSorted(), [0, 2]);
   });
 
-  it('never has more at work than allowed', () => {
+  it('never exceeds the concurrency limit', () => {
     const { events } = simulate(concurrencyLimit(3, limit(60, forever('a'))), {
       concurrency: 9,
       answer: imperfect(),
@@ -213,7 +213,7 @@ describe('onThreads and concurrencyLimit', () => {
     assert.equal(most, 3);
   });
 
-  it('threads take turns fairly', () => {
+  it('threads are scheduled fairly', () => {
     const run = invoked(limit(2000, forever('a')), { concurrency: 10, answer: perfect(0) });
     const counts = new Map<unknown, number>();
     for (const { thread } of run) counts.set(thread, (counts.get(thread) ?? 0) + 1);

@@ -18,7 +18,7 @@ import {
 import { deaf, forever, fs, invoked, timesMs } from './support.ts';
 
 describe('stagger', () => {
-  it('keeps the rate, for any number of threads', () => {
+  it('maintains the rate for any number of threads', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -63,8 +63,8 @@ describe('stagger', () => {
     assert.ok(atOnce >= 1 && atOnce <= 20, `${atOnce} at once`);
   });
 
-  it('catches up what a late moment has cost', () => {
-    // Each operation holds the only thread for 9.5 ms, a mean interval is 10 ms: half of the gaps are too short.
+  it('catches up after short delays', () => {
+    // Each operation blocks the only thread for 7 ms, longer than many gaps with a mean of 10 ms.
     const times = timesMs(
       invoked(stagger(10, limit(2000, forever('r'))), { concurrency: 1, answer: perfect(7) }),
     );
@@ -72,7 +72,7 @@ describe('stagger', () => {
     assert.ok(mean < 11, `mean ${mean}`);
   });
 
-  it('refuses times that are none', () => {
+  it('rejects invalid durations', () => {
     assert.throws(() => stagger(-1, { f: 'a' }), /stagger must be milliseconds, 0 or more, not -1/);
     assert.throws(() => timeLimit(Number.NaN, { f: 'a' }), /timeLimit must be milliseconds/);
   });
@@ -94,12 +94,12 @@ describe('delay', () => {
 });
 
 describe('timeLimit', () => {
-  it('begins with the first operation and stops before its end', () => {
+  it('counts from the first operation and excludes the deadline', () => {
     const late = phases(sleep(5), timeLimit(10, delay(2, forever('r'))));
     assert.deepEqual(timesMs(invoked(late)), [5, 7, 9, 11, 13]);
   });
 
-  it('nothing begins at its end or later, whatever is inside', () => {
+  it('invokes nothing at or after the deadline', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -119,15 +119,15 @@ describe('timeLimit', () => {
     );
   });
 
-  it('ends what is pending for ever', () => {
+  it('ends a generator that is always pending', () => {
     const source = phases(timeLimit(10, [{ f: 'a' }, deaf()]), { f: 'b' });
     const [a, b] = invoked(source);
     assert.equal(a?.operation.time, 0);
     assert.equal(b?.operation.time, 10e6);
   });
 
-  it('does not end before its time because the next operation of one part comes after it', () => {
-    // All clients are busy until 8 ms; only the nemesis has something to say, at 50 ms.
+  it("does not end early when one generator's next operation is past the deadline", () => {
+    // All clients are busy until 8 ms, and the nemesis's next operation is at 50 ms.
     const source = timeLimit(
       10,
       anyOf(
@@ -144,13 +144,13 @@ describe('timeLimit', () => {
 });
 
 describe('sleep and log', () => {
-  it('sleep keeps one thread busy, phases makes all wait', () => {
+  it('sleep blocks one thread, or all of them inside phases', () => {
     assert.deepEqual(timesMs(invoked([sleep(10), { f: 'a' }], { concurrency: 2 })), [0]);
     assert.deepEqual(timesMs(invoked([sleep(10), { f: 'a' }], { concurrency: 1 })), [10]);
     assert.deepEqual(timesMs(invoked(phases(sleep(10), { f: 'a' }))), [10]);
   });
 
-  it('log lines come at their time and are not operations', () => {
+  it('log lines are timestamped and stay out of the history', () => {
     const run = simulate(phases({ f: 'a' }, log('half'), { f: 'b' }));
     assert.deepEqual(run.log, [{ timeNs: 10e6, message: 'half' }]);
     assert.deepEqual(fs(run.events), ['a', 'a', 'b', 'b']);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { Vector } from '#packages/core/generator/vector';
 
 describe('vector', () => {
-  it('behaves like a list, and never changes', () => {
+  it('behaves like an immutable array', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), fc.array(fc.nat()), (length, changes) => {
         let list = Array.from({ length }, (_, i) => -i);

@@ -10,7 +10,7 @@ import {
 } from '#checkers/porcupine-ts/src/history/edn-parser';
 import { plain } from '#checkers/porcupine-ts/src/history/edn-values';
 
-/** The one value of a text. */
+/** Parses a string that must contain exactly one value. */
 function parse(text: string): Edn {
   const parser = new EdnParser(text);
   const value = parser.value();
@@ -41,7 +41,7 @@ const { value: anyEdn } = fc.letrec<{ value: unknown; leaf: unknown }>((tie) => 
 }));
 
 describe('EDN', () => {
-  it('reads as another library does what that library wrote', () => {
+  it('agrees with edn-data on values that edn-data serialized', () => {
     fc.assert(
       fc.property(anyEdn, (value) => {
         const text = toEDNString(value as Parameters<typeof toEDNString>[0]);
@@ -55,7 +55,7 @@ describe('EDN', () => {
     );
   });
 
-  it('reads equal sets as equal, in whatever order they are printed', () => {
+  it('parses equal sets identically in any element order', () => {
     const printed = fc
       .uniqueArray(anyEdn.map((value) => toEDNString(value as Parameters<typeof toEDNString>[0])))
       .chain((items) =>
@@ -121,7 +121,7 @@ describe('EDN', () => {
     assert.deepEqual(parse('#a/b {:x 1}'), new EdnTagged('a/b', new EdnMap([['x', 1]])));
   });
 
-  it('refuses what is malformed, and says where', () => {
+  it('rejects malformed input with its offset', () => {
     const cases: readonly (readonly [string, RegExp, number])[] = [
       ['[1 {:a 1 :b}]', /no value/, 3],
       ['[1 2}', /unexpected \}/, 4],

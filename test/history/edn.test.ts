@@ -7,7 +7,12 @@ import { anyHistory, history } from './support.ts';
 
 const parse = (text: string, independent = false, format: HistoryFormat = 'edn') =>
   parseHistory(text, { format, file: 'h.edn', independent });
-const refusal = (text: string, pattern: RegExp, independent = false, format?: HistoryFormat) =>
+const assertRejected = (
+  text: string,
+  pattern: RegExp,
+  independent = false,
+  format?: HistoryFormat,
+) =>
   assert.throws(
     () => parse(text, independent, format),
     (error: unknown) => {
@@ -18,12 +23,12 @@ const refusal = (text: string, pattern: RegExp, independent = false, format?: Hi
     },
   );
 
-/** What a reader of tuples can give back: a key always comes with a value, and the nemesis has no tuples. */
+/** The operation after a round trip through tuples, in which a key always has a value. */
 const asTuple = (op: Operation): Operation =>
   op.key === undefined ? op : { ...op, value: op.value ?? null };
 
 describe("Jepsen's EDN", () => {
-  it('gives back every history that was written with tagged tuples', () => {
+  it('round-trips any history with tagged tuples', () => {
     fc.assert(
       fc.property(anyHistory, (original) => {
         const read = parse(writeEdn(original, { tuples: 'tagged' }));
@@ -33,7 +38,7 @@ describe("Jepsen's EDN", () => {
     );
   });
 
-  it('gives back plain tuples to a reader that knows', () => {
+  it('round-trips untagged tuples with the independent option', () => {
     const keyed = anyHistory.map((ops) =>
       ops.map((op) => (op.process === 'nemesis' ? without(op) : { ...op, key: op.key ?? 'k' })),
     );
@@ -44,7 +49,7 @@ describe("Jepsen's EDN", () => {
     );
   });
 
-  it('writes as Jepsen prints', () => {
+  it('writes the format that Jepsen prints', () => {
     const ops = history(
       {
         type: 'invoke',
@@ -65,7 +70,7 @@ describe("Jepsen's EDN", () => {
     ]);
   });
 
-  it('reads one vector, one list, or one map per line, with comments, and knows the lines', () => {
+  it('reads a vector, a list or bare maps, skips comments and tracks line numbers', () => {
     const maps = [
       '{:process 0, :type :invoke, :f :read, :value nil} ; asked',
       '; a line of comment',
@@ -87,7 +92,7 @@ describe("Jepsen's EDN", () => {
     }
   });
 
-  it('reads records, keywords and data where we have text', () => {
+  it('reads records, and stringifies keywords and structured f and error fields', () => {
     const text =
       '#jepsen.history.Op{:index 4, :time 9N, :type :fail, :process :nemesis, :f [:partition :start], :value :majority, :error [:no "route"]}';
     assert.deepEqual(parse(text).history, [
@@ -103,7 +108,7 @@ describe("Jepsen's EDN", () => {
     ]);
   });
 
-  it('reads tuples of independent objects, marked or by option', () => {
+  it('reads independent-key tuples, by tag or by option', () => {
     const line = (value: string) => `{:process 1 :type :ok :f :cas :value ${value}}`;
     const marked = [
       '#jepsen.independent/tuple [3 [1 2]]',
@@ -116,11 +121,11 @@ describe("Jepsen's EDN", () => {
     assert.deepEqual(parse(line('[3 [1 2]]')).history[0]?.value, [3, [1, 2]]);
     const [op] = parse(line('[3 [1 2]]'), true).history;
     assert.deepEqual([op?.key, op?.value], [3, [1, 2]]);
-    refusal(line('[3 1 2]'), /h\.edn:1: value \[3,1,2\]\. Allowed: a tuple/, true);
-    refusal(line('[nil 1]').replace('nil', '[1]'), /key \[1\]/, true);
+    assertRejected(line('[3 1 2]'), /h\.edn:1: value \[3,1,2\]\. Allowed: a tuple/, true);
+    assertRejected(line('[nil 1]').replace('nil', '[1]'), /key \[1\]/, true);
   });
 
-  it('takes the order for the truth where times go back a little, and warns', () => {
+  it('trusts file order and warns when timestamps regress slightly', () => {
     const text = [5, 9, 7, 8]
       .map((t) => `{:process ${t} :type :invoke :f :read :time ${t}}`)
       .join('\n');
@@ -139,17 +144,17 @@ describe("Jepsen's EDN", () => {
     );
   });
 
-  it('refuses what is malformed, with the line', () => {
+  it('rejects malformed input with its line number', () => {
     const good = '{:process 0 :type :invoke :f :read}';
-    refusal(
+    assertRejected(
       `[${good}\n{:process 0 :type :ok :f :read :value}]`,
       /h\.edn:2: not EDN: a map with a key/,
     );
-    refusal(`[${good}\n${good}`, /not EDN/);
-    refusal(`[${good}]\n${good}`, /h\.edn:2: not EDN: something after the end/);
-    refusal(`${good}\n7`, /h\.edn:2: not a map: 7/);
-    refusal('{:process 0 :type :ok :type :fail :f :read}', /there twice/);
-    refusal('{:process 0 :type :done :f :read}', /unknown type "done"/);
+    assertRejected(`[${good}\n${good}`, /not EDN/);
+    assertRejected(`[${good}]\n${good}`, /h\.edn:2: not EDN: something after the end/);
+    assertRejected(`${good}\n7`, /h\.edn:2: not a map: 7/);
+    assertRejected('{:process 0 :type :ok :type :fail :f :read}', /there twice/);
+    assertRejected('{:process 0 :type :done :f :read}', /unknown type "done"/);
   });
 });
 
@@ -162,9 +167,14 @@ describe("Porcupine's key-value tests", () => {
     ]);
   });
 
-  it('have get, put and append, and nothing else', () => {
-    refusal(get.replace(':get', ':read'), /h\.edn:1: f "read" of key "6"/, false, 'porcupine-kv');
-    refusal(get.replace(':key "6",', ''), /of key undefined/, false, 'porcupine-kv');
+  it('allow only get, put and append, with a key', () => {
+    assertRejected(
+      get.replace(':get', ':read'),
+      /h\.edn:1: f "read" of key "6"/,
+      false,
+      'porcupine-kv',
+    );
+    assertRejected(get.replace(':key "6",', ''), /of key undefined/, false, 'porcupine-kv');
   });
 });
 

@@ -26,7 +26,7 @@ describe('a folder given as a history', () => {
     return [history[0]?.value, warnings[0]?.message.replaceAll(folder, '')];
   };
 
-  it('gives the newest run by its name, and of that the history with times', async () => {
+  it('resolves to the newest run by name, preferring the history with timestamps', async () => {
     file('register/20260203T100000.000Z/history.edn', line(1));
     file('register/20260203T100000.000Z/history.txt', '0\t:invoke\t:write\t2\n');
     file('set/20260204T100000.000Z/history.edn', line(3));
@@ -48,14 +48,14 @@ describe('a folder given as a history', () => {
     assert.equal((await valueIn(''))[0], 5);
   });
 
-  it('tells the age of other runs by the file', async () => {
+  it('falls back to modification time if names have no timestamp', async () => {
     const old = file('a/history.edn', line(1));
     file('b/history.edn', line(2));
     utimesSync(old, 1e9, 1e9);
     assert.equal((await valueIn(''))[0], 2);
   });
 
-  it("puts what etcd's clients did together", async () => {
+  it("merges etcd's per-client files", async () => {
     const operation = (ClientId: number, Call: number) =>
       JSON.stringify({ ClientId, Input: { Op: 'write', Value: Call }, Call, Return: Call + 1 });
     file('client-1/operations.json', `${operation(1, 5)}\n`);
@@ -73,7 +73,7 @@ describe('a folder given as a history', () => {
     );
   });
 
-  it('is refused without a history in it', async () => {
+  it('is rejected if it contains no history', async () => {
     file('notes/readme.txt', '');
     await assert.rejects(readHistory(folder), (error: unknown) => {
       assert.ok(error instanceof BadInput);
@@ -85,21 +85,21 @@ describe('a folder given as a history', () => {
     });
   });
 
-  it('says how values that are pairs were read, unless that was asked for', async () => {
+  it('warns how pair values were interpreted, unless the independent option is set', async () => {
     const write = '{:process 0, :type :invoke, :f :write, :value [:x 1]}\n';
     const read = '{:process 1, :type :invoke, :f :read, :value [:x nil]}\n';
     const tuples = file('tuples.edn', write + read);
     const pairs = file('pairs.edn', write);
-    const told = async (path: string, independent?: boolean) => {
+    const keyAndWarning = async (path: string, independent?: boolean) => {
       const found = await readToCheck(path, independent === undefined ? {} : { independent });
       const message = found.warnings[0]?.message ?? '';
       return { key: found.history[0]?.key, message: message.replace(/^.*: its/, 'its') };
     };
-    const { key, message } = await told(tuples);
+    const { key, message } = await keyAndWarning(tuples);
     assert.equal(key, 'x');
     assert.match(message, /are \[key value\] tuples.*--no-independent/);
-    assert.match((await told(pairs)).message, /are pairs.*--independent/);
-    assert.deepEqual(await told(tuples, false), { key: undefined, message: '' });
-    assert.deepEqual(await told(pairs, true), { key: 'x', message: '' });
+    assert.match((await keyAndWarning(pairs)).message, /are pairs.*--independent/);
+    assert.deepEqual(await keyAndWarning(tuples, false), { key: undefined, message: '' });
+    assert.deepEqual(await keyAndWarning(pairs, true), { key: 'x', message: '' });
   });
 });

@@ -11,7 +11,7 @@ import { type HistoryFormat, parseHistory } from '#packages/core/history/index';
 
 const parse = (format: HistoryFormat, text: string) =>
   parseHistory(text, { format, file: `h.${format}` });
-const refuses = (format: HistoryFormat, text: string, message: RegExp) =>
+const assertRejected = (format: HistoryFormat, text: string, message: RegExp) =>
   assert.throws(
     () => parse(format, text),
     (error: unknown) => {
@@ -22,14 +22,14 @@ const refuses = (format: HistoryFormat, text: string, message: RegExp) =>
   );
 
 /** `0 invoke write 1` for each operation. */
-const told = (format: HistoryFormat, text: string): readonly string[] =>
+const summarize = (format: HistoryFormat, text: string): readonly string[] =>
   parse(format, text).history.map(({ process, processName, type, f, key, value }) =>
     [processName ?? process, type, f, key, JSON.stringify(value)]
       .filter((part) => part !== undefined)
       .join(' '),
   );
 
-describe('texts that come in pieces', () => {
+describe('chunked input', () => {
   const texts: readonly (readonly [(file: string) => FormatReader, string])[] = [
     [
       ednReader,
@@ -48,7 +48,7 @@ describe('texts that come in pieces', () => {
     [jepsenLogReader, 'x\n0\t:invoke\t:write\t"a\\tb"\n0\t:ok\t:write\t"a\\tb"'],
   ];
 
-  it('are read as if they came at once', () => {
+  it('parses the same for any chunk boundaries', () => {
     for (const [reader, text] of texts) {
       const whole = reader('h');
       whole.write(text);
@@ -56,13 +56,13 @@ describe('texts that come in pieces', () => {
       assert.ok(expected.history.length >= 2, text);
       fc.assert(
         fc.property(fc.array(fc.nat({ max: text.length })), (cuts) => {
-          const pieces = reader('h');
+          const chunked = reader('h');
           let from = 0;
           for (const cut of [...cuts.sort((a, b) => a - b), text.length]) {
-            pieces.write(text.slice(from, cut));
+            chunked.write(text.slice(from, cut));
             from = cut;
           }
-          assert.deepEqual(pieces.finish(), expected);
+          assert.deepEqual(chunked.finish(), expected);
         }),
       );
     }
@@ -72,7 +72,7 @@ describe('texts that come in pieces', () => {
 describe('histories in JSON', () => {
   const write = '{"process":0,"type":"invoke","f":"write","value":1}';
 
-  it('are lists, objects over several lines, or lie under a name', () => {
+  it('may be arrays, multi-line objects or a field of a wrapper object', () => {
     const indented = JSON.stringify(JSON.parse(write), null, 2);
     for (const text of [
       `[${write}]`,
@@ -80,22 +80,22 @@ describe('histories in JSON', () => {
       `${indented}\n`,
       `{"run":7,"history":[${write}]}`,
     ]) {
-      assert.deepEqual(told('json', text), ['0 invoke write 1'], text);
+      assert.deepEqual(summarize('json', text), ['0 invoke write 1'], text);
     }
     assert.deepEqual(parse('json', `[\n${indented},\n${indented}]`).lines, [2, 8]);
   });
 
-  it('are refused where they are cut off or no objects, with the line', () => {
-    refuses('json', `[${write},\n{"process":`, /h\.json:2: the text ends in the middle/);
-    refuses('json', `[${write}\n`, /the text ends in the middle.*close the list/);
-    refuses('json', `[${write},\n7]`, /h\.json:2: not a JSON object: "7\]"/);
-    refuses('json', `${write}]`, /not a JSON object/);
-    refuses('json', '[{"a":}]', /h\.json:1: not JSON/);
-    refuses('json', '{"history":[3]}', /3 in the list/);
-    refuses('jsonl', "{'process': 0}\n", /Python.*json\.dumps/);
+  it('are rejected with a line number if truncated or not objects', () => {
+    assertRejected('json', `[${write},\n{"process":`, /h\.json:2: the text ends in the middle/);
+    assertRejected('json', `[${write}\n`, /the text ends in the middle.*close the list/);
+    assertRejected('json', `[${write},\n7]`, /h\.json:2: not a JSON object: "7\]"/);
+    assertRejected('json', `${write}]`, /not a JSON object/);
+    assertRejected('json', '[{"a":}]', /h\.json:1: not JSON/);
+    assertRejected('json', '{"history":[3]}', /3 in the list/);
+    assertRejected('jsonl', "{'process': 0}\n", /Python.*json\.dumps/);
   });
 
-  it('take large and digit-only numbers, and types as people write them', () => {
+  it('accept large integers, numeric strings and variant spellings of types', () => {
     const line = (index: unknown, time: unknown, type: string) =>
       `${JSON.stringify({ index, time, type, process: '3', f: 'read' })}\n`;
     const read = parse('jsonl', line('0', '1700000000000000001', ' OK ') + line(1, null, ':ok'));
@@ -118,7 +118,7 @@ describe('operations with a call and a return', () => {
     Return: unknown,
   ) => JSON.stringify({ ClientId: client, Input, Call, Output, Return });
 
-  it('are sorted by time, whatever client they are listed under', () => {
+  it('are sorted by time across clients', () => {
     const text = [
       operation(0, { Op: 'put', Key: 'a', Value: 'p' }, 1, null, 9),
       operation(0, { Op: 'get', Key: 'a' }, 9, { Value: 'q' }, 12),
@@ -127,7 +127,7 @@ describe('operations with a call and a return', () => {
       operation(1, { Op: 'put', Key: 'a', Value: 's' }, 22, null, '9223372036854775807'),
     ].join('\n');
     for (const format of ['jsonl', 'json'] as const) {
-      assert.deepEqual(told(format, text), [
+      assert.deepEqual(summarize(format, text), [
         '0 invoke put a "p"',
         '1 invoke put a "q"',
         '1 info put a "q"',
@@ -141,10 +141,10 @@ describe('operations with a call and a return', () => {
     }
   });
 
-  it('of one client may overlap: each then has a process of its own', () => {
+  it("get separate processes if one client's operations overlap", () => {
     const put = (call: number, end: number) =>
       operation(4, { Op: 'put', Value: call }, call, null, end);
-    assert.deepEqual(told('json', `${put(1, 5)}${put(2, 3)}${put(6, 7)}`), [
+    assert.deepEqual(summarize('json', `${put(1, 5)}${put(2, 3)}${put(6, 7)}`), [
       '4 invoke put 1',
       '4 (2) invoke put 2',
       '4 (2) ok put 2',
@@ -154,13 +154,17 @@ describe('operations with a call and a return', () => {
     ]);
   });
 
-  it('are refused where they return before they are called, or ask nothing', () => {
-    refuses('json', operation(1, { Op: 'get' }, 5, 1, 4), /return at 4, before the call at 5/);
-    refuses('json', operation(1, { Op: 3 }, 5, 1, 6), /the function "Op": 3 is not known/);
-    refuses('json', operation([], { Op: 'get' }, 5, 1, 6), /ClientId \[\]/);
+  it('are rejected for a return before the call, an unknown function or an invalid client', () => {
+    assertRejected(
+      'json',
+      operation(1, { Op: 'get' }, 5, 1, 4),
+      /return at 4, before the call at 5/,
+    );
+    assertRejected('json', operation(1, { Op: 3 }, 5, 1, 6), /the function "Op": 3 is not known/);
+    assertRejected('json', operation([], { Op: 'get' }, 5, 1, 6), /ClientId \[\]/);
   });
 
-  it("of etcd's tests are reads and writes of single keys", () => {
+  it("from etcd's tests become single-key reads and writes", () => {
     const put = (Key: string, Value: string, LeaseID = 0) => ({
       Type: 'put-operation',
       Put: { Key, Value: { Value, Hash: 0 }, LeaseID },
@@ -183,7 +187,7 @@ describe('operations with a call and a return', () => {
       operation(2, { Type: 'leaseRevoke', LeaseRevoke: { LeaseID: 7 }, Txn: null }, 11, {}, 12),
       operation(2, { Type: 'compact', Txn: null }, 13, {}, 14),
     ].join('\n');
-    assert.deepEqual(told('json', text), [
+    assert.deepEqual(summarize('json', text), [
       '1 invoke write a "p"',
       '1 (2) invoke write b "q"',
       '1 ok write a "p"',
@@ -203,7 +207,7 @@ describe('operations with a call and a return', () => {
 });
 
 describe('tables', () => {
-  it('are read with any delimiter, header and way to say nothing', () => {
+  it('accept common delimiters, header spellings and null markers', () => {
     for (const [delimiter, end] of [
       [',', '\n'],
       [';', '\r\n'],
@@ -221,7 +225,7 @@ describe('tables', () => {
         ['n1', 'ok', 'add', '1.50E+02', ''],
       ];
       const text = `sep=${delimiter}${end}${rows.map((row) => row.join(delimiter) + end).join('')}`;
-      assert.deepEqual(told('csv', text), [
+      assert.deepEqual(summarize('csv', text), [
         '0 invoke add [1,"a"]',
         '0 ok add [1,"a"]',
         'n1 invoke read null',
@@ -232,16 +236,20 @@ describe('tables', () => {
     }
   });
 
-  it('are refused where a spreadsheet has damaged them, or where they are something else', () => {
+  it('are rejected for rounded numbers, unclosed quotes or missing columns', () => {
     const table = (row: string) => `process,type,f,value\n${row}\n`;
-    refuses('csv', table('0,ok,read,9.0072E+15'), /h\.csv:2: value "9\.0072E\+15": a spreadsheet/);
-    refuses('csv', table('0,ok,read,"a'), /h\.csv:2: a quoted cell that is never closed/);
-    refuses('csv', 'name,price\napple,3\n', /no line names the columns type and f/);
+    assertRejected(
+      'csv',
+      table('0,ok,read,9.0072E+15'),
+      /h\.csv:2: value "9\.0072E\+15": a spreadsheet/,
+    );
+    assertRejected('csv', table('0,ok,read,"a'), /h\.csv:2: a quoted cell that is never closed/);
+    assertRejected('csv', 'name,price\napple,3\n', /no line names the columns type and f/);
   });
 });
 
 describe('clients and fields', () => {
-  it('any text or number is a client, the nemesis and what only tells something are none', () => {
+  it('any string or number identifies a client, except the nemesis and info-only processes', () => {
     const line = (process: unknown, type: string) =>
       `${JSON.stringify({ process, type, f: 'read' })}\n`;
     const text =
@@ -269,7 +277,7 @@ describe('clients and fields', () => {
     );
   });
 
-  it('a field that stands for a missing one is refused by name, others are left alone', () => {
+  it('a likely misspelling of a missing field is rejected, and other fields are ignored', () => {
     const line = (fields: object) =>
       JSON.stringify({ process: 0, type: 'ok', f: 'read', ...fields });
     for (const [name, field] of [
@@ -281,13 +289,13 @@ describe('clients and fields', () => {
       ['kye', 'key'],
     ] as const) {
       const message = new RegExp(`field "${name}", and there is no ${field}.*call it "${field}"`);
-      refuses('jsonl', line({ [name]: 3 }), message);
-      refuses('edn', `{:process 0 :type :ok :f :read :${name} 3}`, message);
+      assertRejected('jsonl', line({ [name]: 3 }), message);
+      assertRejected('edn', `{:process 0 :type :ok :f :read :${name} 3}`, message);
     }
-    refuses('jsonl', line({ f: 'cas', result: false }), /field "result"/);
-    refuses('jsonl', line({ type: 'invoke', f: 'write', arg: 3 }), /field "arg"/);
-    refuses('jsonl', '{"client":0,"type":"ok","f":"read"}', /field "client".*no process/);
-    refuses('jsonl', '{"process":0,"status":"ok","f":"read"}', /field "status".*no type/);
+    assertRejected('jsonl', line({ f: 'cas', result: false }), /field "result"/);
+    assertRejected('jsonl', line({ type: 'invoke', f: 'write', arg: 3 }), /field "arg"/);
+    assertRejected('jsonl', '{"client":0,"type":"ok","f":"read"}', /field "client".*no process/);
+    assertRejected('jsonl', '{"process":0,"status":"ok","f":"read"}', /field "status".*no type/);
     const fine = [
       { region: 'n', attempt: 1, latencyMs: 3, 'final?': true, debug: {} },
       { value: 3, result: 4 },

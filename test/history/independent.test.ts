@@ -6,15 +6,15 @@ const looks = (...ops: readonly Sketch[]) => looksIndependent(history(...ops));
 const read: Sketch = { type: 'invoke', f: 'read', value: ['x', null] };
 const write: Sketch = { type: 'invoke', f: 'write', process: 1, value: ['x', 1] };
 
-describe('unmarked tuples of independent objects', () => {
-  it('are recognised by reads that ask [key nil]', () => {
+describe('untagged independent-key tuples', () => {
+  it('are detected from reads invoked with [key nil]', () => {
     assert.equal(looks(read, write), true);
     assert.equal(looks(read, { ...read, type: 'ok', value: ['x', 3] }), true);
     assert.equal(looks(read, { ...read, type: 'fail', value: null }), true);
     assert.equal(looks({ type: 'info', process: 'nemesis', value: 'kill' }, read), true);
   });
 
-  it('are not seen where they are not', () => {
+  it('are not detected in other histories', () => {
     assert.equal(looks(), false);
     assert.equal(looks(write), false);
     assert.equal(looks({ ...read, value: null }), false);

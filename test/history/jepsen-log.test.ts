@@ -50,7 +50,7 @@ INFO  jepsen.util - 4 :ok :read nil
     assert.deepEqual(read.lines, [2, 4, 5, 6, 7, 8]);
   });
 
-  it('reads what jepsen.print logs, errors of what succeeded, and history.txt', () => {
+  it('reads jepsen.print lines, errors on ok operations, and history.txt', () => {
     const read = parse(
       [
         '2026-02-03 10:00:00,001{GMT}\tINFO\t[jepsen worker 0] jepsen.print: 0\t:ok\t:write\t1\t[:retried 2]',
@@ -71,12 +71,12 @@ INFO  jepsen.util - 4 :ok :read nil
     );
   });
 
-  it('splits tuples when told to', () => {
+  it('splits tuples with the independent option', () => {
     const [op] = parse('INFO jepsen.util - 0 :ok :cas [5 [1 2]]', true).history;
     assert.deepEqual([op?.key, op?.value], [5, [1, 2]]);
   });
 
-  it('refuses operations that make no sense, and logs of something else', () => {
+  it('rejects malformed operations and unrelated logs', () => {
     const cases: readonly (readonly [string, RegExp])[] = [
       ['INFO jepsen.util - 0 :done :read 1', /^h\.log:1: unknown type "done"/],
       ['\nINFO jepsen.util - 0 :ok :read [1', /^h\.log:2: not a value: "\[1"/],

@@ -24,7 +24,7 @@ const invoke = '{"type":"invoke","process":0,"f":"read","value":null}';
 const ok = '{"type":"ok","process":0,"f":"read","value":1}';
 
 describe('history in JSON lines', () => {
-  it('gives back every history that it has written', () => {
+  it('round-trips any history', () => {
     fc.assert(
       fc.property(anyHistory, (original) => {
         const read = parse(serializeHistory(original));
@@ -37,7 +37,7 @@ describe('history in JSON lines', () => {
     );
   });
 
-  it('writes the fields in one order, whatever order they were given in, and nothing else', () => {
+  it('writes only known fields, in a fixed order', () => {
     const op = {
       value: [1, 2],
       f: 'cas',
@@ -53,7 +53,7 @@ describe('history in JSON lines', () => {
     );
   });
 
-  it('makes up index and time from the order when they are not there', () => {
+  it('derives missing indices and times from line order', () => {
     assert.deepEqual(parse(`${invoke}\n\n${ok}\n`).history, [
       { index: 0, time: 0, type: 'invoke', process: 0, f: 'read', value: null },
       { index: 1, time: 1, type: 'ok', process: 0, f: 'read', value: 1 },
@@ -61,19 +61,19 @@ describe('history in JSON lines', () => {
     assert.deepEqual(parse(`${invoke}\n\n${ok}\n`).lines, [1, 3]);
   });
 
-  it('gives an operation without a time, among others with one, the time before it', () => {
+  it('fills in a missing time from a neighbouring operation', () => {
     const timed = ok.replace('"value"', '"time":70,"value"');
     const times = parse(`${invoke}\n${timed}\n${invoke}\n`).history.map((op) => op.time);
     assert.deepEqual(times, [70, 70, 70]);
   });
 
-  it('takes a last line without a line break', () => {
+  it('accepts a last line without a newline', () => {
     const read = parse(`${invoke}\n${ok}`);
     assert.equal(read.history.length, 2);
     assert.deepEqual(read.warnings, []);
   });
 
-  it('ignores a torn last line wherever it was cut, and warns', () => {
+  it('ignores a last line truncated at any offset, and warns', () => {
     for (let cut = 1; cut < ok.length; cut += 1) {
       const read = parse(`${invoke}\n${ok.slice(0, cut)}`);
       assert.equal(read.history.length, 1);
@@ -83,14 +83,14 @@ describe('history in JSON lines', () => {
     }
   });
 
-  it('refuses a cut line that another line follows, naming file, line and what is allowed', () => {
+  it('rejects any other malformed line, with file, line and expected format', () => {
     refuses(`${invoke}\n{"type":"ok"\n${ok}`, 'h.jsonl:2: ', 'not a JSON object', 'Allowed: ');
     refuses(`${invoke}\n{"type":"ok"\n`, 'h.jsonl:2: ');
     refuses('[1]\n', 'h.jsonl:1: ');
     refuses('null\n', 'h.jsonl:1: ');
   });
 
-  it('refuses fields with values that they cannot have', () => {
+  it('rejects invalid field values', () => {
     refuses(
       ok.replace('"ok"', '"done"'),
       'h.jsonl:1: unknown type "done"',
@@ -108,7 +108,7 @@ describe('history in JSON lines', () => {
     refuses(ok.replace('"f"', '"time":"01/02/2026 10:00","f"'), 'time "01/02', '2026-02-03T10');
   });
 
-  it('takes the indices of a part of a history, but not in another order', () => {
+  it('accepts indices with gaps, provided they increase', () => {
     const at = (index: number) => ok.replace('{', `{"index":${index},`);
     assert.deepEqual(
       parse(`${at(10)}\n${at(12)}\n`).history.map((op) => op.index),
@@ -117,7 +117,7 @@ describe('history in JSON lines', () => {
     refuses(`${at(10)}\n${at(10)}\n`, 'h.jsonl:2: index 10', 'an integer above 10');
   });
 
-  it('keeps integers apart that a number could not', () => {
+  it('keeps integers above 2^53 distinct', () => {
     const values = ['9007199254740992', '9007199254740993'].map(
       (digits) => parse(ok.replace('"value":1', `"value":${digits}`)).history[0]?.value,
     );
@@ -126,12 +126,12 @@ describe('history in JSON lines', () => {
     assert.deepEqual(decimal.history[0]?.value, [0.0000010000000000000002, 1e-7]);
   });
 
-  it('keeps errors that are data as text', () => {
+  it('stringifies structured errors', () => {
     const read = parse(ok.replace('"f"', '"error":["net",1],"f"'));
     assert.equal(read.history[0]?.error, '["net",1]');
   });
 
-  it('warns when there is nothing of a client', () => {
+  it('warns if there are no client operations', () => {
     const nemesis = serializeHistory(history({ type: 'info', process: 'nemesis', f: 'kill' }));
     assert.deepEqual(
       ['', nemesis].map((text) => parse(text).warnings.map((warning) => warning.kind)),

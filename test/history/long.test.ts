@@ -21,7 +21,7 @@ import { anyHistory, history } from './support.ts';
 const folder = mkdtempSync(join(tmpdir(), 'dissent-long-'));
 const file = join(folder, 'history.jsonl');
 
-/** As it is read when its file is long; undefined when it is read like others all the same. */
+/** Reads the text with the long-history reader; undefined if that defers to the general one. */
 function long(text: string): History | undefined {
   writeFileSync(file, text);
   return readLong(file, 0)?.history;
@@ -30,18 +30,18 @@ function long(text: string): History | undefined {
 const isRead = (step: unknown): step is [f: string, key: unknown, value: unknown] =>
   Array.isArray(step) && step.length === 3 && (step[0] === 'r' || step[0] === 'read');
 
-/** One answer of a read is that of another, so that there may be something to find. */
+/** Replaces one read's result with another's, which may introduce an anomaly. */
 function broken(valid: History, pick: number): Operation[] {
-  const answers = valid.filter(({ type, value }) => type === 'ok' && value !== undefined);
-  const reads = answers.flatMap(({ index, value }) =>
+  const completions = valid.filter(({ type, value }) => type === 'ok' && value !== undefined);
+  const reads = completions.flatMap(({ index, value }) =>
     (Array.isArray(value) ? value : []).flatMap((step, at) =>
       isRead(step) ? [{ index, at, step }] : [],
     ),
   );
   const wrong = reads[(31 * pick + 11) % reads.length];
   if (wrong === undefined) {
-    // Writes are answered with what they wrote.
-    const told = pairs(valid).flatMap(({ invoke, completion }) =>
+    // Excludes writes, whose completions echo their arguments.
+    const results = pairs(valid).flatMap(({ invoke, completion }) =>
       completion?.type === 'ok' &&
       completion.value !== undefined &&
       !isDeepStrictEqual(completion.value, invoke.value)
@@ -49,8 +49,8 @@ function broken(valid: History, pick: number): Operation[] {
         : [],
     );
     const unlike = (answer: Operation): Operation[] =>
-      told.filter(({ f, value }) => f === answer.f && !isDeepStrictEqual(value, answer.value));
-    const changeable = told.filter((answer) => unlike(answer).length > 0);
+      results.filter(({ f, value }) => f === answer.f && !isDeepStrictEqual(value, answer.value));
+    const changeable = results.filter((answer) => unlike(answer).length > 0);
     const to = changeable[pick % changeable.length];
     const from = to && unlike(to)[pick % unlike(to).length];
     return valid.map((op) => (op === to ? { ...op, value: from?.value } : op));
@@ -80,19 +80,19 @@ describe('a long history', () => {
     assert.deepEqual(invocationCounts(long(serializeHistory(lines))), expected);
   });
 
-  it('has the same operations as any other', () => {
+  it('has the same operations as the general parser returns', () => {
     fc.assert(
       fc.property(anyHistory, (lines) => {
         const text = serializeHistory(lines);
         const plain = parseHistory(text, { format: 'jsonl' }).history;
         const found = long(text);
-        // What is not as runs write it is read in the other way.
+        // Input that is not in the recorder's exact format falls back to the general parser.
         if (found !== undefined) assert.deepEqual([...found], plain);
       }),
     );
   });
 
-  it('looks like an array', () => {
+  it('behaves like an array', () => {
     const lines = history(
       { type: 'invoke' },
       { type: 'ok', value: 7 },
@@ -127,7 +127,7 @@ describe('a long history', () => {
     );
   });
 
-  it('gives everybody a value of his own', () => {
+  it('returns a fresh copy of a value on each access', () => {
     const found = long(serializeHistory(history({ type: 'invoke', value: [[1], { a: [2] }] })));
     const [first] = (found?.[0]?.value ?? []) as [number[]];
     first.push(5);
@@ -141,7 +141,7 @@ describe('a long history', () => {
     assert.deepEqual([found?.history.length, found?.warnings[0]?.kind], [1, 'torn-last-line']);
   });
 
-  it('is read in the other way where a line is not as runs write it', () => {
+  it("falls back to the general parser for a line not in the recorder's format", () => {
     const [line = ''] = serializeHistory(history({ type: 'invoke' })).split('\n');
     for (const odd of [
       line.replace('"index":0', '"index":1'),
@@ -159,8 +159,8 @@ describe('a long history', () => {
   });
 
   for (const name of workloads.keys()) {
-    it(`gets the same verdicts and figures: ${name}`, async () => {
-      // Short enough to be explained to the end on a busy machine.
+    it(`gets the same verdicts and metrics: ${name}`, async () => {
+      // Short enough for the explanation to complete on a loaded machine.
       const shape = { operations: 60, concurrency: 5, troubleOneIn: 10 };
       for (let seed = 0; seed < 4; seed += 1) {
         const valid = validHistory(name, stream(seed, 'long'), shape);
@@ -174,7 +174,7 @@ describe('a long history', () => {
         for (const checker of workloadNamed(name).checkers) {
           const check = async (lines: History): Promise<unknown> => {
             try {
-              // With little time an explanation depends on the machine.
+              // With a tight time limit, the explanation would depend on machine speed.
               const limits = { timeLimitMs: 60_000, isToldInFull: true };
               return await withReduction(checker).check({ history: lines, ...limits });
             } catch (error) {
@@ -183,9 +183,9 @@ describe('a long history', () => {
           };
           assert.deepEqual(await check(found), await check(plain));
         }
-        const figures = (lines: History) =>
+        const metricsOf = (lines: History) =>
           measure({ history: lines, faults: faultWindowsOf(lines), workloadEndNs: 1e12 });
-        assert.deepEqual(figures(found), figures(plain));
+        assert.deepEqual(metricsOf(found), metricsOf(plain));
         assert.deepEqual([...attemptsOf(found)], [...attemptsOf(plain)]);
         assert.deepEqual([...pairs(found)], pairs(plain));
         assert.deepEqual([...pairsByKey(found)], [...pairsByKey(plain)]);
@@ -193,7 +193,7 @@ describe('a long history', () => {
     });
   }
 
-  it('is refused for what cannot be', () => {
+  it('is rejected if malformed', () => {
     const found = long(serializeHistory(history({ type: 'ok', value: 7 })));
     assert.ok(found !== undefined);
     assert.throws(() => validateHistory(found), /a completion without an invocation/);

@@ -1,12 +1,12 @@
-/** A forgotten `--init` is named where it makes everything fit, and only there. */
+/** `--init` is suggested only if an initial value would make the history valid. */
 
 import assert from 'node:assert/strict';
 import { missingInit } from '#packages/core/history/index';
 import type { Operation } from '#packages/core/history/operation';
 import { checkerFor } from '#src/check/models';
 
-/** The sentence about it, of the checker that `dissent check` has. */
-const told = (model: string, history: readonly Operation[]): Promise<string | undefined> =>
+/** The hint, computed with the checker that `dissent check` uses. */
+const hintFor = (model: string, history: readonly Operation[]): Promise<string | undefined> =>
   missingInit(model, history, async (init) => {
     const { valid } = await checkerFor({ model, init }).check({ history, timeLimitMs: 5000 });
     return valid === true;
@@ -96,20 +96,20 @@ const rows: readonly (readonly [model: string, steps: readonly Step[], init: str
   ],
 ];
 
-describe('a forgotten initial value', () => {
+describe('an initial value', () => {
   for (const [model, steps, init] of rows) {
-    it(`is named for ${model}`, async () => {
-      const sentence = await told(model, historyOf(steps));
+    it(`is suggested for ${model}`, async () => {
+      const sentence = await hintFor(model, historyOf(steps));
       assert.ok(sentence?.endsWith(init), sentence);
     });
   }
 
-  it('is named for kv', async () => {
-    const sentence = await told('kv', historyOf([['get', null, 'a']], 'k'));
+  it('is suggested for kv', async () => {
+    const sentence = await hintFor('kv', historyOf([['get', null, 'a']], 'k'));
     assert.ok(sentence?.endsWith(`--init '"a"'`), sentence);
   });
 
-  it('is not looked for where nothing points to one', async () => {
+  it('is not tried if the history implies none', async () => {
     const wrong: readonly (readonly [model: string, steps: readonly Step[]])[] = [
       [
         'set',
@@ -151,22 +151,22 @@ describe('a forgotten initial value', () => {
     ];
     for (const [model, steps] of wrong) {
       const fits = (init: unknown) =>
-        assert.fail(`${model} is judged again with ${JSON.stringify(init)}`);
+        assert.fail(`${model} is rechecked with ${JSON.stringify(init)}`);
       assert.equal(await missingInit(model, historyOf(steps), fits), undefined);
     }
   });
 
-  it('is named for a lock in its own words', async () => {
-    const sentence = await told('mutex', historyOf([['release', null]]));
+  it('is described as "held initially" for a mutex', async () => {
+    const sentence = await hintFor('mutex', historyOf([['release', null]]));
     assert.match(sentence ?? '', /if it was held initially/);
   });
 
-  it('is not named where it does not make everything fit', async () => {
+  it('is not suggested if the history would still be invalid', async () => {
     const broken = historyOf([
       ['read', null, 0],
       ['write', 1],
       ['read', null, 0],
     ]);
-    assert.equal(await told('register', broken), undefined);
+    assert.equal(await hintFor('register', broken), undefined);
   });
 });

@@ -24,7 +24,7 @@ describe('pairs', () => {
     ]);
   });
 
-  it('refuses what cannot be paired', () => {
+  it('rejects unmatched completions and overlapping invocations of one process', () => {
     assert.throws(() => pairs(history({ type: 'ok' })), BadInput);
     assert.throws(() => pairs(history({ type: 'invoke' }, { type: 'invoke' })), BadInput);
     assert.throws(

@@ -32,7 +32,7 @@ describe('reading a history file', () => {
   const kv = '{:process 0, :type :invoke, :f :get, :key "1", :value nil}\n';
   const log = 'INFO  jepsen.util - 0 :invoke :read nil\n';
 
-  it('tells the format by content, and by extension where the content does not tell', async () => {
+  it('detects the format by content, falling back to the extension', async () => {
     const cases: readonly (readonly [string, string, string])[] = [
       ['a.jsonl', json, 'jsonl'],
       ['b', `\ufeff\n  ${json}`, 'jsonl'],
@@ -50,7 +50,7 @@ describe('reading a history file', () => {
     }
   });
 
-  it('says what it cannot tell', async () => {
+  it('reports an undetectable or unknown format', async () => {
     await assert.rejects(
       detectFormat(file('x.txt', 'hello')),
       badInput(/neither its extension.*--format/),
@@ -63,7 +63,7 @@ describe('reading a history file', () => {
     assert.equal(historyFormat('edn'), 'edn');
   });
 
-  it('refuses bytes that are no UTF-8, as which two values could look equal, but not in lines of a log that are no operations', async () => {
+  it('rejects invalid UTF-8, which could conflate values, except in unrelated log lines', async () => {
     const latin1 = (text: string) => Buffer.from(text, 'latin1');
     const damaged = file('latin1.jsonl', latin1('{"type":"invoke","process":0,"f":"é"}\n'));
     await assert.rejects(readHistory(damaged), badInput(/line 1 .*no UTF-8.*look equal.*iconv/));
@@ -73,7 +73,7 @@ describe('reading a history file', () => {
     assert.equal((await readHistory(logged)).history.length, 1);
   });
 
-  it('unpacks gzip and zstd, in several parts too', async () => {
+  it('decompresses gzip and zstd, including concatenated streams', async () => {
     const twice = (pack: (text: string) => Buffer) => Buffer.concat([pack(json), pack(json)]);
     for (const [name, bytes] of [
       ['z.jsonl.gz', twice(gzipSync)],
@@ -97,7 +97,7 @@ describe('reading a history file', () => {
     await assert.rejects(readHistory(packed(0x42, 0x5a, 0x68, 0x39)), badInput(/bunzip2/));
   });
 
-  it('refuses what is nested deeper than anybody needs', async () => {
+  it('rejects nesting deeper than 200', async () => {
     const nested = (depth: number) =>
       file(
         `n${depth}.jsonl`,
@@ -127,7 +127,7 @@ describe('reading a history file', () => {
     await assert.rejects(readHistory(binary), badInput(/z\.jsonl".* line 1 .*no UTF-8/));
   });
 
-  it('puts lines together that are longer than a read, and characters that lie across two', async () => {
+  it('reassembles lines and multi-byte characters across chunk boundaries', async () => {
     const texts = ['x'.repeat(700_000), '', 'é€😀'.repeat(100_000), 'end'];
     const seen: string[] = [];
     await forEachLine(file('long', `\ufeff${texts.join('\n')}`), ({ text, number, terminated }) => {
@@ -138,7 +138,7 @@ describe('reading a history file', () => {
     assert.deepEqual(seen, texts);
   });
 
-  it('stops where it is told to', async () => {
+  it('stops when the callback returns false', async () => {
     const seen: number[] = [];
     await forEachLine(file('stop', 'a\nb\nc\n'), ({ number }) => {
       seen.push(number);

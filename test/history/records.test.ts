@@ -9,7 +9,7 @@ import { parseFieldMap } from 'dissent/history';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Records that follow one another, unless they have times of their own. */
+/** Serializes records, which are sequential unless they specify times. */
 const jsonl = (records: readonly Fields[]): string =>
   records
     .map((one, at) => `${JSON.stringify({ start: 10 * at + 10, end: 10 * at + 15, ...one })}\n`)
@@ -43,8 +43,8 @@ describe('one record per operation', () => {
     });
   }
 
-  /** The type of a write's completion, from which of a fresh and a stale read is valid after it. */
-  async function endOf(good: Fields, second: Fields, map?: string): Promise<string> {
+  /** Infers a write's outcome from whether a later fresh read, stale read or both are valid. */
+  async function outcomeOf(good: Fields, second: Fields, map?: string): Promise<string> {
     const thenRead = (value: number) =>
       verdict([write(11, good), write(12, second), read(value, good)], map);
     const [stale, fresh] = [await thenRead(11), await thenRead(12)];
@@ -80,7 +80,7 @@ describe('one record per operation', () => {
   ];
   for (const [good, second, end] of understood) {
     it(`reads ${JSON.stringify(second)} after ${JSON.stringify(good)} as ${end}`, async () => {
-      assert.equal(await endOf(good, second), end);
+      assert.equal(await outcomeOf(good, second), end);
     });
   }
 
@@ -99,7 +99,7 @@ describe('one record per operation', () => {
   for (const [good, second, advice, map] of unknown) {
     it(`refuses ${JSON.stringify(second)} after ${JSON.stringify(good)}, until it is mapped`, async () => {
       await refused([write(11, good), write(12, second), read(11, good)], advice);
-      assert.equal(await endOf(good, second, map), 'info');
+      assert.equal(await outcomeOf(good, second, map), 'info');
     });
   }
 
@@ -127,7 +127,7 @@ describe('one record per operation', () => {
     assert.equal(await verdict([write(1), read(1, { found: true }), read(0)]), false);
   });
 
-  it('tells an outcome in the place of a response from a value that was written', async () => {
+  it('distinguishes a status word in the result field from a written value', async () => {
     assert.equal(await verdict([write(1), { op: 'read', result: 'timeout' }, read(1)]), true);
     const stale = [write('timeout'), write('b'), { op: 'read', result: 'timeout' }];
     assert.equal(await verdict(stale), false);

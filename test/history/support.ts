@@ -1,19 +1,19 @@
 import fc from 'fast-check';
 import type { Operation, OperationType } from '#packages/core/history/operation';
 
-/** One operation with what matters to the test; index and time follow from its place in `history`. */
+/** A partial operation; `history` fills in the remaining fields. */
 export type Sketch = Partial<Operation> & { readonly type: OperationType };
 
-/** Operations in order, with positions as indices and times. Unless said otherwise: a read by process 0. */
+/** Builds a history whose indices and times are positions. Default: a read by process 0. */
 export const history = (...sketches: readonly Sketch[]): Operation[] =>
   sketches.map((sketch, index) => ({ index, time: index, process: 0, f: 'read', ...sketch }));
 
-/** JSON values as JSON gives them back: without -0. */
+/** Values that survive a JSON round trip, so no -0. */
 const json = fc.jsonValue().map((value): unknown => JSON.parse(JSON.stringify(value)));
 
 const text = fc.string({ unit: 'binary', maxLength: 8 });
 
-/** Any operation that the types allow, sensible or not, as far as fields go. */
+/** An arbitrary well-typed operation. */
 const sketch = fc.record(
   {
     type: fc.constantFrom<OperationType>('invoke', 'ok', 'fail', 'info'),
@@ -28,7 +28,7 @@ const sketch = fc.record(
   { requiredKeys: ['type', 'process', 'f', 'step'] },
 );
 
-/** Histories whose fields are right and whose order need not make sense. */
+/** Histories of well-typed operations. Invocations and completions need not pair up. */
 export const anyHistory: fc.Arbitrary<readonly Operation[]> = fc.array(sketch).map((sketches) => {
   let time = 0;
   return sketches.map(({ step, ...fields }, index): Operation => {

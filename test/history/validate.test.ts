@@ -20,7 +20,7 @@ const invoke: Sketch = { type: 'invoke', f: 'write', value: 1 };
 const ok: Sketch = { type: 'ok', f: 'write', value: 1 };
 
 describe('validation of a history', () => {
-  it('accepts what can be recorded', () => {
+  it('accepts well-formed histories', () => {
     accepts();
     accepts(invoke, ok, invoke, { ...ok, type: 'fail' });
     accepts(invoke, { type: 'info', f: 'write', value: 'timed out' });
@@ -50,7 +50,7 @@ describe('validation of a history', () => {
     );
   });
 
-  it('accepts a process that goes on after info: not every recorder gives it a new number', () => {
+  it('accepts a process ID reused after info, as some recorders do', () => {
     accepts(invoke, { ...ok, type: 'info' }, invoke, ok);
   });
 
@@ -63,7 +63,7 @@ describe('validation of a history', () => {
     accepts({ ...invoke, time: 9 }, { ...ok, time: 9 });
   });
 
-  it('refuses a completion of something else than what was asked', () => {
+  it('refuses a completion whose function, key or value differs from its invocation', () => {
     refuses(/^h\.jsonl:20: .*another function: .*invoke write 1.*Allowed: f "write"/, invoke, {
       ...ok,
       f: 'read',
@@ -78,8 +78,8 @@ describe('validation of a history', () => {
     );
   });
 
-  it('refuses a transaction with other steps, and lets reads be filled in', () => {
-    const asked: Sketch = {
+  it('refuses a transaction whose micro-operations change, except for read results', () => {
+    const invocation: Sketch = {
       type: 'invoke',
       f: 'txn',
       value: [
@@ -88,13 +88,13 @@ describe('validation of a history', () => {
       ],
     };
     const done = (...value: readonly unknown[]): Sketch => ({ type: 'ok', f: 'txn', value });
-    accepts(asked, done(['r', 'x', [3]], ['append', 'x', 1]));
-    refuses(/differs from its invocation/, asked, done(['r', 'x', [3]], ['append', 'x', 2]));
-    refuses(/differs from its invocation/, asked, done(['r', 'y', [3]], ['append', 'x', 1]));
-    refuses(/differs from its invocation/, asked, done(['r', 'x', [3]]));
+    accepts(invocation, done(['r', 'x', [3]], ['append', 'x', 1]));
+    refuses(/differs from its invocation/, invocation, done(['r', 'x', [3]], ['append', 'x', 2]));
+    refuses(/differs from its invocation/, invocation, done(['r', 'y', [3]], ['append', 'x', 1]));
+    refuses(/differs from its invocation/, invocation, done(['r', 'x', [3]]));
   });
 
-  it('names the index where there are no lines, and cuts long values', () => {
+  it('reports the index if there are no line numbers, and truncates long values', () => {
     assert.throws(
       () => validateHistory(history({ ...ok, value: 'v'.repeat(5000) })),
       (error: unknown) =>

@@ -6,7 +6,7 @@ import { firingInWords } from '#reports/kit/fault-sentence';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-describe('the fault byzantine', () => {
+describe('the byzantine fault', () => {
   const store = mkdtempSync(join(tmpdir(), 'dissent-lies-'));
   after(() => rmSync(store, { recursive: true }));
 
@@ -18,14 +18,14 @@ describe('the fault byzantine', () => {
     return (await runTest(spec, { store })).results;
   };
 
-  it('is evidence only when a lie was told', async () => {
+  it('takes effect only if the node actually misbehaved', async () => {
     assert.equal((await run('wrong-answers')).valid, true);
     const idle = await run('invention');
-    assert.equal(idle.valid, 'unknown', 'only a primary can order what nobody asked for');
+    assert.equal(idle.valid, 'unknown', 'only a primary can pre-prepare a forged request');
     assert.match(String(idle.reasons), /byzantine never took effect: none of these Byzantine/);
   });
 
-  it('names the lies that it drew', async () => {
+  it('reports the randomly chosen behaviours', async () => {
     const [fault] = (await run()).faults;
     assert.ok(fault !== undefined);
     const { lies } = fault.parameters as { lies: string };

@@ -32,11 +32,11 @@ const one = (kind: string): Fault => {
   return fault;
 };
 
-/** Those that can be had somewhere. */
+/** Faults that at least one environment supports. */
 const available = [...faults.values()].filter(({ worlds }) => worlds?.length !== 0);
 
 describe('faults', () => {
-  it('are found by kind, each once, and an unknown kind is an error that names the known ones', () => {
+  it('are looked up by kind and deduplicated; an unknown kind lists the known ones', () => {
     assert.deepEqual(
       faultsOf(['kill', 'pause', 'kill']).map(({ kind }) => kind),
       ['kill', 'pause'],
@@ -47,7 +47,7 @@ describe('faults', () => {
     );
   });
 
-  it('have plans that their own schemas accept, as many for every seed, in any cluster', () => {
+  it('generate schema-valid plans for any cluster size, equally many for every seed', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -74,7 +74,7 @@ describe('faults', () => {
     );
   });
 
-  it('describe themselves: a sentence for one node and for several, a look, a group', () => {
+  it('have singular and plural descriptions, a report style and a group', () => {
     for (const fault of faults.values()) {
       const { kind, schema, worlds, group } = fault;
       if (worlds?.length === 0) continue;
@@ -91,7 +91,7 @@ describe('faults', () => {
     }
   });
 
-  it('have defaults for everything: a bare kind is enough', () => {
+  it('have a default for every parameter', () => {
     const partition = { kind: 'partition', shape: 'isolate', direction: 'both', style: 'hold' };
     assert.deepEqual(one('partition').schema.parse({ kind: 'partition' }), partition);
     assert.deepEqual(one('kill').schema.parse({ kind: 'kill' }), { kind: 'kill' });
@@ -101,9 +101,9 @@ describe('faults', () => {
     }
   });
 
-  it('take effect, and heal: twice is as good as once, and healing what was never injected is harmless', async () => {
+  it('take effect and heal idempotently, even if never injected', async () => {
     for (const fault of available) {
-      // What the cluster did itself stays.
+      // Administrative operations are not undone by healing.
       if (fault.onRequest) continue;
       const at = firing(fault, ['n2', 'n3']);
       const parameters = fault.schema.parse({ kind: fault.kind });
@@ -120,7 +120,7 @@ describe('faults', () => {
     }
   });
 
-  it('kill takes its targets down and nobody else; pause stops them', async () => {
+  it('kill and pause affect only their targets', async () => {
     const killed = firing(one('kill'), ['n1', 'n4']);
     await killed.fault.inject({ kind: 'kill' }, killed);
     const paused = firing(one('pause'), ['n2', 'n4'], 'b', killed.world);
@@ -131,7 +131,7 @@ describe('faults', () => {
     );
   });
 
-  it('partition says which links it cut, and skips where there is nothing to cut', async () => {
+  it('partition reports the blocked links, and is skipped if there are none', async () => {
     const fault = one('partition');
     const at = firing(fault, ['n2']);
     const parameters = fault.schema.parse({ kind: 'partition', direction: 'in', style: 'refuse' });
@@ -143,7 +143,7 @@ describe('faults', () => {
     assert.equal(skipped.kind, 'skipped');
   });
 
-  it('go for the leader first', () => {
+  it('put over 40% of their weight on the leader', () => {
     for (const fault of available) {
       const plans = fault.plans(nodes, stream(1, 'plans'));
       const sum = (some: typeof plans) =>
@@ -153,7 +153,7 @@ describe('faults', () => {
     }
   });
 
-  it('that find nobody to act on are skipped with who has taken them, and act on the rest', async () => {
+  it('skip targets that another fault holds, naming that fault, and affect the rest', async () => {
     const others: ActiveFault[] = [
       { index: 3, kind: 'kill', harms: [{ kind: 'down', node: 'n2' }] },
       { index: 4, kind: 'pause', harms: [{ kind: 'paused', node: 'n3' }] },
@@ -185,13 +185,13 @@ describe('faults', () => {
       kind: 'skipped',
       reason: 'n3 is paused by pause (entry 4)',
     });
-    // What is paused can still be killed.
+    // A paused node can still be killed.
     const killed = firing(one('kill'), ['n3'], 'a', memoryWorld(nodes), others);
     const parameters = killed.fault.schema.parse({ kind: 'kill' });
     assert.equal((await killed.fault.inject(parameters, killed)).kind, 'installed');
   });
 
-  it('damage asks before it kills: never more than a minority, and who cannot be damaged is brought back', async () => {
+  it('damage kills and corrupts at most a minority, and restarts a node that has no data', async () => {
     const damage = one('damage');
     const parameters = damage.schema.parse({ kind: 'damage' });
     const at = firing(damage, ['n1', 'n2', 'n3']);
@@ -220,7 +220,7 @@ describe('faults', () => {
     assert.ok(young.world.isWhole(), 'it is left dead');
   });
 
-  it('damage passes its file pattern on, and reports name the file that it hit', async () => {
+  it('damage forwards its file pattern and reports the corrupted file', async () => {
     const damage = one('damage');
     const parameters = damage.schema.parse({ kind: 'damage', files: '*.blk' });
     const at = firing(damage, ['n1']);
@@ -241,26 +241,32 @@ describe('faults', () => {
     );
   });
 
-  it('the cluster is asked for a change of its members, which counts once it is confirmed', async () => {
+  it('a membership change counts only once the cluster confirms it', async () => {
     const membership = one('membership');
-    const ask = async (change: string, targets: readonly string[], refusal?: Error) => {
+    const requestChange = async (change: string, targets: readonly string[], refusal?: Error) => {
       const at = firing(membership, targets);
       at.world.refusal = refusal;
       const parameters = membership.schema.parse({ kind: 'membership', change });
       const injected = await membership.inject(parameters, at);
       return { injected, members: at.world.nodes };
     };
-    assert.deepEqual((await ask('add', ['n1'])).members, [...nodes, 'n6']);
-    assert.deepEqual((await ask('remove', ['n1', 'n4'])).members, ['n2', 'n3', 'n5']);
-    assert.deepEqual((await ask('replace', ['n2'])).members, ['n1', 'n6', 'n3', 'n4', 'n5']);
+    assert.deepEqual((await requestChange('add', ['n1'])).members, [...nodes, 'n6']);
+    assert.deepEqual((await requestChange('remove', ['n1', 'n4'])).members, ['n2', 'n3', 'n5']);
+    assert.deepEqual((await requestChange('replace', ['n2'])).members, [
+      'n1',
+      'n6',
+      'n3',
+      'n4',
+      'n5',
+    ]);
     await assert.rejects(
-      ask('remove', ['n2'], new Error('change-under-way')),
+      requestChange('remove', ['n2'], new Error('change-under-way')),
       new Unavailable('the cluster did not confirm members without n2: change-under-way'),
     );
-    await assert.rejects(ask('remove', nodes), /no member would be left/);
+    await assert.rejects(requestChange('remove', nodes), /no member would be left/);
   });
 
-  it('several are replaced one by one, until the fault is over', async () => {
+  it('membership replaces several targets one at a time', async () => {
     const membership = one('membership');
     const at = firing(membership, nodes);
     const injected = await membership.inject(membership.schema.parse({ kind: 'membership' }), at);
@@ -272,7 +278,7 @@ describe('faults', () => {
     assert.equal(at.world.log.filter((line) => line.startsWith('members')).length, 5);
   });
 
-  it('those that are cut off first stay so until the fault is healed', async () => {
+  it('membership with cutOff keeps its targets isolated until healed', async () => {
     const membership = one('membership');
     const at = firing(membership, ['n1']);
     const parameters = membership.schema.parse({ kind: 'membership', cutOff: true });
@@ -283,7 +289,7 @@ describe('faults', () => {
     assert.deepEqual(at.world.cutLinks(), []);
   });
 
-  it('a hand-over took effect when somebody else leads', async () => {
+  it('a leadership transfer takes effect only if the leader changes', async () => {
     const transfer = one('transfer');
     const at = firing(transfer, ['n1']);
     const parameters = transfer.schema.parse({ kind: 'transfer' });
@@ -296,7 +302,7 @@ describe('faults', () => {
     await assert.rejects(transfer.inject(parameters, idle), /^Unavailable: n1 leads after/);
   });
 
-  it('what a cluster does on request is part of all for systems that offer it, and refused by others', async () => {
+  it('administrative faults are in "all" if the system supports them, and unavailable otherwise', async () => {
     for (const kind of ['membership', 'transfer', 'upgrade']) {
       const fault = one(kind);
       assert.ok(drawnKinds.includes(kind));
@@ -308,7 +314,7 @@ describe('faults', () => {
     }
   });
 
-  it('a graph needs its pairs, and no other shape takes them', () => {
+  it('the graph shape requires cuts, and other shapes reject them', () => {
     const fault = one('partition');
     const { schema } = fault;
     const cuts = [['n1', 'n2']];

@@ -17,7 +17,7 @@ function firing(operations: System['maintenance'], others: Firing['others'] = []
 const kind = 'maintenance';
 const never = () => new Promise<string>(() => undefined);
 
-describe('the fault maintenance', () => {
+describe('the maintenance fault', () => {
   it('records the evidence of each node, and tries another operation if one is refused', async () => {
     const at = firing({
       refused: () => Promise.reject(new Error('read-only')),

@@ -10,7 +10,7 @@ import {
 import type { Link } from '#nemesis/world/world';
 import { stream } from '#packages/core/random/random';
 
-const named = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
+const nodeNames = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
 
 /** A star around the first node. */
 const graphOf = (nodes: readonly string[]): [string, string][] =>
@@ -35,8 +35,8 @@ const cutOf = (
   return cut.kind === 'links' ? cut.links : [];
 };
 
-/** Whom each node still hears, itself included. */
-const heard = (nodes: readonly string[], links: readonly Link[]) =>
+/** For each node, the nodes it can still receive from, including itself. */
+const visibility = (nodes: readonly string[], links: readonly Link[]) =>
   new Map(
     nodes.map((node) => [
       node,
@@ -47,21 +47,21 @@ const heard = (nodes: readonly string[], links: readonly Link[]) =>
 const text = (links: readonly Link[]) => links.map(({ from, to }) => `${from}->${to}`).sort();
 const reversed = (links: readonly Link[]) => links.map(({ from, to }) => ({ from: to, to: from }));
 
-/** A cluster, some of it as targets, and a seed. */
-const situation = (least: number) =>
+/** An arbitrary cluster, target subset and seed. */
+const anyCluster = (least: number) =>
   fc.integer({ min: least, max: 11 }).chain((count) =>
     fc.record({
-      nodes: fc.constant(named(count)),
-      targets: fc.subarray(named(count), { minLength: 1 }),
+      nodes: fc.constant(nodeNames(count)),
+      targets: fc.subarray(nodeNames(count), { minLength: 1 }),
       seed: fc.integer(),
     }),
   );
 
-describe('links that a partition cuts', () => {
-  it('never repeat, never lead from a node to itself, and stay among the nodes', () => {
+describe('partition links', () => {
+  it('contain no duplicates, self-loops or unknown nodes', () => {
     fc.assert(
       fc.property(
-        situation(1),
+        anyCluster(1),
         fc.constantFrom(...shapes),
         fc.constantFrom(...directions),
         ({ nodes, targets, seed }, shape, direction) => {
@@ -85,10 +85,10 @@ describe('links that a partition cuts', () => {
     );
   });
 
-  it('"in" and "out" of isolate and each are each other turned round, and "both" is the two together', () => {
+  it('isolate and each: "in" is the reverse of "out", and "both" is their union', () => {
     fc.assert(
       fc.property(
-        situation(2),
+        anyCluster(2),
         fc.constantFrom<Shape>('isolate', 'each'),
         ({ nodes, targets, seed }, shape) => {
           fc.pre(targets.length < nodes.length);
@@ -103,56 +103,56 @@ describe('links that a partition cuts', () => {
     );
   });
 
-  it('isolate: targets hear each other and nobody else, and the rest hear each other', () => {
+  it('isolate: the targets and the other nodes form two fully connected components', () => {
     fc.assert(
-      fc.property(situation(2), ({ nodes, targets, seed }) => {
+      fc.property(anyCluster(2), ({ nodes, targets, seed }) => {
         fc.pre(targets.length < nodes.length);
         const rest = nodes.filter((node) => !targets.includes(node));
-        const hears = heard(nodes, cutOf('isolate', 'both', targets, nodes, seed));
-        for (const node of targets) assert.deepEqual(hears.get(node), targets);
-        for (const node of rest) assert.deepEqual(hears.get(node), rest);
+        const visible = visibility(nodes, cutOf('isolate', 'both', targets, nodes, seed));
+        for (const node of targets) assert.deepEqual(visible.get(node), targets);
+        for (const node of rest) assert.deepEqual(visible.get(node), rest);
       }),
     );
   });
 
-  it('isolate one way: a target hears its own side only ("in"), or everybody ("out")', () => {
-    const nodes = named(3);
+  it('one-way isolate: blocks only inbound or only outbound links', () => {
+    const nodes = nodeNames(3);
     assert.deepEqual(text(cutOf('isolate', 'in', ['n1'], nodes, 1)), ['n2->n1', 'n3->n1']);
     assert.deepEqual(text(cutOf('isolate', 'out', ['n1'], nodes, 1)), ['n1->n2', 'n1->n3']);
   });
 
-  it('each: every target hears only itself', () => {
+  it('each: isolates every target individually', () => {
     fc.assert(
-      fc.property(situation(2), ({ nodes, targets, seed }) => {
-        const hears = heard(nodes, cutOf('each', 'both', targets, nodes, seed));
-        for (const node of targets) assert.deepEqual(hears.get(node), [node]);
+      fc.property(anyCluster(2), ({ nodes, targets, seed }) => {
+        const visible = visibility(nodes, cutOf('each', 'both', targets, nodes, seed));
+        for (const node of targets) assert.deepEqual(visible.get(node), [node]);
       }),
     );
   });
 
   it('halves: two groups that differ by at most one node, a single target in the smaller one', () => {
     fc.assert(
-      fc.property(situation(2), ({ nodes, targets, seed }) => {
+      fc.property(anyCluster(2), ({ nodes, targets, seed }) => {
         const one = targets.slice(0, 1);
-        const hears = heard(nodes, cutOf('halves', 'both', one, nodes, seed));
-        const groups = new Set([...hears.values()].map((group) => group.join()));
+        const visible = visibility(nodes, cutOf('halves', 'both', one, nodes, seed));
+        const groups = new Set([...visible.values()].map((group) => group.join()));
         assert.equal(groups.size, 2);
-        assert.equal(hears.get(one[0] ?? '')?.length, Math.floor(nodes.length / 2));
+        assert.equal(visible.get(one[0] ?? '')?.length, Math.floor(nodes.length / 2));
       }),
     );
   });
 
-  it('bridge: one target sees everybody, and every other path between the two sides is cut', () => {
+  it('bridge: one target is the only connection between two halves', () => {
     fc.assert(
-      fc.property(situation(3), ({ nodes, targets, seed }) => {
-        const hears = heard(nodes, cutOf('bridge', 'both', targets, nodes, seed));
-        const middles = nodes.filter((node) => hears.get(node)?.length === nodes.length);
+      fc.property(anyCluster(3), ({ nodes, targets, seed }) => {
+        const visible = visibility(nodes, cutOf('bridge', 'both', targets, nodes, seed));
+        const middles = nodes.filter((node) => visible.get(node)?.length === nodes.length);
         assert.equal(middles.length, 1);
         const middle = middles[0] ?? '';
         assert.ok(targets.includes(middle));
         const sides = nodes
           .filter((node) => node !== middle)
-          .map((node) => hears.get(node)?.filter((other) => other !== middle) ?? []);
+          .map((node) => visible.get(node)?.filter((other) => other !== middle) ?? []);
         for (const side of sides) {
           assert.ok(Math.abs(side.length - (nodes.length - 1) / 2) <= 0.5);
         }
@@ -161,22 +161,22 @@ describe('links that a partition cuts', () => {
     );
   });
 
-  it('majorities ring: everybody keeps a majority, and no two nodes the same one', () => {
+  it('majorities ring: every node sees a different majority', () => {
     fc.assert(
       fc.property(
-        situation(3),
+        anyCluster(3),
         fc.constantFrom(...directions),
         ({ nodes, targets, seed }, direction) => {
           const links = cutOf('majorities-ring', direction, targets, nodes, seed);
-          const hears = heard(nodes, direction === 'out' ? reversed(links) : links);
+          const visible = visibility(nodes, direction === 'out' ? reversed(links) : links);
           const majority = Math.floor(nodes.length / 2) + 1;
-          for (const [node, group] of hears) {
+          for (const [node, group] of visible) {
             assert.ok(group.includes(node));
             assert.ok(group.length >= majority);
             if (direction !== 'both') assert.equal(group.length, majority);
           }
           assert.equal(
-            new Set([...hears.values()].map((group) => group.join())).size,
+            new Set([...visible.values()].map((group) => group.join())).size,
             nodes.length,
           );
           if (direction === 'both' && nodes.length > 3) {
@@ -187,14 +187,17 @@ describe('links that a partition cuts', () => {
     );
   });
 
-  it('random halves: two groups that differ by at most one node, whoever the targets are', () => {
+  it('random halves: sizes differ by at most one, and the target may be in either', () => {
     const sides = new Set<number>();
     fc.assert(
-      fc.property(situation(2), ({ nodes, seed }) => {
-        const hears = heard(nodes, cutOf('random-halves', 'both', nodes.slice(0, 1), nodes, seed));
-        const groups = new Set([...hears.values()].map((group) => group.join()));
+      fc.property(anyCluster(2), ({ nodes, seed }) => {
+        const visible = visibility(
+          nodes,
+          cutOf('random-halves', 'both', nodes.slice(0, 1), nodes, seed),
+        );
+        const groups = new Set([...visible.values()].map((group) => group.join()));
         assert.equal(groups.size, 2);
-        const size = hears.get('n1')?.length ?? 0;
+        const size = visible.get('n1')?.length ?? 0;
         assert.ok(Math.abs(size - nodes.length / 2) <= 0.5);
         sides.add(Math.sign(size - nodes.length / 2));
       }),
@@ -208,7 +211,7 @@ describe('links that a partition cuts', () => {
       ['n3', 'n1'],
       ['n1', 'n2'],
     ];
-    const aim = { targets: ['n4'], nodes: named(4), random: stream(1, 'cut'), cuts };
+    const aim = { targets: ['n4'], nodes: nodeNames(4), random: stream(1, 'cut'), cuts };
     const links = (direction: Direction) => {
       const cut = partitionLinks('graph', { ...aim, direction });
       return cut.kind === 'links' ? text(cut.links) : [];
@@ -222,16 +225,16 @@ describe('links that a partition cuts', () => {
     );
   });
 
-  it('shapes that do not exist among so few nodes say so', () => {
+  it('a shape is reported as impossible if there are too few nodes', () => {
     const impossible = (shape: Shape, nodes: readonly string[], targets: readonly string[]) => {
       const random = stream(1, 'cut');
       const cut = partitionLinks(shape, { direction: 'both', targets, nodes, random });
       return cut.kind === 'impossible' ? cut.reason : '';
     };
-    assert.match(impossible('isolate', named(3), named(3)), /no node is left/);
-    assert.match(impossible('each', named(1), named(1)), /single node/);
-    assert.match(impossible('halves', named(1), named(1)), /single node/);
-    assert.match(impossible('bridge', named(2), named(1)), /at least 3 nodes/);
-    assert.match(impossible('majorities-ring', named(2), named(1)), /at least 3 nodes/);
+    assert.match(impossible('isolate', nodeNames(3), nodeNames(3)), /no node is left/);
+    assert.match(impossible('each', nodeNames(1), nodeNames(1)), /single node/);
+    assert.match(impossible('halves', nodeNames(1), nodeNames(1)), /single node/);
+    assert.match(impossible('bridge', nodeNames(2), nodeNames(1)), /at least 3 nodes/);
+    assert.match(impossible('majorities-ring', nodeNames(2), nodeNames(1)), /at least 3 nodes/);
   });
 });

@@ -7,8 +7,8 @@ import { generateSchedule } from '#nemesis/schedule/generate';
 import { intensities } from '#nemesis/schedule/slots';
 import { loadSchedule, validateSchedule } from '#nemesis/schedule/validate';
 
-describe('a schedule as a drawing', () => {
-  it('has a line per entry, with its bar where it belongs', () => {
+describe('the text chart of a schedule', () => {
+  it('has one line per entry, with a bar over its interval', () => {
     const schedule = validateSchedule(
       [
         { at: 2_000, for: 3_000, fault: 'kill', target: 'leader' },
@@ -30,7 +30,7 @@ describe('a schedule as a drawing', () => {
     assert.deepEqual(drawSchedule([], 1000), ['no faults']);
   });
 
-  it('keeps its width, whatever is planned', () => {
+  it('has a uniform, bounded width for any schedule', () => {
     fc.assert(
       fc.property(
         fc.integer(),
