@@ -1,4 +1,4 @@
-/** Which ends of nodes are a fault's doing, and which are findings. */
+/** Distinguishes node exits caused by an injected fault from unexpected crashes. */
 
 import assert from 'node:assert/strict';
 import { expectedEnd } from '#src/builtin/cluster/expected-end';
@@ -6,8 +6,8 @@ import { expectedEnd } from '#src/builtin/cluster/expected-end';
 const injected = 'FATAL disk: /data/wal: EIO: i/o error, fdatasync (injected)';
 const corrupt = 'FATAL wal corrupt: /data/wal at offset 52: record 1 of batch 2 is damaged';
 
-describe('ends that a fault made', () => {
-  it('are those of injected errors, and of damaged logs where there is damage', () => {
+describe('expected exits', () => {
+  it('include injected I/O errors, and a corrupt log after injected corruption', () => {
     const stack = ['InjectedError: EIO', '    at somewhere'];
     assert.deepEqual(expectedEnd(70, ['ready', injected, ...stack], false), {
       kind: 'stopped',
@@ -16,7 +16,7 @@ describe('ends that a fault made', () => {
     assert.deepEqual(expectedEnd(70, [corrupt], true), { kind: 'lost', line: corrupt });
   });
 
-  it('are not: other errors, damage nobody did, other ways to end, an injected error long ago', () => {
+  it('exclude other errors, spontaneous corruption, other exit codes and earlier injected errors', () => {
     assert.equal(expectedEnd(70, ['FATAL disk: /data/wal: EIO: i/o error'], true), undefined);
     assert.equal(expectedEnd(70, ['FATAL invariant: two leaders in term 3'], true), undefined);
     assert.equal(expectedEnd(70, [corrupt], false), undefined);

@@ -1,5 +1,3 @@
-/** Damage to files of unknown formats. */
-
 import assert from 'node:assert/strict';
 import {
   mkdirSync,
@@ -35,8 +33,8 @@ async function withFolder(use: (folder: string) => Promise<void>): Promise<void>
   }
 }
 
-describe('damage to files of unknown formats', () => {
-  it('flips one bit in each of so many sectors that are written', () => {
+describe('format-agnostic file corruption', () => {
+  it('flips one bit in each of the requested number of written sectors', () => {
     assert.deepEqual(writtenSectors(log), [0, 1, 4]);
     for (let seed = 0; seed < 50; seed += 1) {
       const { bytes } = damagedBytes(log, { kind: 'bit-rot', sectors: 2, seed }, random(seed));
@@ -54,7 +52,7 @@ describe('damage to files of unknown formats', () => {
     }
   });
 
-  it('puts a sector in the place of another one', () => {
+  it('overwrites one sector with another for a misdirected write', () => {
     const { bytes } = damagedBytes(log, { kind: 'misdirected', seed: 1 }, random(1));
     assert.ok(bytes !== undefined && !bytes.equals(log) && bytes.length === log.length);
     const known = [0, 1, 4].map((n) => log.toString('latin1', n * 512, (n + 1) * 512));
@@ -66,7 +64,7 @@ describe('damage to files of unknown formats', () => {
     assert.ok(known.includes(bytes.toString('latin1', at * 512, (at + 1) * 512)));
   });
 
-  it('cuts off the end of the content, and the zeros after it', () => {
+  it('truncates relative to the end of the data, ignoring trailing zeros', () => {
     const cut = damagedBytes(log, { kind: 'truncated', bytes: 100 }, random(1));
     assert.ok(cut.bytes === undefined);
     assert.equal(cut.size, 2248);
@@ -74,7 +72,7 @@ describe('damage to files of unknown formats', () => {
     assert.ok(all.bytes === undefined && all.size === 0);
   });
 
-  it('has nothing to do where nothing is written', async () => {
+  it('is unavailable if there is no data', async () => {
     const damage = { kind: 'bit-rot', sectors: 1, seed: 1 } as const;
     assert.throws(() => damagedBytes(Buffer.alloc(4096), damage, random(1)), Unavailable);
     await withFolder(async (folder) => {
@@ -83,7 +81,7 @@ describe('damage to files of unknown formats', () => {
     });
   });
 
-  it('hits the largest file or the one that was written last, says which, and leaves the others alone', async () => {
+  it('corrupts only the largest or the newest file, and reports which', async () => {
     const hit = new Set<string>();
     for (let seed = 0; seed < 12; seed += 1) {
       await withFolder(async (folder) => {
@@ -93,7 +91,7 @@ describe('damage to files of unknown formats', () => {
           writeFileSync(join(folder, name), Buffer.alloc(size, 'x'));
           utimesSync(join(folder, name), 1, name === 'latest' ? 3 : 2);
         }
-        // Reserved and not written: larger and later than all others.
+        // The largest and newest file, but only preallocated.
         writeFileSync(join(folder, 'reserved'), Buffer.alloc(9000));
         const damage = { kind: 'bit-rot', sectors: 1, seed } as const;
         const done = await damageFiles(folder, damage, random(seed));
@@ -131,7 +129,7 @@ describe('damage to files of unknown formats', () => {
     });
   });
 
-  it('wipes everything, but not the folder', async () => {
+  it('wipes all files but keeps the directory', async () => {
     await withFolder(async (folder) => {
       mkdirSync(join(folder, 'deep'));
       writeFileSync(join(folder, 'deep', 'file'), 'text');

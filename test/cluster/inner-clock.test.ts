@@ -6,46 +6,49 @@ import { monotonicMs } from '#src/builtin/node/clock';
 import { readLine, trueLine } from '#src/builtin/node/clock-line';
 import { planHere } from './support.ts';
 
-/** A node that takes this long to answer, and half of that to look at its clock; `obeys: false` answers and sets nothing. */
-function clockOf({ answerMs, obeys = true }: { answerMs: number; obeys?: boolean }): InnerClock {
+/**
+ * A fake node that reads its clock halfway through each request. With `obeys: false` it
+ * acknowledges adjustments but ignores them.
+ */
+function clockOf({ latencyMs, obeys = true }: { latencyMs: number; obeys?: boolean }): InnerClock {
   let clock = trueLine;
   const hooks: FaultHooks = {
     async faults(_plan, set) {
       if (set !== undefined && obeys) ({ clock } = set);
-      await delay(answerMs / 2);
+      await delay(latencyMs / 2);
       const clockMs = readLine(clock, monotonicMs());
-      await delay(answerMs / 2);
+      await delay(latencyMs / 2);
       return { clockMs, faults: { clock, troubles: [] }, spent: [] };
     },
-    powerOff: () => assert.fail('nobody asked for that'),
+    powerOff: () => assert.fail('unexpected call'),
     logFile: () => '/nowhere',
   };
   const plan = planHere(['n1'], '/nowhere').nodes.get('n1') ?? assert.fail();
   return new InnerClock('n1', new InnerFaults(plan, hooks, () => ({ isAnswering: true })));
 }
 
-describe('the clock within a node', () => {
-  it('has the rate that was seen, not far from what was asked for', async () => {
-    const { rate, unmeasured } = await clockOf({ answerMs: 2 }).adjust(0, 3, true);
+describe("a built-in node's clock", () => {
+  it('reports a measured rate close to the requested one', async () => {
+    const { rate, unmeasured } = await clockOf({ latencyMs: 2 }).adjust(0, 3, true);
     assert.ok(Math.abs(rate - 3) < 0.5, `${rate}`);
-    // A machine that is very busy does not let it be seen.
+    // On a loaded machine the rate may be unmeasurable.
     assert.ok(unmeasured === undefined || /takes too long/.test(unmeasured));
   });
 
-  it('that jumps is where it was seen', async () => {
+  it('reports the measured offset after a jump', async () => {
     const fromMs = monotonicMs();
-    const { offsetMs } = await clockOf({ answerMs: 2 }).adjust(60_000, 1, false);
+    const { offsetMs } = await clockOf({ latencyMs: 2 }).adjust(60_000, 1, false);
     assert.ok(Math.abs(offsetMs - 60_000) <= monotonicMs() - fromMs, `${offsetMs}`);
   });
 
-  it('has no rate that was seen where answers take too long to tell it', async () => {
-    const reading = await clockOf({ answerMs: 150 }).adjust(0, 3, true);
+  it('reports the rate as unmeasured if responses are too slow', async () => {
+    const reading = await clockOf({ latencyMs: 150 }).adjust(0, 3, true);
     assert.deepEqual([reading.rate, reading.unmeasured], [3, 'n1 takes too long to answer']);
   });
 
-  it('that does not follow is an error, however long answers take', async () => {
-    for (const answerMs of [0, 100]) {
-      const clock = clockOf({ answerMs, obeys: false });
+  it('throws if the node ignores an adjustment, at any latency', async () => {
+    for (const latencyMs of [0, 100]) {
+      const clock = clockOf({ latencyMs, obeys: false });
       await assert.rejects(clock.adjust(5_000, 1, false), /n1 was set and did not follow/);
     }
   });

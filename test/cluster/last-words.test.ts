@@ -1,11 +1,11 @@
-/** What is shown of the log of a program that ended: the line that helps is often not the last. */
+/** The log excerpt shown for a program that exited. The error is often not the last line. */
 
 import assert from 'node:assert/strict';
 import { lastWords } from '#src/cluster/last-words';
 
 const trace = (line: string) => Array.from({ length: 90 }, () => line);
 
-describe('the last words of a program', () => {
+describe('the log excerpt after an exit', () => {
   const errors: Readonly<Record<string, readonly [said: readonly string[], after: string]>> = {
     'Node.js': [
       ['Error: listen EADDRINUSE: address already in use 127.0.0.1:1'],
@@ -22,14 +22,14 @@ describe('the last words of a program', () => {
     'a log': [['FATAL:  could not create lock file'], 'LOG:  shut down'],
   };
   for (const [language, [said, after]] of Object.entries(errors)) {
-    it(`have the error of ${language}, whatever comes after it`, () => {
+    it(`includes the error of ${language}, even if many lines follow`, () => {
       const before = ['Traceback (most recent call last):', '  File "a.py", line 1', '    run()'];
       const lines = [...(language === 'Python' ? before : ['ready']), ...said, ...trace(after)];
       assert.deepEqual(lastWords(lines), [...said, '...', ...trace(after).slice(0, 6)]);
     });
   }
 
-  it('are the end of its log where the error is in it, or there is none', () => {
+  it('is just the tail if that contains the error or there is none', () => {
     assert.deepEqual(lastWords(['ready', 'Error: no disk', '    at a']), [
       'ready',
       'Error: no disk',

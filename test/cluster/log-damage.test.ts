@@ -1,4 +1,4 @@
-/** What power loss and bad disks do to a log, and what its reader makes of it. */
+/** Power loss and corruption of the write-ahead log, and how recovery handles them. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -16,8 +16,14 @@ interface Written {
   readonly syncedBatches: number;
 }
 
-/** A log as a node writes it: every batch says which one was on disk before it; room is made ahead now and then. */
-function write(batches: readonly (readonly string[])[], unsynced: number, room: number): Written {
+/**
+ * Builds a log as a node would: each batch records the last synced one, and space is preallocated.
+ */
+function write(
+  batches: readonly (readonly string[])[],
+  unsynced: number,
+  preallocated: number,
+): Written {
   const syncedBatches = Math.max(0, batches.length - unsynced);
   let log = encodeFileHeader();
   let end = log.length;
@@ -26,7 +32,7 @@ function write(batches: readonly (readonly string[])[], unsynced: number, room: 
   for (const [index, texts] of batches.entries()) {
     const number = index + 1;
     const bytes = encodeBatch(number, Math.min(index, syncedBatches), texts);
-    const padded = end + bytes.length > log.length ? bytes.length + room : bytes.length;
+    const padded = end + bytes.length > log.length ? bytes.length + preallocated : bytes.length;
     const next = Buffer.concat([log], Math.max(log.length, end + padded));
     bytes.copy(next, end);
     log = next;
@@ -49,12 +55,12 @@ const written = fc
     unsynced: fc.nat(3),
     room: fc.constantFrom(0, 100, 5_000),
   })
-  .map(({ batches, unsynced, room }) => write(batches, unsynced, room));
+  .map(({ batches, unsynced, room: preallocated }) => write(batches, unsynced, preallocated));
 
 const recordsOf = (batches: Written['batches']) => batches.flat().map((text) => JSON.parse(text));
 
-describe('damage to logs', () => {
-  it('a loss of power leaves what was synced, to the last record', () => {
+describe('write-ahead log faults', () => {
+  it('power loss keeps exactly the synced records', () => {
     fc.assert(
       fc.property(written, ({ log, syncedBytes, writes, batches, syncedBatches }) => {
         const { bytes } = withoutUnsynced(log, syncedBytes, writes);
@@ -66,7 +72,7 @@ describe('damage to logs', () => {
     );
   });
 
-  it('torn writes leave what was synced and a first part of the rest, and are never taken for damage', () => {
+  it('torn writes keep the synced records and a prefix of the rest, and are not reported as corruption', () => {
     const kept = new Set<number>();
     fc.assert(
       fc.property(written, fc.nat(), ({ log, syncedBytes, writes, ...rest }, seed) => {
@@ -82,7 +88,7 @@ describe('damage to logs', () => {
     assert.ok(kept.has(0) && kept.has(1), 'never both lost and kept');
   });
 
-  it('bit rot and misdirected sectors are always noticed', () => {
+  it('bit rot and misdirected writes are always detected', () => {
     fc.assert(
       fc.property(
         written,
@@ -106,7 +112,7 @@ describe('damage to logs', () => {
     );
   });
 
-  it('a cut is noticed, or takes nothing that was promised, or is refused', () => {
+  it('truncation is detected, loses no record or is refused', () => {
     fc.assert(
       fc.property(written, fc.integer({ min: 1, max: 20_000 }), ({ log, batches }, bytes) => {
         let left: Buffer | undefined;

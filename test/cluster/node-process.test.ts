@@ -1,4 +1,4 @@
-/** A program that is a wrapper: what it started ends with it. */
+/** Stopping a wrapper script also stops its children. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { thisMachine } from '#src/cluster/machine';
 import { NodeProcess, type NodeProcessOptions } from '#src/cluster/node-process';
 
-const isThere = (pid: number): boolean => {
+const isAlive = (pid: number): boolean => {
   try {
     return process.kill(pid, 0);
   } catch {
@@ -16,12 +16,12 @@ const isThere = (pid: number): boolean => {
   }
 };
 
-describe('a node that is stopped', function () {
+describe('stopping a node', function () {
   this.timeout(30_000);
   const folder = mkdtempSync(join(tmpdir(), 'dissent-wrapper-'));
   after(() => rmSync(folder, { recursive: true }));
 
-  it('takes along a child that ignores SIGTERM', async () => {
+  it('kills a child that ignores SIGTERM', async () => {
     const pidFile = join(folder, 'pid');
     const child = `trap '' TERM; echo $$ > "${pidFile}"; while :; do sleep 0.1; done`;
     const options = {
@@ -41,10 +41,10 @@ describe('a node that is stopped', function () {
     const node = new NodeProcess(options);
     await node.start();
     const pid = Number(readFileSync(pidFile, 'utf8'));
-    assert.ok(isThere(pid));
+    assert.ok(isAlive(pid));
     await node.stop();
-    // Until the system has cleared it away.
-    for (let i = 0; i < 50 && isThere(pid); i += 1) await delay(100);
-    assert.ok(!isThere(pid));
+    // Wait until the process is reaped.
+    for (let i = 0; i < 50 && isAlive(pid); i += 1) await delay(100);
+    assert.ok(!isAlive(pid));
   });
 });

@@ -1,4 +1,4 @@
-/** What an operator asks for, and whom, until somebody confirms it. */
+/** The operator retries an administrative request until a node confirms it. */
 
 import assert from 'node:assert/strict';
 import { DamagedNodes } from '#nemesis/world/damaged-nodes';
@@ -7,17 +7,18 @@ import type { AdminRequest } from '#packages/core/kv/command';
 import { createOperator } from '#src/builtin/cluster/operator';
 
 describe('an operator', () => {
-  it('hands the lead to anybody when the one it was meant for leaves the members', async () => {
+  it('transfers leadership to any node if the intended one leaves the configuration', async () => {
     const members = new MembersInForce(['n1', 'n2', 'n3']);
-    const asked: AdminRequest[] = [];
+    const requests: AdminRequest[] = [];
     const operator = createOperator({
       members,
       damaged: new DamagedNodes(members),
-      time: { nowMs: () => asked.length, sleep: () => Promise.resolve() },
+      time: { nowMs: () => requests.length, sleep: () => Promise.resolve() },
       startSpare: () => assert.fail('nobody joins'),
       ask: async (_node, body) => {
-        asked.push(body);
-        if (asked.length > 1) return { kind: 'answered', response: { kind: 'ok', result: null } };
+        requests.push(body);
+        if (requests.length > 1)
+          return { kind: 'answered', response: { kind: 'ok', result: null } };
         members.confirm(['n1', 'n3']);
         return { kind: 'answered', response: { kind: 'error', code: 'bad-command' } };
       },
@@ -25,7 +26,7 @@ describe('an operator', () => {
       leaders: async () => ['n1'],
     });
     assert.deepEqual(await operator.handOver('n2'), { kind: 'confirmed' });
-    assert.deepEqual(asked, [
+    assert.deepEqual(requests, [
       { kind: 'transfer-leadership', to: 'n2' },
       { kind: 'transfer-leadership' },
     ]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { ownedProcesses, type ProcessControl } from '#src/cluster/owned-processes';
 
-/** A process in memory with the laws of a real one. `fails` makes the next start fail. */
+/** A fake process with a real one's state transitions. `fails` makes the next start fail. */
 function memoryProcess() {
   const state = { is: 'up' as 'up' | 'paused' | 'down', fails: false, starts: 0 };
   const turn = () => new Promise((resolve) => setImmediate(resolve));
@@ -34,7 +34,7 @@ function memoryProcess() {
   return { control, state };
 }
 
-function stage() {
+function setUp() {
   const one = memoryProcess();
   const two = memoryProcess();
   const processes = ownedProcesses(
@@ -46,9 +46,9 @@ function stage() {
   return { processes, one: one.state, two: two.state };
 }
 
-describe('processes with owners', () => {
-  it('are killed and come back', async () => {
-    const { processes, one, two } = stage();
+describe('processes owned by faults', () => {
+  it('are killed, and restarted on release', async () => {
+    const { processes, one, two } = setUp();
     assert.equal(await processes.kill('a', 'n1'), 'pid 100 is gone');
     assert.equal(await processes.kill('a', 'n1'), 'was not running');
     assert.deepEqual([one.is, two.is], ['down', 'up']);
@@ -57,15 +57,15 @@ describe('processes with owners', () => {
     assert.deepEqual([one.is, one.starts], ['up', 1]);
   });
 
-  it('are paused and go on', async () => {
-    const { processes, one } = stage();
+  it('are paused, and resumed on release', async () => {
+    const { processes, one } = setUp();
     assert.equal(await processes.pause('a', 'n1'), 'pid 100 is stopped');
     assert.equal(one.is, 'paused');
     await processes.release('a');
     assert.deepEqual([one.is, one.starts], ['up', 0]);
   });
 
-  it('are looked at again once a release has done its part', async () => {
+  it('call onReleased after the release takes effect', async () => {
     const { control, state } = memoryProcess();
     const seen: unknown[] = [];
     const onReleased = async (node: string): Promise<void> => {
@@ -78,8 +78,8 @@ describe('processes with owners', () => {
     assert.deepEqual(seen, [['n1', 'up']]);
   });
 
-  it('stay down until nobody keeps them down', async () => {
-    const { processes, one } = stage();
+  it('stay down until every owner releases them', async () => {
+    const { processes, one } = setUp();
     await processes.kill('a', 'n1');
     await processes.kill('b', 'n1');
     await processes.release('a');
@@ -88,8 +88,8 @@ describe('processes with owners', () => {
     assert.equal(one.is, 'up');
   });
 
-  it('killed by one and paused by another are paused when the killer lets go', async () => {
-    const { processes, one } = stage();
+  it('restart paused if another fault still pauses them', async () => {
+    const { processes, one } = setUp();
     await processes.pause('a', 'n1');
     await processes.kill('b', 'n1');
     assert.equal(one.is, 'down');
@@ -99,8 +99,8 @@ describe('processes with owners', () => {
     assert.equal(one.is, 'up');
   });
 
-  it('that did not come back are tried again by the next release', async () => {
-    const { processes, one } = stage();
+  it('retry a failed restart on the next release', async () => {
+    const { processes, one } = setUp();
     await processes.kill('a', 'n1');
     one.fails = true;
     await assert.rejects(processes.release('a'), /does not come up/);
@@ -109,16 +109,16 @@ describe('processes with owners', () => {
     assert.equal(one.is, 'up');
   });
 
-  it('are what their owners want in the end, whatever the order and the overlap', async () => {
+  it('converge to the state of the active faults under any interleaving', async () => {
     const action = fc.record({
       owner: fc.constantFrom('a', 'b', 'c'),
       what: fc.constantFrom('kill', 'pause', 'release'),
     });
     await fc.assert(
       fc.asyncProperty(fc.array(action, { maxLength: 12 }), async (actions) => {
-        const { processes, one, two } = stage();
+        const { processes, one, two } = setUp();
         const wants = new Map<string, string[]>();
-        const going = actions.map(({ owner, what }) => {
+        const pending = actions.map(({ owner, what }) => {
           if (what === 'release') {
             wants.delete(owner);
             return processes.release(owner);
@@ -126,7 +126,7 @@ describe('processes with owners', () => {
           wants.set(owner, [...(wants.get(owner) ?? []), what]);
           return what === 'kill' ? processes.kill(owner, 'n1') : processes.pause(owner, 'n1');
         });
-        await Promise.all(going);
+        await Promise.all(pending);
         const all = [...wants.values()].flat();
         const expected = all.includes('kill') ? 'down' : all.includes('pause') ? 'paused' : 'up';
         assert.deepEqual([one.is, two.is], [expected, 'up']);

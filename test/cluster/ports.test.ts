@@ -11,7 +11,7 @@ async function listening(port: number): Promise<Server> {
 }
 
 describe('ports', () => {
-  it('are different, free, and below those of outgoing connections', async () => {
+  it('are distinct, free and below the ephemeral range', async () => {
     const ports = await freePorts(40);
     assert.equal(new Set(ports).size, 40);
     assert.ok(ports.every((port) => port >= 15_000 && port <= 32_000));
@@ -19,7 +19,7 @@ describe('ports', () => {
     for (const server of servers) server.close();
   });
 
-  it('come from the range that is given, past those that are taken', async () => {
+  it('come from the given range, skipping those in use', async () => {
     const [first = 0] = await freePorts(1);
     const taken = await listening(first);
     try {
@@ -30,7 +30,7 @@ describe('ports', () => {
     }
   });
 
-  it('that are too few are a failure of the harness that says how many there are', async () => {
+  it('raise a harness failure with the counts if too few are free', async () => {
     const [port = 0] = await freePorts(1);
     const taken = await listening(port);
     try {
@@ -44,8 +44,8 @@ describe('ports', () => {
   });
 });
 
-describe('plan of a cluster', () => {
-  it('gives every listener and every proxy a port of its own, and leads each link to its node', () => {
+describe('a cluster plan', () => {
+  it('assigns a unique port to every listener and proxy, and routes each link to its node', () => {
     const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const plan = planHere(nodes, '/run');
     const used = [

@@ -1,4 +1,4 @@
-/** Plans for clusters of which nothing is started. */
+/** Cluster plans for tests that start no processes. */
 
 import type { Machine } from '#src/cluster/machine';
 import { type ClusterPlan, type Places, planCluster, portsNeeded } from '#src/cluster/plan';
@@ -9,7 +9,7 @@ export function placesHere(nodes: readonly string[]): Places {
   return { here, nodes: new Map(nodes.map((node) => [node, here])), listeners: [] };
 }
 
-/** Ports from 20000 on; `count`: how many there are, as many as are needed when left out. */
+/** Plans with `count` ports starting at 20000; by default, as many as needed. */
 export function planHere(nodes: readonly string[], folder: string, count?: number): ClusterPlan {
   const places = placesHere(nodes);
   const length = count ?? portsNeeded(places, places.here);

@@ -25,14 +25,14 @@ const refused = (change: object): string => {
   return 'it was not refused';
 };
 
-describe("users' faults", () => {
-  it('are faults when they keep the contract', () => {
+describe('custom faults', () => {
+  it('are accepted if they implement the interface', () => {
     const fault = userFault(quake, 'quake.ts');
     assert.equal(fault.kind, 'quake');
     assert.deepEqual(fault.schema.parse({ kind: 'quake' }), { kind: 'quake', size: 1 });
   });
 
-  it('are refused with what is wrong and what is allowed', () => {
+  it('are rejected with the invalid member and the allowed values', () => {
     assert.match(refused({ kind: 'heal-quake' }), /kind is "heal-quake"; allowed/);
     assert.match(refused({ schema: {} }), /schema is not a zod schema/);
     assert.match(refused({ harms: 3 }), /harms is not a function/);
@@ -59,7 +59,7 @@ describe("users' faults", () => {
     );
   });
 
-  it('fail when they resolve with something that says neither that they took effect nor why not', async () => {
+  it('fail if inject returns neither installed nor skipped', async () => {
     const firing = {
       owner: 'a',
       targets: ['n1'],
@@ -73,13 +73,13 @@ describe("users' faults", () => {
     assert.deepEqual(good, { kind: 'installed', detail: 'shaken' });
   });
 
-  it('cannot take the name of one that ships', () => {
+  it("cannot reuse a built-in fault's name", () => {
     const kill = { ...quake, kind: 'kill', schema: z.strictObject({ kind: z.literal('kill') }) };
     const plans = () => [{ parameters: { kind: 'kill' }, target: 'one', weight: 1 }];
     assert.throws(() => addFault({ ...kill, plans }, 'mine.ts'), /mine\.ts calls itself "kill"/);
   });
 
-  it('"all" means all that can be had in that world and need not be named', () => {
+  it('"all" expands to the faults that the world supports, except opt-in ones', () => {
     const real = expandKinds(['all', 'kill'], 'real');
     assert.equal(new Set(real).size, real.length);
     for (const kind of ['partition', 'kill', 'slow-cpu']) assert.ok(real.includes(kind));

@@ -1,4 +1,4 @@
-/** Runs the command line as a user does, and finds what it may have left behind. */
+/** Runs the CLI as a subprocess, and finds leaked processes. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -9,13 +9,16 @@ import { execa, type Options } from 'execa';
 
 const bin = fileURLToPath(new URL('../../bin/dissent.js', import.meta.url));
 
-/** A store of its own for each test, so that its processes can be told from all others by their arguments. */
+/** A unique store per test, whose path identifies the test's processes in their arguments. */
 export function temporaryStore(): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), 'dissent-test-'));
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
 }
 
-/** Starts `dissent ...`; never throws for an exit code. Who is told to stop gets all the time that a busy machine takes. */
+/**
+ * Starts `dissent`. Never throws on an exit code, and never escalates to SIGKILL, because shutdown
+ * can be slow on a loaded machine.
+ */
 export const dissent = (args: readonly string[], options: Options = {}) =>
   execa(process.execPath, [bin, ...args], {
     reject: false,
@@ -23,7 +26,7 @@ export const dissent = (args: readonly string[], options: Options = {}) =>
     ...options,
   });
 
-/** Pids and command lines of the live processes in which this text occurs. */
+/** Pids and command lines of the live processes whose arguments contain `text`. */
 export function processesWith(text: string): readonly string[] {
   // macOS has no /proc, and minimal Linux images have no ps.
   if (!existsSync('/proc/self')) {
@@ -44,7 +47,7 @@ export function processesWith(text: string): readonly string[] {
       const state = /^State:\s+(\S)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
       return command.includes(text) && state !== 'Z' ? [`${pid} ${command}`] : [];
     } catch {
-      // It ended while we looked.
+      // The process exited during the scan.
       return [];
     }
   });

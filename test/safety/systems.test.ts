@@ -1,4 +1,7 @@
-/** Both systems, for real: they keep their promise under every fault, and the harness sees when they are made to break it. */
+/**
+ * Raft and Paxos on real processes stay linearizable under faults, and their unsafe variants are
+ * caught.
+ */
 
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
@@ -16,17 +19,17 @@ async function test(store: string, args: readonly string[]): Promise<Results> {
   return results;
 }
 
-/** As much work as a slow machine gets done between two faults. */
-const little = ['--nodes', '3', '--clients', '6', '--rate', '100'];
+/** A load that a slow machine can sustain between faults. */
+const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '100'];
 
 /** Three faults, one of each kind, all on the leader. */
-const leaderInTrouble: Schedule = [
+const leaderFaults: Schedule = [
   { at: 1500, for: 2000, fault: { kind: 'partition' }, target: 'leader' },
   { at: 5500, for: 2000, fault: { kind: 'kill' }, target: 'leader' },
   { at: 9500, for: 2000, fault: { kind: 'pause' }, target: 'leader' },
 ];
 
-const leaderCutOff: Schedule = [
+const leaderIsolated: Schedule = [
   { at: 1500, for: 5000, fault: { kind: 'partition', shape: 'isolate' }, target: 'leader' },
 ];
 
@@ -56,17 +59,17 @@ for (const system of ['raft', 'paxos']) {
     };
 
     const it = sideBySide();
-    it('stays linearizable while its leader is cut off, killed and paused, and recovers', async () => {
+    it('stays linearizable and recovers when its leader is isolated, killed and paused', async () => {
       const out = join(store.path, 'recovers');
-      const file = schedule('trouble.json', leaderInTrouble);
-      const args = [system, '--schedule', file, '--time', '13', '--seed', '5', ...little];
+      const file = schedule('trouble.json', leaderFaults);
+      const args = [system, '--schedule', file, '--time', '13', '--seed', '5', ...lightLoad];
       const results = await test(out, args);
       assert.equal(results.valid, true, results.reasons.join('; '));
       assert.equal(results.exitCode, 0);
       assert.ok(results.counts.ok > 200, `${results.counts.ok} operations succeeded`);
       assert.deepEqual(
         results.faults.map(({ kind, outcome }) => [kind, outcome.kind]),
-        leaderInTrouble.map(({ fault }) => [fault.kind, 'installed']),
+        leaderFaults.map(({ fault }) => [fault.kind, 'installed']),
       );
       for (const fault of results.faults) assert.notEqual(fault.recoveryMs, null, fault.kind);
       assert.ok((results.leader.changes ?? 0) >= 2);
@@ -87,7 +90,7 @@ for (const system of ['raft', 'paxos']) {
 
     it('stays linearizable under clock skew', async () => {
       const file = schedule('skew.json', clockSkew);
-      const args = [system, '--schedule', file, '--time', '10', '--seed', '5', ...little];
+      const args = [system, '--schedule', file, '--time', '10', '--seed', '5', ...lightLoad];
       const results = await test(join(store.path, 'skew'), args);
       assert.equal(results.exitCode, 0, results.reasons.join('; '));
       assert.ok(results.counts.ok > 200, `${results.counts.ok} operations succeeded`);
@@ -97,9 +100,9 @@ for (const system of ['raft', 'paxos']) {
       );
     });
 
-    it('is found out within five runs when a leader answers reads without asking', async () => {
+    it('shows a stale read within five runs if the leader serves reads without a quorum check', async () => {
       const out = join(store.path, 'found-out');
-      const file = schedule('cut.json', leaderCutOff);
+      const file = schedule('cut.json', leaderIsolated);
       for (let seed = 1; seed <= 5; seed += 1) {
         const flag = unsafe[system] ?? '';
         const args = [system, flag, '--schedule', file, '--time', '8', '--seed', String(seed)];

@@ -1,7 +1,7 @@
 /**
- * Prints what the crash-point loop finds in this process, where preload.ts may have planted a mutant:
+ * Prints the findings of the crash-point loop, which may run a mutant loaded by preload.ts.
  *
- *     node test/sim/crash-points-main.ts raft 3      every third point
+ * `node test/sim/crash-points-main.ts raft 3` tests every third point.
  */
 
 import { crashEverywhere, smallTest } from './crash-points.ts';

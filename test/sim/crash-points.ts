@@ -1,9 +1,7 @@
 /**
- * The exhaustive crash-point loop (SQLite's way of testing): a small fixed workload is run once to see when each node writes, syncs
- * and gets messages; then once more for each of these moments, with the node crashing right after it.
- *
- *     run 0    w--f--m-m--w-f--m...      every write, fsync and message, with its node and time
- *     run i    w--f--m-m X               the same up to there, then a crash of that node, and its restart
+ * Exhaustive crash-point testing, as in SQLite. A small fixed workload runs once to record every
+ * write, fsync and message delivery. It then reruns for each of these points, crashing that node
+ * right after it and restarting it.
  */
 
 import { runSimulated, type SimulatedOutcome } from '#src/batch/hunt/run-simulated';
@@ -12,7 +10,7 @@ import type { Verdict } from '#src/run/analyze/verdict';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 
-/** What happens to the node. */
+/** The crash modes tried at each point. */
 export const crashes = [
   { kind: 'kill' },
   { kind: 'power-loss', unsynced: 'lost' },
@@ -42,10 +40,10 @@ export interface CrashLoop {
   readonly findings: readonly CrashFinding[];
 }
 
-/** How long a node stays down, ms: shorter than an election takes, and longer. */
+/** Downtimes in ms: one shorter than an election and one longer. */
 const downMs = [20, 400] as const;
 
-/** As few nodes as make sense, seven operations by three clients, and time for what a crash delays. */
+/** A minimal cluster with seven operations by three clients, and time to recover from a crash. */
 export function smallTest(system: string): TestSpec {
   const request = {
     system,
@@ -75,13 +73,13 @@ export function smallTest(system: string): TestSpec {
   };
 }
 
-/** When something that matters happened while the workload ran, in order. Two things at a node at the same time are one point. */
+/** The crash points of a fault-free run, in order. Simultaneous events on a node are one point. */
 async function pointsOf(
   spec: TestSpec,
 ): Promise<{ quiet: SimulatedOutcome; points: CrashPoint[] }> {
   const points = new Map<string, CrashPoint>();
   const to = new Map<number, string>();
-  // With the last operation the workload is over, and no fault comes any more.
+  // No fault can be injected after the last operation.
   const untilNs = Math.max(...(spec.operations ?? []).map(({ at }) => at * 1e6));
   const add = (point: CrashPoint): void => {
     const isDuring = point.timeNs < untilNs;
@@ -112,14 +110,14 @@ export async function crashEverywhere(
   for (let i = first; i < points.length && findings.length < findingsMax; i += step) {
     const point = points[i] as CrashPoint;
     for (const [n, crash] of crashes.entries()) {
-      // After everything that happens at that very moment.
+      // 1 ns later, so that the crash follows all simultaneous events.
       const at = (point.timeNs + 1) / 1e6;
       const lasts = downMs[(i + n) % downMs.length] as number;
       const schedule = [{ at, for: lasts, fault: crash, target: point.node }];
       const { verdict, faults } = await runSimulated({ ...spec, schedule });
       runs += 1;
       const [fault] = faults;
-      // What is found earlier ends the run.
+      // An earlier violation may end the run before the crash.
       if (verdict.kind !== 'failed' && fault?.outcome.kind !== 'installed') {
         throw new Error(`no crash after ${JSON.stringify(point)}: ${JSON.stringify(fault)}`);
       }

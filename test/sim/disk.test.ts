@@ -1,4 +1,7 @@
-/** The simulated disk: what survives which crash, and that damage is found by the real recovery or refused. */
+/**
+ * The simulated disk: what survives each kind of crash, and how the real recovery code detects
+ * corruption.
+ */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -26,7 +29,7 @@ function afterCrash(disk: SimDisk, unsynced: Unsynced): readonly unknown[] {
 }
 
 describe('sim: disk', () => {
-  it('a process that dies loses nothing that was written; a machine that loses power loses what was not synced', () => {
+  it('a process crash loses no writes, and a power loss only unsynced ones', () => {
     assert.deepEqual(afterCrash(written(9, 5), 'kept'), recordsUpTo(9));
     assert.deepEqual(afterCrash(written(9, 5), 'lost'), recordsUpTo(5));
   });
@@ -37,13 +40,13 @@ describe('sim: disk', () => {
     assert.equal(afterCrash(disk, 'lost').length, 9);
   });
 
-  it('a loss of power also takes from a node that is down what it had not synced', () => {
+  it('a power loss after a process crash still drops unsynced writes', () => {
     const disk = written(9, 5);
     disk.crash('kept');
     assert.equal(afterCrash(disk, 'lost').length, 5);
   });
 
-  it('torn: everything durable, and of the rest a first part of whole batches, of every length', () => {
+  it('a torn power loss keeps the synced batches and any prefix of the rest', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 0, max: 6 }), (key, synced) => {
         const found = afterCrash(written(6, synced, key), 'torn');
@@ -57,7 +60,7 @@ describe('sim: disk', () => {
     assert.deepEqual([...lengths].sort(), [3, 4, 5, 6]);
   });
 
-  it('a torn write is cut off, and writing goes on behind what is left', () => {
+  it('recovery truncates a torn write, and appends continue after it', () => {
     const key = [...Array(50).keys()].find((k) => {
       const disk = written(4, 2, k);
       disk.crash('torn');
@@ -72,12 +75,12 @@ describe('sim: disk', () => {
     assert.deepEqual(decodeLog(disk.bytes()).records, [...recordsUpTo(lastBatch), 'next']);
   });
 
-  it('what is kept as records reads back from bytes as the same', () => {
+  it('the cached records equal those decoded from the bytes', () => {
     const disk = written(7, 7);
     assert.deepEqual(disk.recover().records, decodeLog(disk.bytes()).records);
   });
 
-  it('an error happens once or until it is healed, to writes or to syncs', () => {
+  it('write and fsync errors occur once or until healed', () => {
     const calls = new Set<string>();
     for (let key = 0; key < 20; key += 1) {
       const once = written(3, 3, key);
@@ -103,7 +106,7 @@ describe('sim: disk', () => {
     assert.match(full.write({ number: 4, synced: 3, items: [1] })?.message ?? '', /^ENOSPC/);
   });
 
-  it('what a failed sync was to write is gone, although a later sync succeeds', () => {
+  it('data of a failed fsync is lost even if a later fsync succeeds', () => {
     const withFailedSync = (): SimDisk => {
       const disk = written(5, 3);
       disk.setTroubles([{ kind: 'error', code: 'EIO', once: true }]);
@@ -115,7 +118,8 @@ describe('sim: disk', () => {
       const again = withFailedSync();
       assert.equal(again.sync(5), undefined);
       assert.deepEqual(afterCrash(again, unsynced), recordsUpTo(3));
-      // Whoever writes on takes it for written: there is a hole, which recovery sees once a later batch vouches for it.
+      // Ignoring the error leaves a hole, which recovery detects once a later batch records it as
+      // synced.
       const onward = withFailedSync();
       for (const number of [6, 7, 8]) {
         onward.write({ number, synced: number - 1, items: [number] });
@@ -125,21 +129,21 @@ describe('sim: disk', () => {
     }
   });
 
-  it('rotten bits and misdirected sectors are always found: a node does not start from such a log', () => {
+  it('recovery always detects bit rot and misdirected writes', () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 4 }), fc.boolean(), (seed, sectors, rot) => {
         const disk = written(12, 12);
         disk.crash('kept');
         disk.damage(rot ? { kind: 'bit-rot', sectors, seed } : { kind: 'misdirected', seed });
         assert.throws(() => disk.recover(), WalCorrupt);
-        // It stays so.
+        // A second recovery fails too.
         assert.throws(() => disk.recover(), WalCorrupt);
       }),
       { numRuns: 100 },
     );
   });
 
-  it('damage that nobody could find is refused, unless that is what is asked for', () => {
+  it('undetectable data loss is refused unless explicitly allowed', () => {
     const bounded = written(5, 5);
     assert.throws(() => bounded.damage({ kind: 'wiped' }), Unavailable);
     assert.throws(() => bounded.damage({ kind: 'truncated', bytes: 100 }), Unavailable);
@@ -153,7 +157,7 @@ describe('sim: disk', () => {
     assert.deepEqual(truncated.recover().records, recordsUpTo(4));
   });
 
-  it('the end of a log may be cut off where nothing durable is', () => {
+  it('the unsynced tail of a log may be truncated', () => {
     const disk = written(5, 3);
     disk.damage({ kind: 'truncated', bytes: 100 });
     assert.deepEqual(disk.recover().records, recordsUpTo(4));

@@ -1,4 +1,7 @@
-/** The simulated folder: which names and bytes a loss of power leaves, and that a start may be cut off at every call. */
+/**
+ * The simulated directory: which entries and data survive a power loss, including one at any call
+ * during startup.
+ */
 
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
@@ -17,8 +20,8 @@ function withOld(): SimFolder {
   return folder;
 }
 
-/** What the file holds after a loss of power; undefined: it is not there. */
-function left(folder: SimFolder, unsynced: Unsynced = 'lost'): string | undefined {
+/** The file's content after a crash, or undefined if it is missing. */
+function afterCrash(folder: SimFolder, unsynced: Unsynced = 'lost'): string | undefined {
   folder.crash(unsynced);
   return folder.exists('file') ? folder.read('file').toString() : undefined;
 }
@@ -30,7 +33,10 @@ function replaceWithout(step: 'sync' | 'rename' | 'syncDirectory', folder: SimFo
   if (step !== 'syncDirectory') folder.syncDirectory();
 }
 
-/** As `start` of a node, cut off after `calls`. Undefined when it was. */
+/**
+ * Runs a node's startup, interrupting it after `calls` calls. Returns the incarnation, or undefined
+ * if interrupted.
+ */
 function startedAfter(calls: number, life: number, folder: SimFolder): number | undefined {
   const files = interruptedAfter(calls, folder);
   try {
@@ -41,47 +47,47 @@ function startedAfter(calls: number, life: number, folder: SimFolder): number | 
   }
 }
 
-const whole = Number.POSITIVE_INFINITY;
+const uninterrupted = Number.POSITIVE_INFINITY;
 
 describe('sim: folder', () => {
-  it('a rename is durable only when the directory is', () => {
+  it('a rename is durable only after a directory fsync', () => {
     const folder = withOld();
     replaceWithout('syncDirectory', folder);
     assert.equal(folder.read('file').toString(), 'fresh');
-    assert.equal(left(folder), 'old');
+    assert.equal(afterCrash(folder), 'old');
   });
 
-  it('so is the name of a new file', () => {
+  it('a new file is durable only after a directory fsync', () => {
     const folder = new SimFolder(7);
     folder.write('file', fresh);
     folder.sync('file');
-    assert.equal(left(folder), undefined);
+    assert.equal(afterCrash(folder), undefined);
   });
 
-  it('a renamed file whose bytes were not synced is there and empty', () => {
+  it('a file renamed without an fsync survives empty', () => {
     const folder = withOld();
     replaceWithout('sync', folder);
-    assert.equal(left(folder), '');
+    assert.equal(afterCrash(folder), '');
   });
 
-  it('a process that dies loses nothing', () => {
+  it('a process crash loses nothing', () => {
     const folder = withOld();
     replaceWithout('syncDirectory', folder);
-    assert.equal(left(folder, 'kept'), 'fresh');
+    assert.equal(afterCrash(folder, 'kept'), 'fresh');
   });
 
-  it('torn: the rename was written or not, by the seed', () => {
+  it('a torn power loss keeps or drops a rename, depending on the seed', () => {
     const found = new Set<string | undefined>();
     for (let key = 0; key < 40; key += 1) {
       const folder = new SimFolder(key);
       writeDurably('file', old, folder);
       replaceWithout('syncDirectory', folder);
-      found.add(left(folder, 'torn'));
+      found.add(afterCrash(folder, 'torn'));
     }
     assert.deepEqual([...found].sort(), ['fresh', 'old']);
   });
 
-  it('a file that is replaced durably is the old one or the new one, whenever the power goes', () => {
+  it('writeDurably is atomic at every crash point', () => {
     const found = new Set<string | undefined>();
     for (const unsynced of ['lost', 'torn', 'kept'] as const) {
       for (let calls = 0; calls <= 4; calls += 1) {
@@ -91,7 +97,7 @@ describe('sim: folder', () => {
         } catch (error) {
           assert.ok(error instanceof Interrupted && calls < 4);
         }
-        const after = left(folder, unsynced);
+        const after = afterCrash(folder, unsynced);
         assert.ok(after === 'old' || after === 'fresh', `${after}: ${unsynced}, ${calls} calls`);
         if (calls === 4) assert.equal(after, 'fresh');
         found.add(after);
@@ -100,7 +106,7 @@ describe('sim: folder', () => {
     assert.deepEqual([...found].sort(), ['fresh', 'old']);
   });
 
-  it('starts that are cut off at any call, by a death or a loss of power: the log keeps its name, and no incarnation comes twice', () => {
+  it('crashes at any point of startup never lose the log or reuse an incarnation', () => {
     const cut = fc.record({
       calls: fc.integer({ min: 0, max: 9 }),
       unsynced: fc.constantFrom<Unsynced>('lost', 'torn', 'kept'),
@@ -108,26 +114,26 @@ describe('sim: folder', () => {
     fc.assert(
       fc.property(fc.integer(), fc.array(cut, { maxLength: 8 }), (key, cuts) => {
         const folder = new SimFolder(key);
-        const given: number[] = [];
+        const incarnations: number[] = [];
         for (const { calls, unsynced } of cuts) {
           const incarnation = startedAfter(calls, 0, folder);
-          if (incarnation !== undefined) given.push(incarnation);
+          if (incarnation !== undefined) incarnations.push(incarnation);
           folder.crash(unsynced);
-          if (given.length > 0) assert.ok(folder.exists(walFileName));
+          if (incarnations.length > 0) assert.ok(folder.exists(walFileName));
         }
-        given.push(startedAfter(whole, 0, folder) ?? Number.NaN);
+        incarnations.push(startedAfter(uninterrupted, 0, folder) ?? Number.NaN);
         assert.deepEqual(
-          given,
-          [...new Set(given)].sort((a, b) => a - b),
+          incarnations,
+          [...new Set(incarnations)].sort((a, b) => a - b),
         );
       }),
       { numRuns: 500 },
     );
   });
 
-  it('a start that forgets to sync the directory loses the log with the power', () => {
+  it('a startup without a directory fsync loses the log on power loss', () => {
     const folder = new SimFolder(7);
-    const forgetful: Files = {
+    const withoutDirectorySync: Files = {
       exists: (path) => folder.exists(path),
       read: (path) => folder.read(path),
       write: (path, bytes) => folder.write(path, bytes),
@@ -136,7 +142,7 @@ describe('sim: folder', () => {
       makeDirectory: () => folder.makeDirectory(),
       syncDirectory: (directory) => assert.equal(directory, dirname(walFileName)),
     };
-    start('', 1, forgetful, () => makeLog('', forgetful));
+    start('', 1, withoutDirectorySync, () => makeLog('', withoutDirectorySync));
     assert.ok(folder.exists(walFileName));
     folder.crash('lost');
     assert.ok(!folder.exists(walFileName));

@@ -1,4 +1,4 @@
-/** Lease reads and drifting clocks: beyond the bound a stale read is caught, below it there is none. */
+/** Lease reads go stale if clock drift exceeds the bound, and are safe within it. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -13,10 +13,10 @@ const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const example = validateSchedule(JSON.parse(readFileSync(file, 'utf8')), { nodes }).map(
   ({ entry }) => entry,
 );
-/** Of the example's two rounds the first: this is a quick test. */
+/** Only the first of the example's two rounds, for speed. */
 const timeSeconds = 5;
 
-/** With the example's clocks this much too fast or slow, at leaders or at their followers. */
+/** The example schedule with the clock fault's rate and target replaced. */
 const drifting = (rate: number, target: 'leader' | 'followers'): readonly ScheduleEntry[] =>
   example
     .slice(0, 2)
@@ -48,7 +48,7 @@ const seeds = Array.from({ length: Number(process.env['DISSENT_LEASE_SEEDS'] ?? 
 describe('sim: lease reads', function () {
   this.timeout(120_000 + seeds.length * 10_000);
 
-  it('a clock beyond the bound: a stale read, seen by clients and by the leases themselves', async () => {
+  it('drift beyond the bound causes a stale read that both the checker and an invariant detect', async () => {
     for (const seed of seeds) {
       const seen = await verdictOf(seed, drifting(0.3, 'leader'), lease, ['checker']);
       assert.ok(seen.kind === 'failed' && seen.by === 'checker', JSON.stringify({ seed, seen }));
@@ -62,7 +62,7 @@ describe('sim: lease reads', function () {
     { rate: 1.1, target: 'followers' },
     { rate: 3, target: 'leader' },
   ] as const) {
-    it(`clocks within the bound (${target} at ${rate}): none`, async () => {
+    it(`drift within the bound causes no stale read (${target} at ${rate})`, async () => {
       for (const seed of seeds) {
         const verdict = await verdictOf(seed, drifting(rate, target), lease);
         assert.deepEqual(verdict, { kind: 'passed' }, `seed ${seed}`);
@@ -70,14 +70,14 @@ describe('sim: lease reads', function () {
     });
   }
 
-  it('the same clocks do nothing to reads that ask a majority every time', async () => {
+  it('quorum reads are unaffected by drift', async () => {
     for (const seed of seeds) {
       const verdict = await verdictOf(seed, drifting(0.3, 'leader'), {});
       assert.deepEqual(verdict, { kind: 'passed' }, `seed ${seed}`);
     }
   });
 
-  it('a bound that allows for more drift makes the same clocks harmless', async () => {
+  it('a larger drift bound makes the same drift safe', async () => {
     for (const seed of seeds) {
       const wide = { reads: 'lease', maxClockDrift: 0.75 };
       const verdict = await verdictOf(seed, drifting(0.3, 'leader'), wide);

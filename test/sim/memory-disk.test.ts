@@ -1,4 +1,7 @@
-/** The disk without bytes against the one with them, whose recovery is that of real logs. */
+/**
+ * Compares the record-level `MemoryDisk` with the byte-level `SimDisk`, which uses the real log
+ * recovery.
+ */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -9,8 +12,8 @@ import { type Disk, MemoryDisk } from '#src/builtin/sim/memory-disk';
 
 type Act = 'write' | 'sync' | 'failing-sync' | 'kept' | 'lost';
 
-/** What every start of the node finds. */
-function starts(disk: Disk, acts: readonly Act[]): unknown[] {
+/** Applies the actions and returns the result of each recovery. */
+function recoveries(disk: Disk, acts: readonly Act[]): unknown[] {
   const found: unknown[] = [];
   let synced = 0;
   for (const [at, act] of acts.entries()) {
@@ -39,13 +42,13 @@ function starts(disk: Disk, acts: readonly Act[]): unknown[] {
 }
 
 describe('sim: disk in memory', () => {
-  it('leaves of a crash and of failed syncs what the disk with bytes leaves', () => {
+  it('agrees with the byte-level disk after crashes and failed fsyncs', () => {
     const act = fc.constantFrom<Act>('write', 'write', 'sync', 'failing-sync', 'kept', 'lost');
     let corrupt = 0;
     fc.assert(
       fc.property(fc.array(act, { maxLength: 25 }), (acts) => {
-        const found = starts(new MemoryDisk(1), [...acts, 'kept']);
-        assert.deepEqual(found, starts(new SimDisk(1, true), [...acts, 'kept']));
+        const found = recoveries(new MemoryDisk(1), [...acts, 'kept']);
+        assert.deepEqual(found, recoveries(new SimDisk(1, true), [...acts, 'kept']));
         if (found.includes('corrupt')) corrupt += 1;
       }),
       { numRuns: 2000 },
@@ -53,20 +56,20 @@ describe('sim: disk in memory', () => {
     assert.ok(corrupt > 0);
   });
 
-  it('torn: all that was synced, and of the rest a first part of every length', () => {
+  it('keeps the synced batches and any prefix of the rest after a torn power loss', () => {
     const lengths = Array.from({ length: 100 }, (_, key) => {
       const disk = new MemoryDisk(key);
-      starts(disk, ['write', 'write', 'sync', 'write', 'write']);
+      recoveries(disk, ['write', 'write', 'sync', 'write', 'write']);
       disk.crash('torn');
       return disk.recover().lastBatch;
     });
     assert.deepEqual([...new Set(lengths)].sort(), [2, 3, 4]);
   });
 
-  it('with bytes: a second power loss takes nothing of what a torn write has left', () => {
-    const left = (key: number, ...crashes: readonly ('torn' | 'lost')[]) => {
+  it('byte-level disk: data that survived a torn write survives a second power loss', () => {
+    const afterCrashes = (key: number, ...crashes: readonly ('torn' | 'lost')[]) => {
       const disk = new SimDisk(key, true);
-      starts(disk, ['write', 'sync', 'write', 'write']);
+      recoveries(disk, ['write', 'sync', 'write', 'write']);
       for (const crash of crashes) disk.crash(crash);
       const { records } = disk.recover();
       // What a node has recovered is durable.
@@ -75,12 +78,12 @@ describe('sim: disk in memory', () => {
       return records;
     };
     for (let key = 0; key < 50; key += 1) {
-      assert.deepEqual(left(key, 'torn', 'lost'), left(key, 'torn'));
-      assert.deepEqual(left(key, 'torn', 'torn'), left(key, 'torn'));
+      assert.deepEqual(afterCrashes(key, 'torn', 'lost'), afterCrashes(key, 'torn'));
+      assert.deepEqual(afterCrashes(key, 'torn', 'torn'), afterCrashes(key, 'torn'));
     }
   });
 
-  it('refuses damage, which needs bytes', () => {
+  it('does not support corruption', () => {
     assert.throws(() => new MemoryDisk(1).damage({ kind: 'wiped' }), Unavailable);
   });
 });

@@ -1,4 +1,4 @@
-/** Links between simulated nodes: what each kind of trouble does to messages, and to nothing else. */
+/** The effect of each network fault on messages between simulated nodes. */
 
 import assert from 'node:assert/strict';
 import type { PeerMessage } from '#src/builtin/consensus/replica';
@@ -17,8 +17,8 @@ interface Arrival {
   readonly atMs: number;
 }
 
-/** Three nodes that only listen. */
-class Wires {
+/** Three nodes that record the messages they receive. */
+class TestNetwork {
   readonly timeline = new SimTimeline(nodeTurns);
   readonly arrivals: Arrival[] = [];
   readonly events: SimEvent[] = [];
@@ -74,9 +74,9 @@ class Wires {
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1);
 
-async function wires(network: Partial<SimOptions['network']> = {}, seed = 1): Promise<Wires> {
-  const out = new Wires(network, seed);
-  // Connections take a moment.
+async function wires(network: Partial<SimOptions['network']> = {}, seed = 1): Promise<TestNetwork> {
+  const out = new TestNetwork(network, seed);
+  // Wait for the connections to be established.
   await out.run(100);
   return out;
 }
@@ -89,7 +89,7 @@ const lossOf = async (loss: number, seed: number): Promise<number[]> => {
 };
 
 describe('sim: streams', () => {
-  it('deliver everything in order, never before the least latency', async () => {
+  it('deliver every message in order, no sooner than the minimum latency', async () => {
     const net = await wires({ latencyMs: { min: 2, mean: 10 } });
     const startMs = net.timeline.nowNs() / 1e6;
     await net.series(200, 0);
@@ -98,15 +98,15 @@ describe('sim: streams', () => {
     assert.ok(net.arrivals.some(({ atMs }) => atMs - startMs > 20));
   });
 
-  it('lose what is sent before there is a connection, as a node does', async () => {
-    const net = new Wires();
+  it('drop messages sent before connecting, as a real node does', async () => {
+    const net = new TestNetwork();
     net.send(0, 'n2', 1);
     await net.run(100);
     assert.deepEqual(net.numbers, []);
     assert.equal(net.network.traffic.lost, 1);
   });
 
-  it('loss is a stall of what is lost and of everything behind it', async () => {
+  it('turn packet loss into head-of-line blocking', async () => {
     const net = await wires({ loss: 0.05 });
     await net.series(100);
     assert.deepEqual(net.numbers, upTo(100));
@@ -114,7 +114,7 @@ describe('sim: streams', () => {
     assert.ok(last > 200, `the last came at ${last} ms`);
   });
 
-  it('a reset loses what is under way, and the connection comes back', async () => {
+  it('lose in-flight messages on a reset, then reconnect', async () => {
     const net = await wires({ latencyMs: { min: 5, mean: 5 } });
     net.send(0, 'n2', 1);
     net.network.link('n1', 'n2').break();
@@ -125,7 +125,7 @@ describe('sim: streams', () => {
     assert.deepEqual(net.numbers, [3]);
   });
 
-  it('what a dead process had sent arrives; what was on its way to it does not', async () => {
+  it('deliver in-flight messages from a crashed node, but not to it', async () => {
     const net = await wires({ latencyMs: { min: 5, mean: 5 } });
     net.send(0, 'n2', 1);
     net.send(1, 'n1', 2);
@@ -136,8 +136,8 @@ describe('sim: streams', () => {
   });
 });
 
-describe('sim: cuts', () => {
-  it('hold: bytes wait and come on heal, in order', async () => {
+describe('sim: partitions', () => {
+  it('hold: buffers messages and delivers them in order on heal', async () => {
     const net = await wires();
     net.network.shape('n1', 'n2', 'hold', {});
     await net.series(20);
@@ -147,7 +147,7 @@ describe('sim: cuts', () => {
     assert.deepEqual(net.numbers, upTo(20));
   });
 
-  it('drop: bytes vanish, and healing breaks the connection', async () => {
+  it('drop: discards messages, and healing resets the connection', async () => {
     const net = await wires();
     net.network.shape('n1', 'n2', 'drop', {});
     await net.series(5);
@@ -159,7 +159,7 @@ describe('sim: cuts', () => {
     assert.deepEqual(net.numbers, [6]);
   });
 
-  it('refuse: the connection breaks at once and does not come back until heal', async () => {
+  it('refuse: disconnects immediately and reconnects only after healing', async () => {
     const net = await wires();
     net.network.shape('n1', 'n2', 'refuse', {});
     assert.equal(net.network.link('n1', 'n2').isConnected, false);
@@ -170,7 +170,7 @@ describe('sim: cuts', () => {
     assert.equal(net.network.link('n1', 'n2').isConnected, true);
   });
 
-  it('one direction of one link only', async () => {
+  it('affect only one direction of one link', async () => {
     const net = await wires();
     net.network.shape('n1', 'n2', 'drop', {});
     net.send(0, 'n2', 1);
@@ -192,9 +192,9 @@ describe('sim: degraded links', () => {
     assert.ok(first !== undefined && first.atMs - startMs >= 50);
   });
 
-  it('a bandwidth makes messages wait for each other', async () => {
+  it('a bandwidth limit queues messages', async () => {
     const net = await wires();
-    // {"kind":"algorithm","message":1} and its length: 36 bytes.
+    // {"kind":"algorithm","message":1} is 36 bytes with its length prefix.
     net.network.shape('n1', 'n2', undefined, { bytesPerSecond: 360 });
     await net.series(5, 0);
     const [first, , , , last] = net.arrivals;
@@ -203,7 +203,7 @@ describe('sim: degraded links', () => {
 });
 
 describe('sim: datagrams', () => {
-  it('are lost, doubled and reordered in about the shares that were asked for', async () => {
+  it('are lost, duplicated and reordered at about the configured rates', async () => {
     const net = await wires({ transport: 'datagram', loss: 0.1, duplicates: 0.2, reordered: 0.1 });
     await net.series(1_000);
     const distinct = new Set(net.numbers).size;
@@ -214,7 +214,7 @@ describe('sim: datagrams', () => {
     assert.equal(net.network.traffic.duplicated > 0, true);
   });
 
-  it('what a slow line has held up comes soon once it is healed, also from a sender that is gone', async () => {
+  it('queued by a bandwidth limit arrive promptly after healing, even if the sender crashed', async () => {
     const net = await wires({ transport: 'datagram' });
     net.network.shape('n1', 'n2', undefined, { bytesPerSecond: 36 });
     await net.series(20, 0);
@@ -225,7 +225,7 @@ describe('sim: datagrams', () => {
     assert.equal(net.arrivals.length, 20);
   });
 
-  it('stragglers: a few come much later, each for itself, and all others are on time', async () => {
+  it('are delayed individually as stragglers, without blocking the others', async () => {
     const stragglers = 0.05;
     const stragglerMs = { min: 200, mean: 400 };
     const net = await wires({ transport: 'datagram', stragglers, stragglerMs });
@@ -240,7 +240,7 @@ describe('sim: datagrams', () => {
     assert.ok(lateness.every((ms) => ms < 10 || ms >= 200));
   });
 
-  it('which messages are lost is theirs: more loss loses the same ones and others', async () => {
+  it('lost at a low loss rate are also lost at a higher one with the same seed', async () => {
     const few = await lossOf(0.05, 7);
     const many = await lossOf(0.2, 7);
     assert.ok(few.length > 3 && many.length > few.length);
@@ -251,7 +251,7 @@ describe('sim: datagrams', () => {
     assert.notDeepEqual(await lossOf(0.05, 8), few);
   });
 
-  it('every message is witnessed as sent, and as delivered or lost', async () => {
+  it('are each traced as sent, then as delivered or lost', async () => {
     const net = await wires({ transport: 'datagram', loss: 0.3 });
     await net.series(100);
     const of = (kind: string): number => net.events.filter((event) => event.kind === kind).length;
@@ -260,8 +260,8 @@ describe('sim: datagrams', () => {
     assert.ok(of('lost') > 10);
   });
 
-  it('share the line of their sender, where that has a bandwidth', async () => {
-    const wires = new Wires({ bytesPerSecond: 1000, latencyMs: { min: 1, mean: 1 } });
+  it("share their sender's bandwidth", async () => {
+    const wires = new TestNetwork({ bytesPerSecond: 1000, latencyMs: { min: 1, mean: 1 } });
     await wires.run(10);
     const beganMs = wires.timeline.nowNs() / 1e6;
     for (const to of ['n2', 'n3', 'n2']) wires.send(0, to, 7);

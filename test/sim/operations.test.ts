@@ -1,4 +1,4 @@
-/** What a cluster does on request, as faults of the simulated world: it took effect, or it is no fault. */
+/** Administrative operations as simulated faults. They count only if they take effect. */
 
 import assert from 'node:assert/strict';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -8,8 +8,8 @@ import { buildSpec } from '#src/run/spec/build-spec';
 
 type Entry = Pick<ScheduleEntry, 'fault' | 'target'> & Partial<ScheduleEntry>;
 
-/** A run of 5 s of three nodes, and what its nodes say at the end. */
-async function play(
+/** Simulates three nodes for 5 s, and returns the run with its cluster. */
+async function runSchedule(
   entries: readonly Entry[],
   options: SimulateOptions = {},
 ): Promise<Simulated & { readonly cluster: SimCluster }> {
@@ -28,7 +28,7 @@ async function play(
   return { ...run, cluster };
 }
 
-/** Who served clients after everything was over. */
+/** The nodes that served clients in the final phase. */
 const serving = ({ history }: Simulated): readonly string[] => {
   const from = history.findLastIndex(({ f, value }) => f === 'phase' && value === 'final');
   const nodes = history.slice(from).flatMap(({ type, node = '' }) => (type === 'ok' ? [node] : []));
@@ -38,7 +38,7 @@ const serving = ({ history }: Simulated): readonly string[] => {
 const membersOf = (cluster: SimCluster, node: string): readonly string[] =>
   cluster.node(node).status()?.configuration?.members.toSorted() ?? [];
 
-describe('sim: changes of the members', () => {
+describe('sim: membership changes', () => {
   const changes = [
     { change: 'add', target: 'one', members: ['n1', 'n2', 'n3', 'n4'] },
     { change: 'remove', target: 'n2', members: ['n1', 'n3'] },
@@ -46,8 +46,8 @@ describe('sim: changes of the members', () => {
     { change: 'replace', target: 'all', members: ['n4', 'n5', 'n6'] },
   ];
   for (const { change, target, members } of changes) {
-    it(`${change} ${target}: the cluster has other members, and all of them serve`, async () => {
-      const run = await play([{ fault: { kind: 'membership', change }, target }]);
+    it(`${change} ${target}: the configuration changes and every member serves clients`, async () => {
+      const run = await runSchedule([{ fault: { kind: 'membership', change }, target }]);
       assert.deepEqual(run.faults[0]?.outcome, { kind: 'installed' });
       assert.deepEqual(run.cluster.world.nodes.toSorted(), members);
       for (const node of members) assert.deepEqual(membersOf(run.cluster, node), members);
@@ -56,20 +56,20 @@ describe('sim: changes of the members', () => {
     });
   }
 
-  it('go on without a leader that is cut off, which learns of it when it is back', async () => {
+  it('complete while the replaced leader is isolated', async () => {
     const fault = { kind: 'membership', change: 'replace', cutOff: true };
-    const run = await play([{ fault, target: 'leader' }]);
+    const run = await runSchedule([{ fault, target: 'leader' }]);
     const [{ leader = '', outcome } = {}] = run.faults;
     assert.deepEqual(outcome, { kind: 'installed' });
     assert.ok(!run.cluster.world.nodes.includes(leader));
     assert.deepEqual(serving(run), run.cluster.world.nodes.toSorted());
   });
 
-  it('go on when the leader dies between appending and committing them', async () => {
+  it('complete if the leader crashes between append and commit', async () => {
     const configured: { ev: string; timeNs: number; node: string }[] = [];
     const crashes: { timeNs: number; node: string }[] = [];
     const fault = { kind: 'membership', change: 'replace', crash: true };
-    const run = await play([{ fault, target: 'leader' }], {
+    const run = await runSchedule([{ fault, target: 'leader' }], {
       observe: (event) => {
         if (event.ev === 'configAppended') configured.push(event);
       },
@@ -89,20 +89,20 @@ describe('sim: changes of the members', () => {
   });
 
   it('overlap with a leadership transfer to the node that joins', async () => {
-    const asked = [];
+    const transfers = [];
     const fault = { kind: 'membership', change: 'add', transfer: true };
     const schedule = [{ at: 1500, for: 1500, fault, target: 'leader' }];
     const about = { system: 'paxos', nodes: 3, clients: 3, rate: 20, time: 5, world: 'sim' };
     const { faults } = await simulate(buildSpec({ ...about, schedule }, 3), {
-      observe: (event) => event.ev === 'handOverSent' && asked.push(event),
+      observe: (event) => event.ev === 'handOverSent' && transfers.push(event),
     });
     assert.partialDeepStrictEqual(faults[0].detail, { joined: 'n4', transfer: 'confirmed' });
-    assert.equal(asked[0].to, 'n4');
-    assert.ok(asked[0].timeNs < faults[0].startNs, 'asked only after the change was confirmed');
+    assert.equal(transfers[0].to, 'n4');
+    assert.ok(transfers[0].timeNs < faults[0].startNs, 'asked only after the change was confirmed');
   });
 
-  it('are aborted when nobody confirms them, and the members stay', async () => {
-    const run = await play([
+  it('are aborted if unconfirmed, leaving the configuration unchanged', async () => {
+    const run = await runSchedule([
       { fault: { kind: 'kill' }, target: 'n1,n2', at: 300, for: 9000 },
       { fault: { kind: 'membership' }, target: 'n1', at: 600 },
     ]);
@@ -113,14 +113,14 @@ describe('sim: changes of the members', () => {
     assert.deepEqual(serving(run), ['n1', 'n2', 'n3']);
   });
 
-  it('leave a majority of members with a sound disk, whichever of the two faults comes first', async () => {
+  it('preserve a majority of intact disks when combined with corruption, in either order', async () => {
     const damage = { fault: { kind: 'damage' }, target: 'n2' };
     const remove = { fault: { kind: 'membership', change: 'remove' }, target: 'n1' };
     for (const [first, second] of [
       [damage, remove],
       [remove, damage],
     ] as const) {
-      const run = await play([
+      const run = await runSchedule([
         { ...first, at: 600, for: 100 },
         { ...second, at: 2000 },
       ]);
@@ -132,7 +132,7 @@ describe('sim: changes of the members', () => {
     }
   });
 
-  it('are no fault where the members are fixed', async () => {
+  it('are skipped for an algorithm with fixed membership', async () => {
     const fault = { kind: 'membership', change: 'add' };
     const schedule = [{ at: 500, for: 500, fault, target: 'one' }];
     const spec = buildSpec({ system: 'pbft', world: 'sim', time: 2, schedule }, 3);
@@ -142,18 +142,18 @@ describe('sim: changes of the members', () => {
     assert.deepEqual(run.brokenNodes, []);
   });
 
-  it('are aimed at the members in force', async () => {
-    const run = await play([
+  it('make later faults target the current configuration', async () => {
+    const run = await runSchedule([
       { fault: { kind: 'membership' }, target: 'all' },
       { fault: { kind: 'kill' }, target: 'all', at: 3500, for: 300 },
     ]);
     assert.deepEqual(run.faults[1]?.resolved, ['n4', 'n5', 'n6']);
   });
 
-  it('the same seed is the same run, watched or not', async () => {
+  it('are deterministic, with or without observers', async () => {
     const entries = [{ fault: { kind: 'membership' }, target: 'all' }];
-    const first = await play(entries, { hash: true });
-    const again = await play(entries, {
+    const first = await runSchedule(entries, { hash: true });
+    const again = await runSchedule(entries, {
       hash: true,
       observe: () => undefined,
       onSamples: () => undefined,
@@ -162,18 +162,18 @@ describe('sim: changes of the members', () => {
   });
 });
 
-describe('sim: hand-over of the lead', () => {
-  it('goes to whom the fault is aimed at', async () => {
-    const run = await play([{ fault: { kind: 'transfer' }, target: 'follower' }]);
+describe('sim: leadership transfer', () => {
+  it("makes the fault's target the leader", async () => {
+    const run = await runSchedule([{ fault: { kind: 'transfer' }, target: 'follower' }]);
     const [{ outcome, resolved, leader, detail } = {}] = run.faults;
     assert.deepEqual(outcome, { kind: 'installed' });
     assert.deepEqual(detail, { from: leader, to: resolved?.[0] });
     assert.deepEqual(await run.cluster.world.leaders(), resolved);
   });
 
-  it('happens again and again', async () => {
+  it('repeats with everyMs', async () => {
     let elections = 0;
-    await play([{ fault: { kind: 'transfer', everyMs: 200 }, target: 'leader' }], {
+    await runSchedule([{ fault: { kind: 'transfer', everyMs: 200 }, target: 'leader' }], {
       observe: ({ ev }) => {
         if (ev === 'becomeLeader') elections += 1;
       },
@@ -183,9 +183,9 @@ describe('sim: hand-over of the lead', () => {
 });
 
 describe('sim: upgrades', () => {
-  it('restart nodes one by one with other options, which they keep', async () => {
+  it('restart the nodes one by one with new options, which persist', async () => {
     const fault = { kind: 'upgrade', options: { preVote: false } };
-    const run = await play([{ fault, target: 'all' }]);
+    const run = await runSchedule([{ fault, target: 'all' }]);
     const nodes = ['n1', 'n2', 'n3'];
     for (const node of nodes) {
       assert.equal(run.cluster.node(node).program.options['preVote'], false);
@@ -194,9 +194,9 @@ describe('sim: upgrades', () => {
     assert.deepEqual(serving(run), nodes);
   });
 
-  it('go back to the first options the second time', async () => {
+  it('revert to the original options on a second upgrade', async () => {
     const entry = { fault: { kind: 'upgrade' }, target: 'n1', for: 200 };
-    const runs = [await play([entry]), await play([entry, { ...entry, at: 2500 }])];
+    const runs = [await runSchedule([entry]), await runSchedule([entry, { ...entry, at: 2500 }])];
     assert.deepEqual(
       runs.map(({ cluster }) => cluster.node('n1').program.options['preVote']),
       [false, true],

@@ -9,7 +9,7 @@ import { storePageOf } from '#src/store/store-page';
 const broken: Failure = { by: 'checker', name: 'linearizable', explanation: 'key 7 is not' };
 
 describe('findings of a store', () => {
-  /** On the nth of December at noon. */
+  /** An entry that started at noon on the given day of December. */
   const entry = (day: number, tested: Partial<Tested>, more: Partial<Indexed> = {}): Indexed => {
     const { failures = [], ended = 1 } = tested;
     const passed = ended - failures.length;
@@ -37,7 +37,7 @@ describe('findings of a store', () => {
     return findings.map(({ state }) => state);
   };
 
-  it('are the same whatever the seed, the nodes and the values, and others in another system or by another rule', () => {
+  it('are fingerprinted by system and rule, ignoring the explanation', () => {
     const other = { ...broken, explanation: 'key 9 is not' };
     assert.equal(fingerprintOf('raft', broken), fingerprintOf('raft', other));
     assert.match(fingerprintOf('raft', broken), /^[0-9a-f]{8}$/);
@@ -48,15 +48,15 @@ describe('findings of a store', () => {
     );
   });
 
-  it('are new in their first night, known in later ones, and back after they were gone', () => {
+  it('are "new" on the first night, "known" afterwards and "back" after a regression', () => {
     assert.deepEqual(statesOf(entry(1, {}), entry(2, failed)), ['new']);
     assert.deepEqual(statesOf(entry(1, failed), entry(2, failed)), ['known']);
     assert.deepEqual(statesOf(entry(1, failed), entry(2, {}), entry(3, failed)), ['back']);
   });
 
-  it('are gone only when each test that showed them passed since, as often as it had run', () => {
+  it('are "gone" only once the failing test has passed as many runs as it originally had', () => {
     assert.deepEqual(statesOf(entry(1, failed), entry(2, {})), ['gone']);
-    // Another test ran, it ran without a verdict, and it ran too seldom.
+    // Still open after a different test, a run without a verdict, or too few runs.
     assert.deepEqual(statesOf(entry(1, failed), entry(2, { test: 'register, pause' })), ['open']);
     assert.deepEqual(
       statesOf(entry(1, failed), entry(2, { ended: 0 }), entry(2, { test: 'other' })),
@@ -69,7 +69,7 @@ describe('findings of a store', () => {
     ]);
   });
 
-  it('leave no good news where the latest night decided nothing', () => {
+  it('do not report success if the latest night was inconclusive', () => {
     const wordOf = (...entries: readonly Indexed[]): string => {
       const placement = { store: 'store', base: '', isServed: false };
       const data = storePageOf({ entries: entries.toReversed(), odd: [] }, placement);
@@ -88,7 +88,7 @@ describe('findings of a store', () => {
     assert.match(wordOf(), /^Nothing was tested\. No test in store/);
   });
 
-  it('of a hunt count once, though each has a file of its own', () => {
+  it("count a hunt's failure and its repro file once", () => {
     const repro = 'hunt/raft-6.repro.json';
     const hunted = { failures: [{ ...broken, repro }] };
     const own = entry(
@@ -100,7 +100,7 @@ describe('findings of a store', () => {
     assert.deepEqual([only?.system, only?.times, others.length], ['raft', 1, 0]);
   });
 
-  it('are told from results of older versions', async () => {
+  it('are derived from the results of older versions', async () => {
     const reasons = ['n1, n2 did not serve any client within 15 s after all faults were healed'];
     const stalled = await failureOf({ exitCode: 3, reasons, checkers: {} });
     assert.deepEqual([stalled?.by, stalled?.name], ['liveness', 'healed-cluster-serves']);
@@ -110,7 +110,7 @@ describe('findings of a store', () => {
     assert.equal(await failureOf({ exitCode: 2, reasons: ['too little'], checkers }), undefined);
   });
 
-  it('belong to nights from evening to evening', () => {
+  it('are grouped into nights that start at 18:00', () => {
     const at = (day: number, hour: number): string =>
       nightOf(new Date(2026, 11, day, hour).getTime());
     assert.deepEqual(

@@ -20,7 +20,7 @@ describe('isolation tables in a store', () => {
     writeFileSync(join(folder, 'report.html'), '');
   }
 
-  // The long witness puts the second verdict beyond the part that is read of other files.
+  // The long witness pushes the second verdict past the prefix that is read of other result files.
   const cells = { G0: { status: 'observed', witness: { explanation: 'x'.repeat(100_000) } } };
   const level = (name, valid) => ({ level: name, valid, reasons: ['why'], committed: 5, cells });
 

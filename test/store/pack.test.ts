@@ -13,7 +13,7 @@ describe('a packed run', () => {
   const at = (...names: string[]): string => join(folder, ...names);
   after(() => rmSync(folder, { recursive: true }));
 
-  /** A run that somebody made with files of their own. */
+  /** A run with a custom workload that spans two files. */
   function recorded(): string {
     mkdirSync(at('mine', 'parts'), { recursive: true });
     writeFileSync(at('mine', 'work.ts'), "import { a } from './parts/a.ts';\nexport default a;\n");
@@ -29,7 +29,7 @@ describe('a packed run', () => {
     return run;
   }
 
-  it('opens in another store with all its files, those of the user included', async () => {
+  it("unpacks into another store with all files, including the user's sources", async () => {
     const run = recorded();
     const { file, missing } = await packRun(run, at('bug.tgz'));
     assert.deepEqual(missing, []);
@@ -44,14 +44,14 @@ describe('a packed run', () => {
     assert.ok(existsSync(join(other, 'own', 'parts', 'a.ts')));
   });
 
-  it('says which files are gone', async () => {
+  it('reports missing source files', async () => {
     const run = recorded();
     rmSync(at('mine'), { recursive: true });
     const { missing } = await packRun(run, at('poor.tgz'));
     assert.deepEqual(missing, [at('mine', 'work.ts')]);
   });
 
-  it('is refused when it is something else, and leaves nothing behind', async () => {
+  it('is rejected for invalid input, leaving no partial archive', async () => {
     writeFileSync(at('text.tgz'), 'no archive');
     await assert.rejects(unpackRun(at('text.tgz'), at('empty')), BadInput);
     await assert.rejects(packRun(at('nowhere'), at('x.tgz')), BadInput);

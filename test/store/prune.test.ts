@@ -19,7 +19,7 @@ describe('a store', () => {
 
   const codes = { valid: 0, violation: 1, unknown: 2, 'not-recovered': 3 } as const;
 
-  /** A run that began so many days ago, of about a thousand bytes more than its test. */
+  /** Writes a run that started `daysAgo`, with about 1 kB of data besides its spec. */
   function run(daysAgo: number, verdict: StoredVerdict, name = 'raft-register'): string {
     const started = new Date(Date.now() - daysAgo * 86_400_000);
     const folder = createRunFolder(store, name, started);
@@ -33,7 +33,7 @@ describe('a store', () => {
     }
     return folder;
   }
-  const left = (rules: PruneRules, dryRun = false): string[] => {
+  const remainingAfter = (rules: PruneRules, dryRun = false): string[] => {
     const { removed, stayed } = prune(store, rules, dryRun);
     for (const { path } of removed) assert.equal(existsSync(path), dryRun, path);
     return stayed.map(({ path }) => path);
@@ -50,7 +50,7 @@ describe('a store', () => {
     assert.throws(() => storeEntries(join(store, 'nowhere')), BadInput);
   });
 
-  it('knows the repros of hunts', () => {
+  it('lists repro files', () => {
     const spec = buildSpec({ system: 'paxos' }, 1);
     const failure = { by: 'liveness', name: 'x', explanation: 'y' };
     writeFileSync(join(store, 'a.repro.json'), documentText({ kind: 'x', spec, failure }));
@@ -61,23 +61,23 @@ describe('a store', () => {
     );
   });
 
-  it('is pruned by age, number and verdict, and what either keeps stays', () => {
+  it('is pruned by age, count and verdict, keeping what any rule retains', () => {
     const [a, b, c, d] = [run(1, 'valid'), run(5, 'unknown'), run(9, 'valid'), run(20, 'valid')];
-    assert.deepEqual(left({ keepDays: 7 }, true), [a, b]);
-    assert.deepEqual(left({ keep: 3, keepDays: 7 }, true), [a, b, c]);
-    assert.deepEqual(left({ keep: 1, verdicts: ['valid'] }, true), [a, b]);
-    assert.deepEqual(left({ verdicts: ['unknown'] }, true), [a, c, d]);
-    assert.deepEqual(left({ keep: 1 }), [a]);
+    assert.deepEqual(remainingAfter({ keepDays: 7 }, true), [a, b]);
+    assert.deepEqual(remainingAfter({ keep: 3, keepDays: 7 }, true), [a, b, c]);
+    assert.deepEqual(remainingAfter({ keep: 1, verdicts: ['valid'] }, true), [a, b]);
+    assert.deepEqual(remainingAfter({ verdicts: ['unknown'] }, true), [a, c, d]);
+    assert.deepEqual(remainingAfter({ keep: 1 }), [a]);
   });
 
   it('is pruned by size, the oldest first', () => {
     const all = [run(1, 'valid'), run(2, 'valid'), run(3, 'valid')];
     const total = storeEntries(store).reduce((sum, { bytes }) => sum + bytes, 0);
-    assert.deepEqual(left({ maxBytes: total }), all);
-    assert.deepEqual(left({ maxBytes: total - 1 }), all.slice(0, 2));
+    assert.deepEqual(remainingAfter({ maxBytes: total }), all);
+    assert.deepEqual(remainingAfter({ maxBytes: total - 1 }), all.slice(0, 2));
   });
 
-  it('keeps the newest failure and what is being written, whatever the rules', () => {
+  it('always keeps the newest failure and runs in progress', () => {
     const [old, newest] = [run(30, 'violation'), run(20, 'not-recovered')];
     const running = run(10, 'unfinished');
     const dead = run(9, 'unfinished');
@@ -85,14 +85,14 @@ describe('a store', () => {
     for (const file of [runFiles.spec, runFiles.schedule, runFiles.history]) {
       utimesSync(join(dead, file), longAgo, longAgo);
     }
-    assert.deepEqual(left({ keep: 0, maxBytes: 0 }), [running, newest]);
+    assert.deepEqual(remainingAfter({ keep: 0, maxBytes: 0 }), [running, newest]);
     assert.ok(!existsSync(old));
   });
 
-  it('has a link to the newest run that is left', () => {
+  it('points the latest link at the newest remaining run', () => {
     const stays = run(2, 'violation');
     run(1, 'valid');
-    left({ keep: 0 });
+    remainingAfter({ keep: 0 });
     assert.equal(basename(readlinkSync(join(store, 'latest'))), basename(stays));
   });
 });

@@ -35,7 +35,7 @@ describe('the index of a store', () => {
   const listed = async (index: StoreIndex) =>
     (await index.read()).entries.map(({ path, verdict }) => [path.slice(14, 24), verdict]);
 
-  it('finds new, changed and removed runs when it is read again, and after a start', async () => {
+  it('picks up new, changed and removed runs on refresh and after a restart', async () => {
     const [first, second] = [run(1), run(2, 1)];
     const index = new StoreIndex(store);
     assert.deepEqual(await listed(index), [
@@ -58,20 +58,20 @@ describe('the index of a store', () => {
     for (let day = 1; day <= 9; day += 1) run(day);
     await new StoreIndex(store).read();
     const file = join(store, indexFile);
-    // What the index says is shown as long as the files are as they were.
+    // Marks the cached entries, which are reused while their files are unchanged.
     const { owner, entries } = JSON.parse(readFileSync(file, 'utf8'));
     for (const { entry } of entries) entry.workload = 'from the index';
     writeFileSync(file, JSON.stringify({ owner, entries }));
     run(4);
     const { entries: found } = await new StoreIndex(store).read();
-    const anew = found.filter(({ workload }) => workload === 'register');
+    const reread = found.filter(({ workload }) => workload === 'register');
     assert.deepEqual(
-      anew.map(({ path }) => path),
+      reread.map(({ path }) => path),
       ['raft-register/2026-12-04T01-00-00.000'],
     );
   });
 
-  it('names what is damaged, half-written, foreign or a link, and shows the rest', async () => {
+  it('flags corrupt, incomplete, unrelated and symlinked entries, and lists the rest', async () => {
     truncateSync(join(run(1), 'results.json'), 30);
     const odder = '{"exitCode": 1, "checkers": {"x": {"valid": false, "anomalies": 5}}}';
     writeFileSync(join(run(7), 'results.json'), odder);
@@ -102,7 +102,7 @@ describe('the index of a store', () => {
     assert.doesNotMatch(JSON.stringify({ entries, odd }), /secret/);
   });
 
-  it('is made anew where its file is damaged or came with another store, and refuses what is no folder', async () => {
+  it('is rebuilt if corrupt or from another store, and rejects a missing directory', async () => {
     run(1);
     const file = join(store, indexFile);
     await new StoreIndex(store).read();

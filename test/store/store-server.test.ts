@@ -20,7 +20,7 @@ import { writeRun } from './support.ts';
 const path = 'raft-register/2026-12-01T01-00-00.000';
 const report = `/store/${path}/report.html`;
 
-describe('a store that is served', () => {
+describe('the store server', () => {
   let outside = '';
   let store = '';
   let server: StoreServer;
@@ -41,39 +41,39 @@ describe('a store that is served', () => {
     rmSync(outside, { recursive: true });
   });
 
-  /** The path goes as it is: `fetch` would take `..` out of it. */
-  const ask = (
+  /** Sends the path verbatim; `fetch` would normalize `..` away. */
+  const send = (
     target: string,
     headers: Readonly<Record<string, string>> = {},
     method = 'GET',
   ): Promise<{ status: number; text: string; headers: Readonly<Record<string, unknown>> }> =>
     new Promise((done, failed) => {
       const { port } = new URL(server.url);
-      const asked = request(
+      const outgoing = request(
         { host: '127.0.0.1', port, path: target, headers, method },
-        (answer) => {
+        (response) => {
           let text = '';
-          answer.setEncoding('utf8').on('data', (piece) => {
-            text += piece;
+          response.setEncoding('utf8').on('data', (chunk) => {
+            text += chunk;
           });
-          answer.on('end', () =>
-            done({ status: answer.statusCode ?? 0, text, headers: answer.headers }),
+          response.on('end', () =>
+            done({ status: response.statusCode ?? 0, text, headers: response.headers }),
           );
         },
       );
-      asked.on('error', failed).end();
+      outgoing.on('error', failed).end();
     });
 
-  it('gives its page and the reports of its entries', async () => {
-    assert.match((await ask('/')).text, /Nothing failed\./);
-    const answer = await ask(report);
-    assert.deepEqual([answer.status, /a report/.test(answer.text)], [200, true]);
-    // A page from somebody else is no part of this site.
-    assert.match(String(answer.headers['content-security-policy']), /^sandbox allow-scripts/);
-    assert.equal((await ask(`/store/${path}/own.html`)).status, 200);
+  it('serves the index page and the reports', async () => {
+    assert.match((await send('/')).text, /Nothing failed\./);
+    const response = await send(report);
+    assert.deepEqual([response.status, /a report/.test(response.text)], [200, true]);
+    // Reports may be untrusted, so they are sandboxed from this origin.
+    assert.match(String(response.headers['content-security-policy']), /^sandbox allow-scripts/);
+    assert.equal((await send(`/store/${path}/own.html`)).status, 200);
   });
 
-  it('gives nothing else, by whatever path', async () => {
+  it('returns 404 for other files, path traversal and escaping symlinks', async () => {
     const up = ['..', '%2e%2e', '%2E.', '..%2f..', '..%5c..', '.%00.'];
     const targets = [
       ...up.flatMap((part) => [
@@ -94,24 +94,24 @@ describe('a store that is served', () => {
       '*',
     ];
     for (const target of targets) {
-      const { status, text } = await ask(target);
+      const { status, text } = await send(target);
       assert.equal(status, 404, target);
       assert.doesNotMatch(text, /secret/, target);
     }
     assert.equal(plainPath('a/b%20c.html'), 'a/b c.html');
   });
 
-  it('answers no other site, and writes for nobody', async () => {
+  it('rejects foreign hosts, cross-site requests and POST', async () => {
     const port = new URL(server.url).port;
     for (const host of ['evil.example', `evil.example:${port}`, '127.0.0.1.evil.example']) {
-      assert.equal((await ask('/', { host })).status, 403, host);
+      assert.equal((await send('/', { host })).status, 403, host);
     }
-    // Through a tunnel it has another port.
-    assert.equal((await ask('/', { host: 'localhost:1234' })).status, 200);
-    assert.equal((await ask('/', {}, 'POST')).status, 405);
+    // The port differs behind a tunnel.
+    assert.equal((await send('/', { host: 'localhost:1234' })).status, 200);
+    assert.equal((await send('/', {}, 'POST')).status, 405);
     const compare = `/compare?run=${path}&run=${path}`;
-    assert.equal((await ask(compare, { 'sec-fetch-site': 'cross-site' })).status, 403);
-    const { headers } = await ask('/');
+    assert.equal((await send(compare, { 'sec-fetch-site': 'cross-site' })).status, 403);
+    const { headers } = await send('/');
     assert.equal(headers['access-control-allow-origin'], undefined);
     assert.equal(headers['cross-origin-resource-policy'], 'same-origin');
     assert.match(String(headers['content-security-policy']), /frame-ancestors 'none'/);
@@ -125,7 +125,7 @@ describe('a store that is served', () => {
     );
   });
 
-  it('is exported with its reports, as many as may be, and over nothing but an earlier export', async () => {
+  it('exports reports up to a size limit, and overwrites only an earlier export', async () => {
     const index = new StoreIndex(store);
     const folder = join(outside, 'public');
     const options = { store: 'store', folder, maxBytes: 1e6 };
@@ -135,7 +135,7 @@ describe('a store that is served', () => {
     assert.match(readFileSync(copy, 'utf8'), /a report/);
     const less = await exportStore(index, { ...options, maxBytes: 10 });
     assert.deepEqual([less.copied, less.left, existsSync(copy)], [0, 1, false]);
-    // The store lies below the page, which leads there.
+    // The store is inside the export folder, so reports are linked instead of copied.
     const beside = await exportStore(index, { ...options, folder: outside });
     assert.deepEqual([beside.copied, existsSync(join(outside, 'dissent-reports'))], [0, false]);
     writeFileSync(join(folder, 'index.html'), 'my own page');

@@ -1,4 +1,4 @@
-/** Runs as they lie in a store, made up. */
+/** Writes synthetic runs into a store. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { documentText } from '#packages/core/format';
 import { runFiles } from '#src/run/folder/run-files';
 
 export interface MadeRun {
-  /** Below the store. */
+  /** Relative to the store. */
   readonly path: string;
   /** ISO 8601. */
   readonly startedAt: string;
@@ -16,7 +16,7 @@ export interface MadeRun {
   readonly workload?: string;
 }
 
-/** Gives the run's folder. */
+/** Returns the run's folder. */
 export function writeRun(store: string, run: MadeRun): string {
   const { path, startedAt, system = 'raft', exitCode = 0, rule = 'linearizable' } = run;
   const { workload = 'register' } = run;

@@ -1,4 +1,4 @@
-/** Signals to a container reach what runs inside, and an engine that does not answer proves nothing. */
+/** Signals reach the process inside a container. A failing engine confirms no state. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -40,7 +40,7 @@ describe('a node in a container', function () {
     return /\) (\S)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1];
   };
 
-  it('is paused and goes on', async () => {
+  it('can be paused and resumed', async () => {
     node.signal('SIGSTOP');
     assert.ok(await node.isSeen('stopped', 5000));
     assert.equal(stateInside(), 'T');
@@ -49,7 +49,7 @@ describe('a node in a container', function () {
     assert.notEqual(stateInside(), 'T');
   });
 
-  it('is not seen paused by an engine that does not answer', async () => {
+  it('is not reported as paused or stopped if the engine fails', async () => {
     const ended = new Promise<never>(() => undefined);
     const silent = inContainer({ ...client, ended }, { engine: ['false'], name: 'one' });
     silent.signal('SIGSTOP');
@@ -57,7 +57,7 @@ describe('a node in a container', function () {
     assert.equal(await silent.isEmpty(50), false);
   });
 
-  it('has ended when what runs inside has', async () => {
+  it('exits when the process inside exits', async () => {
     node.signal('SIGKILL');
     assert.deepEqual(await node.ended, { code: 137, signal: null });
     assert.deepEqual(readdirSync(state), []);

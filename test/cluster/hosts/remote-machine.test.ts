@@ -1,4 +1,4 @@
-/** A host as a machine. What stands for ssh here starts the other side on this machine. */
+/** `RemoteMachine`, with a fake ssh that runs the remote side locally. */
 
 import assert from 'node:assert/strict';
 import {
@@ -18,7 +18,7 @@ import { eventually, isAlive } from '#packages/process-clock/proc';
 import { connectHosts, type RemoteMachine } from '#src/cluster/hosts/remote-machine';
 import { skip } from '#test/support/skip';
 
-describe('a host', function () {
+describe('a remote host', function () {
   this.timeout(60_000);
   const folder = mkdtempSync(join(tmpdir(), 'dissent-test-'));
   const at = (...names: readonly string[]): string => join(folder, ...names);
@@ -54,7 +54,7 @@ describe('a host', function () {
     rmSync(folder, { recursive: true });
   });
 
-  it('has the folder of a program as it is there, or a copy of what is named', async () => {
+  it("uses a program's directory in place, or uploads the listed files", async () => {
     assert.equal(await host.home(at('own')), at('own'));
     const copy = await host.home(at('own'), ['server', 'lib', 'lib/text']);
     assert.notEqual(copy, at('own'));
@@ -62,11 +62,11 @@ describe('a host', function () {
     assert.deepEqual(readdirSync(join(copy, 'lib')), ['empty', 'text']);
     assert.equal(readFileSync(join(copy, '../own/lib/empty'), 'utf8'), '');
     await assert.rejects(host.home(at('own'), ['none']), BadInput);
-    // The run's own folder is in there.
+    // The parent directory contains the run folder.
     await assert.rejects(host.home(at('own'), ['..']), /holds the results of runs too/);
   });
 
-  it('says what it lacks', async () => {
+  it('reports missing programs and files', async () => {
     const cwd = await host.home(at('own'), []);
     const missing = (file: string, ...files: string[]) =>
       host.missing({ file, args: [], cwd }, files);
@@ -79,7 +79,7 @@ describe('a host', function () {
     assert.deepEqual(await missing('no-such'), ['far: no such program on the PATH: no-such']);
   });
 
-  it('passes signals on to what runs in a container', async function () {
+  it('forwards signals into a container', async function () {
     if (process.platform !== 'linux') return skip(this, 'needs Linux');
     const docker = join(import.meta.dirname, '../container/docker');
     const command = {
@@ -97,7 +97,7 @@ describe('a host', function () {
     await running.ended;
   });
 
-  it('runs a program, brings its files, and keeps nothing when the connection is gone', async () => {
+  it('runs a program, downloads its files and cleans up on disconnect', async () => {
     const cwd = await host.home(at('own'), ['server', 'lib']);
     const said = at('run/nodes/n1/data/said');
     await host.makeFolder(at('run/nodes/n1/data'));

@@ -1,4 +1,4 @@
-/** Links of programs that answer on the connections of others: what is cut, and what goes on. */
+/** Directed link faults for programs that respond on connections that their peers opened. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -13,7 +13,7 @@ const links = [
   { from: 'b', to: 'a' },
 ];
 
-/** A proxy in memory. Locked, it answers nothing any more until it is renewed. */
+/** An in-memory proxy. Once deadlocked, it fails every call until it is recreated. */
 class FakeProxy implements LineProxy {
   enabled = true;
   toxics: readonly ToxicState[] = [];
@@ -44,7 +44,7 @@ class FakeProxy implements LineProxy {
     this.renewals += 1;
     this.isLocked = false;
     this.locksOnRemoval = false;
-    // As a server does it: first there is a proxy that does nothing yet.
+    // As on a real server, the new proxy exists briefly before it is configured.
     this.enabled = false;
     this.toxics = [];
     await this.#turn();
@@ -58,14 +58,14 @@ class FakeProxy implements LineProxy {
     return [...(this.enabled ? [] : ['disabled']), ...toxics].sort();
   }
   async #turn(): Promise<void> {
-    // Not all alike: answers to both directions overtake each other.
+    // Varying delays reorder the responses for the two directions.
     this.#turns += 1;
     await new Promise((resolve) => setTimeout(resolve, (this.#turns * 7) % 5));
     if (this.isLocked) throw new HarnessFailure('no answer');
   }
 }
 
-describe('links both ways', () => {
+describe('links over bidirectional connections', () => {
   const setUp = () => {
     const [ab, ba] = [new FakeProxy(), new FakeProxy()];
     const proxies = new Map([
@@ -76,7 +76,7 @@ describe('links both ways', () => {
   };
   const cut = (style: 'hold' | 'drop' | 'refuse') => ({ kind: 'cut', style }) as const;
 
-  it('hold back what the first sends, on either connection, and nothing else', async () => {
+  it("hold only the source's traffic, on both connections", async () => {
     const { ab, ba, lines } = setUp();
     const seen = await lines.want('one', ['a->b'], cut('hold'));
     assert.deepEqual([ab.words, ba.words], [['upstream bandwidth'], ['downstream bandwidth']]);
@@ -87,7 +87,7 @@ describe('links both ways', () => {
     assert.deepEqual([ab.words, ba.words], [[], []]);
   });
 
-  it('refuse what the first dials, and lose what it answers', async () => {
+  it("refuse the source's connections and drop its responses", async () => {
     const { ab, ba, lines } = setUp();
     await lines.want('one', ['a->b'], cut('refuse'));
     assert.deepEqual([ab.words, ba.words], [['disabled'], ['downstream timeout']]);
@@ -95,7 +95,7 @@ describe('links both ways', () => {
     assert.deepEqual([ab.words, ba.words], [[], []]);
   });
 
-  it('are cut while anybody wants it, in each direction for itself', async () => {
+  it('stay blocked while any fault owns them, independently per direction', async () => {
     const { ab, ba, lines } = setUp();
     await Promise.all([
       lines.want('one', ['a->b', 'b->a'], cut('hold')),
@@ -111,14 +111,14 @@ describe('links both ways', () => {
     assert.deepEqual([ab.words, ba.words], [[], []]);
   });
 
-  it('are reset whoever dialled', async () => {
+  it('reset the connections opened by either side', async () => {
     const { ab, ba, lines } = setUp();
     const seen = await lines.reset(['a->b']);
     assert.deepEqual(Object.keys(seen).sort(), ['a->b', 'b->a']);
     assert.deepEqual([ab.words, ba.words], [[], []]);
   });
 
-  it('renew a proxy that is locked once, and keep what the other direction wants of it', async () => {
+  it("recreate a deadlocked proxy once, preserving the other direction's toxics", async () => {
     const { ab, ba, lines } = setUp();
     await lines.want('one', ['a->b', 'b->a'], cut('hold'));
     await lines.want('two', ['b->a'], { kind: 'quality', quality: { latencyMs: 5 } });
@@ -128,7 +128,7 @@ describe('links both ways', () => {
     assert.deepEqual([ab.renewals, ba.renewals], [1, 0]);
   });
 
-  it('on a real Toxiproxy are as they should be when both directions change at the same time', async () => {
+  it('heal completely after concurrent changes to both directions on upstream Toxiproxy', async () => {
     const act = fc.record({
       owner: fc.constantFrom('one', 'two', 'three'),
       names: fc.constantFrom(['a->b'], ['b->a'], ['a->b', 'b->a']),

@@ -8,17 +8,21 @@ import { type LineProxy, proxiedLines } from '#src/cluster/network/lines';
 import { linksOver } from '#src/cluster/network/links';
 import { passMs, stallMs } from '#src/cluster/network/stalls';
 
-/** A proxy in memory that writes down what it is told. `obeys: false` answers and does nothing. A fragile one never loses a toxic before one that holds bytes. */
+/**
+ * An in-memory proxy that logs its calls. With `obeys: false` it acknowledges and ignores them. A
+ * fragile one models upstream Toxiproxy: a toxic must not be removed while a later one in the chain
+ * holds bytes.
+ */
 function memoryProxy(isFragile: boolean) {
-  const told: string[] = [];
+  const calls: string[] = [];
   const state = {
     enabled: true,
     toxics: [] as LineState['toxics'][number][],
     obeys: true,
     isSilent: false,
   };
-  const tell = async (what: string, change: () => void) => {
-    told.push(what);
+  const record = async (what: string, change: () => void) => {
+    calls.push(what);
     await new Promise((resolve) => setImmediate(resolve));
     if (state.obeys) change();
   };
@@ -26,34 +30,34 @@ function memoryProxy(isFragile: boolean) {
   const proxy: LineProxy = {
     read: async () => ({ enabled: state.enabled, toxics: [...state.toxics] }),
     setEnabled: (enabled) =>
-      tell(enabled ? 'enable' : 'disable', () => {
+      record(enabled ? 'enable' : 'disable', () => {
         state.enabled = enabled;
       }),
     setToxic: (toxic) =>
-      tell(`+${toxic.name}`, () => {
+      record(`+${toxic.name}`, () => {
         const place = state.toxics.findIndex(({ name }) => name === toxic.name);
         if (place < 0) state.toxics = [...state.toxics, toxic];
         else state.toxics[place] = toxic;
       }),
     removeToxic: (name) =>
-      tell(`-${name}`, () => {
+      record(`-${name}`, () => {
         if (state.isSilent) throw new HarnessFailure('no answer');
         if (isFragile) {
           const after = state.toxics.slice(state.toxics.findIndex((one) => one.name === name) + 1);
           const holding = after.filter(({ toxic }) => toxic.kind !== 'timeout');
-          assert.deepEqual(holding, [], `the end of ${told.join(' ')}`);
+          assert.deepEqual(holding, [], `the end of ${calls.join(' ')}`);
         }
         state.toxics = without(name);
       }),
     renew: ({ enabled, toxics }) =>
-      tell('renew', () => {
+      record('renew', () => {
         Object.assign(state, { enabled, toxics: [...toxics], isSilent: false });
       }),
     isFragile,
   };
   const seen = () =>
     state.enabled ? state.toxics.map(({ name }) => name).join('+') || 'open' : 'refuse';
-  return { proxy, told, state, seen, text: () => stateText(state) };
+  return { proxy, calls, state, seen, text: () => stateText(state) };
 }
 
 const link = (name: string): Link => {
@@ -61,9 +65,9 @@ const link = (name: string): Link => {
   return { from, to };
 };
 
-const stage = (...names: readonly string[]) => stageOf(names, { isFragile: false });
+const setUp = (...names: readonly string[]) => setUpWith(names, { isFragile: false });
 
-function stageOf(names: readonly string[], { isFragile }: { readonly isFragile: boolean }) {
+function setUpWith(names: readonly string[], { isFragile }: { readonly isFragile: boolean }) {
   const proxies = new Map(names.map((name) => [name, memoryProxy(isFragile)]));
   const over = new Map([...proxies].map(([name, { proxy }]) => [name, proxy]));
   const lines = proxiedLines(over, ['upstream'], 1);
@@ -77,9 +81,9 @@ function stageOf(names: readonly string[], { isFragile }: { readonly isFragile: 
 }
 
 describe('links', () => {
-  it('are cut in the style that is asked for, and open again on heal', async () => {
+  it('are blocked in the requested style and reopen on heal', async () => {
     for (const style of ['hold', 'drop', 'refuse'] as const) {
-      const { links, seen } = stage('n1->n2', 'n2->n1');
+      const { links, seen } = setUp('n1->n2', 'n2->n1');
       await links.cut('a', [link('n1->n2')], style);
       assert.deepEqual(seen(), [style, 'open']);
       await links.heal('a');
@@ -88,8 +92,8 @@ describe('links', () => {
     }
   });
 
-  it('cut by several stay cut until the last one heals, the strongest style first', async () => {
-    const { links, seen } = stage('n1->n2');
+  it('apply the strongest style of overlapping faults until the last one heals', async () => {
+    const { links, seen } = setUp('n1->n2');
     const cut = (owner: string, style: CutStyle) => links.cut(owner, [link('n1->n2')], style);
     await cut('a', 'hold');
     await cut('b', 'refuse');
@@ -106,14 +110,14 @@ describe('links', () => {
   });
 
   it('let nothing through while one style replaces another', async () => {
-    const { links, at } = stage('n1->n2');
+    const { links, at } = setUp('n1->n2');
     await links.cut('a', [link('n1->n2')], 'hold');
     await links.cut('b', [link('n1->n2')], 'drop');
     await links.cut('c', [link('n1->n2')], 'refuse');
     await links.heal('c');
     await links.heal('b');
     await links.heal('a');
-    assert.deepEqual(at('n1->n2').told, [
+    assert.deepEqual(at('n1->n2').calls, [
       '+hold',
       '+drop',
       '-hold',
@@ -127,8 +131,8 @@ describe('links', () => {
     ]);
   });
 
-  it('that the server says it cut and did not are an error, and so are links that do not exist', async () => {
-    const { links, at } = stage('n1->n2');
+  it('throw if the proxy ignored a change or the link does not exist', async () => {
+    const { links, at } = setUp('n1->n2');
     at('n1->n2').state.obeys = false;
     await assert.rejects(
       links.cut('a', [link('n1->n2')], 'drop'),
@@ -137,8 +141,8 @@ describe('links', () => {
     await assert.rejects(links.cut('b', [link('n1->n9')], 'drop'), /no such link: n1->n9/);
   });
 
-  it('that could not be healed are healed by the next attempt', async () => {
-    const { links, at, seen } = stage('n1->n2');
+  it('can be healed again after a failed attempt', async () => {
+    const { links, at, seen } = setUp('n1->n2');
     await links.cut('a', [link('n1->n2')], 'refuse');
     at('n1->n2').state.obeys = false;
     await assert.rejects(links.heal('a'));
@@ -147,7 +151,7 @@ describe('links', () => {
     assert.deepEqual(seen(), ['open']);
   });
 
-  it('are what their owners want in the end, whatever the order and the overlap', async () => {
+  it('converge to the state of the active faults under any interleaving', async () => {
     const names = ['n1->n2', 'n2->n1', 'n1->n3'];
     const action = fc.record({
       owner: fc.constantFrom('a', 'b', 'c'),
@@ -161,10 +165,10 @@ describe('links', () => {
     });
     await fc.assert(
       fc.asyncProperty(fc.array(action, { maxLength: 12 }), async (actions) => {
-        const { links, seen } = stage(...names);
+        const { links, seen } = setUp(...names);
         const wanted = new Map<string, { links: readonly string[]; style: CutStyle }[]>();
-        // All at once: nobody waits for anybody.
-        const going = actions.map(({ owner, cut }) => {
+        // Start all actions concurrently.
+        const pending = actions.map(({ owner, cut }) => {
           if (cut === undefined) {
             wanted.delete(owner);
             return links.heal(owner);
@@ -172,7 +176,7 @@ describe('links', () => {
           wanted.set(owner, [...(wanted.get(owner) ?? []), cut]);
           return links.cut(owner, cut.links.map(link), cut.style);
         });
-        await Promise.all(going);
+        await Promise.all(pending);
         const expected = names.map((name) => {
           const styles = [...wanted.values()]
             .flat()
@@ -185,16 +189,16 @@ describe('links', () => {
     );
   });
 
-  it('say what was read back', async () => {
-    const { links } = stage('n1->n2');
+  it('return the state read back from the proxy', async () => {
+    const { links } = setUp('n1->n2');
     assert.deepEqual(await links.cut('a', [link('n1->n2')], 'hold'), {
       'n1->n2': 'bandwidth upstream rateKBps 0',
     });
     assert.deepEqual(await links.cut('b', [link('n1->n2')], 'refuse'), { 'n1->n2': 'disabled' });
   });
 
-  it('made worse by several are as bad as all of them together, and better as each heals', async () => {
-    const { links, at } = stage('n1->n2');
+  it('combine overlapping degradations, which heal independently', async () => {
+    const { links, at } = setUp('n1->n2');
     const degrade = (owner: string, quality: LinkQuality) =>
       links.degrade(owner, [link('n1->n2')], quality);
     const text = () => at('n1->n2').text();
@@ -220,25 +224,25 @@ describe('links', () => {
     assert.equal(text(), 'open');
   });
 
-  it('that lose messages stall now and then, and no longer when they are healed', async () => {
-    const { links, at } = stage('n1->n2');
+  it('emulate packet loss with intermittent stalls until healed', async () => {
+    const { links, at } = setUp('n1->n2');
     await links.degrade('a', [link('n1->n2')], { loss: 0.9 });
     assert.equal(at('n1->n2').seen(), 'stall');
-    const passed = () => at('n1->n2').told.includes('-stall');
+    const passed = () => at('n1->n2').calls.includes('-stall');
     for (let i = 0; i < 1000 && !passed(); i += 1) await new Promise((go) => setTimeout(go, 10));
     assert.ok(passed(), 'it never let anything through');
     await links.heal('a');
     assert.equal(at('n1->n2').seen(), 'open');
-    const { length } = at('n1->n2').told;
+    const { length } = at('n1->n2').calls;
     await new Promise((resolve) => setTimeout(resolve, 300));
-    assert.equal(at('n1->n2').told.length, length, 'it goes on after it was healed');
+    assert.equal(at('n1->n2').calls.length, length, 'it goes on after it was healed');
   });
 
-  it('stall as long as TCP would, and pass for longer the smaller the loss', () => {
+  it("stall for TCP's retransmission backoff, less often at lower loss rates", () => {
     const random = stream(1, 'loss');
     const mean = (draw: () => number) =>
       Array.from({ length: 4000 }, draw).reduce((sum, one) => sum + one, 0) / 4000;
-    // One message in five is lost: four of them pass on average, 50 ms each, plus the one that is always let through.
+    // At 20% loss, a mean of four messages pass plus one that always does, at 50 ms each.
     assert.ok(Math.abs(mean(() => passMs(0.2, random)) - 250) < 20);
     assert.ok(Math.abs(mean(() => passMs(0.5, random)) - 100) < 10);
     assert.ok(mean(() => stallMs(0.01, random)) < 215);
@@ -246,12 +250,12 @@ describe('links', () => {
     assert.ok(Array.from({ length: 500 }, () => stallMs(0.99, random)).every((ms) => ms <= 3200));
   });
 
-  it('are reset once and stay what they were', async () => {
-    const { links, at } = stage('n1->n2', 'n2->n1');
+  it('keep their toxics across a connection reset', async () => {
+    const { links, at } = setUp('n1->n2', 'n2->n1');
     await links.cut('a', [link('n2->n1')], 'refuse');
     await links.degrade('b', [link('n1->n2')], { latencyMs: 7 });
     const seen = await links.reset([link('n1->n2'), link('n2->n1')]);
-    assert.deepEqual(at('n1->n2').told.slice(1), [
+    assert.deepEqual(at('n1->n2').calls.slice(1), [
       '+reset',
       'disable',
       '-reset',
@@ -265,39 +269,39 @@ describe('links', () => {
     });
   });
 
-  it('about whose proxy the server is silent get a new one, in the state that is wanted', async () => {
-    const { links, at } = stage('n1->n2');
+  it('recreate an unresponsive proxy in the desired state', async () => {
+    const { links, at } = setUp('n1->n2');
     await links.cut('a', [link('n1->n2')], 'hold');
     await links.cut('b', [link('n1->n2')], 'drop');
     at('n1->n2').state.isSilent = true;
     await links.heal('b');
     assert.equal(at('n1->n2').seen(), 'hold');
-    assert.ok(at('n1->n2').told.includes('renew'));
+    assert.ok(at('n1->n2').calls.includes('renew'));
     await links.heal('a');
     assert.equal(at('n1->n2').seen(), 'open');
   });
 
-  describe('on a real Toxiproxy', () => {
-    const fragile = () => stageOf(['n1->n2'], { isFragile: true });
+  describe('on upstream Toxiproxy', () => {
+    const fragile = () => setUpWith(['n1->n2'], { isFragile: true });
 
-    it('lose nothing from before what holds bytes: they get a new proxy, as it should be', async () => {
+    it('recreate the proxy instead of removing a toxic ahead of one that holds bytes', async () => {
       const { links, at } = fragile();
       await links.degrade('a', [link('n1->n2')], { latencyMs: 7 });
       await links.cut('b', [link('n1->n2')], 'hold');
       await links.heal('a');
-      assert.deepEqual(at('n1->n2').told, ['+latency', '+hold', 'renew']);
+      assert.deepEqual(at('n1->n2').calls, ['+latency', '+hold', 'renew']);
       assert.equal(at('n1->n2').seen(), 'hold');
       await links.heal('b');
-      assert.deepEqual(at('n1->n2').told.slice(3), ['-hold']);
+      assert.deepEqual(at('n1->n2').calls.slice(3), ['-hold']);
     });
 
-    it('keep their connections where the last of them goes', async () => {
+    it('keep their connections when toxics are removed from the end of the chain', async () => {
       const { links, at } = fragile();
       await links.degrade('a', [link('n1->n2')], { latencyMs: 7, sliceBytes: 9 });
       await links.cut('b', [link('n1->n2')], 'hold');
       await links.heal('b');
       await links.heal('a');
-      assert.deepEqual(at('n1->n2').told, [
+      assert.deepEqual(at('n1->n2').calls, [
         '+latency',
         '+slicer',
         '+hold',
@@ -307,18 +311,18 @@ describe('links', () => {
       ]);
     });
 
-    it('get a new proxy where connections break anyway', async () => {
+    it('recreate the proxy if connections would break anyway', async () => {
       const { links, at } = fragile();
       await links.cut('a', [link('n1->n2')], 'drop');
       await links.heal('a');
-      assert.deepEqual(at('n1->n2').told, ['+drop', 'renew']);
+      assert.deepEqual(at('n1->n2').calls, ['+drop', 'renew']);
       await links.degrade('a', [link('n1->n2')], { latencyMs: 7 });
       await links.cut('b', [link('n1->n2')], 'refuse');
-      assert.deepEqual(at('n1->n2').told.slice(2), ['+latency', 'renew']);
+      assert.deepEqual(at('n1->n2').calls.slice(2), ['+latency', 'renew']);
       assert.equal(at('n1->n2').seen(), 'refuse');
     });
 
-    it('never have a toxic removed before one that holds bytes, whatever overlaps', async () => {
+    it('never remove a toxic ahead of one that holds bytes, under any overlap', async () => {
       const act = fc.record({
         owner: fc.constantFrom('a', 'b', 'c'),
         what: fc.constantFrom('hold', 'drop', 'refuse', 'latency', 'slices', 'rate', 'heal'),
@@ -342,14 +346,14 @@ describe('links', () => {
     });
   });
 
-  it('that are TCP cannot repeat or reorder messages', async () => {
-    const { links } = stage('n1->n2');
+  it('cannot duplicate or reorder messages over TCP', async () => {
+    const { links } = setUp('n1->n2');
     for (const quality of [{ duplicates: 0.1 }, { reordered: 0.1 }]) {
       await assert.rejects(links.degrade('a', [link('n1->n2')], quality), { name: 'Unavailable' });
     }
   });
 
-  it('to clients are cut both ways, each toxic under a name of its own', () => {
+  it('block client traffic in both directions, with distinct toxic names', () => {
     const { toxics } = wantedState([{ kind: 'cut', style: 'drop' }], false, [
       'upstream',
       'downstream',

@@ -1,4 +1,7 @@
-/** Cuts of packets between hosts: each host is told all that it is to block, and a cut that does not hold is an error. */
+/**
+ * Packet-filter partitions: each host receives its full block list, and a partition that leaks is
+ * an error.
+ */
 
 import assert from 'node:assert/strict';
 import { Unavailable } from '#nemesis/world/world';
@@ -10,16 +13,16 @@ import {
 } from '#src/cluster/network/packet-links';
 
 interface Behaviour {
-  /** Of host h1, h2, ... */
+  /** The addresses of host h1, h2, ... */
   readonly addresses?: (host: string) => readonly string[];
   readonly harness?: string;
-  /** What is blocked lets packets through all the same. */
+  /** Whether blocked packets still get through. */
   readonly isLeaky?: boolean;
 }
 
 const addressOf = (host: string): string => `10.0.0.${host.slice(1)}`;
 
-/** Three hosts that know who blocks whom. All of them have the address of a bridge to their containers. */
+/** Three fake hosts with block lists. All share the same container bridge address. */
 function network({ addresses, harness = '10.0.0.254', isLeaky = false }: Behaviour = {}) {
   const blocked = new Map<string, readonly Blocked[]>();
   const own = addresses ?? ((host: string) => [addressOf(host), '172.17.0.1']);
@@ -47,8 +50,8 @@ function network({ addresses, harness = '10.0.0.254', isLeaky = false }: Behavio
 const blocks = (isRefused: boolean, ...hosts: readonly string[]): readonly Blocked[] =>
   hosts.map((host) => ({ addresses: [addressOf(host)], isRefused }));
 
-describe('links of packets', () => {
-  it('are cut where packets arrive, for as long as anybody wants it', async () => {
+describe('packet-filter links', () => {
+  it('are blocked at the receiver while any fault owns them', async () => {
     const { nodes, blocked } = network();
     const links = await packetLinks(nodes);
     await links.cut('a', [{ from: 'n1', to: 'n2' }], 'hold');
@@ -68,14 +71,14 @@ describe('links of packets', () => {
     assert.deepEqual(blocked.get('h2'), []);
   });
 
-  it('refuse a cut that does not hold, and what they cannot do', async () => {
+  it('reject a partition that leaks, and unsupported faults', async () => {
     const links = await packetLinks(network({ isLeaky: true }).nodes);
     const cut = links.cut('a', [{ from: 'n1', to: 'n2' }], 'hold');
     await assert.rejects(cut, /n1 still reaches the host of n2/);
     await assert.rejects(links.degrade('b', [], { latencyMs: 1 }), Unavailable);
   });
 
-  it('need hosts whose packets can be told from all others', async () => {
+  it('require a separate host for each node and for the harness', async () => {
     const same = network({ addresses: (host) => [addressOf(host === 'h3' ? 'h1' : host)] });
     await assert.rejects(packetLinks(same.nodes), /h1 has more than one node/);
     const here = network({ harness: addressOf('h2') });

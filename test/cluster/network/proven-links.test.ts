@@ -1,4 +1,4 @@
-/** A fault on links that nobody uses is no fault: it is refused, with the reason. */
+/** A fault on unused links has no effect, so it is rejected with the reason. */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -14,9 +14,9 @@ import { type Evidence, provenLinks, unusedLinks } from '#src/cluster/network/pr
 import { skip } from '#test/support/skip';
 
 const link: Link = { from: 'n1', to: 'n2' };
-const around: DirectConnection = { ...link, port: 4711 };
+const bypass: DirectConnection = { ...link, port: 4711 };
 
-/** Links that do as they are told, and a log of it. */
+/** Fake links that log their calls. */
 function links() {
   const done: string[] = [];
   const act = (what: string) => async () => void done.push(what);
@@ -40,8 +40,8 @@ const evidence = (bytes: number | undefined, direct: DirectConnection[] = []): E
   direct: async () => direct,
 });
 
-describe('links that prove themselves', () => {
-  it('are cut when something had passed them', async () => {
+describe('links with traffic evidence', () => {
+  it('accept a partition if they have carried traffic', async () => {
     const { world, done } = links();
     const proven = provenLinks(world, evidence(1));
     await proven.cut('a', [link, { from: 'n2', to: 'n3' }], 'hold');
@@ -49,12 +49,12 @@ describe('links that prove themselves', () => {
     assert.deepEqual(done, ['cut', 'heal']);
   });
 
-  it('refuse a fault when nothing can show whether they are used', async () => {
+  it('reject a fault if traffic cannot be measured', async () => {
     const proven = provenLinks(links().world, evidence(undefined));
     await assert.rejects(proven.cut('a', [link], 'hold'), /no evidence that the nodes use/);
   });
 
-  it('refuse a fault where nothing had ever passed', async () => {
+  it('reject a fault if they never carried traffic', async () => {
     const { world, done } = links();
     const proven = provenLinks(world, evidence(0));
     await assert.rejects(proven.cut('a', [link], 'hold'), /no traffic has passed n1->n2/);
@@ -63,9 +63,9 @@ describe('links that prove themselves', () => {
     assert.deepEqual(done, ['cut', 'degrade', 'heal']);
   });
 
-  it('refuse a fault that nodes walk around, then or later', async () => {
+  it('reject a fault if nodes bypass the proxies at injection or at healing', async () => {
     const { world, done } = links();
-    const direct = [around];
+    const direct = [bypass];
     const used = new Map(['n1->n2', 'n2->n1', 'n2->n3'].map((name) => [name, 1]));
     const proven = provenLinks(world, { ...evidence(1, direct), carried: async () => used });
     await assert.rejects(
@@ -76,7 +76,7 @@ describe('links that prove themselves', () => {
     await proven.heal('b');
     direct.length = 0;
     await proven.cut('c', [{ from: 'n2', to: 'n1' }], 'hold');
-    direct.push(around);
+    direct.push(bypass);
     await assert.rejects(
       proven.heal('c'),
       /during the fault, n1 is connected directly to port 4711 of n2/,
@@ -88,7 +88,7 @@ describe('links that prove themselves', () => {
     const why = (found: Evidence) => unusedLinks(['n1', 'n2', 'n3'], found);
     assert.match((await why(evidence(7))) ?? '', /the links of n3, in or out/);
     assert.match(
-      (await why(evidence(7, [around]))) ?? '',
+      (await why(evidence(7, [bypass]))) ?? '',
       /bypasses the proxies.*--network namespaces/,
     );
     assert.match((await why(evidence(undefined))) ?? '', /no evidence/);
@@ -99,7 +99,7 @@ const server = `const s = require('net').createServer(() => {}); s.listen(0, '12
 const client = (port: string) =>
   `require('net').connect(${port}, '127.0.0.1', () => console.log('connected'))`;
 
-/** Of process groups of this machine, by node. */
+/** The sockets of each node's local process group. */
 const socketsHere = (groups: Readonly<Record<string, number>>): Map<string, NodeSockets> => {
   const found = socketsOf(Object.values(groups));
   return new Map(
@@ -110,8 +110,8 @@ const socketsHere = (groups: Readonly<Record<string, number>>): Map<string, Node
   );
 };
 
-describe('connections past the proxies', () => {
-  it('are known between machines by either end, and not mixed up with those of another one', () => {
+describe('connections that bypass the proxies', () => {
+  it('are detected across hosts from either endpoint, without confusing loopback addresses', () => {
     const dialled = { local: '10.0.0.1:40000', remote: '10.0.0.2:7000' };
     const own = { local: '127.0.0.1:40001', remote: '127.0.0.1:8000' };
     const back = { local: own.remote, remote: own.local };
@@ -129,7 +129,7 @@ describe('connections past the proxies', () => {
         ]),
       );
     assert.deepEqual(found(at('10.0.0.2', '0.0.0.0:7000')), [{ ...link, port: 7000 }]);
-    // It has another address there.
+    // n2 is known by a different address from the one that n1 dialled.
     const far = { local: dialled.remote, remote: dialled.local };
     assert.deepEqual(found(at('10.9.9.2', '0.0.0.0:7000', far)), [{ ...link, port: 7000 }]);
     assert.deepEqual(found(at('10.0.0.2', '127.0.0.1:8000', back)), []);

@@ -11,20 +11,20 @@ const plans = ['a', 'b'].map((name, i) => ({
   upstream: address(8000 + i),
 }));
 
-/** A server that fails these times in a row, with these errors, at creating `b`. */
+/** A fake server that fails successive attempts to create `b` with these errors. */
 function server(errors: readonly Error[]) {
   const left = [...errors];
-  const asked: string[] = [];
-  const never = () => Promise.reject(new Error('not asked for here'));
+  const calls: string[] = [];
+  const never = () => Promise.reject(new Error('unexpected call'));
   const proxies: Proxies = {
     url: 'http://127.0.0.1:1',
     create: async (name, upstream, listen = address(0), enabled = true) => {
-      asked.push(`+${name}`);
+      calls.push(`+${name}`);
       const error = name === 'b' ? left.shift() : undefined;
       if (error !== undefined) throw error;
       return { name, upstream, listen, enabled, toxics: [] };
     },
-    remove: async (name) => void asked.push(`-${name}`),
+    remove: async (name) => void calls.push(`-${name}`),
     get: never,
     list: never,
     setToxic: never,
@@ -34,25 +34,25 @@ function server(errors: readonly Error[]) {
     version: never,
     carried: never,
   };
-  return { proxies, asked };
+  return { proxies, calls };
 }
 
 describe('the proxies of a cluster', () => {
   const late = () => new HarnessFailure('no answer within 2500 ms');
 
-  it('are asked for again where the server is kept waiting by its machine', async () => {
+  it('are retried if creation times out', async () => {
     const twice = new ToxiproxyRefusal(409, 'proxy already exists');
-    const { proxies, asked } = server([late(), twice, late()]);
+    const { proxies, calls } = server([late(), twice, late()]);
     await using _ = await createProxies(proxies, plans);
-    assert.deepEqual(asked, ['+a', '+b', '+b', '+b', '+b']);
+    assert.deepEqual(calls, ['+a', '+b', '+b', '+b', '+b']);
   });
 
-  it('that the server refuses, or never creates, leave none behind', async () => {
+  it('are all removed if creation is refused or keeps timing out', async () => {
     const refused = server([new ToxiproxyRefusal(400, 'bad address')]);
     await assert.rejects(createProxies(refused.proxies, plans), /bad address/);
-    assert.deepEqual(refused.asked, ['+a', '+b', '-a', '-b']);
+    assert.deepEqual(refused.calls, ['+a', '+b', '-a', '-b']);
     const silent = server(Array.from({ length: 9 }, late));
     await assert.rejects(createProxies(silent.proxies, plans), /no answer/);
-    assert.deepEqual(silent.asked.slice(-3), ['+b', '-a', '-b']);
+    assert.deepEqual(silent.calls.slice(-3), ['+b', '-a', '-b']);
   });
 });

@@ -32,7 +32,7 @@ describe('generated schedules', () => {
       assert.ok(long(43_200).at(-1).at > 0.99 * 43_200_000);
     });
 
-    it(`name the time and the interval that fit instead of 7 days of ${intensity}`, () => {
+    it(`reject 7 days of ${intensity}, and suggest a duration and an interval that work`, () => {
       let advice: string[] = [];
       assert.throws(
         () => long(604_800),
@@ -46,7 +46,7 @@ describe('generated schedules', () => {
     });
   }
 
-  it('are refused with the known kinds if an entry loses its fault', () => {
+  it('are rejected, listing the known kinds, if an entry has no fault kind', () => {
     const [entry] = generated(1, 30_000);
     for (const [fault, what] of [
       [undefined, 'is missing'],
@@ -59,12 +59,12 @@ describe('generated schedules', () => {
     }
   });
 
-  it('are the same for the same seed, and others for another', () => {
+  it('are determined by the seed', () => {
     assert.deepEqual(generated(7, 30_000), generated(7, 30_000));
     assert.notDeepEqual(generated(7, 30_000), generated(8, 30_000));
   });
 
-  it('hold every kind, never overlap, keep their pace, and are over before the end', () => {
+  it('include every kind without overlap, respect duration and gap bounds, and end before the run', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -88,7 +88,7 @@ describe('generated schedules', () => {
     );
   });
 
-  it('of 30 s hold at least 7 faults, each of three kinds at least twice, whatever the seed', () => {
+  it('have at least 7 faults in 30 s, and each of three kinds twice, for any seed', () => {
     for (let seed = 0; seed < 300; seed += 1) {
       const schedule = generated(seed, 30_000);
       assert.ok(schedule.length >= 7);
@@ -98,25 +98,25 @@ describe('generated schedules', () => {
     }
   });
 
-  it('say of every number of nodes whether the leader is among them, one as often as the other', () => {
+  it('include the leader in about half of the targets that are given by size', () => {
     const entries = Array.from({ length: 200 }, (_, seed) => generated(seed, 30_000)).flat();
     const counted = entries.filter(({ target }) => countedRoles.includes(target));
     assert.ok(counted.every(({ withLeader }) => withLeader !== undefined));
-    const share = counted.filter(({ withLeader }) => withLeader).length / counted.length;
-    assert.ok(share > 0.4 && share < 0.6, String(share));
+    const fraction = counted.filter(({ withLeader }) => withLeader).length / counted.length;
+    assert.ok(fraction > 0.4 && fraction < 0.6, String(fraction));
     const others = entries.filter(({ target }) => !countedRoles.includes(target));
     assert.ok(others.every(({ withLeader }) => withLeader === undefined));
   });
 
-  it('hit the leader often', () => {
+  it('target the leader often', () => {
     const targets = Array.from({ length: 50 }, (_, seed) => generated(seed, 60_000)).flatMap(
       (schedule) => schedule.map(({ target }) => target),
     );
-    const share = targets.filter((target) => target === 'leader').length / targets.length;
-    assert.ok(share > 0.4 && share < 0.8, `${share}`);
+    const fraction = targets.filter((target) => target === 'leader').length / targets.length;
+    assert.ok(fraction > 0.4 && fraction < 0.8, `${fraction}`);
   });
 
-  it('are valid, and survive being written down and read again', () => {
+  it('are valid and survive a JSON round trip', () => {
     fc.assert(
       fc.property(fc.integer(), anyKinds, (seed, kinds) => {
         const schedule = generated(seed, 40_000, kinds);
@@ -126,7 +126,7 @@ describe('generated schedules', () => {
     );
   });
 
-  it('of a short run are shortened in proportion, and refused when nothing would be left', () => {
+  it('are scaled down for a short run, and rejected if it is too short', () => {
     const short = generated(1, 5_000);
     assert.equal(short.length, 3);
     assert.ok(short.every((entry) => entry.for >= 0.3 * pace.faultMin && entry.at > 0));
@@ -138,7 +138,7 @@ describe('generated schedules', () => {
     assert.throws(() => generated(1, 1_000), BadInput);
   });
 
-  it('of no faults are empty', () => {
+  it('are empty without fault kinds', () => {
     assert.deepEqual(generated(1, 100, []), []);
   });
 });
@@ -149,7 +149,7 @@ describe('generated schedules of other intensities', () => {
     generateSchedule({ kinds, nodes, durationMs: seconds * 1000, seed, intensity: 'hell' });
   const ends = ({ at, for: length }: { at: number; for: number }) => at + length;
 
-  it('hell: faults overlap, three at most, with quiet times between storms, and every kind is there', () => {
+  it('hell includes every kind, overlaps up to three faults and has quiet periods between storms', () => {
     let overlaps = 0;
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 30, max: 200 }), (seed, seconds) => {
@@ -162,7 +162,7 @@ describe('generated schedules of other intensities', () => {
           assert.ok(ends(entry) <= seconds * 1000 - tailMs);
           assert.ok(entry.for >= paces.hell.faultMin - 1);
         }
-        // Nothing is in effect for a while, if there is more than one storm.
+        // Consecutive storms are separated by a fault-free interval.
         const quiet = schedule.flatMap((entry) => {
           const before = Math.max(0, ...schedule.filter(({ at }) => at < entry.at).map(ends));
           return before > 0 && entry.at - before >= 2_400 ? [entry] : [];
@@ -174,7 +174,7 @@ describe('generated schedules of other intensities', () => {
     assert.ok(overlaps > 100, `${overlaps} overlaps`);
   });
 
-  it('calm leaves longer gaps, and an interval sets the pace of any of them', () => {
+  it('calm leaves longer gaps, and an explicit interval overrides the intensity', () => {
     const count = (intensity: 'calm' | 'normal' | 'hell', intervalMs?: number) =>
       generateSchedule({
         kinds: ['kill', 'pause'],
@@ -191,7 +191,7 @@ describe('generated schedules of other intensities', () => {
     }
   });
 
-  it('whom a fault has to hit comes first among its plans, and nothing else changes', () => {
+  it('a required target is scheduled first, without changing times or kinds', () => {
     fc.assert(
       fc.property(fc.integer(), fc.constantFrom('leader', 'follower', 'minority'), (seed, role) => {
         const options = { kinds: ['kill', 'pause'], nodes, durationMs: 12_000, seed };
@@ -209,12 +209,12 @@ describe('generated schedules of other intensities', () => {
     );
   });
 
-  it('no plan of a fault comes again while others of it are left', () => {
+  it("a fault's plans are sampled without replacement", () => {
     fc.assert(
       fc.property(fc.integer(), fc.constantFrom('partition', 'slow-link', 'kill'), (seed, kind) => {
         const fault = faults.get(kind);
         const plans = fault?.plans(nodes, stream(1, 'plans')) ?? [];
-        const cards = plans.reduce((sum, { copies = 1 }) => sum + copies, 0);
+        const planCount = plans.reduce((sum, { copies = 1 }) => sum + copies, 0);
         const schedule = generateSchedule({ kinds: [kind], nodes, durationMs: 200_000, seed });
         const key = (fault_: object, target: string) => {
           const { shape, direction, pattern } = { ...fault_ } as Record<string, unknown>;
@@ -223,24 +223,27 @@ describe('generated schedules of other intensities', () => {
         const expected = plans
           .flatMap((plan) => Array.from({ length: plan.copies ?? 1 }, () => plan))
           .map(({ parameters, target }) => key(Object(parameters), target));
-        const first = schedule.slice(0, cards).map((one) => key(one.fault, one.target));
-        assert.equal(first.length, cards);
+        const first = schedule.slice(0, planCount).map((one) => key(one.fault, one.target));
+        assert.equal(first.length, planCount);
         assert.deepEqual(first.toSorted(), expected.toSorted());
       }),
       { numRuns: 40 },
     );
   });
 
-  it('in a storm only one lane may take the quorum, and nobody waits for a leader that there cannot be', () => {
-    const takes = (target: string) => target === 'majority' || target === 'all';
+  it('a fault that breaks quorum never overlaps another such fault, or one that needs a leader', () => {
+    const breaksQuorum = (target: string) => target === 'majority' || target === 'all';
     for (let seed = 0; seed < 60; seed += 1) {
       const schedule = storm(seed, 60, ['kill', 'pause']);
-      for (const entry of schedule.filter(({ target }) => takes(target))) {
+      for (const entry of schedule.filter(({ target }) => breaksQuorum(target))) {
         const during = schedule.filter(
           (other) => other !== entry && other.at >= entry.at && other.at < ends(entry),
         );
         for (const other of during) {
-          assert.ok(!takes(other.target), `seed ${seed}: ${other.target} during ${entry.target}`);
+          assert.ok(
+            !breaksQuorum(other.target),
+            `seed ${seed}: ${other.target} during ${entry.target}`,
+          );
           assert.ok(!['leader', 'follower'].includes(other.target), `seed ${seed}`);
         }
       }

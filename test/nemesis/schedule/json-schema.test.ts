@@ -6,12 +6,12 @@ import { scheduleJsonSchema } from '#nemesis/schedule/json-schema';
 const file = 'docs/schedule.schema.json';
 
 describe('the JSON Schema of schedules', () => {
-  it(`in ${file} is the one of today; else: npx dissent schema schedule > ${file}`, () => {
+  it(`is up to date (regenerate with: npx dissent schema schedule > ${file})`, () => {
     const shipped = new Map([...faults].filter(([kind]) => shippedKinds.includes(kind)));
     assert.deepEqual(JSON.parse(readFileSync(file, 'utf8')), scheduleJsonSchema(shipped));
   });
 
-  it('knows every fault with its parameters, and none of them is required', () => {
+  it('lists every fault kind, with all parameters optional', () => {
     const text = JSON.stringify(scheduleJsonSchema());
     for (const kind of shippedKinds)
       assert.match(text, new RegExp(`"(const":|enum":\\[)"${kind}"`));

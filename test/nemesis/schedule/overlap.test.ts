@@ -1,4 +1,4 @@
-/** Entries that are in effect at the same time know of each other. */
+/** Interactions between faults that are active at the same time. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -11,10 +11,10 @@ import { virtualClock } from './support/virtual-clock.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Plays under virtual time; `look` sees the world whenever something was reported. */
+/** Runs the schedule in virtual time, calling `onEvent` on each fault event. */
 async function played(
   entries: readonly object[],
-  look: (world: ReturnType<typeof memoryWorld>, event: FaultEvent) => void = () => undefined,
+  onEvent: (world: ReturnType<typeof memoryWorld>, event: FaultEvent) => void = () => undefined,
   known: Known = { nodes },
 ) {
   const clock = virtualClock();
@@ -26,7 +26,7 @@ async function played(
       clock,
       seed: 3,
       signal: new AbortController().signal,
-      report: (event) => look(world, event),
+      report: (event) => onEvent(world, event),
     }),
   );
   assert.ok(world.isWhole());
@@ -37,7 +37,7 @@ const outcomes = ({ records }: Awaited<ReturnType<typeof played>>) =>
   records.map(({ outcome }) => (outcome.kind === 'skipped' ? outcome.reason : outcome.kind));
 
 describe('overlapping entries', () => {
-  it('a pause of a killed node is skipped with who killed it, also when both fire at the same moment', async () => {
+  it('pausing a killed node is skipped, naming the kill, even if both fire at once', async () => {
     const entries = [
       { at: 100, for: 500, fault: 'kill', target: 'n2' },
       { at: 100, for: 300, fault: 'pause', target: 'n2' },
@@ -60,7 +60,7 @@ describe('overlapping entries', () => {
     assert.equal(result.records[0]?.hit, undefined, 'all of its targets');
   });
 
-  it('quorum-safe never takes more than a minority, whatever fires when', async () => {
+  it('quorum-safe targets preserve quorum under any overlap', async () => {
     const kind = fc.constantFrom(
       'kill',
       'pause',
@@ -98,7 +98,7 @@ describe('overlapping entries', () => {
     assert.ok(taken > 60, 'hardly anything was ever taken');
   });
 
-  it('quorum-losing takes just what is still missing, and is skipped when there is no quorum left', async () => {
+  it('quorum-losing accounts for nodes already down, and is skipped once quorum is lost', async () => {
     const result = await played([
       { at: 0, for: 900, fault: 'kill', target: 'n1,n2' },
       { at: 100, for: 100, fault: 'pause', target: 'quorum-losing' },
@@ -120,7 +120,7 @@ describe('overlapping entries', () => {
     );
   });
 
-  it('what a fault goes on doing ends before it is healed, and says how often it did it', async () => {
+  it('a repeating fault stops before it is healed, and reports its repeat count', async () => {
     const events: FaultEvent[] = [];
     const { world } = await played(
       [
@@ -139,7 +139,7 @@ describe('overlapping entries', () => {
     assert.deepEqual(world.log.slice(-1), ['release']);
   });
 
-  it('rolling kills take one node after the other, and never two at once', async () => {
+  it('rolling kills take down one node at a time', async () => {
     const down = new Set<string>();
     const { world } = await played([
       {
@@ -164,7 +164,7 @@ describe('overlapping entries', () => {
     ]);
   });
 
-  it('flapping cuts and heals in turn, resets come again, slow-cpu stops and goes', async () => {
+  it('flapping, reset and slow-cpu repeat until healed', async () => {
     const logOf = async (fault: object) =>
       (await played([{ at: 0, for: 1000, fault, target: 'n1' }])).world.log;
     const flapping = await logOf({ kind: 'flapping', downMs: 200, upMs: 300 });
@@ -175,14 +175,14 @@ describe('overlapping entries', () => {
     assert.deepEqual(slow, ['pause n1', 'release', 'pause n1', 'release', 'pause n1', 'release']);
   });
 
-  const slips: readonly During[] = [
+  const failingLoops: readonly During[] = [
     () => Promise.reject(new Error('slipped')),
     () => {
       throw new Error('slipped');
     },
   ];
-  for (const during of slips)
-    it('what cannot be kept up is told with the healing, and healed all the same', async () => {
+  for (const during of failingLoops)
+    it('a fault that fails while active is still healed, and the error is reported', async () => {
       const broken: Fault = {
         ...(faults.get('pause') as Fault),
         kind: 'broken',

@@ -9,7 +9,7 @@ import { virtualClock } from './support/virtual-clock.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
-async function played(
+async function runSchedule(
   entries: readonly object[],
   required: readonly string[] = [],
   rejoinedMs = 0,
@@ -47,8 +47,8 @@ const rollingKill = {
 };
 
 describe('retries of a generated schedule', () => {
-  it('give a blocked kind its turn after the schedule, under a new index', async () => {
-    const { records, events, outcomes } = await played([
+  it('rerun a blocked fault kind after the schedule, under a new index', async () => {
+    const { records, events, outcomes } = await runSchedule([
       rollingKill,
       { at: 200, for: 300, fault: 'pause', target: 'n2' },
       { at: 300, for: 300, fault: 'pause', target: 'n3' },
@@ -64,8 +64,8 @@ describe('retries of a generated schedule', () => {
     assert.ok(events.every(({ isOwing }) => isOwing));
   });
 
-  it('leave a kind alone that took effect once', async () => {
-    const { events, outcomes } = await played([
+  it('omit a kind that already took effect', async () => {
+    const { events, outcomes } = await runSchedule([
       rollingKill,
       { at: 200, for: 300, fault: 'pause', target: 'n2' },
       { at: 900, for: 300, fault: 'pause', target: 'n2' },
@@ -74,17 +74,20 @@ describe('retries of a generated schedule', () => {
     assert.equal(events.at(-1)?.isOwing, false);
   });
 
-  it('fill a required cell although its kind took effect', async () => {
+  it('cover a required kind and target even if the kind took effect elsewhere', async () => {
     const entries = [
       rollingKill,
       { at: 200, for: 300, fault: 'pause', target: 'majority' },
       { at: 900, for: 300, fault: 'pause', target: 'n2' },
     ];
-    assert.equal((await played(entries, ['pause:majority'])).outcomes.at(-1), '3 pause installed');
+    assert.equal(
+      (await runSchedule(entries, ['pause:majority'])).outcomes.at(-1),
+      '3 pause installed',
+    );
   });
 
-  it('do not repeat a fault that nothing was in the way of', async () => {
-    const { outcomes } = await played([
+  it('omit a skipped fault that no other fault blocked', async () => {
+    const { outcomes } = await runSchedule([
       rollingKill,
       { at: 5000, for: 300, fault: { kind: 'damage', files: '*.log' }, target: 'n2' },
     ]);
@@ -96,15 +99,15 @@ describe('a node that has not rejoined', () => {
   const kill = { at: 100, for: 100, fault: 'kill', target: 'n1' };
   const pause = { at: 9000, for: 100, fault: 'pause', target: 'n2' };
 
-  it('keeps the next fault away until it has', async () => {
-    const { outcomes, records } = await played([kill, pause], [], 30_000);
+  it('defers the next fault until it rejoins', async () => {
+    const { outcomes, records } = await runSchedule([kill, pause], [], 30_000);
     assert.deepEqual(outcomes, ['0 kill installed', '1 pause skipped', '2 pause installed']);
     assert.match(records[1].outcome.reason, /^n1 has not rejoined/);
     assert.ok(records[2].startNs >= 30_000e6);
   });
 
-  it('does not keep away a fault that is meant to overlap another', async () => {
-    const { outcomes } = await played([{ ...kill, for: 10_000 }, pause], [], 30_000);
+  it('does not defer a fault that is scheduled to overlap', async () => {
+    const { outcomes } = await runSchedule([{ ...kill, for: 10_000 }, pause], [], 30_000);
     assert.deepEqual(outcomes, ['0 kill installed', '1 pause installed']);
   });
 });

@@ -9,7 +9,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** The first fault of a simulated run of this one entry. */
+/** Simulates a one-entry schedule and returns its fault window. */
 async function fired(fault: ScheduleEntry['fault'], target: string) {
   const schedule = [{ at: 1000, for: 4000, fault, target }];
   const spec = buildSpec({ system: 'raft', nodes: 5, time: 6, world: 'sim', schedule }, 4);
@@ -19,8 +19,8 @@ async function fired(fault: ScheduleEntry['fault'], target: string) {
   return window;
 }
 
-describe('strikes', () => {
-  it('a rolling kill hits one node after the other, each for its own time', async () => {
+describe('per-node fault intervals (strikes)', () => {
+  it('a rolling kill records a disjoint interval for each node', async () => {
     const {
       strikes = [],
       startNs,
@@ -41,7 +41,7 @@ describe('strikes', () => {
     assert.equal(startNs, first.startNs);
   });
 
-  it('it counts as hitting a leader only when the node led at that moment', async () => {
+  it('a fault counts as hitting the leader only if the node was leader at the time', async () => {
     const window = await fired({ kind: 'kill', pattern: 'rolling' }, 'all');
     const first = window.strikes?.[0];
     const never = [{ node: 'n9', term: 1, startMs: 0, endMs: 60_000 }];
@@ -52,7 +52,7 @@ describe('strikes', () => {
     assert.ok(roles(led).includes('leader'));
   });
 
-  it('a partition cuts off those that are left without a majority, and nobody else', async () => {
+  it('a partition marks exactly the nodes that cannot reach a majority', async () => {
     const { strikes = [], resolved } = await fired(
       { kind: 'partition', shape: 'isolate' },
       'minority',

@@ -11,7 +11,7 @@ const resolve = (target: string, leaders: readonly string[] = ['n3'], members = 
   resolveTarget(target, { nodes: members, leaders }, stream(seed, 'target'));
 
 describe('targets', () => {
-  it('roles mean what they say', () => {
+  it('resolve roles and explicit node lists', () => {
     assert.deepEqual(resolve('leader'), { kind: 'resolved', nodes: ['n3'] });
     assert.deepEqual(resolve('followers'), { kind: 'resolved', nodes: ['n1', 'n2', 'n4', 'n5'] });
     assert.deepEqual(resolve('all'), { kind: 'resolved', nodes });
@@ -34,7 +34,7 @@ describe('targets', () => {
     assert.deepEqual(hitBy('followers'), ['n3', 'n4', 'n5']);
   });
 
-  it('of several leaders, the one of the newest term is the leader', () => {
+  it('with several leaders, the highest term wins', () => {
     assert.deepEqual(resolve('leader', ['n5', 'n1']), { kind: 'resolved', nodes: ['n5'] });
     assert.deepEqual(resolve('followers', ['n5', 'n1']), {
       kind: 'resolved',
@@ -51,7 +51,7 @@ describe('targets', () => {
     assert.equal(resolve('one', []).kind, 'resolved');
   });
 
-  it('where nodes differ, a quorum is one that serves clients and a majority of those that vote', () => {
+  it('with separate roles, a quorum needs one server and a majority of voters', () => {
     const roles = { servers: ['n1', 'n2'], voters: ['n3', 'n4', 'n5'] };
     const found = (target: string, seed: number): readonly string[] => {
       const about = { nodes, leaders: ['n1'], roles };
@@ -72,7 +72,7 @@ describe('targets', () => {
     }
   });
 
-  it('where fewer decide than elect, a quorum is lost with the leader only', () => {
+  it('with a replication quorum smaller than the election quorum, quorum-losing includes the leader', () => {
     const roles = { servers: nodes, voters: nodes, sizes: { elect: 4, commit: 2 } };
     for (let seed = 1; seed <= 20; seed += 1) {
       const found = (target: string): readonly string[] => {
@@ -87,14 +87,14 @@ describe('targets', () => {
     }
   });
 
-  it('what does not exist in a small cluster is skipped', () => {
+  it('are skipped if the cluster has no matching node', () => {
     assert.equal(resolve('minority', [], ['n1', 'n2']).kind, 'skipped');
     assert.equal(resolve('follower', ['n1'], ['n1']).kind, 'skipped');
     assert.equal(resolve('followers', ['n1'], ['n1']).kind, 'skipped');
     assert.equal(resolve('n9').kind, 'skipped');
   });
 
-  it('numbers of nodes have the leader among them, or not, as the schedule says', () => {
+  it('withLeader includes or excludes the leader without changing the size', () => {
     fc.assert(
       fc.property(fc.integer(), fc.constantFrom(...countedRoles), (seed, target) => {
         for (const withLeader of [true, false]) {
@@ -107,16 +107,11 @@ describe('targets', () => {
         }
       }),
     );
-    const nobodyLeads = resolveTarget(
-      'minority',
-      { nodes, leaders: [] },
-      stream(1, 'target'),
-      true,
-    );
-    assert.equal(nobodyLeads.kind, 'resolved');
+    const leaderless = resolveTarget('minority', { nodes, leaders: [] }, stream(1, 'target'), true);
+    assert.equal(leaderless.kind, 'resolved');
   });
 
-  it('random ones have the right size, are members in order, and depend on nothing but the seed', () => {
+  it('random targets have the right size, keep member order and are determined by the seed', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 3, max: 15 }), (seed, count) => {
         const members = Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -143,7 +138,7 @@ describe('targets', () => {
     );
   });
 
-  it('every node gets its turn', () => {
+  it('every node can be chosen', () => {
     const hit = new Set(
       Array.from({ length: 100 }, (_, seed) => {
         const found = resolve('one', [], nodes, seed);

@@ -6,7 +6,7 @@ import { entriesOf, loadSchedule, validateSchedule } from '#nemesis/schedule/val
 
 const known = { nodes: ['n1', 'n2', 'n3'] };
 const entry = { at: 1000, for: 500, fault: 'kill', target: 'leader' };
-const wrong = (value: unknown, ...messages: readonly RegExp[]) =>
+const assertRejected = (value: unknown, ...messages: readonly RegExp[]) =>
   assert.throws(
     () => validateSchedule(value, known),
     (error: Error) => {
@@ -16,7 +16,7 @@ const wrong = (value: unknown, ...messages: readonly RegExp[]) =>
     },
   );
 
-describe('schedules from outside', () => {
+describe('user-supplied schedules', () => {
   it('get their defaults filled in', () => {
     const planned = validateSchedule(
       [entry, { ...entry, fault: { kind: 'partition', shape: 'bridge' }, target: 'n1,n3' }],
@@ -37,32 +37,44 @@ describe('schedules from outside', () => {
     );
   });
 
-  it('that are wrong name index, field, value and what is allowed', () => {
-    wrong({ at: 1 }, /not a schedule: got \{"at":1\}/);
-    wrong([entry, { ...entry, target: 'boss' }], /\[1\]\.target: allowed: leader, .*; got "boss"/);
-    wrong([{ ...entry, target: 'n7' }], /\[0\]\.target: no node "n7"; allowed: n1, n2, n3/);
-    wrong(
+  it('are rejected with the index, field, value and allowed values', () => {
+    assertRejected({ at: 1 }, /not a schedule: got \{"at":1\}/);
+    assertRejected(
+      [entry, { ...entry, target: 'boss' }],
+      /\[1\]\.target: allowed: leader, .*; got "boss"/,
+    );
+    assertRejected(
+      [{ ...entry, target: 'n7' }],
+      /\[0\]\.target: no node "n7"; allowed: n1, n2, n3/,
+    );
+    assertRejected(
       [{ ...entry, fault: 'flood' }],
       /\[0\]\.fault: unknown fault "flood"; allowed: partition, flapping, .*, slow-cpu/,
     );
-    wrong(
+    assertRejected(
       [{ ...entry, fault: { kind: 'partition', shape: 'star' } }],
       /\[0\]\.fault\.shape: .*"isolate".*; got "star"/,
     );
-    wrong(
+    assertRejected(
       [{ ...entry, fault: { kind: 'kill', signal: 9 } }],
       /\[0\]\.fault: Unrecognized key: "signal"/,
     );
-    wrong([{ ...entry, at: -5 }], /\[0\]\.at: .*>=0; got -5/);
-    wrong([{ ...entry, for: 0 }], /\[0\]\.for: .*>0; got 0/);
-    wrong([{ at: 1, for: 1, target: 'all' }], /\[0\]\.fault is missing; allowed: partition/);
-    wrong([{ ...entry, fault: {} }], /\[0\]\.fault has no kind; got \{\}; allowed: partition/);
-    wrong([{ ...entry, when: 'now' }], /\[0\]: Unrecognized key: "when"/);
-    wrong([17], /\[0\]: .*expected object.*; got 17/);
+    assertRejected([{ ...entry, at: -5 }], /\[0\]\.at: .*>=0; got -5/);
+    assertRejected([{ ...entry, for: 0 }], /\[0\]\.for: .*>0; got 0/);
+    assertRejected(
+      [{ at: 1, for: 1, target: 'all' }],
+      /\[0\]\.fault is missing; allowed: partition/,
+    );
+    assertRejected(
+      [{ ...entry, fault: {} }],
+      /\[0\]\.fault has no kind; got \{\}; allowed: partition/,
+    );
+    assertRejected([{ ...entry, when: 'now' }], /\[0\]: Unrecognized key: "when"/);
+    assertRejected([17], /\[0\]: .*expected object.*; got 17/);
   });
 
-  it('are told everything that is wrong at once', () => {
-    wrong(
+  it('have all their errors reported at once', () => {
+    assertRejected(
       [
         { ...entry, fault: 'flood', target: 'n8' },
         { ...entry, at: 'soon' },

@@ -21,18 +21,18 @@ const view = z.object({
   startedAt: z.number(),
   sent: z.record(z.string(), z.number()),
   received: z.record(z.string(), z.array(z.number())),
-  /** Of each number that was received, how long it was on its way, in ms. */
+  /** The latency of each received message, in ms. */
   delays: z.record(z.string(), z.array(z.number())),
-  /** How often bytes of a peer ended in the middle of a line. */
+  /** Chunks that ended mid-line, per peer. */
   torn: z.record(z.string(), z.number()),
-  /** How often a connection to a peer was made. */
+  /** Connections opened, per peer. */
   dials: z.record(z.string(), z.number()),
 });
 export type CountingView = z.infer<typeof view>;
 
 const fixture = fileURLToPath(new URL('../fixtures/counting-node.ts', import.meta.url));
 
-async function ask(port: number, timeoutMs: number): Promise<CountingView> {
+async function fetchStatus(port: number, timeoutMs: number): Promise<CountingView> {
   const socket = createConnection({ host: '127.0.0.1', port });
   const timer = setTimeout(() => socket.destroy(new Error('no answer')), timeoutMs);
   try {
@@ -43,7 +43,7 @@ async function ask(port: number, timeoutMs: number): Promise<CountingView> {
   }
 }
 
-/** n1 says that it leads. */
+/** n1 always reports itself as leader. */
 export const countingProgram: Program<CountingView> = {
   async command(plan) {
     const { node, peerListen, clientListen, peers } = plan;
@@ -52,12 +52,12 @@ export const countingProgram: Program<CountingView> = {
     await writeFile(file, JSON.stringify(config));
     return { file: process.execPath, args: [fixture, file] };
   },
-  probe: (plan, timeoutMs) => ask(plan.clientListen.port, timeoutMs),
+  probe: (plan, timeoutMs) => fetchStatus(plan.clientListen.port, timeoutMs),
 };
 
 export type CountingCluster = RealCluster<CountingView>;
 
-/** A temporary folder that is gone at the end. */
+/** A temporary folder that is removed on disposal. */
 export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const path = await mkdtemp(join(tmpdir(), 'dissent-cluster-'));
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
@@ -78,18 +78,18 @@ export const startCounting = (
     ...options,
   });
 
-/** How long to wait for what has to come: only what never comes takes this long. */
+/** A generous timeout that only a failing test should reach. */
 export const patienceMs = 45_000;
 
-/** Waits for something that has to come; fails by throwing what it was waiting for. */
+/** Polls until `poll` returns a value. Throws with `what` on timeout. */
 export async function until<T>(
   what: string,
-  look: () => Promise<T | undefined | false>,
+  poll: () => Promise<T | undefined | false>,
   withinMs = patienceMs,
 ): Promise<T> {
   const deadline = performance.now() + withinMs;
   for (;;) {
-    const seen = await look();
+    const seen = await poll();
     if (seen !== undefined && seen !== false) return seen;
     if (performance.now() > deadline) throw new Error(`never seen: ${what}`);
     await delay(10);

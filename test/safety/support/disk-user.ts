@@ -1,4 +1,4 @@
-/** A faulty folder and a program that uses it. */
+/** The fault-injecting FUSE file system, and a child process that does I/O on it. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,7 +19,7 @@ export type CallAnswer = z.infer<typeof answer>;
 
 const fixture = fileURLToPath(new URL('../fixtures/disk-user.ts', import.meta.url));
 
-/** Skips the test, and says why, where no folder can be mounted. */
+/** Skips the test, with the reason, if FUSE mounts are unavailable. */
 export function needsMounts(test: Mocha.Context): void {
   const reason = whyNoMounts();
   if (reason === undefined) return;
@@ -44,7 +44,7 @@ export class DiskUser implements AsyncDisposable {
     return this.#child.pid ?? 0;
   }
 
-  /** Never resolves when it is killed before it can answer. */
+  /** Never resolves if the process is killed before it responds. */
   try(...call: readonly [string, string, ...(string | number)[]]): Promise<CallAnswer> {
     return new Promise((resolve) => {
       this.#waiting.push(resolve);
@@ -52,14 +52,14 @@ export class DiskUser implements AsyncDisposable {
     });
   }
 
-  /** Throws when the call fails; gives what it returned. */
+  /** Returns the call's result, or throws if it fails. */
   async do(...call: Parameters<DiskUser['try']>): Promise<unknown> {
     const seen = await this.try(...call);
     if (!seen.ok) throw new Error(`${call.join(' ')}: ${seen.code}`);
     return seen.value;
   }
 
-  /** Resolves when it is gone. */
+  /** Resolves once the process has exited. */
   async kill(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     const gone = once(this.#child, 'exit');
@@ -72,7 +72,7 @@ export class DiskUser implements AsyncDisposable {
   }
 }
 
-/** A mounted folder in a temporary one. */
+/** Runs `use` with a temporary mount. */
 export async function withFolder(
   use: (folder: FaultyFolder, base: string) => Promise<void>,
   names: NamesRule = 'journaled',

@@ -1,4 +1,4 @@
-/** Clusters of one node that runs a program which knows nothing of faults, and its clocks as seen by asking it. */
+/** Single-node clusters of an uninstrumented program, and measurements of its clocks. */
 
 import { execFileSync } from 'node:child_process';
 import { createConnection } from 'node:net';
@@ -21,7 +21,7 @@ const view = z.object({
   wallMs: z.number(),
   monotonicMs: z.number(),
   sinceStartMs: z.number(),
-  /** How often its monotonic clock was seen to go back. */
+  /** How often its monotonic clock went backwards. */
   backwards: z.number(),
 });
 export type ClockView = z.infer<typeof view>;
@@ -29,7 +29,7 @@ export type ClockView = z.infer<typeof view>;
 export const fixture = (name: string): string =>
   fileURLToPath(new URL(`../fixtures/clocks/${name}`, import.meta.url));
 
-/** Connects, says something, and gives all that is answered. */
+/** Sends `what` over a new connection and returns the whole response. */
 export async function say(port: number, what: string, timeoutMs: number): Promise<string> {
   const socket = createConnection({ host: '127.0.0.1', port });
   const timer = setTimeout(() => socket.destroy(new Error('no answer')), timeoutMs);
@@ -69,17 +69,17 @@ export const startForeign = <View extends NodeView>(
 
 const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-/** One look at a program's clocks, at some moment between two readings of the machine's; ms. */
+/** A sample of the program's clocks, bracketed by two readings of the host's clock. */
 export interface Look {
   readonly seen: ClockView;
-  /** Wall clock minus the machine's. */
+  /** The program's wall clock minus the host's. */
   readonly aheadMs: number;
   readonly atMs: number;
-  /** How far both may be off. */
+  /** The uncertainty of `aheadMs` and `atMs`. */
   readonly widthMs: number;
 }
 
-/** Throws an Error when it does not answer, several times in a row. */
+/** Samples the program's clocks. Throws after 20 attempts without a response. */
 export async function look(cluster: RealCluster<ClockView>): Promise<Look> {
   for (let tries = 0; tries < 20; tries += 1) {
     const [from, fromWall] = [monotonicMs(), Date.now()];
@@ -90,25 +90,25 @@ export async function look(cluster: RealCluster<ClockView>): Promise<Look> {
       seen,
       aheadMs: seen.wallMs - (fromWall + untilWall) / 2,
       atMs: (from + until) / 2,
-      // A reading in whole ms, on both sides.
+      // Both readings are rounded to whole ms.
       widthMs: until - from + 2,
     };
   }
   throw new Error('the program does not answer');
 }
 
-/** Looks that are further apart than this many times as long as they took tell rates well enough. */
-const apart = 8;
+/** For an accurate rate, samples must be this many times their uncertainty apart. */
+const spacingFactor = 8;
 
-/** How fast its clocks run, from two looks; `near` says whether a rate can be it, for how long the looks took is known. */
+/** Estimates clock rates from two samples. `near` tests a rate against the measurement error. */
 export async function rates(cluster: RealCluster<ClockView>, waitMs = 300) {
   const first = await look(cluster);
   let second = first;
-  // On a busy machine looks take long, and say less of when they were: then they have to lie further apart.
+  // Slow samples on a loaded machine are imprecise, so they need a longer interval.
   do {
     await delay(waitMs);
     second = await look(cluster);
-  } while (second.atMs - first.atMs < apart * (first.widthMs + second.widthMs));
+  } while (second.atMs - first.atMs < spacingFactor * (first.widthMs + second.widthMs));
   const elapsed = second.atMs - first.atMs;
   const wall = (second.seen.wallMs - first.seen.wallMs) / elapsed;
   const monotonic = (second.seen.monotonicMs - first.seen.monotonicMs) / elapsed;
@@ -118,7 +118,7 @@ export async function rates(cluster: RealCluster<ClockView>, waitMs = 300) {
   return { wall, monotonic, near, slack };
 }
 
-/** Whether the tool is there. */
+/** Whether the tool is installed. */
 export function has(tool: string, ...args: readonly string[]): boolean {
   try {
     execFileSync(tool, args, { stdio: 'ignore' });
@@ -128,7 +128,7 @@ export function has(tool: string, ...args: readonly string[]): boolean {
   }
 }
 
-/** The Go fixture as a program. */
+/** Builds the Go fixture and returns the executable's path. */
 export function buildGo(folder: string): string {
   const program = join(folder, 'clock');
   execFileSync('go', ['build', '-o', program, fixture('clock.go')], { stdio: 'pipe' });

@@ -26,16 +26,16 @@ const sshd = '/usr/sbin/sshd';
 const quietly = (file: string, ...args: readonly string[]): string =>
   execFileSync(file, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
 
-/** Why there can be no such hosts on this machine; undefined: there can. */
+/** Why this machine cannot create the hosts, or undefined if it can. */
 export function whyNoHosts(): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root on Linux';
   const name = `dissent-probe-${process.pid}`;
   try {
     quietly(sshd, '-V');
   } catch (error) {
-    // Old ones do not know -V, and say their version all the same.
-    const isThere = (error as NodeJS.ErrnoException).code !== 'ENOENT';
-    if (!isThere) return 'needs openssh-server (Debian: apt-get install openssh-server)';
+    // Old sshd versions exit with an error on -V.
+    const isInstalled = (error as NodeJS.ErrnoException).code !== 'ENOENT';
+    if (!isInstalled) return 'needs openssh-server (Debian: apt-get install openssh-server)';
   }
   try {
     quietly('ip', 'netns', 'add', name);
@@ -54,13 +54,13 @@ interface Finished {
 
 export interface Hosts extends AsyncDisposable {
   readonly names: readonly string[];
-  /** Starts `dissent ...` where it reaches the hosts. */
+  /** Runs `dissent` in the harness's namespace. */
   dissent(...args: readonly string[]): Promise<Finished>;
-  /** What runs on a host, but for its ssh server. */
+  /** A host's processes, excluding sshd. */
   processes(name: string): readonly string[];
-  /** What a command on a host prints. */
+  /** Runs a command on a host and returns its output. */
   run(name: string, ...command: readonly string[]): string;
-  /** What is in its temporary folder. */
+  /** Lists a host's temporary directory. */
   files(name: string): readonly string[];
 }
 
@@ -81,7 +81,7 @@ export function startHosts(count: number): Hosts {
   ip('-n', harness, 'link', 'add', 'br0', 'type', 'bridge');
   ip('-n', harness, 'addr', 'add', '10.77.0.254/24', 'dev', 'br0');
   ip('-n', harness, 'link', 'set', 'br0', 'up');
-  // Where it puts processes that have not logged in yet.
+  // sshd's privilege separation directory.
   mkdirSync('/run/sshd', { recursive: true });
   for (const [i, name] of names.entries()) {
     const space = `${prefix}-${name}`;
@@ -116,11 +116,11 @@ export function startHosts(count: number): Hosts {
     `  HostKeyAlias ${name}`,
   ]);
   const all = ['Host *', '  User root', `  IdentityFile ${at('key')}`, '  IdentitiesOnly yes'];
-  // As users who attach to tmux have it.
+  // A common setting among tmux users.
   all.push('  RemoteCommand tmux attach');
   const trust = `  UserKnownHostsFile ${at('known')}`;
   writeFileSync(at('config'), `${[...aliases, ...all, trust].join('\n')}\n`);
-  // ssh reads the configuration of the user who runs the tests otherwise.
+  // The wrapper stops ssh from reading the current user's configuration.
   mkdirSync(at('bin'));
   writeFileSync(at('bin/ssh'), `#!/bin/sh\nexec /usr/bin/ssh -F '${at('config')}' "$@"\n`);
   chmodSync(at('bin/ssh'), 0o755);
@@ -144,7 +144,7 @@ export function startHosts(count: number): Hosts {
           const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
           return command === '' || command.includes('sshd') ? [] : [command];
         } catch {
-          // It ended while we looked.
+          // The process exited during the scan.
           return [];
         }
       });

@@ -1,4 +1,4 @@
-/** What the numbers that counting nodes send each other say of the links between them. */
+/** Infers link connectivity from the sequence numbers that counting nodes exchange. */
 
 import assert from 'node:assert/strict';
 import { faults } from '#nemesis/index';
@@ -12,12 +12,12 @@ export const pairs = nodes.flatMap((from) =>
 );
 export const nameOf = ({ from, to }: { from: string; to: string }) => `${from}->${to}`;
 
-/** How many numbers have to go by until a link that lets nothing through counts as cut. */
+/** A link counts as blocked after this many undelivered messages. */
 export const manyNumbers = 30;
 
-/** What all nodes say; on a busy machine one of them may not answer at once. */
+/** The status of every node. Retries, because a node may time out on a loaded machine. */
 export const views = (cluster: CountingCluster): Promise<Map<string, CountingView>> =>
-  until('an answer of every node', async () => {
+  until('a response from every node', async () => {
     const all = await cluster.statuses();
     return all.size === nodes.length && new Map(all);
   });
@@ -31,7 +31,7 @@ export const arrived = (
   { from, to }: { from: string; to: string },
 ) => all.get(to)?.received[from] ?? [];
 
-/** Waits until every link either lets numbers through that were sent from now on, or had many that it did not. */
+/** Waits for `manyNumbers` more sends on every link, and returns the links that delivered any. */
 export async function openLinks(cluster: CountingCluster): Promise<readonly string[]> {
   const before = await views(cluster);
   const sentBefore = new Map(pairs.map((pair) => [nameOf(pair), lastSent(before, pair)]));
@@ -48,7 +48,7 @@ export async function openLinks(cluster: CountingCluster): Promise<readonly stri
 }
 
 /**
- * Asserts that numbers get through on these links, which may take a while, and on no other. `links` in the order of `pairs`.
+ * Asserts that these links eventually deliver and no others do. `links` is ordered like `pairs`.
  */
 export const onlyOpen = (cluster: CountingCluster, links: readonly string[]) =>
   until(`numbers on ${links.join()}`, async () => {
@@ -60,7 +60,7 @@ export const onlyOpen = (cluster: CountingCluster, links: readonly string[]) =>
     return open.length === links.length;
   });
 
-/** After healing, connections are dialled anew: wait until all is well again. */
+/** Waits until all nodes have reconnected after healing. */
 export const whole = (cluster: CountingCluster) =>
   until('numbers on every link', async () => {
     return (await openLinks(cluster)).length === pairs.length;

@@ -1,4 +1,4 @@
-/** Small clusters of our own nodes for tests of faults, with a mutant in every node where one is asked for. */
+/** Small real clusters of built-in nodes for fault tests, optionally running a mutant. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ export interface OwnOptions {
   readonly spares?: readonly string[];
   /** A folder with the build that nodes run after an upgrade. */
   readonly upgradeTo?: string;
-  /** Treated as somebody else's program: without hooks, and its data in a faulty folder. */
+  /** Treats the nodes as an external program: no fault hooks, and data on the FUSE file system. */
   readonly isForeign?: boolean;
 }
 
@@ -59,7 +59,7 @@ export function startOwn(folder: string, wanted: OwnOptions = {}): Promise<OwnCl
   });
 }
 
-/** Waits until one node leads and everybody knows it. */
+/** Waits until all nodes agree on a leader. */
 export const leaderOf = (cluster: OwnCluster, count = cluster.nodes.length): Promise<string> =>
   until('one leader known to all', async () => {
     const all = [...(await cluster.statuses()).values()];
@@ -68,8 +68,8 @@ export const leaderOf = (cluster: OwnCluster, count = cluster.nodes.length): Pro
   });
 
 /**
- * Waits until each log ends with a seal: then nothing is being written or synced, and all that was written before is on disk. `folder`: that
- * of the cluster.
+ * Waits until each log ends with a seal, which means that no I/O is in flight and every write is
+ * durable. `folder` is the cluster's.
  */
 export const quietDisks = (cluster: OwnCluster, folder: string): Promise<true> =>
   until('logs that are sealed', async () =>
@@ -79,7 +79,7 @@ export const quietDisks = (cluster: OwnCluster, folder: string): Promise<true> =
     }),
   );
 
-/** A register at a node, past nothing: through its proxy, as clients do. */
+/** A register client that connects to a node through its client proxy. */
 export function registerAt(cluster: OwnCluster, node: string) {
   const connection = connect(cluster.clientAddress(node));
   const expectOk = async (call: Parameters<typeof connection.call>[0]): Promise<unknown> => {
@@ -90,7 +90,7 @@ export function registerAt(cluster: OwnCluster, node: string) {
   return {
     write: (key: string, value: unknown) => expectOk({ f: 'write', key, value }),
     read: (key: string) => expectOk({ f: 'read', key }),
-    /** Does not wait for an answer longer than this. */
+    /** Returns the outcome instead of throwing, within `timeoutMs`. */
     tryWrite: (key: string, value: unknown, timeoutMs: number) =>
       connection.call({ f: 'write', key, value }, timeoutMs),
     tryRead: (key: string, timeoutMs: number) => connection.call({ f: 'read', key }, timeoutMs),

@@ -1,4 +1,4 @@
-/** Which processes are there. Reads /proc, so these tests need Linux. */
+/** Process inspection through /proc. Linux only. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { isAlive, startTimeOf } from '#packages/process-clock/proc';
@@ -23,7 +23,7 @@ function parentOf(pid: number): number | undefined {
   }
 }
 
-/** The living processes below this one, in any generation. */
+/** All live descendants of a process. */
 export function descendantsOf(pid: number): readonly Seen[] {
   const all = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
@@ -32,7 +32,10 @@ export function descendantsOf(pid: number): readonly Seen[] {
   return children.flatMap((child) => [see(child), ...descendantsOf(child)]);
 }
 
-/** For `process.kill`, which takes 0 for the whole process group of the tests. Throws if there is no such process. */
+/**
+ * Throws on a missing pid. Defaulting to 0 would make `process.kill` signal the test runner's
+ * process group.
+ */
 export function known(pid: number | undefined): number {
   if (pid === undefined) throw new Error('there is no such process');
   return pid;

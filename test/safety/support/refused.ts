@@ -1,4 +1,4 @@
-/** Commands that cannot be carried out. */
+/** Table-driven tests of invalid command lines. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { dissent } from '../support.ts';
 
 export type Refusal = readonly [what: string, args: readonly string[], says: RegExp];
 
-/** Declares a test for each: it ends with 254 and one message that says this, and leaves no run in the store. */
+/** Declares a test per row: exit code 254, a matching message, no stack trace and no run folder. */
 export function refuses(refused: readonly Refusal[], store: string): void {
   const out = join(store, 'refused');
   const it = sideBySide();

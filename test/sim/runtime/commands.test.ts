@@ -1,4 +1,4 @@
-/** Programs as people start them: through package scripts, tsx and the options of Node. */
+/** Common ways to start a program: package scripts, tsx and Node options. */
 
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings are shell scripts
 
@@ -145,14 +145,14 @@ describe('start commands in a simulation', function () {
       assert.match(results.get(line).refusal, expected));
   }
 
-  it('tells the user what a package had to do without', () => {
+  it('reports the features that a package could not use', () => {
     assert.match(
       results.get('node optional.js').notices.join('\n'),
       /^\/proc does not exist.*\nthe package fast runs without the native addon \S+fast\.node$/,
     );
   });
 
-  it('splits a script as the shell does, or not at all', () => {
+  it('splits a script into words as the shell does, or rejects it', () => {
     const env = { TWO: 'a b' };
     for (const script of [`a'b c'"d $TWO" '$TWO' ""`, '$TWO $NONE ${NONE:-x} \\$TWO "\\"\\n"']) {
       const printed = execFileSync('/bin/sh', ['-c', `printf '%s|' ${script}`], { env });

@@ -1,4 +1,7 @@
-/** The simulated runtime against real Node: each program in `programs/` prints the same and exits alike in both. */
+/**
+ * Each program in `programs/` must have the same output and exit code in the simulated runtime as
+ * on real Node.
+ */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -13,7 +16,7 @@ const files = readdirSync(folder, { withFileTypes: true })
   .map(({ name }) => join(folder, name));
 const members = join(folder, 'lib', 'members.mjs');
 
-function runReally(file: string, scratch: string) {
+function runOnNode(file: string, scratch: string) {
   return new Promise((resolve) => {
     const child = execFile(
       process.execPath,
@@ -37,7 +40,7 @@ describe('the simulated runtime behaves like Node', function () {
   after(() => rmSync(scratch, { recursive: true }));
 
   it('has every member of the real objects, simulated or refused', async () => {
-    const real = JSON.parse((await runReally(members, scratch)).stdout);
+    const real = JSON.parse((await runOnNode(members, scratch)).stdout);
     const { stdout, stderr, refusal } = simulated.get(members);
     assert.equal(refusal ?? stderr, '');
     const present = new Set(JSON.parse(stdout));
@@ -50,7 +53,7 @@ describe('the simulated runtime behaves like Node', function () {
 
   for (const file of files) {
     it(basename(file), async () => {
-      const real = await runReally(file, scratch);
+      const real = await runOnNode(file, scratch);
       const { stdout, stderr, code, refusal } = simulated.get(file);
       assert.notEqual(real.stdout, '');
       assert.equal(refusal, undefined);

@@ -1,4 +1,7 @@
-/** Whatever would leave the simulation ends the run and is named, even if the program catches the error. */
+/**
+ * A call that would escape the simulation aborts the run and is reported, even if the program
+ * catches the error.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
@@ -49,7 +52,7 @@ describe('escapes from the simulation', function () {
       ),
       metadata: "console.log(Symbol.metadata); Symbol.metadata ??= Symbol('metadata');",
       again: 'console.log(Symbol.metadata);',
-      // Last, because it spoils the process for later runs.
+      // Last, because it pollutes the process for later runs.
       prototype: '\nArray.prototype.last = () => 1;',
     };
     for (const [name, source] of Object.entries(sources)) writeFileSync(fileOf(name), source);
@@ -59,7 +62,7 @@ describe('escapes from the simulation', function () {
   after(() => rmSync(folder, { recursive: true }));
 
   for (const name of Object.keys(escapes)) {
-    it(`refuses ${name}, with its place`, () => {
+    it(`refuses ${name}, with its source location`, () => {
       const { refusal = '' } = results.get(fileOf(name));
       assert.ok(refusal.startsWith(`Undecided: n1 uses ${name}`), refusal);
       assert.match(refusal, /\.cjs:2:\d+\)?\nnext: run it with --world real$/);
@@ -70,7 +73,7 @@ describe('escapes from the simulation', function () {
     assert.equal(results.get(fileOf('unused')).code, 0);
   });
 
-  it('keeps the globals of one run from the next', () => {
+  it('isolates globals between runs', () => {
     assert.equal(results.get(fileOf('leak')).code, 0);
     assert.equal(results.get(fileOf('look')).stdout, 'undefined undefined function\n');
   });

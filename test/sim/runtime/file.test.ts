@@ -8,7 +8,7 @@ const resized = (bytes: Buffer, size: number): Buffer =>
   Buffer.concat([bytes, Buffer.alloc(size)], size);
 
 describe('the contents of a simulated file', () => {
-  it('equal a dense buffer through writes, truncations, syncs and power losses, and tell watchers of every change', () => {
+  it('match a dense buffer through writes, truncations, syncs and power losses, and notify watchers', () => {
     for (let seed = 0; seed < 100; seed += 1) {
       let draws = 0;
       const below = (bound: number) => mix(seed, draws++) % bound;

@@ -1,4 +1,4 @@
-/** The parts of simulating Go servers that need no Go. */
+/** Tests of Go simulation that need no Go toolchain. */
 
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
@@ -20,7 +20,7 @@ import { crashIn } from '#src/sim/runtime/go/traces';
 describe('Go servers', () => {
   const adapter = (go) => checkedSystem({ name: 'kv', go, command() {}, connect() {} }, 'kv.ts');
 
-  it('are named by a directory beside the adapter, or by a version that an option replaces', () => {
+  it('are specified by a path relative to the adapter, or by an overridable module version', () => {
     const local = goSourceOf(adapter({ package: './cmd/kv', shims: 'shims' }), {}, 'a/kv.ts');
     assert.deepEqual([local.package, local.shims], [resolve('a/cmd/kv'), resolve('a/shims')]);
     const versions = [undefined, '3.5.0', 'v3.5.0', 'main', '1a2b3c4'].map(
@@ -32,7 +32,7 @@ describe('Go servers', () => {
     }
   });
 
-  it('are refused with a release of Go that the overlay does not know, or does not fit', () => {
+  it('are rejected for an unsupported Go release, or if the overlay does not apply', () => {
     for (const version of ['go1.25.3', 'go1.260', 'devel go1.28-abc']) {
       assert.throws(() => standardOverlay(version, () => ''), {
         message: new RegExp(`with ${version}: this release.*\nnext: install Go 1.26 or 1.27`),
@@ -55,7 +55,7 @@ describe('Go servers', () => {
     assert.equal(crashIn('panic: only a line of the log\n'), undefined);
   });
 
-  it('are hunted within what their adapter declares, whatever this machine can inject', () => {
+  it('are hunted with the sizes, options and faults of their adapter, regardless of host support', () => {
     const tests = Array.from({ length: 40 }, (_, seed) => drawTest({ system: 'etcd' }, seed));
     const entries = tests.flatMap(({ schedule }) => schedule);
     assert.deepEqual(new Set(tests.map(({ nodes }) => nodes)), new Set([1, 3, 5]));
@@ -107,7 +107,7 @@ describe('a failure that needs a goroutine to stall at one site', () => {
     return (await shrink({ ...test, sim: { goroutines } }, options)).test.sim.goroutines;
   };
 
-  it('is shrunk to that site, although only some seeds show it', async () => {
+  it('is shrunk to that site, although only some seeds reproduce it', async () => {
     const { sites, yields, stalls } = await shrunk(({ seed, sim }) => {
       const { stalls, sites: { from, to } = { from: 0, to: 1 } } = sim.goroutines;
       const isLucky = (seed + Math.log2(to - from)) % 3 === 0;

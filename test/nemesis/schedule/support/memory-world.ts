@@ -1,4 +1,4 @@
-/** A world in memory: processes are states and links are sets of owners, with the semantics that the contract asks for. */
+/** An in-memory `World` that tracks process states and the faults that own each link. */
 
 import type { Clock } from '#nemesis/schedule/clock';
 import {
@@ -11,20 +11,20 @@ import {
 } from '#nemesis/world/world';
 
 export interface MemoryWorld extends World {
-  /** Set by the test: who leads. */
+  /** Set by the test: the current leaders. */
   leading: readonly Node[];
-  /** Set by the test: nodes that cannot be killed, paused or brought back. */
+  /** Set by the test: nodes for which kill, pause and restart fail. */
   stubborn: readonly Node[];
-  /** Set by the test: what is thrown for these; left out, an error of the node's. */
+  /** Set by the test: the error of those failures. Default: a node error. */
   refusal: Error | undefined;
   /** Set by the test: nodes with nothing on disk yet. */
   blank: readonly Node[];
   state(node: Node): 'up' | 'paused' | 'down';
-  /** Every link that anybody cuts, as `a->b`, sorted. */
+  /** The blocked links, as `a->b`, sorted. */
   cutLinks(): readonly string[];
-  /** Whether nothing is cut, degraded, paused or down. */
+  /** Whether every fault is healed. */
   isWhole(): boolean;
-  /** What happened so far, in order: `kill n1`, `reset n1->n2`, `release`. */
+  /** The calls so far: `kill n1`, `reset n1->n2`, `release`. */
   readonly log: readonly string[];
 }
 

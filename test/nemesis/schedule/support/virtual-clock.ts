@@ -1,4 +1,4 @@
-/** A clock that jumps from one sleeper's time to the next: hours of schedule in milliseconds, always in the same order. */
+/** A deterministic virtual clock that jumps straight to the next timer. */
 
 import type { Clock } from '#nemesis/schedule/clock';
 
@@ -8,7 +8,7 @@ interface Sleeper {
 }
 
 export interface VirtualClock extends Clock {
-  /** Jumps from sleeper to sleeper until `done` settles; gives what it gives. Throws when nobody sleeps and it never settles. */
+  /** Fires timers until `done` settles, and returns its result. Throws on deadlock. */
   runUntil<T>(done: Promise<T>): Promise<T>;
 }
 

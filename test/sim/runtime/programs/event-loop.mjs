@@ -15,7 +15,9 @@ await once(server, 'listening');
 const client = connect(server.address().port, '127.0.0.1').setNoDelay();
 const [[peer]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
 
-/** The order in which the loop handles what became due during a long callback. */
+/**
+ * Prints the order in which the event loop handles events that became ready during a long callback.
+ */
 function afterBlocking(label, done) {
   const order = [];
   const note = (what) => () => order.push(what) === 3 && done(console.log(label, order));
