@@ -1,18 +1,19 @@
-/** What has to be done when this process is gone, however it went. */
+/** Cleanup commands that run even if this process is killed. */
 
 import type { Socket } from 'node:net';
 import { execa } from 'execa';
 
 /**
- * Runs the command as soon as this process has ended, or when the function that it gives is called, which resolves when it is done. `by`: what
- * gives it the right to, such as sudo, which is asked now: later it may refuse.
+ * Runs the command when this process exits, or earlier if the returned function is called, which
+ * resolves once the command has finished. `prefix`, such as sudo, runs immediately, because its
+ * authorization may expire.
  */
 export function afterwards(
   command: readonly string[],
-  by: readonly string[] = [],
+  prefix: readonly string[] = [],
 ): () => Promise<void> {
-  const waiting = ['sh', '-c', 'cat; exec "$@"', 'afterwards', ...command];
-  const child = execa('env', [...by, ...waiting], {
+  const waiter = ['sh', '-c', 'cat; exec "$@"', 'afterwards', ...command];
+  const child = execa('env', [...prefix, ...waiter], {
     detached: true,
     cleanup: false,
     reject: false,
@@ -21,7 +22,7 @@ export function afterwards(
     stderr: 'ignore',
   });
   child.stdin.on('error', () => undefined);
-  // It waits for the end of this process, which must not wait for it.
+  // The child waits for this process to exit, so it must not keep the event loop alive.
   child.nodeChildProcess.unref();
   (child.stdin as Socket).unref();
   return async () => {

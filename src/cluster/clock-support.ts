@@ -1,4 +1,4 @@
-/** Whether clocks of foreign processes can be set on this machine, tried out on a process of no importance. */
+/** Detects which mechanism can skew the clocks of external processes on this host. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -28,8 +28,8 @@ export type Support =
 
 const rate = 3;
 
-/** Throws an Error when a process's clock does not become what it is set to. */
-async function tryOut(): Promise<void> {
+/** Skews the clock of a throwaway process. Throws if the patch cannot be read back. */
+async function patchTestProcess(): Promise<void> {
   const child = spawn('sleep', ['60'], { detached: true, stdio: 'ignore' });
   try {
     await once(child, 'spawn');
@@ -51,19 +51,19 @@ async function probe(): Promise<Support> {
     return { kind: 'none', reason };
   }
   try {
-    await tryOut();
+    await patchTestProcess();
     return { kind: 'vdso' };
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    const who = process.getuid?.() === 0 ? '' : ', which usually needs root';
+    const rootHint = process.getuid?.() === 0 ? '' : ', which usually needs root';
     return {
       kind: 'none',
-      reason: `the memory of processes cannot be written to${who}: ${why}`,
+      reason: `the memory of processes cannot be written to${rootHint}: ${why}`,
     };
   }
 }
 
-/** Where distributions put it; the flavour for programs with threads. */
+/** Where distributions install the thread-safe build of libfaketime. */
 const libraries = [
   '/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1',
   '/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1',
@@ -82,7 +82,7 @@ function preloaded(paths: readonly string[]): Support {
 
 let probed: Promise<Support> | undefined;
 
-/** What serves for this kind of program, after it was found whether memory can be written to. */
+/** Selects the mechanism for a clock kind. `memory` is the result of probing the vDSO patch. */
 export function choose(
   kind: Exclude<ClockKind, 'preloaded' | 'none'>,
   memory: Support,
@@ -99,7 +99,7 @@ export function choose(
   return { kind: 'none', reason: `${memory.reason}; ${library.reason}` };
 }
 
-/** Whether memory can be written to is tried once, when it is first asked. Never rejects. */
+/** Probes on first use and caches the result. Never rejects. */
 export async function processClockSupport(kind: ClockKind): Promise<Support> {
   if (kind === 'none') return { kind, reason: "the adapter sets `clock: 'none'`" };
   if (kind === 'preloaded') return preloaded(libraries);

@@ -1,28 +1,32 @@
-/** Clocks of real nodes on behalf of owners: each change multiplies into a node's rate until it is withdrawn. */
+/**
+ * Clock faults on real nodes. The rates of overlapping faults multiply, and each fault heals
+ * independently.
+ */
 
 import { Claims } from '#nemesis/world/claims';
 import { all, serial } from '#nemesis/world/serial';
 import type { ClockReading, Node, World } from '#nemesis/world/world';
 import { Unavailable } from '#nemesis/world/world';
 
-/** The clock of one node, which nobody else sets. Calls do not overlap. */
+/** Exclusive control of one node's clock. Calls do not overlap. */
 export interface NodeClock {
   /**
-   * It jumps by `offsetMs` and runs at `rate` from now on, for ever: a node that is down or paused is told when it is back. Resolves with
-   * what was seen afterwards; `isDrift`: the rate is in question. Rejects when it did not follow, with `Unavailable` when it never could.
+   * Steps the clock by `offsetMs` and sets its rate. A node that is down or paused gets the change
+   * when it comes back. Resolves with a reading taken afterwards; `isDrift` asks to verify the rate
+   * too. Rejects if the change did not take effect, with `Unavailable` if it is unsupported.
    */
   adjust(offsetMs: number, rate: number, isDrift: boolean): Promise<ClockReading>;
-  /** It runs at `rate` from now on, without a jump. Idempotent. */
+  /** Sets the rate without stepping the clock. Idempotent. */
   restore(rate: number): Promise<void>;
 }
 
-/** Slower than this a node would never tick again. */
+/** Below this rate, a node's timers would practically never fire. */
 const slowestRate = 0.01;
 
-/** `reason`: why none can be set where there are no nodes, since the program offers no way. */
+/** `nodes` is empty if the system does not support clock faults; `reason` then says why. */
 export function clocksOf(nodes: ReadonlyMap<Node, NodeClock>, reason: string): World['clocks'] {
   const claims = new Claims<number>();
-  const oneByOne = serial();
+  const serialize = serial();
   const clockOf = (node: Node): NodeClock => {
     const clock = nodes.get(node);
     if (clock === undefined) {
@@ -39,13 +43,15 @@ export function clocksOf(nodes: ReadonlyMap<Node, NodeClock>, reason: string): W
         );
       }
       if (rate !== 1) claims.add(owner, node, rate);
-      return oneByOne(node, () => clock.adjust(offsetMs, together(claims.on(node)), rate !== 1));
+      return serialize(node, () =>
+        clock.adjust(offsetMs, combinedRate(claims.on(node)), rate !== 1),
+      );
     },
     release: (owner) =>
       all(
         claims.withdraw(owner).map((node) =>
-          oneByOne(node, async () => {
-            await clockOf(node).restore(together(claims.on(node)));
+          serialize(node, async () => {
+            await clockOf(node).restore(combinedRate(claims.on(node)));
             claims.finish(owner, node);
           }),
         ),
@@ -55,8 +61,8 @@ export function clocksOf(nodes: ReadonlyMap<Node, NodeClock>, reason: string): W
 
 const isRate = (rate: number): boolean => rate >= slowestRate && rate <= 1 / slowestRate;
 
-/** Two who change the rate of one clock: both changes count, as far as a clock can go. */
-function together(rates: readonly number[]): number {
+/** The product of the rates, clamped to the supported range. */
+function combinedRate(rates: readonly number[]): number {
   const product = rates.reduce((all, rate) => all * rate, 1);
   return Math.min(1 / slowestRate, Math.max(slowestRate, product));
 }

@@ -1,4 +1,6 @@
-/** The processes of a cluster's nodes, and what faults can do to them: kill and pause, set the clock, break the disk, cut the power. */
+/**
+ * Creates a cluster's node processes and wires up their kill, pause, clock, disk and power faults.
+ */
 
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import { type LyingNode, type LyingNodes, liesOf } from '#nemesis/world/lying-nodes';
@@ -21,38 +23,38 @@ import type { ClusterPlan, NodePlan } from './plan.ts';
 export interface NodesParts {
   readonly plan: ClusterPlan;
   readonly damaged: DamagedNodes;
-  /** Draws which sectors of a torn write are there. */
+  /** Determines which sectors of a torn write survive. */
   readonly seed: number;
   /** undefined: clock and disk faults are applied from outside. */
   readonly devices: DevicesOf | undefined;
-  /** What its nodes can be made to say; left out: nothing. */
+  /** The Byzantine behaviours that the nodes support. Default: none. */
   readonly lying?: Omit<LyingNodes, 'nodeOf'> | undefined;
-  /** Whether clocks can be set where there are no hooks; undefined: not those of this program. */
+  /** The clock mechanism for nodes without `devices`; undefined disables clock faults. */
   readonly clock: Support | undefined;
-  /** The disks of nodes without hooks; undefined: nothing can be done to them. */
+  /** The data folders of nodes without `devices`; undefined disables disk faults. */
   readonly folders: Folders | undefined;
-  readonly command: (at: NodePlan) => Promise<NodeCommand>;
-  readonly probe: (at: NodePlan, timeoutMs: number) => Promise<unknown>;
-  /** Whether it was asked to leave the cluster: then it may end by itself, for good. Left out: none was. */
+  readonly command: (nodePlan: NodePlan) => Promise<NodeCommand>;
+  readonly probe: (nodePlan: NodePlan, timeoutMs: number) => Promise<unknown>;
+  /** Whether the node was removed from the cluster, in which case its exit is expected. */
   readonly hasLeft?: (node: Node) => boolean;
   readonly nowNs: () => number;
   readonly readyTimeoutMs: (node: Node) => number | undefined;
-  /** Told of every node that ended although nobody ended it. */
+  /** Called when a node exits without the harness having terminated it. */
   readonly onExit: (exit: NodeExit) => void;
 }
 
 export interface Nodes {
-  /** None of them is started yet. */
+  /** Not started yet. */
   readonly children: ReadonlyMap<Node, NodeProcess>;
   readonly processes: World['processes'];
   readonly clocks: World['clocks'];
   readonly disks: World['disks'];
   readonly lies: World['lies'];
-  /** Deletes what a node that is down has on disk. */
+  /** Deletes the data of a node that is down. */
   readonly wipe: (node: Node) => Promise<void>;
-  /** Removes what nodes that have ended leave outside their folders. */
+  /** Removes the files that exited nodes leave outside their folders. */
   readonly cleanUp: () => Promise<void>;
-  /** Of those that no fault made end, in order of time. */
+  /** Crashes that no fault explains, in chronological order. */
   readonly exits: readonly NodeExit[];
 }
 
@@ -64,25 +66,32 @@ export function createNodes(parts: NodesParts): Nodes {
   const exits: NodeExit[] = [];
   const children = new Map<Node, NodeProcess>();
   const clocks = new Map<Node, NodeClock>();
-  const outers: OuterClock[] = [];
+  const externalClocks: OuterClock[] = [];
   const diskNodes = new Map<Node, DiskNode>();
-  const liars = new Map<Node, LyingNode>();
-  for (const [node, at] of plan.nodes) {
-    const own = devices?.(at, () => child);
-    const outer = own ? undefined : outerClock(parts.clock, node, at.folder, () => child);
-    const disk = own?.disk ?? outerDisk(parts, at);
+  const byzantineNodes = new Map<Node, LyingNode>();
+  for (const [node, nodePlan] of plan.nodes) {
+    const hooks = devices?.(nodePlan, () => child);
+    const externalClock = hooks
+      ? undefined
+      : outerClock(parts.clock, node, nodePlan.folder, () => child);
+    const disk = hooks?.disk ?? externalDisk(parts, nodePlan);
     let lateRestart: Promise<void> = Promise.resolve();
-    const child: NodeProcess = createNode(parts, at, { own, clock: outer, disk }, (exit) => {
-      if (exit.expected === undefined) exits.push(exit);
-      parts.onExit(exit);
-      // A server may take seconds to abort. If it then does not come back, the final phase reports that.
-      if (own === undefined) lateRestart = restartIfHealed(node).catch(() => undefined);
-    });
+    const child: NodeProcess = createNode(
+      parts,
+      nodePlan,
+      { own: hooks, clock: externalClock, disk },
+      (exit) => {
+        if (exit.expected === undefined) exits.push(exit);
+        parts.onExit(exit);
+        // A server may take seconds to abort. If it then does not come back, the final phase reports that.
+        if (hooks === undefined) lateRestart = restartIfHealed(node).catch(() => undefined);
+      },
+    );
     children.set(node, child);
-    if (own !== undefined) liars.set(node, own.liar);
-    const clock = own?.clock ?? outer;
+    if (hooks !== undefined) byzantineNodes.set(node, hooks.liar);
+    const clock = hooks?.clock ?? externalClock;
     if (clock !== undefined) clocks.set(node, clock);
-    if (outer !== undefined) outers.push(outer);
+    if (externalClock !== undefined) externalClocks.push(externalClock);
     if (disk === undefined) continue;
     diskNodes.set(node, {
       disk,
@@ -91,9 +100,9 @@ export function createNodes(parts: NodesParts): Nodes {
     });
   }
   const disks = disksOf(diskNodes, seed, noHooks, parts.damaged);
-  // Known beforehand, so that a power loss that cannot be applied leaves the process alone.
+  // Decided up front, so that an unsupported power loss does not kill the process.
   const powerOff = diskNodes.size === 0 ? noHooks : (folders?.reason ?? disks.powerOff);
-  /** For a node that a disk error ends only after the heal, because it was paused or slow. */
+  /** A paused or slow node may crash from a disk error only after the fault has healed. */
   async function restartIfHealed(node: Node): Promise<void> {
     const child = children.get(node);
     const isHealed = diskNodes.get(node)?.disk.isFailing === false;
@@ -106,38 +115,38 @@ export function createNodes(parts: NodesParts): Nodes {
     processes,
     clocks: clocksOf(clocks, noClocks),
     disks: disks.world,
-    lies: parts.lying && liesOf({ ...parts.lying, nodeOf: nodeIn(liars) }),
+    lies: parts.lying && liesOf({ ...parts.lying, nodeOf: nodeIn(byzantineNodes) }),
     wipe: (node) => wipe(plan, folders, node),
-    cleanUp: () => all(outers.map((outer) => outer.cleanUp())),
+    cleanUp: () => all(externalClocks.map((externalClock) => externalClock.cleanUp())),
     exits,
   };
 }
 
 const nodeIn =
-  (liars: ReadonlyMap<Node, LyingNode>) =>
+  (byzantineNodes: ReadonlyMap<Node, LyingNode>) =>
   (node: Node): LyingNode => {
-    const found = liars.get(node);
+    const found = byzantineNodes.get(node);
     if (found === undefined) throw new RangeError(`no such node: ${node}`);
     return found;
   };
 
-/** The disk of a program without hooks; undefined when nothing can be done to it. */
-function outerDisk({ folders }: NodesParts, at: NodePlan): FolderDisk | undefined {
+/** The disk of a program without hooks; undefined if disk faults are unsupported. */
+function externalDisk({ folders }: NodesParts, nodePlan: NodePlan): FolderDisk | undefined {
   if (folders === undefined) return undefined;
-  const reason = folders.reason ?? `there is no folder for ${at.node}`;
-  return new FolderDisk(at, folders.folder(at.node) ?? reason);
+  const reason = folders.reason ?? `there is no folder for ${nodePlan.node}`;
+  return new FolderDisk(nodePlan, folders.folder(nodePlan.node) ?? reason);
 }
 
 async function wipe(plan: ClusterPlan, folders: Folders | undefined, node: Node): Promise<void> {
-  const at = plan.nodes.get(node);
-  if (at === undefined) throw new RangeError(`no such node: ${node}`);
+  const nodePlan = plan.nodes.get(node);
+  if (nodePlan === undefined) throw new RangeError(`no such node: ${node}`);
   const folder = folders?.folder(node);
-  if (folder === undefined) await at.machine.remove(at.dataDir);
-  else await new FolderDisk(at, folder).wipe();
+  if (folder === undefined) await nodePlan.machine.remove(nodePlan.dataDir);
+  else await new FolderDisk(nodePlan, folder).wipe();
 }
 
-/** What can be interfered with, of one node. */
-interface Reach {
+/** The parts of a node that faults act on. */
+interface FaultTargets {
   readonly own: NodeDevices | undefined;
   readonly clock: OuterClock | undefined;
   readonly disk: NodeDisk | undefined;
@@ -145,27 +154,30 @@ interface Reach {
 
 function createNode(
   { damaged, command, probe, hasLeft, nowNs, readyTimeoutMs }: NodesParts,
-  at: NodePlan,
-  { own, clock, disk }: Reach,
+  nodePlan: NodePlan,
+  { own, clock, disk }: FaultTargets,
   onUnexpectedExit: (exit: NodeExit) => void,
 ): NodeProcess {
-  const { node, machine, dataDir, logFile } = at;
+  const { node, machine, dataDir, logFile } = nodePlan;
   return new NodeProcess({
     node,
     command: async () => {
       await machine.makeFolder(dataDir);
       await disk?.starting?.();
-      const how = await command(at);
-      return clock === undefined ? how : { ...how, env: await clock.environment(how.env ?? {}) };
+      const nodeCommand = await command(nodePlan);
+      return clock === undefined
+        ? nodeCommand
+        : { ...nodeCommand, env: await clock.environment(nodeCommand.env ?? {}) };
     },
     logFile,
     machine,
     async probe(timeoutMs) {
-      // Before it serves; and once more, for what was started may have started the program that serves.
+      // Set the clock before the node serves, and again once it is ready: the launched process may
+      // be a wrapper that spawns the server.
       await clock?.started();
-      const seen = await probe(at, timeoutMs);
+      const status = await probe(nodePlan, timeoutMs);
       await clock?.ready();
-      return seen;
+      return status;
     },
     nowNs,
     expected: async (code, lines) =>
@@ -178,14 +190,14 @@ function createNode(
   });
 }
 
-/** Of a node that an injected error has ended, unless somebody else keeps it down. */
+/** Restarts a node that crashed from an injected disk error, unless another fault keeps it down. */
 async function restart(
   node: Node,
   child: NodeProcess,
   processes: World['processes'],
 ): Promise<void> {
   if ((await child.expectedEnd())?.kind !== 'stopped') return;
-  // A kill takes a node that ended by itself into custody, and its release starts it again.
+  // Killing a crashed node marks it as killed, so the release restarts it.
   await processes.kill('restart after a disk error', node);
   await processes.release('restart after a disk error');
 }

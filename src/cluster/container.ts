@@ -17,17 +17,17 @@ export interface Container {
 type State = 'running' | 'paused' | 'gone' | 'unknown';
 
 /** Engines can be slow on a busy host. */
-const answerMs = 20_000;
-const lookEveryMs = 20;
+const engineTimeoutMs = 20_000;
+const pollMs = 20;
 
-async function ask({ engine, name }: Container, ...words: readonly string[]) {
+async function runEngine({ engine, name }: Container, ...words: readonly string[]) {
   const [file, ...args] = [...engine, ...words, name];
-  return execa(file, args, { reject: false, stdin: 'ignore', timeout: answerMs });
+  return execa(file, args, { reject: false, stdin: 'ignore', timeout: engineTimeoutMs });
 }
 
 async function stateOf(container: Container): Promise<State> {
   const format = '{{.State.Running}} {{.State.Paused}}';
-  const { failed, stdout, stderr } = await ask(container, 'inspect', '--format', format);
+  const { failed, stdout, stderr } = await runEngine(container, 'inspect', '--format', format);
   if (failed) return /no such/i.test(stderr) ? 'gone' : 'unknown';
   const [running, paused] = stdout.trim().split(' ');
   if (paused === 'true') return 'paused';
@@ -35,22 +35,26 @@ async function stateOf(container: Container): Promise<State> {
 }
 
 /** An unresponsive engine proves nothing. */
-async function isSeenIn(container: Container, states: readonly State[], withinMs: number) {
+async function reachesState(container: Container, states: readonly State[], withinMs: number) {
   const deadlineMs = performance.now() + withinMs;
   while (!states.includes(await stateOf(container))) {
     if (performance.now() > deadlineMs) return false;
-    await delay(lookEveryMs);
+    await delay(pollMs);
   }
   return true;
 }
 
-async function tell(container: Container, client: Running, signal: NodeJS.Signals): Promise<void> {
-  if (signal === 'SIGSTOP') await ask(container, 'pause');
-  else if (signal === 'SIGCONT') await ask(container, 'unpause');
-  else if ((await ask(container, 'kill', '--signal', signal)).failed) {
+async function sendSignal(
+  container: Container,
+  client: Running,
+  signal: NodeJS.Signals,
+): Promise<void> {
+  if (signal === 'SIGSTOP') await runEngine(container, 'pause');
+  else if (signal === 'SIGCONT') await runEngine(container, 'unpause');
+  else if ((await runEngine(container, 'kill', '--signal', signal)).failed) {
     // Podman does not signal a paused container. Killing the client keeps one that is still being created from starting later.
-    await ask(container, 'unpause');
-    await ask(container, 'kill', '--signal', signal);
+    await runEngine(container, 'unpause');
+    await runEngine(container, 'kill', '--signal', signal);
     if (signal === 'SIGKILL') client.signal(signal);
   }
 }
@@ -58,27 +62,31 @@ async function tell(container: Container, client: Running, signal: NodeJS.Signal
 /** `client` is the launched engine client. */
 export function inContainer(client: Running, container: Container): Running {
   const remove = afterwards([...container.engine, 'rm', '--force', container.name]);
-  let told: Promise<unknown> = Promise.resolve();
+  let signalsSent: Promise<unknown> = Promise.resolve();
   /** Its name may belong to the node's next container by now. */
   let hasEnded = false;
   return {
     pid: client.pid,
-    signalSeenMs: 2 * answerMs,
-    ended: client.ended.then(async (how) => {
+    signalSeenMs: 2 * engineTimeoutMs,
+    ended: client.ended.then(async (exit) => {
       await remove();
-      // The client can end without its container, which then is not gone.
-      await isSeenIn(container, ['gone'], answerMs);
+      // The client can exit while its container still runs.
+      await reachesState(container, ['gone'], engineTimeoutMs);
       hasEnded = true;
-      return how;
+      return exit;
     }),
     closeStdin: () => client.closeStdin(),
     signal(signal) {
-      if (!hasEnded) told = told.then(() => tell(container, client, signal));
+      if (!hasEnded) signalsSent = signalsSent.then(() => sendSignal(container, client, signal));
     },
     async isSeen(state, withinMs) {
-      await told;
-      return isSeenIn(container, state === 'stopped' ? ['paused'] : ['running', 'gone'], withinMs);
+      await signalsSent;
+      return reachesState(
+        container,
+        state === 'stopped' ? ['paused'] : ['running', 'gone'],
+        withinMs,
+      );
     },
-    isEmpty: (withinMs) => told.then(() => isSeenIn(container, ['gone'], withinMs)),
+    isEmpty: (withinMs) => signalsSent.then(() => reachesState(container, ['gone'], withinMs)),
   };
 }

@@ -1,4 +1,4 @@
-/** Programs, where a shell would look for them. */
+/** Finds executables as a shell does. */
 
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
@@ -12,7 +12,7 @@ export function isExecutable(file: string): boolean {
   }
 }
 
-/** `path`: folders, as in PATH. `cwd`: what relative ones start from. */
+/** `path` has the format of PATH. Relative entries are resolved against `cwd`. */
 export const executableIn = (path: string, name: string, cwd = '.'): string | undefined =>
   path
     .split(delimiter)

@@ -1,10 +1,12 @@
 /**
- * The clock of a node by libfaketime, a library that is loaded before the others and answers in the place of libc. It reads its orders from a
- * file. Only the wall clock's offset can be set by it:
+ * Skews a node's clock with libfaketime, a preloaded library that intercepts libc's time functions
+ * and reads its setting from a file. Only the wall clock's offset is supported:
  *
- * - It changes rates counting from the start of the process, or, told not to (FAKETIME_XRESET), from the last time the process looked at its
- *   clock, and then offsets are ignored. Either way what the clock shows would depend on what nobody knows outside the process.
- * - A monotonic clock that it sets jumps with the wall clock, back too: then timers do not fire any more.
+ * - libfaketime applies a rate from the start of the process or, with FAKETIME_XRESET, from the
+ *   last clock read, and then ignores offsets. Either way, the harness could not predict the
+ *   resulting time.
+ * - A faked monotonic clock jumps with the wall clock, also backwards, which stops timers from
+ *   firing.
  */
 
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -18,19 +20,22 @@ import type { Environment, OuterClock } from './outer-clock.ts';
 export interface Faketime {
   /** Path of the library. */
   readonly library: string;
-  /** Path of the file with its orders. */
+  /** Path of the file from which it reads the offset. */
   readonly file: string;
 }
 
 const caveat =
   'libfaketime does not convert every absolute deadline, so timed waits may stall or spin';
 
-/** What it reads as: this much more than the true time. */
-const order = (offsetMs: number): string =>
+/** An offset from the true time, in libfaketime's format. */
+const offsetSpec = (offsetMs: number): string =>
   `${offsetMs < 0 ? '-' : '+'}${(Math.abs(offsetMs) / 1000).toFixed(6)}\n`;
 
-/** What the library leaves in shared memory when its process is killed. A later process with that pid would refuse to start. */
-const remains = (pid: number): readonly string[] => [
+/**
+ * libfaketime leaks these when its process is killed, and a later process with the same pid would
+ * fail to start.
+ */
+const sharedMemoryFiles = (pid: number): readonly string[] => [
   `/dev/shm/faketime_shm_${pid}`,
   `/dev/shm/sem.faketime_sem_${pid}`,
 ];
@@ -49,18 +54,18 @@ export class FaketimeClock implements OuterClock {
     this.#faketime = faketime;
   }
 
-  async environment(given: Environment): Promise<Environment> {
+  async environment(env: Environment): Promise<Environment> {
     await this.cleanUp();
     await this.#write();
     const { library, file } = this.#faketime;
-    const others = given['LD_PRELOAD'] ?? process.env['LD_PRELOAD'];
+    const others = env['LD_PRELOAD'] ?? process.env['LD_PRELOAD'];
     return {
-      ...given,
+      ...env,
       LD_PRELOAD: others === undefined || others === '' ? library : `${library}:${others}`,
       FAKETIME_TIMESTAMP_FILE: file,
-      // Its orders hold from the next look at the clock on, not only after some seconds.
+      // Apply a new offset at the next clock read, not seconds later.
       FAKETIME_NO_CACHE: '1',
-      // Versions differ in which name they know.
+      // The variable's name depends on the version.
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
       DONT_FAKE_MONOTONIC: '1',
       // With this workaround for old glibc, waits on the monotonic clock return at once, and a JVM spins.
@@ -87,11 +92,11 @@ export class FaketimeClock implements OuterClock {
     this.#offsetMs += offsetMs;
     await this.#write();
     const { pid } = this.#group;
-    const orders = await readFile(this.#faketime.file, 'utf8');
+    const spec = await readFile(this.#faketime.file, 'utf8');
     const unmeasured =
       pid === undefined
         ? `${this.#node} is down; it gets its clock when it starts`
-        : `libfaketime is loaded in process ${pid} and reads ${orders.trim()} s; what the program makes of it is not seen`;
+        : `libfaketime is loaded in process ${pid} and reads ${spec.trim()} s; what the program makes of it is not seen`;
     if (pid !== undefined && !mapsOf(pid).includes('libfaketime') && isAlive(pid)) {
       throw new Error(
         `process ${pid} of ${this.#node} was started with libfaketime and has not loaded it`,
@@ -100,21 +105,21 @@ export class FaketimeClock implements OuterClock {
     return { offsetMs: Math.round(this.#offsetMs * 100) / 100, rate: 1, unmeasured, caveat };
   }
 
-  /** A rate is never another one; an offset stays. */
+  /** Nothing to restore: the rate never changes, and offsets persist. */
   async restore(): Promise<void> {}
 
   async cleanUp(): Promise<void> {
     for (const pid of this.#pids) {
       if (isAlive(pid)) continue;
-      for (const path of remains(pid)) await rm(path, { force: true });
+      for (const path of sharedMemoryFiles(pid)) await rm(path, { force: true });
       this.#pids.delete(pid);
     }
   }
 
-  /** At once or not at all, for the program may be reading. */
+  /** Replaces the file atomically, because the program may be reading it. */
   async #write(): Promise<void> {
     const { file } = this.#faketime;
-    await writeFile(`${file}.new`, order(this.#offsetMs));
+    await writeFile(`${file}.new`, offsetSpec(this.#offsetMs));
     await rename(`${file}.new`, file);
   }
 }

@@ -1,8 +1,9 @@
 /**
- * The guardian process: told over stdin which processes belong to a harness, it kills them when its stdin ends, which is what
- * happens when the harness is gone, however it went. A paused node cannot notice by itself that its parent is gone.
+ * The guardian process. The harness registers its child processes over stdin, and the guardian
+ * kills them when stdin closes, that is, when the harness exits or is killed. Nodes cannot do this
+ * themselves, because they may be paused.
  *
- * Lines: `+ROOT`, where ROOT is a `TreeRoot` as JSON, and `-PID`. It prints `ready` once.
+ * Input lines: `+ROOT`, where ROOT is a `TreeRoot` as JSON, and `-PID`. It prints `ready` once.
  */
 
 import { createInterface } from 'node:readline';
@@ -18,7 +19,7 @@ async function killAll(): Promise<void> {
   await eventually(() => trees.filter((tree) => !tree.isEmpty()).length === 0, limits.signalSeen);
 }
 
-// A terminal sends these to the whole process group: the guardian outlives it until stdin ends.
+// A terminal sends these to the whole process group, but the guardian must run until stdin closes.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
 
 const lines = createInterface({ input: process.stdin });

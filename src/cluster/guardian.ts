@@ -58,7 +58,7 @@ export async function startGuardian(): Promise<Guardian> {
     throw new HarnessFailure(`the guardian process was not ready within ${readyTimeoutMs} ms`);
   }
   ended.catch(() => undefined);
-  const tell = (line: string) =>
+  const send = (line: string) =>
     new Promise<void>((resolve, reject) => {
       stdin.write(`${line}\n`, (error) => {
         if (error) reject(new HarnessFailure(`the guardian process is gone: ${error.message}`));
@@ -67,8 +67,8 @@ export async function startGuardian(): Promise<Guardian> {
     });
   return {
     pid,
-    guard: (guarded, mark) => tell(`+${JSON.stringify(rootAt(guarded, mark))}`),
-    release: (released) => tell(`-${released}`),
+    guard: (guarded, mark) => send(`+${JSON.stringify(rootAt(guarded, mark))}`),
+    release: (released) => send(`-${released}`),
     async [Symbol.asyncDispose]() {
       stdin.end();
       await child;

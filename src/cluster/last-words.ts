@@ -1,32 +1,38 @@
-/** What a program said last, and the line that names its error, which a long trace may have come after. */
+/**
+ * Extracts a crash excerpt from a log: its tail, and the error line, which may precede a long stack
+ * trace.
+ */
 
 import { limits } from './limits.ts';
 
-/** How languages and logs name an error. */
+/** Matches the error lines of common languages and loggers. */
 const errorLike =
   /(?:Error|Exception)\b.*:|\berror: |\bpanic: |\bpanicked at |\b(?:fatal|Fatal|FATAL)\b/;
 const traceLine = /^\s+at /;
 
-/** Python names the error in the first line after a trace that is not indented, whatever its class is called. */
+/**
+ * Python prints the exception, whatever its class, in the first unindented line after the
+ * traceback.
+ */
 function afterTraceback(lines: readonly string[]): number {
   const start = lines.findLastIndex((line) => line.startsWith('Traceback (most recent call last)'));
   return start === -1 ? -1 : lines.findIndex((line, i) => i > start && /^\S/.test(line));
 }
 
-/** Where the last line is that looks like the error itself; -1: nowhere. */
+/** The index of the last error line, or -1. */
 const errorAt = (lines: readonly string[]): number =>
   Math.max(
     lines.findLastIndex((line) => errorLike.test(line) && !traceLine.test(line)),
     afterTraceback(lines),
   );
 
-/** The end of these lines, and before it the error where that came earlier. */
+/** The tail of the log, preceded by the error line if that is not part of it. */
 export function lastWords(log: readonly string[]): readonly string[] {
   const lines = log.map((line) => line.slice(0, limits.logLineShown));
-  const end = lines.slice(-limits.logTailLines);
+  const tail = lines.slice(-limits.logTailLines);
   const at = errorAt(lines);
-  if (at === -1 || at >= lines.length - end.length) return end;
-  // Rust says what went wrong in the line after the place.
+  if (at === -1 || at >= lines.length - tail.length) return tail;
+  // Rust prints the panic message on the line after its location.
   const error = lines.slice(at, lines[at]?.endsWith(':') === true ? at + 2 : at + 1);
-  return [...error, '...', ...end];
+  return [...error, '...', ...tail];
 }

@@ -14,7 +14,7 @@ import type { Guardian } from './guardian.ts';
 import { recordLogTimes } from './log-times.ts';
 import type { Ended, NodeCommand, Running } from './machine.ts';
 
-/** Between two checks whether the descendants of a program that exited have exited too, ms. */
+/** Poll interval while waiting for the descendants of an exited program. */
 const orphanPollMs = 250;
 
 export function exists({ file, env, cwd = '.' }: NodeCommand): boolean {
@@ -22,7 +22,10 @@ export function exists({ file, env, cwd = '.' }: NodeCommand): boolean {
   return executableIn(env?.['PATH'] ?? process.env['PATH'] ?? '', file, cwd) !== undefined;
 }
 
-/** The command line that gives the program a mark. prlimit(1) executes it in its own process, so the pid is the program's. */
+/**
+ * Wraps the command to tag it with a mark (see `ProcessTree`). prlimit(1) execs the program, so the
+ * pid stays the same.
+ */
 function marked(command: NodeCommand): Pick<NodeCommand, 'file' | 'args'> & { mark?: string } {
   const prlimit = executableIn(`${process.env['PATH']}:/usr/bin`, 'prlimit');
   const mark = newMark();
@@ -91,7 +94,7 @@ export async function launch(
       eventually(() => (state === 'stopped' ? tree.isStopped() : tree.isRunning()), withinMs),
     isEmpty: (withinMs) => eventually(() => tree.isEmpty(), withinMs),
   };
-  // The logs of the harness's own side programs have other names, and are in no report.
+  // The logs of the harness's own sidecars have other names, and are in no report.
   const stopStamping = basename(logFile) === 'log' ? recordLogTimes(logFile) : undefined;
   void ended.then(async () => {
     while (!tree.isEmpty()) await delay(orphanPollMs, undefined, { ref: false });

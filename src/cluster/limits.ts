@@ -1,40 +1,49 @@
-/** How long the real world may take. Milliseconds. */
+/** Timeouts and size limits of real clusters. Times are in milliseconds. */
 
 export const limits = {
-  /** From the start of a node's process to its first answer. Long, for loaded machines; passing it is a finding. */
+  /**
+   * From process start to readiness. Generous, because hosts may be loaded and exceeding it is a
+   * finding.
+   */
   nodeReady: 30_000,
-  /** One question to a node about its status. */
+  /** Timeout of a status request. */
   statusAnswer: 500,
-  /** A node's answer about its clock, disk or power: longer than a busy machine keeps a process waiting. */
+  /**
+   * Timeout of a clock, disk or power request to a node. Exceeds the scheduling delays of a busy
+   * host.
+   */
   innerAnswer: 5_000,
-  /** Between the two looks at a clock that tell its rate. */
+  /** Between the two clock samples that measure a rate. */
   clockLooksApart: 40,
-  /** The same where answers take long; where they take too long even for that, the rate is not measured. */
+  /** The longest such gap, for slow responses. If it is not enough, the rate is not measured. */
   clockLooksApartMost: 2_000,
-  /** Between two questions whether a node is ready. */
+  /** Between readiness probes. */
   readyPoll: 15,
-  /** From a signal to its effect being seen. */
+  /** How long a signal may take to have a visible effect. */
   signalSeen: 5_000,
   /** From SIGTERM to SIGKILL. */
   stopGrace: 2_000,
   /** Bytes at the end of a log that are searched for its last lines. */
   logTailBytes: 16_384,
-  /** Lines of a log that are shown when a node ended by itself. */
+  /** Log lines shown for a crash. */
   logTailLines: 6,
-  /** Lines of a log in which a node that ended by itself may have said why: a stack trace comes after it. */
+  /** Log lines searched for a crash's error message, which a stack trace may follow. */
   logLastWords: 100,
-  /** Characters of such a line that are shown. */
+  /** Characters shown per log line. */
   logLineShown: 1_000,
-  /** A call to the proxy server. It answers at once, or it has locked itself out of that proxy. */
+  /**
+   * Timeout of a Toxiproxy request. The server responds immediately unless the proxy has
+   * deadlocked.
+   */
   proxyAnswer: 2_500,
-  /** A lost segment is sent again after this long, doubled each time it is lost again (TCP's smallest time-out on Linux). */
+  /** Initial retransmission timeout, doubled on each further loss. Linux's minimum for TCP. */
   retransmitMs: 200,
-  /** Losses of the same segment in a row, at most: 3.2 s. */
+  /** Maximum doublings of that timeout, which gives 3.2 s. */
   retransmitBackoffMax: 4,
-  /** About the time from one message to the next on a link in use. */
+  /** The assumed interval between messages on an active link. */
   lossSlotMs: 50,
-  /** Slots that go well in a row, at most: a line with a very small loss still has one now and then. */
+  /** Maximum consecutive slots without loss, so that even a tiny loss rate takes effect. */
   lossSlotsMax: 200,
-  /** How long a connection that is to be reset is given to have data pass, so that it ends with a RST. */
+  /** How long a reset waits for traffic, which a connection needs in order to end with a RST. */
   resetGrace: 40,
 } as const;

@@ -1,4 +1,4 @@
-/** One node: a child process that can be killed, paused and brought back, and whose unexpected end is noticed. */
+/** A node's child process: starts, kills, pauses and resumes it, and detects crashes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { lastWords } from './last-words.ts';
@@ -11,14 +11,13 @@ export interface NodeExit {
   readonly atNs: number;
   readonly code: number | null;
   readonly signal: string | null;
-  /** The end of its log, and the error that it named before. */
+  /** The tail of its log, preceded by the error line. */
   readonly lastLines: readonly string[];
-  /** What a fault made it do, and thus no finding about the program. */
+  /** Set if a fault explains the exit, which is then not a finding. */
   readonly expected?: ExpectedEnd;
 }
 
-/** Why a node is not up: what was seen of it, and which file to open. */
-const troubleText = (
+const notReadyText = (
   what: string,
   seen: string,
   lastLines: readonly string[],
@@ -28,62 +27,71 @@ const troubleText = (
   return `node ${what}; seen: ${seen}; its last log lines:${lines || ' none'}\n  next: open ${logFile}`;
 };
 
-const endText = ({ code, signal }: Ended): string => `it exited with ${signal ?? `code ${code}`}`;
+const exitStatusText = ({ code, signal }: Ended): string =>
+  `it exited with ${signal ?? `code ${code}`}`;
 
-/** For one that ended before it was of use. */
+/** The message for a node that exited before it became ready. */
 export const endedEarly = (exit: NodeExit, logFile: string): string =>
-  troubleText(`${exit.node} exited before it became ready`, endText(exit), exit.lastLines, logFile);
+  notReadyText(
+    `${exit.node} exited before it became ready`,
+    exitStatusText(exit),
+    exit.lastLines,
+    logFile,
+  );
 
-/** How it ended and what it said last, for the history. */
+/** The exit status and log tail, for the history. */
 export function exitText({ code, signal, lastLines }: NodeExit): string {
   const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
   return [`it ended ${how}`, ...lastLines].join('; ');
 }
 
-/** `stopped`: it may start again when the fault is over. `lost`: what a fault did to its files is for good. */
+/**
+ * An exit caused by a fault. `stopped`: the node can restart after healing. `lost`: it is down
+ * permanently, as after corruption.
+ */
 export interface ExpectedEnd {
   readonly kind: 'stopped' | 'lost';
-  /** The line of its log that says why it ended. */
+  /** The log line that explains the exit. */
   readonly line: string;
 }
 
 export interface NodeProcessOptions {
   readonly node: string;
-  /** Asked before every start. */
+  /** Called before every start. */
   readonly command: () => Promise<NodeCommand>;
   /** Gets stdout and stderr, appended. */
   readonly logFile: string;
   readonly machine: Machine;
-  /** Resolves when the node answers, rejects when it does not. */
+  /** The readiness check; rejects if the node is not ready. */
   readonly probe: (timeoutMs: number) => Promise<unknown>;
   readonly readyTimeoutMs?: number;
   readonly nowNs: () => number;
-  /** Whether a fault made it end; asked when it ended although nobody here ended it. `lines`: the end of its log. */
+  /** Called after a crash to decide whether a fault explains it. `lines` is the tail of the log. */
   readonly expected?: (
     code: number | null,
     lines: readonly string[],
   ) => Promise<ExpectedEnd | undefined>;
-  /** Called when the process ended although nobody here ended it. */
+  /** Called when the process exits without the harness having terminated it. */
   readonly onUnexpectedExit: (exit: NodeExit) => void;
-  /** To be done after every SIGCONT. */
+  /** Called after every SIGCONT. */
   readonly onResumed?: () => Promise<unknown>;
 }
 
-/** A node did not come up. Says what was seen of it and which file to open. */
+/** A node did not become ready. The message gives its state, log tail and log path. */
 export class NodeNotReady extends Error {
   override readonly name = 'NodeNotReady';
 }
 
 type State =
   | { readonly kind: 'never-started' }
-  /** `stopped`: SIGSTOP. `ready`: it has answered since its start. */
+  /** `stopped`: paused by SIGSTOP. `ready`: a probe has succeeded since the start. */
   | {
       readonly kind: 'running';
       readonly child: Running;
       readonly stopped: boolean;
       readonly ready: boolean;
     }
-  /** `byUs`: killed or stopped by the harness. */
+  /** `byUs` is false after a crash. */
   | {
       readonly kind: 'down';
       readonly byUs: boolean;
@@ -91,16 +99,16 @@ type State =
       readonly expected?: Promise<ExpectedEnd | undefined>;
     };
 
-const seenMs = ({ signalSeenMs = limits.signalSeen }: Running): number => signalSeenMs;
+const signalTimeoutMs = ({ signalSeenMs = limits.signalSeen }: Running): number => signalSeenMs;
 
 export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
   #state: State = { kind: 'never-started' };
   #closing = false;
-  /** Settles when nobody holds it still. */
-  #held: Promise<unknown> = Promise.resolve();
+  /** Settles when all queued `holdStill` actions have finished. */
+  #frozen: Promise<unknown> = Promise.resolve();
   /** The last program that was started, until all its descendants are known to have exited. */
-  #remains: Running | undefined;
+  #lastLaunched: Running | undefined;
   /** Settles when the time between SIGTERM and SIGKILL is over. */
   #grace: Promise<unknown> | undefined;
 
@@ -108,7 +116,7 @@ export class NodeProcess implements ProcessControl {
     this.#options = options;
   }
 
-  /** Runs and is not stopped, as far as the harness knows: worth asking. */
+  /** Whether the process exists and is not paused, as far as the harness knows. */
   get isAnswering(): boolean {
     return this.#state.kind === 'running' && !this.#state.stopped;
   }
@@ -117,7 +125,7 @@ export class NodeProcess implements ProcessControl {
     return this.#state.kind === 'down' && !this.#state.byUs;
   }
 
-  /** Why a fault made it end; undefined while it runs, and when something else ended it. */
+  /** Undefined unless the node is down after a crash that a fault explains. */
   async expectedEnd(): Promise<ExpectedEnd | undefined> {
     return this.#state.kind === 'down' ? this.#state.expected : undefined;
   }
@@ -127,13 +135,13 @@ export class NodeProcess implements ProcessControl {
     return this.#state.kind === 'running' ? this.#state.child.pid : undefined;
   }
 
-  /** Starts it, if it is not running, and waits until it answers. Throws NodeNotReady. */
+  /** Starts the node if necessary and waits until it is ready. Throws NodeNotReady. */
   async start(): Promise<void> {
     if (this.#state.kind !== 'running') await this.#spawn();
     await this.#untilReady();
   }
 
-  /** One that a fault made end stays down: whoever heals that fault starts it. */
+  /** A node that a fault crashed stays down; healing that fault restarts it. */
   async ensureUp(): Promise<void> {
     if (this.#state.kind === 'down' && !this.#state.byUs) {
       if ((await this.expectedEnd()) !== undefined) return;
@@ -144,7 +152,7 @@ export class NodeProcess implements ProcessControl {
 
   async kill(): Promise<void> {
     this.#state = { kind: 'down', byUs: true };
-    await this.#killRemains();
+    await this.#killSurvivors();
   }
 
   async pause(): Promise<void> {
@@ -154,17 +162,17 @@ export class NodeProcess implements ProcessControl {
     const { child } = this.#state;
     child.signal('SIGSTOP');
     this.#state = { ...this.#state, stopped: true };
-    if (!(await child.isSeen('stopped', seenMs(child)))) {
+    if (!(await child.isSeen('stopped', signalTimeoutMs(child)))) {
       throw new Error(`${node} (pid ${child.pid}) was sent SIGSTOP and is not stopped`);
     }
   }
 
   /**
-   * Runs the action while its group is sent to stop; one that was paused stays so. One action at a time, and nobody resumes it meanwhile.
-   * undefined: there is no process.
+   * Runs the action between SIGSTOP and SIGCONT; a paused node stays paused. Actions are
+   * serialized, and `resume` waits for them. Resolves with undefined if the node is down.
    */
   holdStill<T>(action: (pid: number) => Promise<T>): Promise<T | undefined> {
-    const result = this.#held.then(async () => {
+    const result = this.#frozen.then(async () => {
       if (this.#state.kind !== 'running') return undefined;
       const { child } = this.#state;
       child.signal('SIGSTOP');
@@ -174,19 +182,19 @@ export class NodeProcess implements ProcessControl {
         return await action(child.pid);
       } finally {
         const isPaused = this.#state.kind === 'running' && this.#state.stopped;
-        if (this.#isStill(child) && !isPaused) child.signal('SIGCONT');
+        if (this.#isCurrent(child) && !isPaused) child.signal('SIGCONT');
       }
     });
-    this.#held = result.catch(() => undefined);
+    this.#frozen = result.catch(() => undefined);
     return result;
   }
 
   async resume(): Promise<void> {
-    await this.#held;
+    await this.#frozen;
     if (this.#state.kind !== 'running' || !this.#state.stopped) return;
     const { child } = this.#state;
     child.signal('SIGCONT');
-    if (!(await child.isSeen('going', seenMs(child)))) {
+    if (!(await child.isSeen('going', signalTimeoutMs(child)))) {
       throw new Error(
         `${this.#options.node} (pid ${child.pid}) was sent SIGCONT and is still stopped`,
       );
@@ -195,40 +203,43 @@ export class NodeProcess implements ProcessControl {
     await this.#options.onResumed?.();
   }
 
-  /** SIGTERM, and SIGKILL after the grace. For good: ends a start that is still waiting. Idempotent. */
+  /**
+   * Stops the node permanently: SIGTERM, then SIGKILL after the grace period. Aborts a pending
+   * start. Idempotent.
+   */
   async stop(graceMs: number = limits.stopGrace): Promise<void> {
     this.#closing = true;
-    await this.#held;
+    await this.#frozen;
     if (this.#state.kind === 'running') {
       const { child, stopped } = this.#state;
       this.#state = { kind: 'down', byUs: true };
       if (stopped) child.signal('SIGCONT');
       child.closeStdin();
       child.signal('SIGTERM');
-      // A wrapper may exit before what it started.
+      // A wrapper may exit before its children.
       this.#grace = child.isEmpty(graceMs);
     }
     await this.#grace;
-    await this.#killRemains();
+    await this.#killSurvivors();
   }
 
   async #spawn(): Promise<void> {
     const { node, command, logFile, machine } = this.#options;
-    await this.#killRemains();
+    await this.#killSurvivors();
     const how = await command();
-    const refuseLate = (): void => {
+    const throwIfClosing = (): void => {
       if (this.#closing) throw new NodeNotReady(`${node} was not started: the cluster is stopping`);
     };
-    refuseLate();
+    throwIfClosing();
     const child = await machine.launch(node, how, logFile);
-    this.#remains = child;
+    this.#lastLaunched = child;
     this.#state = { kind: 'running', child, stopped: false, ready: false };
-    void child.ended.then((ended) => this.#noticeEnd(child, ended));
+    void child.ended.then((ended) => this.#onExit(child, ended));
     if (this.#closing) await this.stop();
-    refuseLate();
+    throwIfClosing();
   }
 
-  #noticeEnd(child: Running, ended: Ended): void {
+  #onExit(child: Running, ended: Ended): void {
     const { machine, node, nowNs, logFile, onUnexpectedExit } = this.#options;
     if (this.#state.kind !== 'running' || this.#state.child !== child) return;
     const atNs = nowNs();
@@ -265,34 +276,34 @@ export class NodeProcess implements ProcessControl {
           await this.#explain(`did not become ready within ${readyTimeoutMs} ms`),
         );
       }
-      const answered = await probe(Math.min(left, limits.statusAnswer)).then(
+      const isReady = await probe(Math.min(left, limits.statusAnswer)).then(
         () => true,
         () => false,
       );
-      if (this.#isStill(child)) this.#state = { ...this.#state, ready: answered };
-      if (!answered) await Promise.race([delay(limits.readyPoll), child.ended]);
+      if (this.#isCurrent(child)) this.#state = { ...this.#state, ready: isReady };
+      if (!isReady) await Promise.race([delay(limits.readyPoll), child.ended]);
     }
     if (this.#state.kind === 'running' || (await this.expectedEnd()) !== undefined) return;
     throw new NodeNotReady(await this.#explain('exited before it became ready'));
   }
 
-  #isStill(child: Running): this is this {
+  #isCurrent(child: Running): this is this {
     return this.#state.kind === 'running' && this.#state.child === child;
   }
 
   /** Resolves when no process is left: a survivor would hold the ports, locks and shared memory that the next start needs. */
-  async #killRemains(): Promise<void> {
-    const child = this.#remains;
+  async #killSurvivors(): Promise<void> {
+    const child = this.#lastLaunched;
     if (child === undefined) return;
     child.signal('SIGKILL');
-    const late = delay(seenMs(child), false, { ref: false });
-    const hasEnded = await Promise.race([child.ended.then(() => true), late]);
-    if (!hasEnded || !(await child.isEmpty(seenMs(child)))) {
+    const timeout = delay(signalTimeoutMs(child), false, { ref: false });
+    const hasEnded = await Promise.race([child.ended.then(() => true), timeout]);
+    if (!hasEnded || !(await child.isEmpty(signalTimeoutMs(child)))) {
       throw new Error(
         `${this.#options.node} (pid ${child.pid}) was sent SIGKILL and is still there`,
       );
     }
-    if (this.#remains === child) this.#remains = undefined;
+    if (this.#lastLaunched === child) this.#lastLaunched = undefined;
   }
 
   async #explain(what: string): Promise<string> {
@@ -302,9 +313,9 @@ export class NodeProcess implements ProcessControl {
       state.kind === 'running'
         ? `process ${state.child.pid} is running`
         : state.kind === 'down' && state.ended !== undefined
-          ? endText(state.ended)
+          ? exitStatusText(state.ended)
           : 'there is no process';
     const last = await machine.lastLines(logFile, limits.logLastWords);
-    return troubleText(`${node} ${what}`, seen, lastWords(last), logFile);
+    return notReadyText(`${node} ${what}`, seen, lastWords(last), logFile);
   }
 }

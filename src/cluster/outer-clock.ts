@@ -1,15 +1,18 @@
-/** The clock of a node whose program knows nothing of it, however it is set. */
+/** A node's clock that is skewed from outside, without the program's cooperation. */
 
 import type { NodeClock } from './clocks.ts';
 
 export interface OuterClock extends NodeClock {
-  /** What is to be in the environment of the program, which is about to start with `given` in it. */
-  environment(given: Environment): Promise<Environment>;
-  /** A process has started: it gets the clock that its node has. Never rejects: the next change does, with what went wrong. */
+  /** Adds the variables that the mechanism needs to the environment of a starting process. */
+  environment(env: Environment): Promise<Environment>;
+  /**
+   * Applies the node's clock to a new process. Never rejects: the next clock change reports any
+   * error.
+   */
   started(): Promise<void>;
-  /** The node is ready, so the program that serves has started too. Never rejects. */
+  /** Called once the node is ready, when any wrapper has spawned the server. Never rejects. */
   ready(): Promise<void>;
-  /** Removes what is left of processes that have ended. */
+  /** Removes the files that exited processes left behind. */
   cleanUp(): Promise<void>;
 }
 

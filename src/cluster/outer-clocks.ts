@@ -1,4 +1,4 @@
-/** Which way the clock of a node is set whose program knows nothing of it. */
+/** Chooses the implementation that skews an external program's clock. */
 
 import { join } from 'node:path';
 import type { Node } from '#nemesis/world/world';
@@ -8,14 +8,17 @@ import { FaketimeClock } from './faketime-clock.ts';
 import type { OuterClock } from './outer-clock.ts';
 import { ProcessClock } from './process-clock.ts';
 
-/** `folder`: of the node, for what has to be in a file. undefined when its clock cannot be set. */
+/**
+ * `folder` is the node's folder, for libfaketime's file. Returns undefined if clock faults are
+ * unsupported.
+ */
 export function outerClock(
   support: Support | undefined,
   node: Node,
   folder: string,
   process: () => Holdable,
 ): OuterClock | undefined {
-  // It is there when it is first asked for.
+  // Resolved lazily, because the process is created after its clock.
   const group: Holdable = {
     get pid() {
       return process().pid;

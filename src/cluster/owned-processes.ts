@@ -1,26 +1,32 @@
-/** Kills and pauses on behalf of owners: a process is what the strongest claim on it asks for, and comes back when there is none. */
+/**
+ * Overlapping kills and pauses. Each fault (`owner`) holds a claim on its nodes. A kill overrides a
+ * pause, and a node runs again when its last claim is released.
+ */
 
 import { Claims } from '#nemesis/world/claims';
 import { all, serial } from '#nemesis/world/serial';
 import { type Node, Unavailable, type Unsynced, type World } from '#nemesis/world/world';
 
-/** One process that can be acted on. Every method is idempotent and resolves when its effect was seen. */
+/** Every method is idempotent and resolves once its effect has been observed. */
 export interface ProcessControl {
   /** undefined while there is no process. */
   readonly pid: number | undefined;
-  /** SIGKILL. Also takes note for a process that ended by itself: from now on it is down because it was killed. */
+  /** SIGKILL. A process that has already crashed counts as killed from now on. */
   kill(): Promise<void>;
   /** SIGSTOP. Rejects when there is no process to stop. */
   pause(): Promise<void>;
   /** SIGCONT. */
   resume(): Promise<void>;
-  /** Starts it when it was killed, and waits until it is ready. Rejects when it ended by itself or is not ready in time. */
+  /**
+   * Restarts a killed process and waits until it is ready. Rejects if it crashed or is not ready in
+   * time.
+   */
   ensureUp(): Promise<void>;
 }
 
 /**
- * Stops the node in an instant, the process still being there, and resolves with what is to be done to its files once the process is gone:
- * what it resolves with is for the history.
+ * Cuts off the node's disk while its process is still alive. Resolves with a function to call after
+ * the process has exited, which discards unsynced writes and describes the loss for the history.
  */
 export type PowerOff = (
   node: Node,
@@ -28,7 +34,8 @@ export type PowerOff = (
 ) => Promise<() => Promise<string>>;
 
 /**
- * A killed node that is also paused by somebody else is started, then stopped, when the killer lets go. `powerOff`: or why there is none.
+ * If a kill is released while a pause is active, the node is restarted and then paused. `powerOff`
+ * is a string with the reason if power loss is unsupported.
  */
 export function ownedProcesses(
   controls: ReadonlyMap<Node, ProcessControl>,
@@ -36,36 +43,36 @@ export function ownedProcesses(
   onReleased: (node: Node) => Promise<void> = async () => undefined,
 ): World['processes'] {
   const claims = new Claims<'kill' | 'pause'>();
-  const oneByOne = serial();
-  const settle = (node: Node) =>
-    oneByOne(node, async () => {
+  const serialize = serial();
+  const reconcile = (node: Node) =>
+    serialize(node, async () => {
       const control = controls.get(node);
       if (control === undefined) throw new RangeError(`no such node: ${node}`);
-      const wants = claims.on(node);
-      if (wants.includes('kill')) return control.kill();
-      if (wants.includes('pause')) {
+      const faults = claims.on(node);
+      if (faults.includes('kill')) return control.kill();
+      if (faults.includes('pause')) {
         await control.ensureUp();
-        // A fault may have made it end: then there is nothing to stop.
+        // Another fault may have crashed it, which leaves nothing to pause.
         return control.pid === undefined ? undefined : control.pause();
       }
       await control.resume();
       await control.ensureUp();
     });
-  const claim = (owner: string, node: Node, want: 'kill' | 'pause') => {
-    claims.add(owner, node, want);
-    return settle(node);
+  const claim = (owner: string, node: Node, fault: 'kill' | 'pause') => {
+    claims.add(owner, node, fault);
+    return reconcile(node);
   };
   const pidOf = (node: Node) => controls.get(node)?.pid;
-  const lose = async (owner: string, node: Node, unsynced: Exclude<Unsynced, 'kept'>) => {
+  const losePower = async (owner: string, node: Node, unsynced: Exclude<Unsynced, 'kept'>) => {
     const control = controls.get(node);
     if (control === undefined) throw new RangeError(`no such node: ${node}`);
     if (typeof powerOff === 'string') throw new Unavailable(powerOff);
     claims.add(owner, node, 'kill');
-    return oneByOne(node, () => cutPower(control, () => powerOff(node, unsynced)));
+    return serialize(node, () => cutPower(control, () => powerOff(node, unsynced)));
   };
   return {
     async kill(owner, node, unsynced = 'kept') {
-      if (unsynced !== 'kept') return lose(owner, node, unsynced);
+      if (unsynced !== 'kept') return losePower(owner, node, unsynced);
       const pid = pidOf(node);
       await claim(owner, node, 'kill');
       return pid === undefined ? 'was not running' : `pid ${pid} is gone`;
@@ -78,7 +85,7 @@ export function ownedProcesses(
     async release(owner) {
       await all(
         claims.withdraw(owner).map(async (node) => {
-          await settle(node);
+          await reconcile(node);
           claims.finish(owner, node);
           await onReleased(node);
         }),
@@ -94,13 +101,13 @@ async function cutPower(
   const { pid } = control;
   try {
     if (pid === undefined) return 'was not running';
-    // It has to answer once more; from its answer on it does nothing.
+    // A paused node could not acknowledge the power-off request, after which it halts.
     await control.resume();
-    const strike = await powerOff();
+    const discardUnsynced = await powerOff();
     await control.kill();
-    return `pid ${pid} is gone; ${await strike()}`;
+    return `pid ${pid} is gone; ${await discardUnsynced()}`;
   } finally {
-    // Also when it did not answer: it may have heard, and then it does nothing for ever.
+    // Kill it even if the request failed: it may have received it and halted.
     await control.kill();
   }
 }

@@ -67,7 +67,7 @@ export function portsNeeded(
 }
 
 /** Allocates distinct addresses from the free `ports` of each host. */
-function supplyOf(ports: ReadonlyMap<Machine, readonly number[]>) {
+function allocatorOf(ports: ReadonlyMap<Machine, readonly number[]>) {
   const supplies = new Map([...ports].map(([machine, free]) => [machine, free.values()]));
   const next = (machine: Machine, host: string): Address => {
     const port = supplies.get(machine)?.next().value;
@@ -95,7 +95,7 @@ export function planCluster(
   folder: string,
   prefix: string,
 ): ClusterPlan {
-  const { inner, outer } = supplyOf(ports);
+  const { inner, outer } = allocatorOf(ports);
   const nodes = [...machines.keys()];
   const addresses = new Map(
     [...machines].map(([node, machine]) => {

@@ -1,4 +1,4 @@
-/** The clock of a node whose program knows nothing of it: that of its processes. */
+/** Skews an external program's clock by patching the vDSO of its processes. */
 
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -35,15 +35,15 @@ const wallNowNs = (): bigint => BigInt(Date.now()) * 1_000_000n;
 
 const ms = 1_000_000n;
 
-/** A changed rate holds from this long after it was set on, at the latest. */
-const holdsAfterMs = 2;
+/** The longest delay before a new rate takes effect. */
+const rateDelayMs = 2;
 
 const bareCaveat = "with `clock: 'vdso'`, waits with an absolute deadline stall or spin";
 
 /** How long a process that is just starting gets to load its libraries, ms. */
 const loadsWithinMs = 500;
 
-/** A process that is exiting, or executing another program, has none to read. */
+/** Undefined for a process that is exiting or in the middle of an exec. */
 function linesIfKnown(pid: number | undefined): Lines | undefined {
   try {
     return pid === undefined ? undefined : linesOf(pid);
@@ -53,24 +53,25 @@ function linesIfKnown(pid: number | undefined): Lines | undefined {
 }
 
 /**
- * `offsetMs` is of the wall clock only; the monotonic clock never jumps. The rate is of both. The wall clock's line is the node's and stays
- * through restarts; the monotonic clock of a process begins right, as after a boot, and runs at the node's rate from then on.
+ * Offsets affect only the wall clock; rates also affect the monotonic clock. The wall clock's skew
+ * belongs to the node and survives restarts. A new process's monotonic clock starts unskewed, as
+ * after a reboot, and then runs at the node's rate.
  */
 export class ProcessClock implements OuterClock {
   readonly #node: Node;
   readonly #group: Holdable;
-  readonly #oneByOne = serial();
+  readonly #serialize = serial();
   #wall: NsLine = trueNsLine;
   #rate = rightRate;
-  /** It has been something else than the machine's clock. */
-  #isTouched = false;
-  /** Why a process that started did not get its clock: whoever asks next is told. */
-  #missed: string | undefined;
+  /** Whether the clock has ever been changed. */
+  #isSkewed = false;
+  /** Why a new process could not be patched. The next clock change throws it. */
+  #startError: string | undefined;
 
   readonly #isBare: boolean;
   #preload: { readonly files: Preload; readonly remove: () => Promise<void> } | undefined;
   /** Why a patch would break the program's timed waits, as of its last start. */
-  #unfaithful: string | undefined;
+  #whyWaitsBreak: string | undefined;
 
   /** `isBare`: only the vDSO is patched, and the program is trusted to pass no absolute deadlines to the kernel. */
   constructor(node: Node, group: Holdable, isBare = false) {
@@ -80,8 +81,8 @@ export class ProcessClock implements OuterClock {
   }
 
   adjust(offsetMs: number, rate: number): Promise<ClockReading> {
-    return this.#oneByOne('', async () => {
-      await this.#refuseUnfaithful();
+    return this.#serialize('', async () => {
+      await this.#assertWaitsWork();
       const offsetNs = BigInt(Math.round(offsetMs * 1e6));
       await this.#change(jumpedBy(this.#wall, offsetNs), fixedRate(rate));
       return this.#isBare ? { ...this.#read(), caveat: bareCaveat } : this.#read();
@@ -89,20 +90,20 @@ export class ProcessClock implements OuterClock {
   }
 
   async restore(rate: number): Promise<void> {
-    await this.#oneByOne('', async () => {
-      if (this.#isTouched) await this.#change(this.#wall, fixedRate(rate));
+    await this.#serialize('', async () => {
+      if (this.#isSkewed) await this.#change(this.#wall, fixedRate(rate));
     });
   }
 
-  async environment(given: Environment): Promise<Environment> {
-    if (this.#isBare) return given;
+  async environment(env: Environment): Promise<Environment> {
+    if (this.#isBare) return env;
     if (this.#preload === undefined) {
       // Not in the run folder, whose path may have spaces or be closed to the node's user.
       const folder = mkdtempSync(join(tmpdir(), 'dissent-clock-'));
       this.#preload = { remove: afterwards(['rm', '-rf', folder]), files: new Preload(folder) };
     }
     this.#publish();
-    return this.#preload.files.environment(given);
+    return this.#preload.files.environment(env);
   }
 
   async cleanUp(): Promise<void> {
@@ -117,10 +118,10 @@ export class ProcessClock implements OuterClock {
   }
 
   async started(): Promise<void> {
-    await this.#oneByOne('', async () => {
-      if (!this.#isTouched) return;
-      await this.#give().catch((error: unknown) => {
-        this.#missed = `${this.#node} started and did not get its clock: ${String(error)}`;
+    await this.#serialize('', async () => {
+      if (!this.#isSkewed) return;
+      await this.#apply().catch((error: unknown) => {
+        this.#startError = `${this.#node} started and did not get its clock: ${String(error)}`;
       });
     });
   }
@@ -133,49 +134,50 @@ export class ProcessClock implements OuterClock {
     };
     const wanted = fromNow();
     this.#rate = rate;
-    this.#isTouched = true;
-    // First, so that a program which starts meanwhile is not missed; again for the exact instant of a new rate.
+    this.#isSkewed = true;
+    // Publish before patching, so that a process that starts meanwhile is not missed, and again
+    // with the exact instant of a new rate.
     this.#publish();
     await giveGroup(this.#group, wanted, fromNow);
     if (isNewRate) this.#publish();
-    if (isNewRate) await delay(holdsAfterMs);
-    const missed = this.#missed;
-    this.#missed = undefined;
-    if (missed !== undefined) throw new Error(missed);
+    if (isNewRate) await delay(rateDelayMs);
+    const startError = this.#startError;
+    this.#startError = undefined;
+    if (startError !== undefined) throw new Error(startError);
   }
 
   async #inspect(): Promise<void> {
     const { pid } = this.#group;
     if (this.#isBare || pid === undefined) return;
     await eventually(() => {
-      this.#unfaithful = descendantsOf(pid).map(whyWaitsBreak).find(Boolean);
-      return this.#unfaithful === undefined;
+      this.#whyWaitsBreak = descendantsOf(pid).map(whyWaitsBreak).find(Boolean);
+      return this.#whyWaitsBreak === undefined;
     }, loadsWithinMs);
   }
 
   /** A system that stalls because of the mechanism must not be blamed for it. Once the clock is skewed, refusing would not help. */
-  async #refuseUnfaithful(): Promise<void> {
-    if (this.#isTouched) return;
+  async #assertWaitsWork(): Promise<void> {
+    if (this.#isSkewed) return;
     await this.#inspect();
-    if (this.#unfaithful === undefined) return;
+    if (this.#whyWaitsBreak === undefined) return;
     throw new Unavailable(
-      `the clock of ${this.#node} cannot be changed without breaking timed waits: ${this.#unfaithful}. ` +
+      `the clock of ${this.#node} cannot be changed without breaking timed waits: ${this.#whyWaitsBreak}. ` +
         "If it only uses relative time-outs, set `clock: 'vdso'` in the adapter",
     );
   }
 
-  /** For programs that the node starts from now on. */
+  /** Writes the clock state that the node's future processes inherit. */
   #publish(): void {
-    if (!this.#isTouched) return;
+    if (!this.#isSkewed) return;
     const now = linesIfKnown(this.#group.pid);
     this.#preload?.files.inherit(linesFor({ wall: this.#wall, rate: this.#rate }, now));
   }
 
-  async #give(): Promise<void> {
+  async #apply(): Promise<void> {
     await giveGroup(this.#group, { wall: this.#wall, rate: this.#rate });
   }
 
-  /** As it is in the process's memory. */
+  /** Reads the clock back from the process's memory. */
   #read(): ClockReading {
     const { pid } = this.#group;
     const seen = linesIfKnown(pid);

@@ -1,4 +1,4 @@
-/** Programs of our own that run beside the nodes of a machine, and take them to their links. */
+/** Sidecar processes, which run on the nodes' host and relay their traffic to the link proxies. */
 
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -6,16 +6,16 @@ import { HarnessFailure } from '#packages/core/errors';
 import type { Machine } from './machine.ts';
 
 export interface SideProgram extends AsyncDisposable {
-  /** Resolves with the reason when it ends without having been stopped. */
+  /** Resolves with the reason if the process exits unexpectedly. */
   readonly died: Promise<string>;
 }
 
 const readyTimeoutMs = 20_000;
-const lookEveryMs = 20;
+const pollMs = 20;
 
 /**
- * Starts a program, `file` of that machine, with `setting` as its argument, and waits until it says `ready`. It has to end with its stdin.
- * Throws HarnessFailure with its last words when it does not come up.
+ * Runs `file` on the host with `setting` as its JSON argument, and waits until it prints `ready`.
+ * It must exit when its stdin closes. Throws HarnessFailure with the log tail if it does not start.
  */
 export async function startBeside(
   machine: Machine,
@@ -35,7 +35,7 @@ export async function startBeside(
   });
   while ((await machine.lastLines(logFile, 1))[0] !== 'ready') {
     if (!hasEnded && performance.now() < deadlineMs) {
-      await delay(lookEveryMs);
+      await delay(pollMs);
       continue;
     }
     running.signal('SIGKILL');

@@ -1,4 +1,7 @@
-/** What the harness asks of a host: lines of JSON over one ssh connection, answered in any order. */
+/**
+ * The RPC protocol between the harness and a remote host: JSON lines over one ssh connection.
+ * Responses may arrive in any order.
+ */
 
 import type { Ended, NodeCommand } from '../machine.ts';
 import type { Sockets } from '../network/direct-connections.ts';
@@ -7,22 +10,22 @@ import type { PortRange } from '../ports.ts';
 
 export interface HostInfo {
   readonly version: string;
-  /** Where the files of the nodes are. */
+  /** The folder that holds the nodes' files. */
   readonly root: string;
   /** The address at which ssh reached it. */
   readonly address: string;
-  /** Node.js. */
+  /** The path of Node.js. */
   readonly node: string;
-  /** Of its Toxiproxy, which only the host itself reaches. */
+  /** The URL of its Toxiproxy, which is reachable only from the host itself. */
   readonly proxies: string;
 }
 
-/** In JSON, nothing at all stands where a variable is undefined. */
+/** JSON drops undefined values, so null marks a variable to remove. */
 export type SentCommand = Omit<NodeCommand, 'env'> & {
   readonly env?: Readonly<Record<string, string | null>>;
 };
 
-/** All paths are those of the host. A program is known by its pid. */
+/** Paths refer to the remote host. Processes are identified by pid. */
 export interface HostCalls extends Omit<FilteringHost, 'host'> {
   hello(): Promise<HostInfo>;
   makeFolder(folder: string): Promise<void>;
@@ -30,11 +33,14 @@ export interface HostCalls extends Omit<FilteringHost, 'host'> {
   remove(path: string): Promise<void>;
   lastLines(file: string, count: number): Promise<readonly string[]>;
   freePorts(count: number, range?: PortRange): Promise<readonly number[]>;
-  /** The file of a program of our own. */
+  /** Resolves the path of one of Dissent's programs. */
   mainFile(name: string): Promise<string>;
-  /** The folder where programs are that are in `folder` at the harness: the same, or an empty one where there is none, or `isCopied`. */
+  /**
+   * The remote working directory for the harness's `folder`: the same path, or a new empty folder
+   * if that does not exist or `isCopied` is set.
+   */
   home(folder: string, isCopied: boolean): Promise<string>;
-  /** The first piece of a file, from 0 on, makes it with this mode; the others are put behind it. */
+  /** Writes a chunk. Offset 0 creates the file with this mode; later chunks are appended. */
   put(file: string, from: number, piece: string, mode: number): Promise<void>;
   missing(command: SentCommand, files: readonly string[]): Promise<readonly string[]>;
   launch(
@@ -43,7 +49,7 @@ export interface HostCalls extends Omit<FilteringHost, 'host'> {
     logFile: string,
   ): Promise<{ readonly pid: number; readonly signalSeenMs?: number }>;
   sockets(groups: readonly number[]): Promise<readonly Sockets[]>;
-  /** Answers when it has ended. */
+  /** Responds when the process exits. */
   ended(pid: number): Promise<Ended>;
   closeStdin(pid: number): Promise<void>;
   signal(pid: number, signal: NodeJS.Signals): Promise<void>;
@@ -52,9 +58,9 @@ export interface HostCalls extends Omit<FilteringHost, 'host'> {
   fetch(method: string, url: string, body?: string): Promise<{ status: number; text: string }>;
   /** Paths below `root`. */
   files(): Promise<readonly string[]>;
-  /** A piece from this place on; empty at the end. */
+  /** The chunk at this offset; empty at the end of the file. */
   read(file: string, from: number): Promise<string>;
-  /** Nothing; a host that hears nothing for `silenceMs` takes the harness for gone. */
+  /** Heartbeat. A host that receives nothing for `silenceMs` assumes that the harness has died. */
   ping(): Promise<void>;
 }
 

@@ -7,7 +7,7 @@ import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { type HostCalls, pingEveryMs, type Question, type Reply } from './calls.ts';
 
-/** The Dissent at the same place as here, as on a shared disk, or the one on the PATH. */
+/** Prefers Dissent at the same path as locally, as on a shared disk, then tries the PATH. */
 const findDissent = `
 if [ -x "$1" ] && [ -f "$2" ]; then exec "$1" "$2" host; fi
 if command -v dissent >/dev/null 2>&1; then exec dissent host; fi
@@ -39,17 +39,17 @@ export interface Connection {
     call: Call,
     ...args: Parameters<HostCalls[Call]>
   ) => ReturnType<HostCalls[Call]>;
-  /** Resolves with the reason when it ends without having been closed. */
+  /** Resolves with the reason if the connection is lost. */
   readonly broken: Promise<string>;
   readonly close: () => Promise<void>;
 }
 
-interface Waiting {
+interface PendingCall {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: Error) => void;
 }
 
-/** What a shell says at its start is no reply. */
+/** Ignores other output, such as a login banner. */
 function replyIn(line: string): Reply | undefined {
   try {
     const value = JSON.parse(line) as Reply | null;
@@ -72,38 +72,42 @@ const startSsh = (host: string) =>
     stderr: 'pipe',
   });
 
-/** Questions wait until they are answered, or the connection ends. Throws BadInput for a name that ssh would take for an option. */
+/**
+ * Calls have no timeout; they fail when the connection is lost. Throws BadInput for a host name
+ * that ssh would parse as an option.
+ */
 export function connectHost(host: string): Connection {
   if (!/^[^-\s][^\s]*$/.test(host)) {
     throw new BadInput(`--hosts "${host}": allowed are names that ssh knows, with commas between`);
   }
   const child = startSsh(host);
-  const waiting = new Map<number, Waiting>();
+  const pending = new Map<number, PendingCall>();
   let count = 0;
   let isClosing = false;
-  let end: string | undefined;
+  let closeReason: string | undefined;
   child.stdin.on('error', () => undefined);
   createInterface({ input: child.stdout }).on('line', (line) => {
     const reply = replyIn(line);
-    const asker = reply === undefined ? undefined : waiting.get(reply.id);
-    if (reply === undefined || asker === undefined) return;
-    waiting.delete(reply.id);
-    if ('error' in reply) asker.reject(new HarnessFailure(`${host}: ${reply.error}`));
-    else asker.resolve(reply.value);
+    const caller = reply === undefined ? undefined : pending.get(reply.id);
+    if (reply === undefined || caller === undefined) return;
+    pending.delete(reply.id);
+    if ('error' in reply) caller.reject(new HarnessFailure(`${host}: ${reply.error}`));
+    else caller.resolve(reply.value);
   });
   const ended = child.then(({ stderr, exitCode, signal, shortMessage }) => {
-    const said = String(stderr).trim().split('\n').slice(-3).join('; ');
+    const stderrTail = String(stderr).trim().split('\n').slice(-3).join('; ');
     const how = signal === undefined ? 'the connection ended' : `ssh was ended by ${signal}`;
     const hasRun = exitCode !== undefined || signal !== undefined;
-    end = said || (hasRun ? how : `ssh did not start: ${shortMessage}`);
-    for (const { reject } of waiting.values()) reject(new HarnessFailure(`${host}: ${end}`));
-    waiting.clear();
+    closeReason = stderrTail || (hasRun ? how : `ssh did not start: ${shortMessage}`);
+    for (const { reject } of pending.values())
+      reject(new HarnessFailure(`${host}: ${closeReason}`));
+    pending.clear();
   });
   const ask = (call: Question['call'], ...args: readonly unknown[]): Promise<unknown> =>
     new Promise((resolve, reject) => {
-      if (end !== undefined) return reject(new HarnessFailure(`${host}: ${end}`));
+      if (closeReason !== undefined) return reject(new HarnessFailure(`${host}: ${closeReason}`));
       count += 1;
-      waiting.set(count, { resolve, reject });
+      pending.set(count, { resolve, reject });
       child.stdin.write(`${JSON.stringify({ id: count, call, args } satisfies Question)}\n`);
     });
   const ping = setInterval(() => void ask('ping').catch(() => undefined), pingEveryMs).unref();
@@ -113,7 +117,7 @@ export function connectHost(host: string): Connection {
     broken: new Promise((resolve) => {
       void ended.then(() => {
         clearInterval(ping);
-        if (!isClosing) resolve(`the connection to ${host} is gone: ${end}`);
+        if (!isClosing) resolve(`the connection to ${host} is gone: ${closeReason}`);
       });
     }),
     async close() {

@@ -1,4 +1,4 @@
-/** Files between here and a host: what a program needs there, and what the nodes have written. */
+/** Uploads a program's files to a remote host, and downloads what the nodes wrote. */
 
 import { existsSync } from 'node:fs';
 import { mkdir, open, readdir, stat } from 'node:fs/promises';
@@ -7,41 +7,41 @@ import { BadInput } from '#packages/core/errors';
 import type { Connection } from './connection.ts';
 import { packed, pieceBytes, unpacked } from './pieces.ts';
 
-type Ask = Connection['ask'];
+type Rpc = Connection['ask'];
 
-/** Brings the files below `root` of the host into `folder`. */
-export async function collect(ask: Ask, root: string, folder: string): Promise<void> {
-  for (const path of await ask('files')) {
+/** Downloads the files under the host's `root` into `folder`. */
+export async function collect(rpc: Rpc, root: string, folder: string): Promise<void> {
+  for (const path of await rpc('files')) {
     const to = join(folder, path);
     await mkdir(dirname(to), { recursive: true });
     await using file = await open(to, 'w');
     for (let from = 0; ; ) {
-      const piece = unpacked(await ask('read', join(root, path), from));
-      if (piece.length === 0) break;
-      await file.write(piece);
-      from += piece.length;
+      const chunk = unpacked(await rpc('read', join(root, path), from));
+      if (chunk.length === 0) break;
+      await file.write(chunk);
+      from += chunk.length;
     }
   }
 }
 
-/** Those that `path` stands for: itself, or all that are in it. Links are followed. */
+/** The file itself, or a folder's files recursively. Follows symbolic links. */
 async function filesAt(path: string): Promise<readonly string[]> {
   if (!(await stat(path)).isDirectory()) return [path];
   const names = await readdir(path);
   return (await Promise.all(names.map((name) => filesAt(join(path, name))))).flat();
 }
 
-async function send(ask: Ask, from: string, to: string): Promise<void> {
+async function send(rpc: Rpc, from: string, to: string): Promise<void> {
   await using file = await open(from);
   const { mode } = await file.stat();
-  for (let at = 0; ; ) {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(pieceBytes), 0, pieceBytes, at);
-    // An empty file is one, too.
-    if (bytesRead > 0 || at === 0) {
-      await ask('put', to, at, packed(buffer.subarray(0, bytesRead)), mode & 0o777);
+  for (let offset = 0; ; ) {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(pieceBytes), 0, pieceBytes, offset);
+    // An empty file must be created too.
+    if (bytesRead > 0 || offset === 0) {
+      await rpc('put', to, offset, packed(buffer.subarray(0, bytesRead)), mode & 0o777);
     }
     if (bytesRead === 0) return;
-    at += bytesRead;
+    offset += bytesRead;
   }
 }
 
@@ -49,11 +49,11 @@ const isWithin = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep);
 
 /**
- * Copies `files`, named from `folder`, to where they are found in the same way from `to` on the host. `runFolder` is being written to: no copy of it
- * would ever end.
+ * Uploads `files`, which are relative to `folder`, to the same paths relative to `to`. Rejects a
+ * folder that contains `runFolder`, which keeps growing during the copy.
  */
 export async function copyFiles(
-  ask: Ask,
+  rpc: Rpc,
   files: readonly string[],
   { folder, to, runFolder }: Readonly<Record<'folder' | 'to' | 'runFolder', string>>,
 ): Promise<void> {
@@ -68,5 +68,5 @@ export async function copyFiles(
     }
     for (const file of await filesAt(path)) all.add(file);
   }
-  for (const file of all) await send(ask, file, join(to, relative(folder, file)));
+  for (const file of all) await send(rpc, file, join(to, relative(folder, file)));
 }

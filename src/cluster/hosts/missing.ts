@@ -1,11 +1,11 @@
-/** What a host has to have for a node of a user's system to start there: found before any node starts. */
+/** Checks, before any node starts, that a host has the programs and files that a node needs. */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { executableIn, isExecutable } from '../executable.ts';
 import type { NodeCommand } from '../machine.ts';
 
-/** A line for each thing that this machine lacks. */
+/** One message per missing program or file. */
 export function missingHere(
   { file, cwd = '.', env }: NodeCommand,
   files: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * The packets that a host lets in, by where they are from: a table of nftables, which is gone when this process is. Linux, as root or with a sudo
- * that asks for no password.
+ * Filters a host's incoming packets by source address, in an nftables table that is deleted when
+ * this process exits. Needs Linux, and root or passwordless sudo.
  */
 
 import { connect, isIPv4, isIPv6 } from 'node:net';
@@ -11,28 +11,29 @@ import { afterwards } from '../afterwards.ts';
 import type { Blocked, Echo } from '../network/packet-links.ts';
 
 export interface PacketFilter {
-  /** From now on nothing comes in from these addresses, and from all others everything does. */
+  /** Replaces the set of blocked sources. */
   block(sources: readonly Blocked[]): Promise<void>;
-  /** Lets everything in again. */
+  /** Removes the filter. */
   close(): Promise<void>;
 }
 
-/** The addresses of this machine at which others may know it. */
+/** This host's non-loopback addresses. */
 export const ownAddresses = (): readonly string[] =>
   Object.values(networkInterfaces())
     .flatMap((all) => all ?? [])
     .filter(({ internal }) => !internal)
     .map(({ address }) => address);
 
-/** For `env`: nft is where only root looks for programs. */
+/** Arguments for `env`. nft is usually only on root's PATH. */
 const asRoot = [
   `PATH=${process.env['PATH']}:/usr/sbin:/sbin`,
   ...(process.getuid?.() === 0 ? [] : ['sudo', '-n']),
 ];
 
-/** Throws an Error with what nft says. */
+/** Throws with nft's error message. */
 async function load(script: string): Promise<void> {
-  // By a shell, as the table is deleted by one: a sudo that forbids it must not let rules in that would stay.
+  // Use a shell, as the cleanup does: if sudo forbids shells, fail before adding rules that could
+  // not be deleted.
   const shell = [...asRoot, 'sh', '-c', 'exec nft -f -'];
   const { failed, stderr, shortMessage } = await execa('env', shell, {
     input: script,
@@ -57,11 +58,11 @@ function rulesFor({ addresses, isRefused }: Blocked): readonly string[] {
   });
 }
 
-/** Throws an Error where there can be none. */
+/** Throws if this host cannot filter packets. */
 export async function openPacketFilter(): Promise<PacketFilter> {
   const table = `inet dissent_${process.pid}`;
   const chain = `${table} in`;
-  // Before those of the host's own firewall, which may reject what is to be dropped.
+  // Run before the host's own firewall, which might reject packets that must be dropped silently.
   await load(
     `add table ${table}\nadd chain ${chain} { type filter hook input priority -200; policy accept; }\n`,
   );
@@ -81,9 +82,9 @@ export async function openPacketFilter(): Promise<PacketFilter> {
 export const echoFrom = ({ host, port }: Address, withinMs: number): Promise<Echo> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, timeout: withinMs });
-    const end = (echo: Echo): void => {
+    const end = (result: Echo): void => {
       socket.destroy();
-      resolve(echo);
+      resolve(result);
     };
     socket.once('connect', () => end('open'));
     socket.once('timeout', () => end('silent'));

@@ -1,4 +1,4 @@
-/** Hosts as machines that nodes run on. */
+/** A `Machine` on a remote host, controlled over ssh. */
 
 import { join, relative, resolve } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
@@ -11,19 +11,18 @@ import type { HostInfo, SentCommand } from './calls.ts';
 import { type Connection, connectHost } from './connection.ts';
 import { collect, copyFiles } from './files.ts';
 
-/** Disposing of it brings the files of its nodes into the run folder, and ends all that was started there. */
+/** Disposal downloads the nodes' files into the run folder and stops everything on the host. */
 export interface RemoteMachine extends Machine, FilteringHost, AsyncDisposable {
-  /** The links of its nodes to others begin there. */
+  /** The host's Toxiproxy, which carries its nodes' outgoing links. */
   readonly proxies: Proxies;
-  /** Resolves with the reason when the connection ends too early. */
+  /** Resolves with the reason if the connection is lost. */
   readonly broken: Promise<string>;
 }
 
-/** How long a host may take from the call of ssh until it answers. */
-const helloMs = 60_000;
+/** From starting ssh to the host's first response. */
+const handshakeTimeoutMs = 60_000;
 
-/** What keeps this host from being used. */
-function refuseUnfit({ version, address }: HostInfo): void {
+function assertCompatible({ version, address }: HostInfo): void {
   if (version !== dissentVersion) {
     throw new Error(`it has Dissent ${version}, and this is ${dissentVersion}`);
   }
@@ -35,16 +34,18 @@ function refuseUnfit({ version, address }: HostInfo): void {
 }
 
 async function hello(connection: Connection): Promise<HostInfo> {
-  const late = AbortSignal.timeout(helloMs);
-  const tooLate = new Promise<never>((_, reject) => {
-    late.addEventListener('abort', () => reject(new Error(`no answer in ${helloMs / 1000} s`)));
+  const timeout = AbortSignal.timeout(handshakeTimeoutMs);
+  const timedOut = new Promise<never>((_, reject) => {
+    timeout.addEventListener('abort', () =>
+      reject(new Error(`no answer in ${handshakeTimeoutMs / 1000} s`)),
+    );
   });
-  const info = await Promise.race([connection.ask('hello'), tooLate]);
-  refuseUnfit(info);
+  const info = await Promise.race([connection.ask('hello'), timedOut]);
+  assertCompatible(info);
   return info;
 }
 
-const sent = ({ env, ...command }: NodeCommand): SentCommand => ({
+const encodeCommand = ({ env, ...command }: NodeCommand): SentCommand => ({
   ...command,
   ...(env && {
     env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, value ?? null])),
@@ -57,7 +58,7 @@ const runningOn = (
 ): Running => ({
   pid,
   ...times,
-  // Where the connection is gone, so are its programs.
+  // A host kills its processes when it loses the connection.
   ended: ask('ended', pid).catch(() => ({ code: null, signal: 'SIGKILL' })),
   closeStdin: () => void ask('closeStdin', pid).catch(() => undefined),
   signal: (signal) => void ask('signal', pid, signal).catch(() => undefined),
@@ -71,11 +72,11 @@ function machineOver(connection: Connection, info: HostInfo, folder: string): Re
   const path = (file: string): string => join(root, relative(folder, file));
   const request = async (url: string, init: RequestInit): Promise<Response> => {
     const body = typeof init.body === 'string' ? [init.body] : [];
-    const late = new Promise<never>((_, reject) => {
+    const timeout = new Promise<never>((_, reject) => {
       init.signal?.addEventListener('abort', () => reject(init.signal?.reason as Error));
     });
-    const answer = ask('fetch', init.method ?? 'GET', url, ...body);
-    const { status, text } = await Promise.race([answer, late]);
+    const response = ask('fetch', init.method ?? 'GET', url, ...body);
+    const { status, text } = await Promise.race([response, timeout]);
     return new Response(status === 204 ? null : text, { status });
   };
   return {
@@ -87,46 +88,56 @@ function machineOver(connection: Connection, info: HostInfo, folder: string): Re
     proxies: connectProxies(info.proxies, { timeoutMs: limits.proxyAnswer, fetch: request }),
     mainFile: (name) => ask('mainFile', name),
     async home(from, files) {
-      const own = await ask('home', resolve(from), files !== undefined);
-      await copyFiles(ask, files ?? [], { folder: resolve(from), to: own, runFolder: folder });
-      return own;
+      const remoteHome = await ask('home', resolve(from), files !== undefined);
+      await copyFiles(ask, files ?? [], {
+        folder: resolve(from),
+        to: remoteHome,
+        runFolder: folder,
+      });
+      return remoteHome;
     },
     missing: async (command, files) =>
-      (await ask('missing', sent(command), files)).map((one) => `${host}: ${one}`),
+      (await ask('missing', encodeCommand(command), files)).map((one) => `${host}: ${one}`),
     sockets: (groups) => ask('sockets', groups),
     openFilter: () => ask('openFilter'),
     block: (sources) => ask('block', sources),
-    echoes: (doors, withinMs) => ask('echoes', doors, withinMs),
+    echoes: (addresses, withinMs) => ask('echoes', addresses, withinMs),
     makeFolder: (one) => ask('makeFolder', path(one)),
     write: (file, text) => ask('write', path(file), text),
     remove: (one) => ask('remove', path(one)),
     lastLines: (file, count) => ask('lastLines', path(file), count).catch(() => []),
     freePorts: (count, range) => ask('freePorts', count, ...(range === undefined ? [] : [range])),
     launch: async (name, command, logFile) =>
-      runningOn(connection, await ask('launch', name, sent(command), path(logFile))),
+      runningOn(connection, await ask('launch', name, encodeCommand(command), path(logFile))),
     async [Symbol.asyncDispose]() {
-      // Of a host that is out of reach there is nothing to be had; that it is has been told.
+      // An unreachable host has already been reported through `broken`.
       await collect(ask, root, folder).catch(() => undefined);
       await close();
     },
   };
 }
 
-/** Connects to all hosts, or to none. `folder`: of the run. Throws HarnessFailure that says for each host what is wrong with it. */
+/**
+ * Connects to all hosts or to none. `folder` is the run folder. Throws a HarnessFailure that lists
+ * each host's problem.
+ */
 export async function connectHosts(
   hosts: readonly string[],
   folder: string,
 ): Promise<readonly RemoteMachine[]> {
   const connections = hosts.map(connectHost);
-  const answers = await Promise.allSettled(connections.map(hello));
-  const infos = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+  const responses = await Promise.allSettled(connections.map(hello));
+  const infos = responses.flatMap((response) =>
+    response.status === 'fulfilled' ? [response.value] : [],
+  );
   if (infos.length === hosts.length) {
     return infos.map((info, i) => machineOver(connections[i] as Connection, info, folder));
   }
   await Promise.all(connections.map((one) => one.close()));
-  const problems = answers.flatMap((answer, i) => {
-    if (answer.status === 'fulfilled') return [];
-    const why = answer.reason instanceof Error ? answer.reason.message : String(answer.reason);
+  const problems = responses.flatMap((response, i) => {
+    if (response.status === 'fulfilled') return [];
+    const why =
+      response.reason instanceof Error ? response.reason.message : String(response.reason);
     const host = `${hosts[i]}: `;
     return [`  ${why.startsWith(host) ? why : host + why}`];
   });

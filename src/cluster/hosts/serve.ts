@@ -1,6 +1,6 @@
 /**
- * The side of the host: does what the harness asks over stdin, for as long as stdin is open and not silent. Whatever was started ends with
- * this process, however it ends.
+ * The RPC server on a remote host. It serves the harness until stdin closes or heartbeats stop.
+ * Everything that it starts dies with it, even if it is killed.
  */
 
 import { existsSync } from 'node:fs';
@@ -20,7 +20,7 @@ import { packed, pieceBytes, unpacked } from './pieces.ts';
 /** Busy hosts are slow to start anything. */
 const startMs = 40_000;
 
-async function piece(path: string, from: number): Promise<string> {
+async function readChunk(path: string, from: number): Promise<string> {
   await using file = await open(path);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(pieceBytes), 0, pieceBytes, from);
   return packed(buffer.subarray(0, bytesRead));
@@ -33,16 +33,16 @@ async function filesBelow(root: string): Promise<readonly string[]> {
   );
 }
 
-const received = ({ env, ...command }: SentCommand): NodeCommand => ({
+const decodeCommand = ({ env, ...command }: SentCommand): NodeCommand => ({
   ...command,
   ...(env && {
     env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, value ?? undefined])),
   }),
 });
 
-/** `copies`: where files of the harness are. `programs`: those that were started, by pid. */
+/** `copies` is the folder for uploaded files. `programs` holds the launched processes by pid. */
 const callsOf = (machine: Machine, copies: string, programs: Map<number, Running>) => {
-  const at = (pid: number): Running => {
+  const programOf = (pid: number): Running => {
     const found = programs.get(pid);
     if (found === undefined) throw new RangeError(`no such program: ${pid}`);
     return found;
@@ -57,7 +57,7 @@ const callsOf = (machine: Machine, copies: string, programs: Map<number, Running
     sockets: machine.sockets,
     async home(folder, isCopied) {
       if (!isCopied && existsSync(folder)) return folder;
-      // The whole path, for files that are named from there and not in it.
+      // Mirror the full path, so that relative paths such as `../lib` still resolve.
       const copy = join(copies, folder);
       await mkdir(copy, { recursive: true });
       return copy;
@@ -66,30 +66,30 @@ const callsOf = (machine: Machine, copies: string, programs: Map<number, Running
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, unpacked(text), { mode, flag: from === 0 ? 'w' : 'a' });
     },
-    missing: async (command, files) => missingHere(received(command), files),
+    missing: async (command, files) => missingHere(decodeCommand(command), files),
     async launch(node, command, logFile) {
-      const running = await machine.launch(node, received(command), logFile);
+      const running = await machine.launch(node, decodeCommand(command), logFile);
       const { pid, signalSeenMs } = running;
       programs.set(pid, running);
       return { pid, ...(signalSeenMs === undefined ? {} : { signalSeenMs }) };
     },
-    ended: (pid) => at(pid).ended,
-    closeStdin: async (pid) => at(pid).closeStdin(),
-    signal: async (pid, signal) => at(pid).signal(signal),
-    isSeen: (pid, state, withinMs) => at(pid).isSeen(state, withinMs),
-    isEmpty: (pid, withinMs) => at(pid).isEmpty(withinMs),
+    ended: (pid) => programOf(pid).ended,
+    closeStdin: async (pid) => programOf(pid).closeStdin(),
+    signal: async (pid, signal) => programOf(pid).signal(signal),
+    isSeen: (pid, state, withinMs) => programOf(pid).isSeen(state, withinMs),
+    isEmpty: (pid, withinMs) => programOf(pid).isEmpty(withinMs),
     async fetch(method, url, body) {
-      const answer = await fetch(url, { method, ...(body === undefined ? {} : { body }) });
-      return { status: answer.status, text: await answer.text() };
+      const response = await fetch(url, { method, ...(body === undefined ? {} : { body }) });
+      return { status: response.status, text: await response.text() };
     },
-    read: piece,
+    read: readChunk,
     ping: () => Promise.resolve(),
   } satisfies Partial<HostCalls>;
 };
 
 type FilterCalls = Pick<HostCalls, 'openFilter' | 'block' | 'echoes'>;
 
-/** `harness`: its address, as it is seen here. */
+/** `harness` is the harness's address as this host sees it. */
 function filterCalls(harness: string): FilterCalls & { readonly closeFilter: () => Promise<void> } {
   let filter: PacketFilter | undefined;
   return {
@@ -101,42 +101,46 @@ function filterCalls(harness: string): FilterCalls & { readonly closeFilter: () 
     async block(sources) {
       await filter?.block(sources);
     },
-    echoes: (doors, withinMs) => Promise.all(doors.map((door) => echoFrom(door, withinMs))),
+    echoes: (addresses, withinMs) =>
+      Promise.all(addresses.map((address) => echoFrom(address, withinMs))),
   };
 }
 
-async function answer(calls: HostCalls, { id, call, args }: Question): Promise<Reply> {
+async function dispatch(calls: HostCalls, { id, call, args }: Question): Promise<Reply> {
   try {
-    const asked = calls[call] as (...args: readonly unknown[]) => Promise<unknown>;
-    return { id, value: await asked(...args) };
+    const handler = calls[call] as (...args: readonly unknown[]) => Promise<unknown>;
+    return { id, value: await handler(...args) };
   } catch (error) {
     return { id, error: error instanceof Error ? error.message : String(error) };
   }
 }
 
-/** Serves one harness until it is gone; then the process ends, and nothing is left of it. `version`: of this Dissent. */
+/**
+ * Serves one harness until it disconnects, then cleans up and exits. `version` is Dissent's version
+ * on this host.
+ */
 export async function serveHost(version: string): Promise<never> {
   const [harness = '', , address = '127.0.0.1'] = (process.env['SSH_CONNECTION'] ?? '').split(' ');
-  const own = await mkdtemp(join(tmpdir(), 'dissent-host-'));
-  // Also when this process is killed, and what it has started is being killed too.
-  const remove = afterwards(['sh', '-c', 'rm -rf "$0" || { sleep 1; rm -rf "$0"; }', own]);
-  const root = join(own, 'run');
+  const tempDir = await mkdtemp(join(tmpdir(), 'dissent-host-'));
+  // Retry once: if this process was killed, its children may still be writing.
+  const remove = afterwards(['sh', '-c', 'rm -rf "$0" || { sleep 1; rm -rf "$0"; }', tempDir]);
+  const root = join(tempDir, 'run');
   await mkdir(root);
   // As with npx at the harness, `node` in a user's command is the one that runs Dissent.
-  const bin = join(own, 'bin');
+  const bin = join(tempDir, 'bin');
   await mkdir(bin);
   await symlink(process.execPath, join(bin, 'node'));
   process.env['PATH'] = [bin, process.env['PATH']].join(delimiter);
   const programs = new Map<number, Running>();
   const { closeFilter, ...filtering } = filterCalls(harness);
-  const end = async (code: number): Promise<never> => {
+  const shutDown = async (code: number): Promise<never> => {
     for (const running of programs.values()) running.signal('SIGKILL');
     await Promise.all([remove(), closeFilter()]);
-    // The guardian and the proxies see that this process is gone.
+    // The guardian and Toxiproxy exit when this process does.
     return process.exit(code);
   };
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    process.on(signal, () => void end(1));
+    process.on(signal, () => void shutDown(1));
   }
   const guardian = await startGuardian();
   const logFile = join(root, `toxiproxy-${address}.log`);
@@ -148,26 +152,26 @@ export async function serveHost(version: string): Promise<never> {
   if (toxiproxy.pid !== undefined) await guardian.guard(toxiproxy.pid);
   void toxiproxy.died.then((reason) => {
     process.stderr.write(`${reason}\n`);
-    return end(1);
+    return shutDown(1);
   });
   const machine = thisMachine(guardian);
   const info = { version, root, address, node: machine.node, proxies: toxiproxy.url };
   const calls: HostCalls = {
-    ...callsOf(machine, join(own, 'files'), programs),
+    ...callsOf(machine, join(tempDir, 'files'), programs),
     ...filtering,
     hello: () => Promise.resolve(info),
     files: () => filesBelow(root),
   };
-  const silence = setTimeout(() => void end(1), silenceMs);
-  process.stdout.on('error', () => void end(1));
+  const heartbeatTimeout = setTimeout(() => void shutDown(1), silenceMs);
+  process.stdout.on('error', () => void shutDown(1));
   const lines = createInterface({ input: process.stdin });
   lines.on('line', (line) => {
-    silence.refresh();
-    void answer(calls, JSON.parse(line) as Question).then((reply) =>
+    heartbeatTimeout.refresh();
+    void dispatch(calls, JSON.parse(line) as Question).then((reply) =>
       process.stdout.write(`${JSON.stringify(reply)}\n`),
     );
   });
   return new Promise(() => {
-    lines.once('close', () => void end(0));
+    lines.once('close', () => void shutDown(0));
   });
 }

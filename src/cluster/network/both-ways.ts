@@ -1,12 +1,13 @@
 /**
- * Links between nodes that also answer on the connections which others dialled, as HTTP servers do. Each ordered pair has one proxy, and
- * what n1 sends to n2 takes two of them:
+ * Links between nodes that also respond on accepted connections, as HTTP servers do. Each ordered
+ * pair has one proxy, so traffic from n1 to n2 passes through two:
  *
  *     n1 --dials--> [proxy n1->n2] --> n2      the link n1->n2 is this proxy upstream ...
  *     n2 --dials--> [proxy n2->n1] --> n1      ... and this one downstream
  *
- * So a cut of n1->n2 stops what n1 sends on either connection, and what n2 sends goes on. A proxy that is disabled would stop both;
- * therefore `refuse` disables the one that n1 dials, and in the other the answers of n1 vanish.
+ * Partitioning n1->n2 blocks n1's traffic on both connections, and leaves n2's alone. Disabling a
+ * proxy blocks both directions, so `refuse` disables only the proxy that n1 dials, and drops n1's
+ * responses in the other.
  */
 
 import type { Link } from '#nemesis/world/world';
@@ -15,7 +16,7 @@ import type { LineState } from './line-state.ts';
 import { type LineProxy, type Lines, proxiedLines } from './lines.ts';
 import { linkName } from './links.ts';
 
-/** What stands for a disabled proxy in the direction of the answers. */
+/** Emulates a disabled proxy in the response direction only. */
 const refusal: ToxicState = {
   name: 'refuse-back',
   direction: 'downstream',
@@ -23,17 +24,20 @@ const refusal: ToxicState = {
   toxic: { kind: 'timeout', timeoutMs: 0 },
 };
 
-type Which = 'asked' | 'answered';
+type Half = 'requests' | 'responses';
 
-/** What both halves want of one proxy, and its renewal, which is one for both: either may find that the server has locked itself out. */
-class Shared {
+/**
+ * The desired state of both halves of a proxy. Either half may find the proxy deadlocked, so they
+ * share one replacement.
+ */
+class SharedProxy {
   readonly wanted = {
-    asked: new Map<string, ToxicState>(),
-    answered: new Map<string, ToxicState>(),
+    requests: new Map<string, ToxicState>(),
+    responses: new Map<string, ToxicState>(),
   };
   enabled = true;
   readonly #proxy: LineProxy;
-  readonly #triedAtMs = { asked: 0, answered: 0 };
+  readonly #triedAtMs = { requests: 0, responses: 0 };
   #renewedAtMs = 0;
   #renewing: Promise<void> | undefined;
 
@@ -41,16 +45,19 @@ class Shared {
     this.#proxy = proxy;
   }
 
-  /** Takes note of when it was tried, which is never while the proxy is being replaced: half of it would be there. */
-  async try<T>(which: Which, action: () => Promise<T>): Promise<T> {
+  /**
+   * Runs the action and records when. Waits for a replacement first, during which the proxy is only
+   * partly configured.
+   */
+  async try<T>(which: Half, action: () => Promise<T>): Promise<T> {
     while (this.#renewing !== undefined) await this.#renewing.catch(() => undefined);
     this.#triedAtMs[which] = performance.now();
     return action();
   }
 
-  async renew(which: Which, toxics: readonly ToxicState[]): Promise<void> {
+  async renew(which: Half, toxics: readonly ToxicState[]): Promise<void> {
     this.wanted[which] = new Map(toxics.map((toxic) => [toxic.name, toxic]));
-    // What failed was on the proxy that is gone already.
+    // The failed call went to a proxy that has since been replaced.
     if (this.#renewing === undefined && this.#renewedAtMs > this.#triedAtMs[which]) return;
     this.#renewing ??= this.#replace().finally(() => {
       this.#renewing = undefined;
@@ -59,8 +66,8 @@ class Shared {
   }
 
   async #replace(): Promise<void> {
-    const { asked, answered } = this.wanted;
-    const toxics = [...asked.values(), ...answered.values()];
+    const { requests, responses } = this.wanted;
+    const toxics = [...requests.values(), ...responses.values()];
     await this.#proxy.renew({ enabled: this.enabled, toxics });
     this.#renewedAtMs = performance.now();
   }
@@ -69,10 +76,10 @@ class Shared {
 const inDirection = ({ toxics }: LineState, direction: ToxicState['direction']) =>
   toxics.filter((toxic) => toxic.direction === direction);
 
-/** One proxy as two lines that know nothing of each other. */
-function halves(proxy: LineProxy): Readonly<Record<Which, LineProxy>> {
-  const shared = new Shared(proxy);
-  const half = (which: Which): Pick<LineProxy, 'setToxic' | 'removeToxic'> => ({
+/** Splits a proxy into two independent routes, one per direction. */
+function halves(proxy: LineProxy): Readonly<Record<Half, LineProxy>> {
+  const shared = new SharedProxy(proxy);
+  const half = (which: Half): Pick<LineProxy, 'setToxic' | 'removeToxic'> => ({
     async setToxic(toxic) {
       shared.wanted[which].set(toxic.name, toxic);
       await shared.try(which, () => proxy.setToxic(toxic));
@@ -83,42 +90,45 @@ function halves(proxy: LineProxy): Readonly<Record<Which, LineProxy>> {
     },
   });
   const isFragile = proxy.isFragile === true;
-  const asked = half('asked');
-  const answered = half('answered');
+  const requests = half('requests');
+  const responses = half('responses');
   return {
-    asked: {
-      ...asked,
+    requests: {
+      ...requests,
       isFragile,
       renew({ enabled, toxics }) {
         shared.enabled = enabled;
-        return shared.renew('asked', toxics);
+        return shared.renew('requests', toxics);
       },
       async read() {
-        const state = await shared.try('asked', () => proxy.read());
+        const state = await shared.try('requests', () => proxy.read());
         return { enabled: state.enabled, toxics: inDirection(state, 'upstream') };
       },
       async setEnabled(on) {
         shared.enabled = on;
-        await shared.try('asked', () => proxy.setEnabled(on));
+        await shared.try('requests', () => proxy.setEnabled(on));
       },
     },
-    answered: {
-      ...answered,
+    responses: {
+      ...responses,
       isFragile,
       renew: ({ enabled, toxics }) =>
-        shared.renew('answered', enabled ? toxics : [...toxics, refusal]),
+        shared.renew('responses', enabled ? toxics : [...toxics, refusal]),
       async read() {
-        const state = await shared.try('answered', () => proxy.read());
+        const state = await shared.try('responses', () => proxy.read());
         const toxics = inDirection(state, 'downstream');
         const isRefused = toxics.some(({ name }) => name === refusal.name);
         return { enabled: !isRefused, toxics: toxics.filter(({ name }) => name !== refusal.name) };
       },
-      setEnabled: (on) => (on ? answered.removeToxic(refusal.name) : answered.setToxic(refusal)),
+      setEnabled: (on) => (on ? responses.removeToxic(refusal.name) : responses.setToxic(refusal)),
     },
   };
 }
 
-/** `proxies`: by link, the proxy that its first node dials. Names of lines are those of the links. `seed` and `scope`: as in `proxiedLines`. */
+/**
+ * `proxies` maps each link to the proxy that its source node dials. Routes are named after their
+ * links. For `seed` and `scope`, see `proxiedLines`.
+ */
 export function linesBothWays(
   links: readonly Link[],
   proxies: ReadonlyMap<string, LineProxy>,
@@ -126,43 +136,43 @@ export function linesBothWays(
   scope?: string,
 ): Lines {
   const split = new Map([...proxies].map(([name, proxy]) => [name, halves(proxy)]));
-  const half = (link: Link, which: Which): LineProxy => {
+  const half = (link: Link, which: Half): LineProxy => {
     const found = split.get(linkName(link))?.[which];
     if (found === undefined) throw new RangeError(`no proxy for the link ${linkName(link)}`);
     return found;
   };
   const back = ({ from, to }: Link): Link => ({ from: to, to: from });
-  const lines = (which: Which) =>
+  const lines = (which: Half) =>
     new Map(
-      links.map((link) => [linkName(link), half(which === 'asked' ? link : back(link), which)]),
+      links.map((link) => [linkName(link), half(which === 'requests' ? link : back(link), which)]),
     );
-  const asked = proxiedLines(lines('asked'), ['upstream'], seed, scope);
-  const answered = proxiedLines(lines('answered'), ['downstream'], seed, scope);
+  const requests = proxiedLines(lines('requests'), ['upstream'], seed, scope);
+  const responses = proxiedLines(lines('responses'), ['downstream'], seed, scope);
   const reverse = new Map(links.map((link) => [linkName(link), linkName(back(link))]));
   return {
     async want(owner, names, want) {
       const [sent, back] = await settled([
-        asked.want(owner, names, want),
-        answered.want(owner, names, want),
+        requests.want(owner, names, want),
+        responses.want(owner, names, want),
       ]);
       return Object.fromEntries(
         names.map((name) => [name, `${sent?.[name]}; responses ${back?.[name]}`]),
       );
     },
     async heal(owner) {
-      await settled([asked.heal(owner), answered.heal(owner)]);
+      await settled([requests.heal(owner), responses.heal(owner)]);
     },
-    /** A connection breaks for both who use it, whoever dialled. */
+    /** Reset the connections that either node dialled. */
     reset: (names) =>
-      asked.reset([...new Set(names.flatMap((name) => [name, reverse.get(name) ?? name]))]),
+      requests.reset([...new Set(names.flatMap((name) => [name, reverse.get(name) ?? name]))]),
     stop() {
-      asked.stop();
-      answered.stop();
+      requests.stop();
+      responses.stop();
     },
   };
 }
 
-/** Waits for all, also when some fail, and then throws the first failure. */
+/** Waits until all promises settle, then throws the first rejection. */
 async function settled<T>(work: readonly Promise<T>[]): Promise<readonly T[]> {
   const results = await Promise.allSettled(work);
   return results.map((result) => {

@@ -65,7 +65,7 @@ export function socketsOf(groups: readonly number[]): readonly Sockets[] {
 const isLoopback = (address: string): boolean => /^(?:127\.|0{24}01000000:)/.test(address);
 
 /** Makes an address unique across hosts. */
-const placed = (address: string, machine: string): string =>
+const qualified = (address: string, machine: string): string =>
   isLoopback(address) ? `${machine} ${address}` : address;
 
 /**
@@ -76,18 +76,19 @@ export function directConnections(
   nodes: ReadonlyMap<Node, NodeSockets>,
 ): readonly DirectConnection[] {
   const ends = new Map<string, Node>();
-  const doors = new Map<string, Node>();
+  const listeners = new Map<string, Node>();
   for (const [node, { open, listening: at, address }] of nodes) {
     for (const { local, remote } of open) {
-      ends.set(`${placed(local, address)} ${placed(remote, address)}`, node);
+      ends.set(`${qualified(local, address)} ${qualified(remote, address)}`, node);
     }
-    for (const one of at) doors.set(`${address}:${portOf(one)}`, node);
+    for (const one of at) listeners.set(`${address}:${portOf(one)}`, node);
   }
   const found = new Map<string, DirectConnection>();
   for (const [from, { open, address }] of nodes) {
     for (const { local, remote } of open) {
-      const far = remote.startsWith(`${address}:`) ? undefined : doors.get(remote);
-      const to = ends.get(`${placed(remote, address)} ${placed(local, address)}`) ?? far;
+      const remoteListener = remote.startsWith(`${address}:`) ? undefined : listeners.get(remote);
+      const to =
+        ends.get(`${qualified(remote, address)} ${qualified(local, address)}`) ?? remoteListener;
       const port = portOf(remote);
       if (to === undefined || to === from) continue;
       const isDialled = nodes.get(to)?.listening.some((one) => portOf(one) === port);

@@ -28,31 +28,31 @@ const strength: readonly CutStyle[] = ['hold', 'drop', 'refuse'];
 export const strongest = (styles: readonly CutStyle[]): CutStyle | undefined =>
   strength.findLast((style) => styles.includes(style));
 
-const stylesOf = (wants: readonly Want[]): readonly CutStyle[] =>
-  wants.flatMap((want) => (want.kind === 'cut' ? [want.style] : []));
+const stylesOf = (faults: readonly Want[]): readonly CutStyle[] =>
+  faults.flatMap((fault) => (fault.kind === 'cut' ? [fault.style] : []));
 
-const qualitiesOf = (wants: readonly Want[]): readonly LinkQuality[] =>
-  wants.flatMap((want) => (want.kind === 'quality' ? [want.quality] : []));
+const qualitiesOf = (faults: readonly Want[]): readonly LinkQuality[] =>
+  faults.flatMap((fault) => (fault.kind === 'quality' ? [fault.quality] : []));
 
 const sum = (values: readonly (number | undefined)[]): number =>
   values.reduce<number>((total, value) => total + (value ?? 0), 0);
 
-/** The smallest of those that are given. */
+/** The minimum of the defined values. */
 function least(values: readonly (number | undefined)[]): number | undefined {
   const given = values.filter((value) => value !== undefined);
   return given.length === 0 ? undefined : Math.min(...given);
 }
 
 /** A message arrives only if no fault loses it. */
-export const lossOf = (wants: readonly Want[]): number =>
-  1 - qualitiesOf(wants).reduce((arrives, { loss = 0 }) => arrives * (1 - loss), 1);
+export const lossOf = (faults: readonly Want[]): number =>
+  1 - qualitiesOf(faults).reduce((arrives, { loss = 0 }) => arrives * (1 - loss), 1);
 
 /** A latency toxic varies around its latency, whereas a quality's jitter is added to it. */
 function qualityToxics(
-  wants: readonly Want[],
+  faults: readonly Want[],
   channel: string | undefined,
 ): readonly (readonly [string, Toxic])[] {
-  const qualities = qualitiesOf(wants);
+  const qualities = qualitiesOf(faults);
   const jitterMs = sum(qualities.map((quality) => quality.jitterMs)) / 2;
   const latencyMs = sum(qualities.map((quality) => quality.latencyMs)) + jitterMs;
   const bytesPerSecond = least(qualities.map((quality) => quality.bytesPerSecond));
@@ -82,18 +82,18 @@ function qualityToxics(
  * name under which all its connections share the bandwidth, even across proxies.
  */
 export function wantedState(
-  wants: readonly Want[],
+  faults: readonly Want[],
   isStalled: boolean,
   directions: readonly Direction[],
   channel?: string,
 ): LineState {
-  const style = strongest(stylesOf(wants));
+  const style = strongest(stylesOf(faults));
   if (style === 'refuse') return { enabled: false, toxics: [] };
   const toxics: (readonly [string, Toxic])[] = [
     ...(style === 'hold' ? [['hold', { kind: 'bandwidth', rateKBps: 0 }] as const] : []),
     ...(style === 'drop' ? [['drop', { kind: 'timeout', timeoutMs: 0 }] as const] : []),
     ...(isStalled ? [['stall', { kind: 'bandwidth', rateKBps: 0 }] as const] : []),
-    ...qualityToxics(wants, channel),
+    ...qualityToxics(faults, channel),
   ];
   return {
     enabled: true,

@@ -49,7 +49,7 @@ export interface Lines {
  * Applies a state to a proxy and reads it back. Upstream Toxiproxy can deadlock a proxy if a toxic is removed while its held data is
  * not being read (Shopify/toxiproxy#558); the proxy is then replaced.
  */
-async function bring(proxy: LineProxy, name: string, want: LineState): Promise<LineState> {
+async function reconcile(proxy: LineProxy, name: string, want: LineState): Promise<LineState> {
   try {
     return await change(proxy, name, want);
   } catch (error) {
@@ -60,7 +60,7 @@ async function bring(proxy: LineProxy, name: string, want: LineState): Promise<L
 }
 
 /** Such a toxic buffers nothing, so it ends with its connection. */
-const holdsNothing = ({ toxic }: ToxicState): boolean =>
+const isUnbuffered = ({ toxic }: ToxicState): boolean =>
   toxic.kind === 'timeout' || toxic.kind === 'reset_peer';
 
 /**
@@ -72,7 +72,7 @@ const holdsNothing = ({ toxic }: ToxicState): boolean =>
  * A toxic before one that buffers bytes is therefore never removed. If connections break anyway, no toxic is removed at all: waiting
  * for held data that is not being read takes seconds, during which the server blocks all requests.
  */
-function needsNew(before: LineState, want: LineState): boolean {
+function needsReplacement(before: LineState, want: LineState): boolean {
   const stays = ({ name }: ToxicState): boolean => want.toxics.some((toxic) => toxic.name === name);
   const removed = before.toxics.filter((toxic) => !stays(toxic));
   if (removed.length === 0) return false;
@@ -81,7 +81,7 @@ function needsNew(before: LineState, want: LineState): boolean {
     const after = before.toxics.slice(before.toxics.indexOf(toxic) + 1).filter(stays);
     const added = want.toxics.filter(({ name }) => !before.toxics.some((one) => one.name === name));
     return [...after, ...added].some(
-      (other) => other.direction === toxic.direction && !holdsNothing(other),
+      (other) => other.direction === toxic.direction && !isUnbuffered(other),
     );
   });
 }
@@ -89,7 +89,7 @@ function needsNew(before: LineState, want: LineState): boolean {
 async function change(proxy: LineProxy, name: string, want: LineState): Promise<LineState> {
   const before = await proxy.read();
   if (sameState(before, want)) return before;
-  if (proxy.isFragile === true && needsNew(before, want)) {
+  if (proxy.isFragile === true && needsReplacement(before, want)) {
     await proxy.renew(want);
     await adjust(proxy, await proxy.read(), want);
   } else {
@@ -107,7 +107,7 @@ async function adjust(proxy: LineProxy, before: LineState, want: LineState): Pro
   for (const toxic of want.toxics) {
     if (!before.toxics.some((other) => sameToxic(toxic, other))) await proxy.setToxic(toxic);
   }
-  // The last one first: see `needsNew`.
+  // The last one first: see `needsReplacement`.
   for (const toxic of before.toxics.toReversed()) {
     if (!want.toxics.some((other) => other.name === toxic.name)) {
       await proxy.removeToxic(toxic.name);
@@ -131,8 +131,8 @@ class Line {
   readonly #random: Random;
   readonly #channel: string | undefined;
   #isStalled = false;
-  #losing: { readonly loss: number; readonly over: AbortController } | undefined;
-  #trouble: unknown;
+  #activeLoss: { readonly loss: number; readonly over: AbortController } | undefined;
+  #lossError: unknown;
 
   constructor(parts: {
     readonly name: string;
@@ -148,58 +148,61 @@ class Line {
     this.#random = parts.random;
   }
 
-  /** `inTurn` serialises actions on this route. */
-  async settle(wants: () => readonly Want[], inTurn: InTurn): Promise<string> {
-    const loss = lossOf(wants());
-    if (loss !== (this.#losing?.loss ?? 0)) {
+  /** `exclusively` serialises actions on this route. */
+  async settle(faults: () => readonly Want[], exclusively: Exclusively): Promise<string> {
+    const loss = lossOf(faults());
+    if (loss !== (this.#activeLoss?.loss ?? 0)) {
       this.stop();
       this.#isStalled = loss > 0;
     }
-    const seen = await this.#apply(wants());
-    if (loss > 0 && this.#losing === undefined) this.#lose(loss, wants, inTurn);
-    const trouble = this.#trouble;
-    this.#trouble = undefined;
-    if (trouble !== undefined) throw trouble;
+    const seen = await this.#apply(faults());
+    if (loss > 0 && this.#activeLoss === undefined) this.#startLoss(loss, faults, exclusively);
+    const lossError = this.#lossError;
+    this.#lossError = undefined;
+    if (lossError !== undefined) throw lossError;
     return seen;
   }
 
   /** A toxic resets the connections that carry data; disabling the proxy closes the idle ones. */
-  async reset(wants: readonly Want[]): Promise<string> {
-    const want = wantedState(wants, this.#isStalled, this.#directions, this.#channel);
+  async reset(faults: readonly Want[]): Promise<string> {
+    const want = wantedState(faults, this.#isStalled, this.#directions, this.#channel);
     if (!want.enabled) return 'disabled: there is no connection';
-    await bring(this.#proxy, this.#name, { enabled: true, toxics: [...want.toxics, resetPeer] });
+    await reconcile(this.#proxy, this.#name, {
+      enabled: true,
+      toxics: [...want.toxics, resetPeer],
+    });
     await delay(limits.resetGrace);
-    await bring(this.#proxy, this.#name, { enabled: false, toxics: [] });
-    return `connections broken, now ${stateText(await bring(this.#proxy, this.#name, want))}`;
+    await reconcile(this.#proxy, this.#name, { enabled: false, toxics: [] });
+    return `connections broken, now ${stateText(await reconcile(this.#proxy, this.#name, want))}`;
   }
 
   stop(): void {
-    this.#losing?.over.abort();
-    this.#losing = undefined;
+    this.#activeLoss?.over.abort();
+    this.#activeLoss = undefined;
   }
 
-  async #apply(wants: readonly Want[]): Promise<string> {
-    const want = wantedState(wants, this.#isStalled, this.#directions, this.#channel);
-    return stateText(await bring(this.#proxy, this.#name, want));
+  async #apply(faults: readonly Want[]): Promise<string> {
+    const want = wantedState(faults, this.#isStalled, this.#directions, this.#channel);
+    return stateText(await reconcile(this.#proxy, this.#name, want));
   }
 
-  #lose(loss: number, wants: () => readonly Want[], inTurn: InTurn): void {
+  #startLoss(loss: number, faults: () => readonly Want[], exclusively: Exclusively): void {
     const over = new AbortController();
-    this.#losing = { loss, over };
+    this.#activeLoss = { loss, over };
     const setStalled = (stalled: boolean) =>
-      inTurn(async () => {
+      exclusively(async () => {
         // The change that ended the loss has already set the route's state.
         if (over.signal.aborted) return;
         this.#isStalled = stalled;
-        await this.#apply(wants());
+        await this.#apply(faults());
       });
     stallInTurn(loss, this.#random, setStalled, over.signal).catch((error: unknown) => {
-      this.#trouble = error;
+      this.#lossError = error;
     });
   }
 }
 
-type InTurn = (action: () => Promise<void>) => Promise<void>;
+type Exclusively = (action: () => Promise<void>) => Promise<void>;
 
 /**
  * `seed` determines the losses. Routes with the same name and `scope` share their bandwidth; without a scope, each connection has its
@@ -212,7 +215,7 @@ export function proxiedLines(
   scope?: string,
 ): Lines {
   const claims = new Claims<Want>();
-  const oneByOne = serial();
+  const serialize = serial();
   const lines = new Map(
     [...proxies].map(([name, proxy]) => {
       const random = stream(seed, `loss/${name}`);
@@ -220,19 +223,22 @@ export function proxiedLines(
       return [name, new Line({ name, proxy, directions, random, channel })];
     }),
   );
-  const at = (name: string): Line => {
+  const lineOf = (name: string): Line => {
     const line = lines.get(name);
     if (line === undefined) throw new RangeError(`no such link: ${name}`);
     return line;
   };
   const settle = (name: string) =>
-    oneByOne(name, () =>
-      at(name).settle(
+    serialize(name, () =>
+      lineOf(name).settle(
         () => claims.on(name),
-        (action) => oneByOne(name, action),
+        (action) => serialize(name, action),
       ),
     );
-  const seenOn = async (names: readonly string[], act: (name: string) => Promise<string>) => {
+  const collectStates = async (
+    names: readonly string[],
+    act: (name: string) => Promise<string>,
+  ) => {
     const seen: Record<string, string> = {};
     await all(
       names.map(async (name) => {
@@ -247,7 +253,7 @@ export function proxiedLines(
         if (want.kind === 'quality') claims.drop(owner, name, (other) => other.kind === want.kind);
         claims.add(owner, name, want);
       }
-      return seenOn(names, settle);
+      return collectStates(names, settle);
     },
     async heal(owner) {
       await all(
@@ -258,7 +264,7 @@ export function proxiedLines(
       );
     },
     reset: (names) =>
-      seenOn(names, (name) => oneByOne(name, () => at(name).reset(claims.on(name)))),
+      collectStates(names, (name) => serialize(name, () => lineOf(name).reset(claims.on(name)))),
     stop() {
       for (const line of lines.values()) line.stop();
     },

@@ -1,11 +1,14 @@
-/** The links between nodes, one proxy per ordered pair, and the ways from clients to nodes, one proxy per node. */
+/**
+ * Exposes proxied routes as a `World`'s peer links (one proxy per ordered pair) and client links
+ * (one per node).
+ */
 
 import { type Link, type LinkQuality, Unavailable, type World } from '#nemesis/world/world';
 import type { Lines } from './lines.ts';
 
 export const linkName = ({ from, to }: Link): string => `${from}->${to}`;
 
-/** A stream of bytes has no messages that could come twice or in another order. Throws Unavailable. */
+/** Throws Unavailable for duplication and reordering, which a byte stream cannot have. */
 export function refuseImpossible({ duplicates = 0, reordered = 0 }: LinkQuality): void {
   if (duplicates === 0 && reordered === 0) return;
   throw new Unavailable(
@@ -13,7 +16,7 @@ export function refuseImpossible({ duplicates = 0, reordered = 0 }: LinkQuality)
   );
 }
 
-/** The links of a world over these lines, which have the names of the links. */
+/** The routes must be named by `linkName`. */
 export const linksOver = (lines: Lines): World['links'] => ({
   cut: (owner, links, style) => lines.want(owner, links.map(linkName), { kind: 'cut', style }),
   async degrade(owner, links, quality) {
@@ -24,7 +27,7 @@ export const linksOver = (lines: Lines): World['links'] => ({
   heal: (owner) => lines.heal(owner),
 });
 
-/** The ways from clients over these lines, which have the names of the nodes. */
+/** The routes must be named after their nodes. */
 export const clientsOver = (lines: Lines): World['clients'] => ({
   cut: (owner, nodes, style) => lines.want(owner, nodes, { kind: 'cut', style }),
   heal: (owner) => lines.heal(owner),

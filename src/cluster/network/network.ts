@@ -11,7 +11,7 @@ import type { Evidence } from './proven-links.ts';
 export const networkKinds = ['proxies', 'namespaces'] as const;
 export type NetworkKind = (typeof networkKinds)[number];
 
-/** What a test decides about its network. */
+/** The network settings of a test. */
 export interface NetworkOptions {
   /** Default: `proxies`. */
   readonly network?: NetworkKind | undefined;

@@ -1,6 +1,6 @@
 /**
- * Links of nodes that find each other by themselves, past the proxies: cut where their packets arrive, whatever way these take. Each node needs a
- * host of its own that can filter packets.
+ * Partitions for nodes that discover each other and bypass the proxies: the receiving host filters
+ * their packets. Each node needs its own host.
  */
 
 import { Claims } from '#nemesis/world/claims';
@@ -9,34 +9,39 @@ import { type CutStyle, type Link, type Node, Unavailable, type World } from '#n
 import type { Address } from '#packages/core/address';
 import { linkName } from './links.ts';
 
-/** Packets from a host that another one does not let in. `isRefused`: who tries to connect is told so. */
+/**
+ * A blocked source host. With `isRefused`, its connection attempts get a RST instead of timing out.
+ */
 export interface Blocked {
   readonly addresses: readonly string[];
   readonly isRefused: boolean;
 }
 
-/** What comes back from an address to which a connection is opened. */
+/** The result of a TCP connection attempt; `silent` is a timeout. */
 export type Echo = 'open' | 'refused' | 'silent';
 
 export interface FilteringHost {
   readonly host: string;
-  /** Has to be called first. Rejects with the reason where the host cannot filter packets. `harness`: the address that it reaches the host from. */
+  /**
+   * Call this first. Rejects if the host cannot filter packets. `harness` is the harness's address
+   * as the host sees it.
+   */
   openFilter(): Promise<{ readonly addresses: readonly string[]; readonly harness: string }>;
-  /** From now on these are blocked, and no others. */
+  /** Replaces the set of blocked sources. */
   block(sources: readonly Blocked[]): Promise<void>;
   echoes(from: readonly Address[], withinMs: number): Promise<readonly Echo[]>;
 }
 
-/** A node, and where it listens. */
+/** A node's host and listening addresses. */
 export interface FilteredNode {
   readonly host: FilteringHost;
   readonly doors: readonly Address[];
 }
 
-/** Silence is what lasts so long: a handshake takes one round trip. */
-const silenceMs = 400;
-/** Before a cut, a busy host has more time to answer. */
-const patienceMs = 3_000;
+/** A handshake takes one round trip, so a link that is silent for this long counts as blocked. */
+const blockedTimeoutMs = 400;
+/** The initial connectivity check allows a busy host more time. */
+const reachableTimeoutMs = 3_000;
 
 const unsupported = async (): Promise<never> => {
   throw new Unavailable(
@@ -44,14 +49,20 @@ const unsupported = async (): Promise<never> => {
   );
 };
 
-/** The addresses of each node that nobody else has, as every host may have those of its containers. */
-function distinct(opened: ReadonlyMap<Node, readonly string[]>): ReadonlyMap<Node, string[]> {
+/** Drops the addresses that several hosts have, such as those of container bridges. */
+function uniqueAddresses(
+  opened: ReadonlyMap<Node, readonly string[]>,
+): ReadonlyMap<Node, string[]> {
   const every = [...opened.values()].flat();
-  const isOwn = (address: string): boolean => every.filter((one) => one === address).length === 1;
-  return new Map([...opened].map(([node, addresses]) => [node, addresses.filter(isOwn)]));
+  const isUnique = (address: string): boolean =>
+    every.filter((one) => one === address).length === 1;
+  return new Map([...opened].map(([node, addresses]) => [node, addresses.filter(isUnique)]));
 }
 
-/** Throws Unavailable with the reason where packets between these nodes cannot be told from others, or cannot be filtered. */
+/**
+ * Opens every host's filter and returns each node's addresses. Throws Unavailable if peer traffic
+ * cannot be filtered, or cannot be distinguished from other traffic.
+ */
 async function openAll(
   nodes: ReadonlyMap<Node, FilteredNode>,
 ): Promise<ReadonlyMap<Node, readonly string[]>> {
@@ -69,7 +80,7 @@ async function openAll(
   });
   await Promise.all(opening);
   if (refusals.length > 0) throw new Unavailable(refusals.join('; '));
-  const own = distinct(opened);
+  const own = uniqueAddresses(opened);
   for (const [node, addresses] of own) {
     const { host } = nodes.get(node)?.host ?? {};
     if (addresses.length === 0) throw new Unavailable(`${host} has more than one node`);
@@ -85,9 +96,9 @@ class PacketLinks implements Pick<World['links'], 'cut' | 'heal'> {
   readonly #addresses: ReadonlyMap<Node, readonly string[]>;
   readonly #claims = new Claims<CutStyle>();
   readonly #links = new Map<string, Link>();
-  /** Cuts that were seen to hold, by owner and link: one that comes again and again is not slowed down by it. */
-  readonly #seen = new Set<string>();
-  readonly #oneByOne = serial();
+  /** Verified partitions, by owner and link, so that probes do not slow down a flapping fault. */
+  readonly #verified = new Set<string>();
+  readonly #serialize = serial();
 
   constructor(
     nodes: ReadonlyMap<Node, FilteredNode>,
@@ -100,11 +111,14 @@ class PacketLinks implements Pick<World['links'], 'cut' | 'heal'> {
         if (from !== to) this.#links.set(linkName({ from, to }), { from, to });
   }
 
-  /** Throws Unavailable when a node does not reach another one: a cut would prove nothing. */
+  /**
+   * Throws Unavailable unless the nodes are fully connected: otherwise a failed probe would prove
+   * nothing.
+   */
   async tryOut(): Promise<void> {
     await all(
       [...this.#links.values()].map(async (link) => {
-        if ((await this.#echo(link, patienceMs)) !== 'silent') return;
+        if ((await this.#probe(link, reachableTimeoutMs)) !== 'silent') return;
         throw new Unavailable(`${link.from} does not reach the host of ${link.to}`);
       }),
     );
@@ -112,35 +126,35 @@ class PacketLinks implements Pick<World['links'], 'cut' | 'heal'> {
 
   async cut(owner: string, links: readonly Link[], style: CutStyle): Promise<unknown> {
     for (const link of links) this.#claims.add(owner, linkName(link), style);
-    await this.#settle(links);
-    await all(links.map((link) => this.#prove(owner, link)));
+    await this.#updateFilters(links);
+    await all(links.map((link) => this.#verify(owner, link)));
     const how = (link: Link): string => (this.#isRefused(link) ? 'refused' : 'dropped');
     return Object.fromEntries(
       links.map((link) => [linkName(link), `all packets are ${how(link)}`]),
     );
   }
 
-  async #prove(owner: string, link: Link): Promise<void> {
+  async #verify(owner: string, link: Link): Promise<void> {
     const name = `${owner} ${linkName(link)}`;
-    if (this.#seen.has(name)) return;
-    const echo = await this.#echo(link, silenceMs);
-    // The refusal may be dropped on its way back.
-    const isCut = echo === 'silent' || (echo === 'refused' && this.#isRefused(link));
+    if (this.#verified.has(name)) return;
+    const result = await this.#probe(link, blockedTimeoutMs);
+    // The RST may be dropped on its way back.
+    const isCut = result === 'silent' || (result === 'refused' && this.#isRefused(link));
     if (!isCut) throw new Error(`${link.from} still reaches the host of ${link.to}`);
-    this.#seen.add(name);
+    this.#verified.add(name);
   }
 
   async heal(owner: string): Promise<void> {
     const names = this.#claims.withdraw(owner);
-    await this.#settle(names.flatMap((name) => this.#links.get(name) ?? []));
+    await this.#updateFilters(names.flatMap((name) => this.#links.get(name) ?? []));
     for (const name of names) this.#claims.finish(owner, name);
   }
 
-  /** Each host learns all that it is to block. */
-  async #settle(links: readonly Link[]): Promise<void> {
+  /** Sends each affected host its complete block list. */
+  async #updateFilters(links: readonly Link[]): Promise<void> {
     await all(
       [...new Set(links.map(({ to }) => to))].map((to) =>
-        this.#oneByOne(to, async () => {
+        this.#serialize(to, async () => {
           const cut = [...this.#links.values()].filter(
             (link) => link.to === to && this.#claims.on(linkName(link)).length > 0,
           );
@@ -158,17 +172,20 @@ class PacketLinks implements Pick<World['links'], 'cut' | 'heal'> {
     return this.#claims.on(linkName(link)).every((style) => style === 'refuse');
   }
 
-  /** The most that is heard of any door: where nobody listens, the host itself refuses. */
-  async #echo({ from, to }: Link, withinMs: number): Promise<Echo> {
-    const doors = this.#nodes.get(to)?.doors ?? [];
-    const heard = (await this.#nodes.get(from)?.host.echoes(doors, withinMs)) ?? [];
+  /**
+   * The best result over all the target's ports. A reachable host refuses connections to a closed
+   * port.
+   */
+  async #probe({ from, to }: Link, withinMs: number): Promise<Echo> {
+    const listeners = this.#nodes.get(to)?.doors ?? [];
+    const results = (await this.#nodes.get(from)?.host.echoes(listeners, withinMs)) ?? [];
     return (
-      heard.find((one) => one === 'open') ?? heard.find((one) => one === 'refused') ?? 'silent'
+      results.find((one) => one === 'open') ?? results.find((one) => one === 'refused') ?? 'silent'
     );
   }
 }
 
-/** Links, and a way to have others in their place from some moment on, before the first fault. */
+/** Links that delegate to an implementation which can be replaced before the first fault. */
 export function replaceable(
   first: World['links'],
 ): readonly [links: World['links'], replace: (next: World['links']) => void] {
@@ -186,7 +203,7 @@ export function replaceable(
   ];
 }
 
-/** Throws Unavailable with the reason where the links of these nodes cannot be cut in this way. */
+/** Throws Unavailable if packet filters cannot partition these nodes. */
 export async function packetLinks(nodes: ReadonlyMap<Node, FilteredNode>): Promise<World['links']> {
   const links = new PacketLinks(nodes, await openAll(nodes));
   await links.tryOut();

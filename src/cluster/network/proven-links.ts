@@ -17,7 +17,7 @@ export interface Evidence {
 }
 
 /** How often the nodes' sockets are inspected during a link fault. */
-const lookEveryMs = 500;
+const pollMs = 500;
 
 const unusedHint =
   'Give each node the addresses in `peers`, and no others, and let it listen at `listen.peer`; name other peer ports in `peerPorts`.';
@@ -35,7 +35,7 @@ const isBetween = (links: readonly Link[], { from, to }: Link): boolean =>
   );
 
 /** Watches for connections that bypass the links of one fault. */
-class Watch {
+class BypassWatch {
   readonly #links: readonly Link[];
   readonly #evidence: Evidence;
   readonly #timer: NodeJS.Timeout;
@@ -45,7 +45,7 @@ class Watch {
     this.#links = links;
     this.#evidence = evidence;
     // If the inspection fails, the next explicit `look` reports the error.
-    this.#timer = setInterval(() => void this.look().catch(() => undefined), lookEveryMs);
+    this.#timer = setInterval(() => void this.look().catch(() => undefined), pollMs);
     this.#timer.unref();
   }
 
@@ -65,14 +65,14 @@ class Watch {
 
 /** Wraps links so that each fault proves that it took effect. */
 export function provenLinks(links: World['links'], evidence: Evidence): World['links'] {
-  const watches = new Map<string, Watch>();
+  const watches = new Map<string, BypassWatch>();
   const proven = async <T>(
     owner: string,
     on: readonly Link[],
     act: () => Promise<T>,
   ): Promise<T> => {
     const carried = await evidence.carried();
-    const seen = await act();
+    const result = await act();
     if (carried === undefined) throw new Error(unproven);
     if (on.every((link) => (carried.get(linkName(link)) ?? 0) === 0)) {
       const names = on.slice(0, 4).map(linkName).join(', ');
@@ -81,11 +81,11 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
       );
     }
     watches.get(owner)?.stop();
-    const watch = new Watch(on, evidence);
+    const watch = new BypassWatch(on, evidence);
     watches.set(owner, watch);
-    const around = await watch.look();
-    if (around !== undefined) throw new Error(directText(around));
-    return seen;
+    const bypass = await watch.look();
+    if (bypass !== undefined) throw new Error(directText(bypass));
+    return result;
   };
   return {
     cut: (owner, on, style) => proven(owner, on, () => links.cut(owner, on, style)),
@@ -94,11 +94,11 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
     async heal(owner) {
       const watch = watches.get(owner);
       watches.delete(owner);
-      const looked = watch?.look();
+      const inspection = watch?.look();
       watch?.stop();
-      await Promise.all([looked, links.heal(owner)]);
-      const around = await looked;
-      if (around !== undefined) throw new Error(`during the fault, ${directText(around)}`);
+      await Promise.all([inspection, links.heal(owner)]);
+      const bypass = await inspection;
+      if (bypass !== undefined) throw new Error(`during the fault, ${directText(bypass)}`);
     },
   };
 }
@@ -130,17 +130,17 @@ export function silenceWatch(
 }
 
 /**
- * Why a fault on the links of these nodes would have no effect; undefined if all use their links and none bypasses them. `isAnyWay`:
+ * Why a fault on the links of these nodes would have no effect; undefined if all use their links and none bypasses them. `affectsDirect`:
  * faults also affect connections that bypass the proxies.
  */
 export async function unusedLinks(
   nodes: readonly Node[],
   evidence: Evidence,
-  isAnyWay = false,
+  affectsDirect = false,
 ): Promise<string | undefined> {
   const direct = await evidence.direct();
-  const [around] = direct;
-  if (around !== undefined && !isAnyWay) return directText(around);
+  const [bypass] = direct;
+  if (bypass !== undefined && !affectsDirect) return directText(bypass);
   const carried = await evidence.carried();
   if (nodes.length < 2) return undefined;
   if (carried === undefined) return unproven;

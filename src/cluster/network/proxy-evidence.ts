@@ -58,7 +58,7 @@ function countersOf(plan: ClusterPlan, servers: Servers): Promise<readonly Count
   return Promise.all(counters);
 }
 
-/** Of the nodes that run on this machine. */
+/** The sockets of the nodes that run on `machine`. */
 async function socketsOn(
   machine: Machine,
   plan: ClusterPlan,
@@ -98,8 +98,8 @@ export async function proxyEvidence(
       );
     },
     async direct() {
-      const looks = [...servers.keys()].map((machine) => socketsOn(machine, plan, pidOf));
-      return directConnections(new Map((await Promise.all(looks)).flat()));
+      const scans = [...servers.keys()].map((machine) => socketsOn(machine, plan, pidOf));
+      return directConnections(new Map((await Promise.all(scans)).flat()));
     },
   };
 }

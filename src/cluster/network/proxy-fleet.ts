@@ -42,7 +42,7 @@ const lineOver = (
 /** Attempts to create a proxy. A new proxy cannot deadlock the server, so a timeout only means that the host is busy. */
 const attemptsToCreate = 5;
 
-async function createPatiently(
+async function createWithRetries(
   proxies: Proxies,
   { name, upstream, listen }: ProxyPlan,
 ): Promise<void> {
@@ -73,7 +73,7 @@ export async function createProxies(
     await Promise.allSettled(plans.map(({ name }) => proxies.remove(name)));
   };
   try {
-    await all(plans.map((plan) => createPatiently(proxies, plan)));
+    await all(plans.map((plan) => createWithRetries(proxies, plan)));
   } catch (error) {
     await removeAll();
     throw error;

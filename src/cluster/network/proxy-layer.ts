@@ -55,7 +55,7 @@ async function planWithFreePorts(
   const { here, listeners, folder, ports: range } = request;
   const places: Places = { here, nodes: machines, listeners, ...(isRouted && { isRouted }) };
   const remotes = [...(servers?.keys() ?? [])];
-  // Namespaces publish their ports on this machine, so they draw from its supply.
+  // Namespaces publish their ports on this host, so they share its pool of free ports.
   const local = [...new Set([here, ...machines.values()])].filter((one) => !remotes.includes(one));
   const counts = local.map((machine) => portsNeeded(places, machine));
   const total = counts.reduce((sum, count) => sum + count, 1);

@@ -8,7 +8,10 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '#packages/core/address';
 
-/** When one side breaks or ends, so does the other; what was sent before arrives. */
+/**
+ * Pipes two sockets into each other. When one closes or fails, so does the other; a close flushes
+ * pending data first.
+ */
 export function splice(a: Socket, b: Socket): void {
   for (const [from, to] of [
     [a, b],

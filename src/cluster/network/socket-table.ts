@@ -59,7 +59,7 @@ async function listenersOf(path: string): Promise<readonly TcpSocket[]> {
   }
 }
 
-/** Where anything listens in the network namespace of this process. */
+/** The listening addresses in the network namespace of process `pid`. */
 export async function listeningIn(
   pid: number,
 ): Promise<readonly (Address & { readonly isWildcard: boolean })[]> {

@@ -10,9 +10,9 @@ import type { Toxiproxy, ToxiproxyOptions } from './server.ts';
 import { startChild } from './start.ts';
 
 /**
- * Resolves when the server answers. Throws BadInput when a URL or TOXIPROXY_SERVER is unusable, HarnessFailure with the last
- * lines of the log when the server does not come up. A server that was started ends with this process, even when this
- * one is killed.
+ * Resolves once the server responds. Throws BadInput for an unusable URL or TOXIPROXY_SERVER, and
+ * HarnessFailure with the log tail if the server does not start. A started server exits with this
+ * process, even if this one is killed.
  */
 export async function startToxiproxy(options: ToxiproxyOptions): Promise<Toxiproxy> {
   const env = options.env ?? process.env;
@@ -26,8 +26,9 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Toxipro
 }
 
 /**
- * The real server's binary: TOXIPROXY_SERVER, or `toxiproxy-server` in the project's .cache/bin, on PATH, in GOBIN or in
- * GOPATH/bin. Undefined when there is none. Throws BadInput when TOXIPROXY_SERVER names something else than a program.
+ * The upstream server's binary: TOXIPROXY_SERVER, or `toxiproxy-server` in the project's
+ * .cache/bin, on PATH, in GOBIN or in GOPATH/bin. Undefined when there is none. Throws BadInput
+ * when TOXIPROXY_SERVER is not an executable.
  */
 export function findRealServer(env: NodeJS.ProcessEnv = process.env): string | undefined {
   const named = env['TOXIPROXY_SERVER'];

@@ -54,8 +54,8 @@ export function connectProxies(
   url: string,
   options: { readonly timeoutMs?: number; readonly fetch?: Fetch } = {},
 ): Proxies {
-  const { timeoutMs = 5000, fetch: by } = options;
-  const client = clientOf(url.replace(/\/+$/, ''), timeoutMs, by);
+  const { timeoutMs = 5000, fetch: transport } = options;
+  const client = clientOf(url.replace(/\/+$/, ''), timeoutMs, transport);
   const read = async (name: string) =>
     decodeProxyState((await client.api.get<unknown>(proxyUrl(client, name))).data);
   return {
@@ -67,7 +67,7 @@ export function connectProxies(
     remove: (name) => unlessAbsent(client.api.delete(proxyUrl(client, name))),
     setToxic: (proxy, toxic) => setToxic(client, proxy, { toxicity: 1, ...toxic }),
     removeToxic: (proxy, toxic) =>
-      unlessAbsent(client.api.delete(`${proxyUrl(client, proxy)}/toxics/${named(toxic)}`)),
+      unlessAbsent(client.api.delete(`${proxyUrl(client, proxy)}/toxics/${checkedName(toxic)}`)),
     setEnabled: async (proxy, enabled) => {
       const { data } = await client.api.post<unknown>(proxyUrl(client, proxy), { enabled });
       const state = decodeProxyState(data);
@@ -84,7 +84,13 @@ export function connectProxies(
     },
     carried: async () => {
       try {
-        const { text } = await request('GET', `${client.host}/metrics`, timeoutMs, undefined, by);
+        const { text } = await request(
+          'GET',
+          `${client.host}/metrics`,
+          timeoutMs,
+          undefined,
+          transport,
+        );
         return carriedIn(text);
       } catch (error) {
         if (isRefusal(error, 404)) return undefined;
@@ -107,22 +113,22 @@ function carriedIn(metrics: string): ReadonlyMap<string, Carried> {
 }
 
 /** Replaces the client's HTTP methods, which all objects that it creates share. */
-function clientOf(url: string, timeoutMs: number, by: Fetch | undefined): Client {
+function clientOf(url: string, timeoutMs: number, transport: Fetch | undefined): Client {
   const client = new Client(url);
   const api = client.getApi();
-  const ask = (method: string, at: string, body?: unknown) =>
-    request(method, at, timeoutMs, body, by);
-  api.get = async <T>(at: string) => ({ data: (await ask('GET', at)).json<T>() });
+  const send = (method: string, at: string, body?: unknown) =>
+    request(method, at, timeoutMs, body, transport);
+  api.get = async <T>(at: string) => ({ data: (await send('GET', at)).json<T>() });
   api.post = async <T>(at: string, body?: unknown) => ({
-    data: (await ask('POST', at, body)).json<T>(),
+    data: (await send('POST', at, body)).json<T>(),
   });
-  api.delete = async (at) => void (await ask('DELETE', at));
-  api.getText = async (at) => (await ask('GET', at)).text;
+  api.delete = async (at) => void (await send('DELETE', at));
+  api.getText = async (at) => (await send('GET', at)).text;
   return client;
 }
 
 /** The client does not escape names in URLs, so a name that would change the path throws RangeError. */
-function named(name: string): string {
+function checkedName(name: string): string {
   if (name === '' || name === '.' || name === '..' || /[/?#%\\]/.test(name))
     throw new RangeError(
       `not a name for a proxy or toxic: "${name}"; it must not be empty or contain / ? # % \\`,
@@ -130,7 +136,8 @@ function named(name: string): string {
   return name;
 }
 
-const proxyUrl = (client: Client, name: string): string => `${client.host}/proxies/${named(name)}`;
+const proxyUrl = (client: Client, name: string): string =>
+  `${client.host}/proxies/${checkedName(name)}`;
 
 async function create(
   client: Client,
@@ -149,20 +156,20 @@ async function create(
 async function setToxic(client: Client, proxy: string, wanted: ToxicState): Promise<ToxicState> {
   // Only its name matters, which the client uses in request paths.
   const at = new ClientProxy(client, {
-    name: named(proxy),
+    name: checkedName(proxy),
     listen: '',
     upstream: '',
     enabled: true,
     toxics: [],
   });
-  named(wanted.name);
+  checkedName(wanted.name);
   const body = encodeToxic(wanted);
-  const seen = decodeToxicState((await addOrUpdate(at, body)).toJson());
-  if (!isDeepStrictEqual(seen, wanted))
+  const installed = decodeToxicState((await addOrUpdate(at, body)).toJson());
+  if (!isDeepStrictEqual(installed, wanted))
     throw new HarnessFailure(
-      `Toxiproxy at ${client.host} did not install the toxic as asked: wanted ${JSON.stringify(wanted)}, got ${JSON.stringify(seen)}.`,
+      `Toxiproxy at ${client.host} did not install the toxic as asked: wanted ${JSON.stringify(wanted)}, got ${JSON.stringify(installed)}.`,
     );
-  return seen;
+  return installed;
 }
 
 type Body = ICreateToxicBody<Readonly<Record<string, number>>>;

@@ -28,9 +28,9 @@ export async function request(
   url: string,
   timeoutMs: number,
   body?: unknown,
-  by: Fetch = fetch,
+  transport: Fetch = fetch,
 ): Promise<Answer> {
-  const { response, text } = await exchange(by, method, url, timeoutMs, body);
+  const { response, text } = await exchange(transport, method, url, timeoutMs, body);
   if (!response.ok) {
     const why = messageIn(text) ?? (text.trim() || response.statusText);
     throw new ToxiproxyRefusal(
@@ -44,9 +44,15 @@ export async function request(
   };
 }
 
-async function exchange(by: Fetch, method: string, url: string, timeoutMs: number, body: unknown) {
+async function exchange(
+  transport: Fetch,
+  method: string,
+  url: string,
+  timeoutMs: number,
+  body: unknown,
+) {
   try {
-    const response = await by(url, {
+    const response = await transport(url, {
       method,
       signal: AbortSignal.timeout(timeoutMs),
       ...(body !== undefined && {

@@ -1,4 +1,4 @@
-/** A Toxiproxy server: how one is asked for, and what is known of it. */
+/** The options for starting a Toxiproxy server, and the handle of a running one. */
 
 export interface ToxiproxyOptions {
   /** `auto`: the server at `url` if there is one, otherwise the embedded server. */
@@ -7,13 +7,13 @@ export interface ToxiproxyOptions {
   readonly url?: string | undefined;
   /** The API's port; default any free one. */
   readonly port?: number | undefined;
-  /** What the server logs is appended here. Left out: kept in a temporary file while it runs. */
+  /** The server's log is appended here. Default: a temporary file. */
   readonly logFile?: string | undefined;
-  /** Seeds the embedded server's random choices; the real one ignores seeds. */
+  /** Seeds the embedded server's random choices; upstream ignores seeds. */
   readonly seed?: number | undefined;
-  /** How long it may take to answer, default 10 000. */
+  /** Default: 30 000. */
   readonly readyTimeoutMs?: number | undefined;
-  /** Told each process that was started, as soon as it was. */
+  /** Called as soon as each process is spawned. */
   readonly onSpawn?: ((pid: number) => void) | undefined;
   readonly env?: NodeJS.ProcessEnv | undefined;
 }
@@ -24,8 +24,8 @@ export interface Toxiproxy extends AsyncDisposable {
   readonly version: string;
   /** The server's process, when we started it. */
   readonly pid?: number;
-  /** Resolves with the reason when a server that we started ends without having been stopped. */
+  /** Resolves with the reason if a server that we started exits unexpectedly. */
   readonly died: Promise<string>;
-  /** Ends a server that we started; leaves an external one alone. Safe to call twice. */
+  /** Stops the server unless it is external. Idempotent. */
   stop(): Promise<void>;
 }

@@ -26,8 +26,8 @@ export type Program =
   | { readonly kind: 'real'; readonly binary: string };
 
 /**
- * The real server does not notice that its parent is gone. So a shell stands between: it says the server's pid, and kills
- * it when our end of its stdin is closed, which the kernel does for us even after kill -9.
+ * Upstream Toxiproxy does not notice that its parent has died. This wrapper prints the server's pid
+ * and kills it when stdin closes, which happens even if the harness gets SIGKILL.
  */
 const guard = `
 exec 3<&0
@@ -43,7 +43,7 @@ kill $guard 2>/dev/null
 exit $code
 `;
 
-/** A machine with too much to do takes long to start a program, ms. */
+/** Generous, because a loaded host is slow to start processes. */
 const readyTimeoutMs = 30_000;
 
 const attempts = 3;
@@ -54,7 +54,7 @@ interface Child {
   readonly pid: number | undefined;
   readonly stdin: Writable;
   readonly stdout: Readable;
-  /** Resolves with how it ended; never rejects. */
+  /** Resolves with a description of the exit; never rejects. */
   readonly ended: Promise<string>;
   kill(): void;
 }
@@ -65,7 +65,7 @@ export async function startChild(program: Program, options: ToxiproxyOptions): P
     try {
       return await startOnce(program, options);
     } catch (error) {
-      // A free port that was found can be taken by another program before the server gets it.
+      // Another program may take the free port before the server binds it.
       const taken = error instanceof Error && error.message.includes('address already in use');
       if (options.port !== undefined || !taken || attempt === attempts) throw error;
     }
@@ -79,7 +79,7 @@ async function startOnce(program: Program, options: ToxiproxyOptions): Promise<T
   if (child.pid !== undefined) options.onSpawn?.(child.pid);
   let stopping: Promise<void> | undefined;
   let pid = child.pid;
-  const stop = () => (stopping ??= end(child, pid).finally(log.dispose));
+  const stop = () => (stopping ??= terminate(child, pid).finally(log.dispose));
   try {
     const line = await firstLine(child, options.readyTimeoutMs ?? readyTimeoutMs);
     if (program.kind === 'real') {
@@ -93,7 +93,7 @@ async function startOnce(program: Program, options: ToxiproxyOptions): Promise<T
       kind: program.kind,
       version,
       ...(pid !== undefined && { pid }),
-      died: death(child, () => stopping !== undefined, log.lastLines),
+      died: unexpectedExit(child, () => stopping !== undefined, log.lastLines),
       stop,
       [Symbol.asyncDispose]: stop,
     };
@@ -113,7 +113,7 @@ async function spawn(
   options: ToxiproxyOptions,
   log: WriteStream,
 ): Promise<Child> {
-  // Loading execa takes a while; whoever uses an external server does not need it.
+  // execa is slow to load, and an external server does not need it.
   const { execa } = await import('execa');
   const where = ['127.0.0.1', '-port', String(port)];
   const [file, args]: [string, string[]] =
@@ -135,10 +135,10 @@ async function spawn(
     stderr: log,
     reject: false,
     buffer: false,
-    // Ctrl-C on a terminal goes to the whole process group. The proxy must outlive it: the harness is still at work.
+    // Ctrl-C goes to the whole process group, but the harness needs the proxy while it shuts down.
     detached: true,
     cleanup: false,
-    // A line per connection by default would cost more than the proxying.
+    // The default level logs every connection, which costs more than the proxying.
     env: { LOG_LEVEL: 'warn', ...options.env },
   });
   return {
@@ -155,7 +155,7 @@ async function spawn(
   };
 }
 
-/** The first line of stdout. Throws when the process ends before it, or takes too long. */
+/** The first line of stdout. Rejects if the process exits first, or on timeout. */
 function firstLine(child: Child, timeoutMs: number): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = '';
@@ -184,7 +184,7 @@ function listeningIn(line: string): string {
   return url;
 }
 
-/** Asks for the version until it is told. Throws when the process ends before, or the time is over. */
+/** Polls until the server returns its version. Throws if the process exits first, or on timeout. */
 async function untilReady(url: string, child: Child, timeoutMs: number): Promise<string> {
   const proxies = connectProxies(url, { timeoutMs: 1000 });
   const deadline = performance.now() + timeoutMs;
@@ -204,8 +204,12 @@ async function untilReady(url: string, child: Child, timeoutMs: number): Promise
   }
 }
 
-/** Resolves only when the process ends without having been stopped. */
-function death(child: Child, isStopping: () => boolean, lastLines: () => string): Promise<string> {
+/** Never resolves after a deliberate stop. */
+function unexpectedExit(
+  child: Child,
+  isStopping: () => boolean,
+  lastLines: () => string,
+): Promise<string> {
   return new Promise((resolve) => {
     void child.ended.then((how) => {
       if (isStopping()) return;
@@ -214,8 +218,10 @@ function death(child: Child, isStopping: () => boolean, lastLines: () => string)
   });
 }
 
-/** Closes its stdin, which ends it; kills it when that takes too long. Resolves when it is gone. */
-async function end(child: Child, pid: number | undefined): Promise<void> {
+/**
+ * Closes stdin so that the server exits, and kills it after a timeout. Resolves once it has exited.
+ */
+async function terminate(child: Child, pid: number | undefined): Promise<void> {
   child.stdin.end();
   const gone = child.ended.then(() => true);
   if (await Promise.race([gone, sleep(stopTimeoutMs, false, { ref: false })])) return;
@@ -234,17 +240,17 @@ function kill(pid: number): void {
 
 const logTailBytes = 2000;
 
-/** The end of a log; of a Go program that panicked what it said then, which long traces of everything else may come after. */
+/** The tail of a log, or the start of a Go panic, which long goroutine dumps may follow. */
 export function lastWords(log: string): string {
   const panic = /^(?:panic|fatal error): /m.exec(log);
   const from = panic === null ? -logTailBytes : panic.index;
   return log.slice(from).slice(0, logTailBytes).trim() || '(none)';
 }
 
-/** More than any panic has to say: whole logs of long runs are longer than a text can be. */
+/** Enough for any panic. The whole log of a long run can exceed the maximum string length. */
 const logReadBytes = 16 * 2 ** 20;
 
-function endOf(path: string): string {
+function readTail(path: string): string {
   const fd = openSync(path, 'r');
   try {
     const { size } = fstatSync(fd);
@@ -263,7 +269,7 @@ async function openLog(file: string | undefined) {
   await once(stream, 'open');
   return {
     stream,
-    lastLines: (): string => lastWords(endOf(path)),
+    lastLines: (): string => lastWords(readTail(path)),
     dispose: (): void => {
       stream.destroy();
       if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
@@ -272,8 +278,9 @@ async function openLog(file: string | undefined) {
 }
 
 /**
- * A port that was free a moment ago; `wanted` 0 for any. The real server does not tell which one it got for port 0, and for
- * a port that is taken the answer of whoever has it could pass for the server's. Throws HarnessFailure when it is taken.
+ * Checks that a port is free, or finds one if `wanted` is 0. Upstream Toxiproxy does not report
+ * which port it bound, and on a taken port another server's response could be mistaken for its own.
+ * Throws HarnessFailure if the port is taken.
  */
 function freePort(wanted: number): Promise<number> {
   return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** Between our words for toxics and those of the HTTP API. */
+/** Converts proxies and toxics between the harness's types and Toxiproxy's HTTP API. */
 
 import type { ICreateToxicBody } from 'toxiproxy-node-client';
 import { z } from 'zod';
@@ -133,11 +133,11 @@ const proxyState = z.object({
   toxics: z.array(toxicState),
 });
 
-/** Throws HarnessFailure when it is not what a Toxiproxy answers. */
+/** Throws HarnessFailure for a malformed response. */
 export const decodeToxicState = (json: unknown): ToxicState => decode(toxicState, json);
-/** Throws HarnessFailure when it is not what a Toxiproxy answers. */
+/** Throws HarnessFailure for a malformed response. */
 export const decodeProxyState = (json: unknown): ProxyState => decode(proxyState, json);
-/** Throws HarnessFailure when it is not what a Toxiproxy answers. */
+/** Throws HarnessFailure for a malformed response. */
 export const decodeProxies = (json: unknown): readonly ProxyState[] =>
   Object.values(decode(z.record(z.string(), proxyState), json));
 

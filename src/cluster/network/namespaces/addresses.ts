@@ -18,7 +18,7 @@ export interface Subnet extends Disposable {
 /** The host numbers below the router's. */
 export const maxNodes = 253;
 
-/** Whoever listens on this port of the router's address owns the subnet. */
+/** Listening on this port of the router's address locks the subnet. */
 const lockPort = 14_999;
 const attempts = 100;
 

@@ -1,10 +1,12 @@
 /**
- * The gateway process, which runs in the router's namespace and ends when the harness does. It has two jobs:
+ * The gateway process, which runs in the router's namespace and ends when the harness does. It has
+ * two jobs:
  *
  *     harness --> listener outside, on the node's address --> gateway --> node
  *     n1 --redirected--> departure --"port"--> [Toxiproxy n1->n2] --> arrival --as n1--> n2
  *
- * The harness creates the outside listeners and hands them over; a socket stays in the namespace where it was created.
+ * The harness creates the outside listeners and passes them over IPC; a socket stays in the
+ * namespace where it was created.
  */
 
 import { once } from 'node:events';
@@ -17,7 +19,7 @@ import type { Route } from './rules.ts';
 export type GatewayRequest =
   /** Comes with the listener. Its connections go to `to`, inside. */
   | { readonly kind: 'forward'; readonly key: string; readonly to: Address }
-  /** Comes with a connection that the harness accepted before it had handed the listener over. */
+  /** Comes with a connection that the harness accepted before it had passed on the listener. */
   | { readonly kind: 'adopt'; readonly to: Address }
   | { readonly kind: 'close'; readonly key: string }
   | { readonly kind: 'proxy'; readonly routes: readonly Route[]; readonly seed: number };
@@ -34,7 +36,7 @@ export interface Proxying {
 
 const forwarded = new Map<string, Server>();
 
-function carry(socket: Socket, to: Address): void {
+function forwardConnection(socket: Socket, to: Address): void {
   socket.allowHalfOpen = true;
   splice(socket, connect({ ...to, allowHalfOpen: true }));
 }
@@ -74,11 +76,11 @@ async function serve(request: GatewayRequest, handle: unknown): Promise<Proxying
     case 'forward':
       forwarded.set(
         request.key,
-        (handle as Server).on('connection', (socket) => carry(socket, request.to)),
+        (handle as Server).on('connection', (socket) => forwardConnection(socket, request.to)),
       );
       return undefined;
     case 'adopt':
-      carry(handle as Socket, request.to);
+      forwardConnection(handle as Socket, request.to);
       return undefined;
     case 'close':
       forwarded.get(request.key)?.close();

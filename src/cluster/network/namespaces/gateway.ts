@@ -26,7 +26,8 @@ export function startGateway(router: Space, onDied: (reason: string) => void): G
   const main = fileURLToPath(import.meta.resolve('#src/cluster/network/namespaces/gateway-main'));
   const [file, ...args] = router.wrap([process.execPath, main]);
   const child = spawn(file, args, { detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
-  // Node adds an exit listener for each server from which a connection is handed over: up to one per published port.
+  // Node adds an exit listener for each server from which a connection is passed on: up to one per
+  // published port.
   child.setMaxListeners(0);
   let errors = '';
   let isStopping = false;

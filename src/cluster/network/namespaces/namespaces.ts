@@ -86,12 +86,12 @@ async function proxyLinks(
 
 async function loadRules(router: Space, rules: string): Promise<void> {
   await router.configure('exec nft -f -', rules).catch((error: unknown) => {
-    const said = String(error instanceof Error ? error.message : error)
+    const detail = String(error instanceof Error ? error.message : error)
       .split('\n', 2)
       .map((line) => line.slice(0, 200))
       .join('\n');
     throw new HarnessFailure(
-      `nft rejected the rules of the network: ${said}\nnext: check that nftables is 1.0.6 or newer, and that the kernel has nf_tables and its modules for NAT, reject and numgen`,
+      `nft rejected the rules of the network: ${detail}\nnext: check that nftables is 1.0.6 or newer, and that the kernel has nf_tables and its modules for NAT, reject and numgen`,
     );
   });
 }

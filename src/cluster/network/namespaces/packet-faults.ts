@@ -22,7 +22,7 @@ export interface PacketFaultParts {
 export class PacketFaults {
   readonly #parts: PacketFaultParts;
   readonly #claims = new Claims<Want>();
-  readonly #oneByOne = serial();
+  readonly #serialize = serial();
   #loaded = '';
 
   constructor(parts: PacketFaultParts) {
@@ -72,19 +72,19 @@ export class PacketFaults {
 
   /** Throws unless these links pass or block packets as the faults on them require. A lossy link may do either. */
   async verify(names: readonly string[]): Promise<void> {
-    await this.#verify(names, this.#wanted());
+    await this.#verify(names, this.#activeFaults());
   }
 
-  async #verify(names: readonly string[], wanted: ReadonlyMap<string, readonly Want[]>) {
+  async #verify(names: readonly string[], faultsByLink: ReadonlyMap<string, readonly Want[]>) {
     const { routes, probes } = this.#parts;
     const checks = routes
       .filter(({ name }) => names.includes(name))
       .map(async ({ name, from, to }) => {
-        const wants = wanted.get(name) ?? [];
-        const isCut = cutOf(wants) !== undefined;
-        if (!isCut && lossOf(wants) > 0) return;
+        const faults = faultsByLink.get(name) ?? [];
+        const isCut = cutOf(faults) !== undefined;
+        if (!isCut && lossOf(faults) > 0) return;
         let passes = await probes.passes(from, to);
-        // A busy kernel may drop or overtake a single datagram.
+        // A busy kernel may drop or reorder a single datagram.
         for (let left = 3; !isCut && !passes && left > 0; left -= 1) {
           passes = await probes.passes(from, to);
         }
@@ -98,18 +98,18 @@ export class PacketFaults {
     await all(checks);
   }
 
-  #wanted(): ReadonlyMap<string, readonly Want[]> {
+  #activeFaults(): ReadonlyMap<string, readonly Want[]> {
     return new Map(this.#parts.routes.map(({ name }) => [name, this.#claims.on(name)]));
   }
 
   /** Loads the rules for all current faults, then probes these links. */
   #apply(names: readonly string[]): Promise<void> {
-    return this.#oneByOne('', async () => {
-      const wanted = this.#wanted();
-      const rules = faultRules(this.#parts.routes, (name) => wanted.get(name) ?? []);
+    return this.#serialize('', async () => {
+      const faultsByLink = this.#activeFaults();
+      const rules = faultRules(this.#parts.routes, (name) => faultsByLink.get(name) ?? []);
       if (rules !== this.#loaded) await this.#parts.load(rules);
       this.#loaded = rules;
-      await this.#verify(names, wanted);
+      await this.#verify(names, faultsByLink);
     });
   }
 

@@ -18,11 +18,11 @@ export interface Probes {
 }
 
 /** A socket stays in the namespace where it was created, whichever process holds it. */
-const handOver = `const socket = require('node:dgram').createSocket('udp4');
+const sendSocketScript = `const socket = require('node:dgram').createSocket('udp4');
 socket.bind(${probePort}, process.argv[1], () => process.send('', socket, () => process.exit()));`;
 
 function socketIn(space: Space, address: string): Promise<Socket> {
-  const [file, ...args] = space.wrap([process.execPath, '--eval', handOver, address]);
+  const [file, ...args] = space.wrap([process.execPath, '--eval', sendSocketScript, address]);
   const child = spawn(file, args, {
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

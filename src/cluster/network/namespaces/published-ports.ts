@@ -12,7 +12,10 @@ import type { Space } from './spaces.ts';
 /** A node opens most of its ports soon after it starts, so it is watched more closely for this long. */
 const startingMs = 5_000;
 
-/** The pause between two looks, and the same in multiples of a look's cost: before Linux 6.1, each walks the socket table of the whole machine. */
+/**
+ * The minimum pause between socket scans, in ms and in multiples of a scan's duration: before Linux
+ * 6.1, a scan walks the socket table of the whole host.
+ */
 const pauses = { starting: { ms: 15, looks: 10 }, running: { ms: 100, looks: 50 } } as const;
 
 export class PublishedPorts implements AsyncDisposable {
@@ -22,10 +25,10 @@ export class PublishedPorts implements AsyncDisposable {
   readonly #gateway: Gateway;
   readonly #onFailure: (reason: string) => void;
   readonly #published = new Set<number>();
-  readonly #oneByOne = serial();
+  readonly #serialize = serial();
   #startedAtMs = 0;
-  /** The fastest look so far, which unlike the last one does not depend on the load. */
-  #lookMs = Number.POSITIVE_INFINITY;
+  /** The fastest scan so far, which unlike the latest does not depend on the load. */
+  #scanMs = Number.POSITIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #isDisposed = false;
 
@@ -51,7 +54,7 @@ export class PublishedPorts implements AsyncDisposable {
 
   /** Never rejects. */
   refresh(): Promise<void> {
-    return this.#oneByOne('', async () => {
+    return this.#serialize('', async () => {
       clearTimeout(this.#timer);
       if (this.#isDisposed) return;
       try {
@@ -62,7 +65,7 @@ export class PublishedPorts implements AsyncDisposable {
       }
       const isStarting = performance.now() - this.#startedAtMs < startingMs;
       const { ms, looks } = isStarting ? pauses.starting : pauses.running;
-      const pauseMs = Math.min(Math.max(ms, looks * this.#lookMs), 10 * ms);
+      const pauseMs = Math.min(Math.max(ms, looks * this.#scanMs), 10 * ms);
       this.#timer = setTimeout(() => void this.refresh(), pauseMs);
     });
   }
@@ -76,7 +79,7 @@ export class PublishedPorts implements AsyncDisposable {
     const host = this.#host;
     const beforeMs = performance.now();
     const listening = await listeningIn(this.#space.pid);
-    this.#lookMs = Math.min(this.#lookMs, performance.now() - beforeMs);
+    this.#scanMs = Math.min(this.#scanMs, performance.now() - beforeMs);
     const ports = listening
       .filter((one) => one.isWildcard || one.host === host)
       .map(({ port }) => port);
@@ -85,7 +88,8 @@ export class PublishedPorts implements AsyncDisposable {
       await this.#gateway.close({ host, port });
       this.#published.delete(port);
     }
-    // All at once: whoever finds one port open may expect those that the node opened before it.
+    // Publish them together: a client that finds one port open may expect those that the node
+    // opened earlier.
     const added = [...new Set(ports)].filter((port) => !this.#published.has(port));
     await all(added.map((port) => this.#publish(port)));
     for (const port of added) this.#published.add(port);

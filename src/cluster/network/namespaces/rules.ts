@@ -82,16 +82,16 @@ export const portMap = (): readonly string[] =>
 /** Otherwise a segment that connection tracking considers out of window skips the redirect, and its receiver resets the connection. */
 export const liberalTracking = 'echo 1 > /proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal || :';
 
-export const cutOf = (wants: readonly Want[]) =>
-  strongest(wants.flatMap((want) => (want.kind === 'cut' ? [want.style] : [])));
+export const cutOf = (faults: readonly Want[]) =>
+  strongest(faults.flatMap((fault) => (fault.kind === 'cut' ? [fault.style] : [])));
 
 const lossScale = 1_000_000;
 
-function rulesOf(route: Route, wants: readonly Want[]): readonly string[] {
+function rulesOf(route: Route, faults: readonly Want[]): readonly string[] {
   const rule = (name: string, action: string) =>
     `add rule ${table} ${name} ${between(route)} ${action}`;
-  const style = cutOf(wants);
-  // What the gateway sends in a node's name passes `leaving` only.
+  const style = cutOf(faults);
+  // Packets that the gateway sends on a node's behalf pass only the `leaving` chain.
   if (style === 'refuse') {
     return [
       rule('arriving', 'meta l4proto tcp reject with tcp reset'),
@@ -101,7 +101,7 @@ function rulesOf(route: Route, wants: readonly Want[]): readonly string[] {
     ];
   }
   if (style !== undefined) return [rule('arriving', 'drop'), rule('leaving', 'drop')];
-  const lost = Math.round(lossOf(wants) * lossScale);
+  const lost = Math.round(lossOf(faults) * lossScale);
   if (lost === 0) return [];
   return [rule('arriving', `numgen random mod ${lossScale} <= ${lost - 1} drop`)];
 }
@@ -109,12 +109,12 @@ function rulesOf(route: Route, wants: readonly Want[]): readonly string[] {
 /** Replaces the rules of all faults in one transaction. */
 export function faultRules(
   routes: readonly Route[],
-  wantsOn: (link: string) => readonly Want[],
+  faultsOn: (link: string) => readonly Want[],
 ): string {
   const lines = [
     `flush chain ${table} arriving`,
     `flush chain ${table} leaving`,
-    ...routes.flatMap((route) => rulesOf(route, wantsOn(route.name))),
+    ...routes.flatMap((route) => rulesOf(route, faultsOn(route.name))),
   ];
   return `${lines.join('\n')}\n`;
 }
