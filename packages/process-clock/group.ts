@@ -1,4 +1,4 @@
-/** The clocks of a process and all its descendants. */
+/** Sets the clocks of a process and all its descendants. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { atRate, isTrue, type NsLine, rightRate, trueNsLine } from './line.ts';
@@ -8,25 +8,31 @@ import type { Lines } from './state.ts';
 import { isStill, programCounters } from './stillness.ts';
 import { descendantsOf, treeOf } from './tree.ts';
 
-/** From SIGSTOP to every thread being seen stopped. */
+/** How long all threads may take to stop after SIGSTOP. */
 const stoppedWithinMs = 5_000;
 
-/** What is to be so in every process. Its monotonic clock is its own: it begins right, and must never jump. */
+/**
+ * The target for every process. The monotonic clock gets only the rate: it starts unskewed in each
+ * process and must never jump.
+ */
 export interface Wanted {
   readonly wall: NsLine;
-  /** Of both clocks, in 2^-32. */
+  /** The rate of both clocks, in units of 2^-32. */
   readonly rate: bigint;
 }
 
-/** A process, leader of its group, that can be stopped without others noticing who stopped it. */
+/** A process group that can be stopped briefly without disturbing a pause fault. */
 export interface Holdable {
   /** undefined while there is no process. */
   readonly pid: number | undefined;
-  /** Runs the action while the group is stopped; one that was paused before stays so. undefined: there is no process. */
+  /**
+   * Runs the action while the group is stopped; a paused group stays paused. Resolves with
+   * undefined if there is no process.
+   */
   holdStill<T>(action: (pid: number) => Promise<T>): Promise<T | undefined>;
 }
 
-/** The group of a process that nobody else stops. It has to lead one: `spawn` it with `detached`. */
+/** For a process that nothing else pauses. It must be a group leader: spawn it with `detached`. */
 export const groupOf = (pid: number): Holdable => ({
   pid,
   async holdStill(action) {
@@ -41,17 +47,23 @@ export const groupOf = (pid: number): Holdable => ({
   },
 });
 
-/** A changed rate holds from this long after now on: a process that has looked at its clock already sees no step. */
+/**
+ * A new rate starts this far in the future, so that a process that has just read its clock sees no
+ * step.
+ */
 const aheadNs = 1_000_000n;
 
-/** May pass on another attempt: a process is exiting or executing another program, or a thread is where the patch would go. */
+/**
+ * A retry may succeed: a process is exiting or in an exec, or a thread is inside the bytes to
+ * patch.
+ */
 class Transient extends Error {}
 
 const triesMax = 20;
 
-const isRight = ({ wall, rate }: Wanted): boolean => rate === rightRate && isTrue(wall);
+const isUnskewed = ({ wall, rate }: Wanted): boolean => rate === rightRate && isTrue(wall);
 
-/** The clocks of a process that has `now`, after a change that holds from `fromNs` on. */
+/** The result of applying a setting, effective at `fromNs`, to the current clocks `now`. */
 export const linesFor = (
   { wall, rate }: Wanted,
   now: Lines | undefined,
@@ -64,8 +76,8 @@ const isSameLine = (a: NsLine, b: NsLine): boolean =>
   a.rateBefore === b.rateBefore &&
   a.rate === b.rate;
 
-/** Acts on the process; undefined when it has ended. Throws an Error with its pid when it could not be done. */
-function within<T>(pid: number, action: (vdso: ProcessVdso) => T): T | undefined {
+/** Returns undefined if the process has exited. Other failures throw `Transient`. */
+function withVdso<T>(pid: number, action: (vdso: ProcessVdso) => T): T | undefined {
   try {
     using vdso = new ProcessVdso(pid);
     return action(vdso);
@@ -76,78 +88,82 @@ function within<T>(pid: number, action: (vdso: ProcessVdso) => T): T | undefined
   }
 }
 
-/** What the process's clocks are now, as read from its memory; undefined when they are the machine's, and when it has ended. */
-export const linesOf = (pid: number): Lines | undefined => within(pid, ({ lines }) => lines);
+/** Reads a process's clocks from its memory; undefined if it is unpatched or has exited. */
+export const linesOf = (pid: number): Lines | undefined => withVdso(pid, ({ lines }) => lines);
 
-/** Sets them, and reads them back. The process has to be still when it is not patched yet. */
-function give(pid: number, wanted: Wanted, fromNs?: bigint): void {
-  const given = within(pid, (vdso) => {
+/** Sets a process's clocks and reads them back. An unpatched process must be stopped. */
+function setClock(pid: number, target: Wanted, fromNs?: bigint): void {
+  const written = withVdso(pid, (vdso) => {
     const now = vdso.lines;
-    if (now === undefined && isRight(wanted)) return undefined;
-    const lines = linesFor(wanted, now, fromNs);
-    // Only `giveStill` gives an instant. Without it the process has executed another program since it was inspected.
+    if (now === undefined && isUnskewed(target)) return undefined;
+    const lines = linesFor(target, now, fromNs);
+    // Only `setWhileStopped` passes `fromNs`. Without it, the process is running and has lost its patch
+    // to an exec since it was inspected.
     if (now === undefined && fromNs === undefined) throw new Error('it is running');
     if (now === undefined) vdso.patch(lines);
     else vdso.set(lines);
     return lines;
   });
-  if (given === undefined) return;
-  const seen = linesOf(pid);
+  if (written === undefined) return;
+  const readBack = linesOf(pid);
   const isSet =
-    seen !== undefined &&
-    isSameLine(seen.wall, given.wall) &&
-    isSameLine(seen.monotonic, given.monotonic);
+    readBack !== undefined &&
+    isSameLine(readBack.wall, written.wall) &&
+    isSameLine(readBack.monotonic, written.monotonic);
   if (!isSet && isAlive(pid)) {
     throw new Transient(`the clock of process ${pid} was set, and is not what it was set to`);
   }
 }
 
-/** A change of the rate has to find the process still, so that no time passes between now and the change. So has a patch. */
-function needsStillness(pid: number, wanted: Wanted): boolean {
+/**
+ * Patching needs a stopped process. So does a rate change, which must be written before it takes
+ * effect.
+ */
+function needsStop(pid: number, target: Wanted): boolean {
   try {
-    const rightNow = (lines: Lines | undefined) =>
-      lines === undefined ? isRight(wanted) : lines.monotonic.rate === wanted.rate;
-    return !(within(pid, ({ lines }) => rightNow(lines)) ?? true);
+    const hasTargetRate = (lines: Lines | undefined) =>
+      lines === undefined ? isUnskewed(target) : lines.monotonic.rate === target.rate;
+    return !(withVdso(pid, ({ lines }) => hasTargetRate(lines)) ?? true);
   } catch {
-    // It may be about to become another program, and has no vDSO for a moment. Once it is still it has one.
+    // During an exec there is briefly no vDSO. A stopped process always has one.
     return true;
   }
 }
 
-const isInTheWay = (pid: number): boolean =>
-  within(pid, (vdso) => {
+const hasThreadInPatch = (pid: number): boolean =>
+  withVdso(pid, (vdso) => {
     if (vdso.lines !== undefined) return false;
     return programCounters(pid).some((at) => at === undefined || vdso.isInTheWay(at));
   }) ?? false;
 
-async function giveStill(leader: number, wantedNow: () => Wanted): Promise<true> {
+async function setWhileStopped(leader: number, currentTarget: () => Wanted): Promise<true> {
   const members = descendantsOf(leader);
   if (!(await eventually(() => members.every(isStill), stoppedWithinMs))) {
     throw new Error(`process ${leader} was sent SIGSTOP and is not stopped`);
   }
-  if (members.some(isInTheWay)) {
+  if (members.some(hasThreadInPatch)) {
     throw new Transient(`a thread of process ${leader} stands within the first bytes of its vDSO`);
   }
-  // One instant for all, so that processes which share a monotonic clock go on sharing it.
+  // Use one instant for all, so that their monotonic clocks stay in agreement.
   const fromNs = process.hrtime.bigint() + aheadNs;
-  const wanted = wantedNow();
-  for (const pid of members) give(pid, wanted, fromNs);
+  const target = currentTarget();
+  for (const pid of members) setClock(pid, target, fromNs);
   return true;
 }
 
 /**
- * Makes it so in every process of the group, and reads it back. Gives false when there is no process. Throws an Error that names the
- * process whose clock could not be set. `whenStill` gives what is wanted once the group has stopped, which can take long: a new rate that
- * held from an earlier instant would step the wall clock.
+ * Sets and verifies the clocks of every process in the group. Returns false if there is no process;
+ * throws with the pid if a clock cannot be set. `onceStopped` recomputes the target after the group
+ * has stopped, which can be slow: a rate that started in the past would step the wall clock.
  */
 export async function giveGroup(
   group: Holdable,
-  wanted: Wanted,
-  whenStill: () => Wanted = () => wanted,
+  target: Wanted,
+  onceStopped: () => Wanted = () => target,
 ): Promise<boolean> {
   for (let tries = 1; ; tries += 1) {
     try {
-      return await giveOnce(group, wanted, whenStill);
+      return await trySetGroup(group, target, onceStopped);
     } catch (error) {
       if (tries === triesMax || !(error instanceof Transient)) throw error;
     }
@@ -155,17 +171,17 @@ export async function giveGroup(
   }
 }
 
-async function giveOnce(
+async function trySetGroup(
   group: Holdable,
-  wanted: Wanted,
-  whenStill: () => Wanted,
+  target: Wanted,
+  onceStopped: () => Wanted,
 ): Promise<boolean> {
   const { pid } = group;
   if (pid === undefined) return false;
   const members = descendantsOf(pid);
-  if (members.some((member) => needsStillness(member, wanted))) {
-    return (await group.holdStill((leader) => giveStill(leader, whenStill))) ?? false;
+  if (members.some((member) => needsStop(member, target))) {
+    return (await group.holdStill((leader) => setWhileStopped(leader, onceStopped))) ?? false;
   }
-  for (const member of members) give(member, wanted);
+  for (const member of members) setClock(member, target);
   return group.pid === pid;
 }

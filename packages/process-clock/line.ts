@@ -1,13 +1,16 @@
-/** Clocks of foreign processes as lines over the machine's, in whole nanoseconds, exactly as the machine code in `blob/clock.c` computes them. */
+/**
+ * Models a skewed clock as a piecewise linear function of the host's clock, in integer nanoseconds.
+ * The arithmetic matches `blob/clock.c` exactly.
+ */
 
 /**
- * Shows `shownNs` when the machine's clock shows `sinceNs`, and from there `rate` / 2^32 ns per ns. Before that it is the line that held
- * until then: a process that comes to see a change a little before it holds, or looks at its clock across it, sees no step.
+ * Reads `shownNs` at true time `sinceNs`, with slope `rateBefore` before that and `rate` after.
+ * Keeping the old slope avoids a step for a process that sees a change before it takes effect.
  */
 export interface NsLine {
   readonly sinceNs: bigint;
   readonly shownNs: bigint;
-  /** In 2^-32, as `rate`. */
+  /** Both rates are fixed-point numbers, in units of 2^-32. */
   readonly rateBefore: bigint;
   readonly rate: bigint;
 }
@@ -15,7 +18,7 @@ export interface NsLine {
 /** A rate of 1. */
 export const rightRate = 1n << 32n;
 
-/** The machine's clock itself. */
+/** The unskewed clock. */
 export const trueNsLine: NsLine = {
   sinceNs: 0n,
   shownNs: 0n,
@@ -23,7 +26,7 @@ export const trueNsLine: NsLine = {
   rate: rightRate,
 };
 
-/** The nearest rate that a line can have; throws RangeError for none or a negative one. */
+/** Converts a rate to fixed point. Throws RangeError unless it is positive. */
 export function fixedRate(rate: number): bigint {
   const fixed = Math.round(rate * 2 ** 32);
   if (!(fixed > 0) || !Number.isSafeInteger(fixed)) {
@@ -34,25 +37,28 @@ export function fixedRate(rate: number): bigint {
 
 export const rateOf = ({ rate }: NsLine): number => Number(rate) / 2 ** 32;
 
-/** What the clock shows when the machine's shows `trueNs`. */
+/** The clock's reading at true time `trueNs`. */
 export function shownAt({ sinceNs, shownNs, rateBefore, rate }: NsLine, trueNs: bigint): bigint {
   const elapsed = trueNs - sinceNs;
   return shownNs + ((elapsed * (elapsed < 0n ? rateBefore : rate)) >> 32n);
 }
 
-/** The same clock, `offsetNs` further at all times; negative: back. */
+/** The clock stepped by `offsetNs`, which may be negative. */
 export const jumpedBy = (line: NsLine, offsetNs: bigint): NsLine => ({
   ...line,
   shownNs: line.shownNs + offsetNs,
 });
 
-/** The same clock until `fromNs`, then at `rate`: without a step. Not from before its last change on, which is not known any more. */
+/**
+ * Changes the rate at `fromNs` without a step. `fromNs` is clamped to the previous change, because
+ * older slopes are not kept.
+ */
 export function atRate(line: NsLine, fromNs: bigint, rate: bigint): NsLine {
   if (rate === line.rate) return line;
   const sinceNs = fromNs > line.sinceNs ? fromNs : line.sinceNs;
   return { sinceNs, shownNs: shownAt(line, sinceNs), rateBefore: line.rate, rate };
 }
 
-/** Whether it never shows anything else than the machine's clock. */
+/** Whether the clock always equals the host's. */
 export const isTrue = ({ sinceNs, shownNs, rateBefore, rate }: NsLine): boolean =>
   sinceNs === shownNs && rateBefore === rightRate && rate === rightRate;

@@ -1,16 +1,19 @@
-/** The memory of another process, through /proc/PID/mem. Pages that it may only read are written to as a debugger does: they become its own. */
+/**
+ * Reads and writes another process's memory through /proc/PID/mem. As with a debugger, writing to a
+ * read-only page gives the process a private copy.
+ */
 
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 
 export class Memory implements Disposable {
   readonly #file: number;
 
-  /** Throws what the system says: EACCES and EPERM when it is not allowed, ENOENT when there is no such process. */
+  /** Throws EACCES or EPERM without permission, and ENOENT if the process does not exist. */
   constructor(pid: number, mode: 'r' | 'r+') {
     this.#file = openSync(`/proc/${pid}/mem`, mode);
   }
 
-  /** Throws an Error when there are not as many bytes, as in a process that has ended. */
+  /** Throws on a short read, as when the process has exited. */
   read(address: number, bytes: number): Buffer {
     const buffer = Buffer.alloc(bytes);
     const got = readSync(this.#file, buffer, 0, bytes, address);
@@ -30,5 +33,5 @@ export class Memory implements Disposable {
   }
 }
 
-/** Of a process. Empty when it has ended and was not waited for yet; throws when there is none. */
+/** A process's memory map. Empty for a zombie; throws if the process does not exist. */
 export const mapsOf = (pid: number): string => readFileSync(`/proc/${pid}/maps`, 'utf8');

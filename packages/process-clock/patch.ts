@@ -1,11 +1,12 @@
 /**
- * Makes a process ask us for the time: machine code in the unused end of its vDSO, and a jump to it at the start of each function.
+ * Patches a process's vDSO: writes our code into its unused tail, and a jump to that code at the
+ * start of each time function.
  *
  *     [vdso]  | ELF header, tables | clock_gettime: jmp --. | gettimeofday: jmp --. | ...  0 0 0 | code | state |
  *                                                         '---------------------- '--------------^
  *
- * The pages are shared by all processes until one is written to: then the process has its own, which its children inherit. A program that
- * the process turns into (execve) has a new vDSO.
+ * The pages are copy-on-write, so the patch affects only this process and the children that it
+ * forks. execve maps a fresh vDSO.
  */
 
 import { blob } from './blob/built.ts';
@@ -21,9 +22,9 @@ import {
 } from './state.ts';
 import { findVdso, parseVdso } from './vdso.ts';
 
-/** What a patch of a process consists of, in terms of addresses. */
+/** The addresses that a patch writes to. */
 interface Site {
-  /** Of the code. */
+  /** Where our code goes. */
   readonly code: number;
   readonly jumps: readonly { readonly at: number; readonly bytes: Buffer }[];
 }
@@ -31,18 +32,18 @@ interface Site {
 const jumpBytes = 5;
 const alignment = 16;
 
-/** Not all programs of a kernel have all of them, but without the first there is no way to tell the time. */
+/** Only `clock_gettime` is required; a vDSO may lack the others. */
 const names = ['clock_gettime', 'gettimeofday', 'time'] as const;
 
-/** `jmp rel32`, counted from its end. */
+/** `jmp rel32`, whose offset is relative to the next instruction. */
 function jump(from: number, to: number): Buffer {
   const bytes = Buffer.from([0xe9, 0, 0, 0, 0]);
   bytes.writeInt32LE(to - (from + jumpBytes), 1);
   return bytes;
 }
 
-/** Where a function is to jump from: behind the mark that some kernels want to find where a call arrives (`endbr64`). */
-const skipMark = (image: Buffer, offset: number): number =>
+/** Keeps a leading `endbr64`, which indirect branch tracking requires at a call target. */
+const skipEndbr = (image: Buffer, offset: number): number =>
   image.readUInt32BE(offset) === 0xf30f1efa ? offset + 4 : offset;
 
 /** Throws an Error saying why the vDSO cannot be patched. */
@@ -59,7 +60,7 @@ export function siteIn(image: Buffer, start: number): Site {
   const jumps = names.flatMap((name) => {
     const found = functions.get(name);
     if (found === undefined) return [];
-    const offset = skipMark(image, found.offset);
+    const offset = skipEndbr(image, found.offset);
     if (found.offset + found.bytes < offset + jumpBytes) {
       throw new Error(`${name} of its vDSO has ${found.bytes} bytes, too few for a jump`);
     }
@@ -69,7 +70,7 @@ export function siteIn(image: Buffer, start: number): Site {
   return { code, jumps };
 }
 
-/** The vDSO of this kernel as it is in a process with these clocks. Throws an Error when it cannot be patched. */
+/** A copy of this kernel's vDSO, patched with these clocks. Throws if it cannot be patched. */
 export function patchedImage(lines: Lines): Buffer {
   const mapping = findVdso(mapsOf(process.pid));
   if (mapping === undefined) throw new Error('this process has no vDSO');
@@ -82,14 +83,14 @@ export function patchedImage(lines: Lines): Buffer {
   return image;
 }
 
-/** The vDSO of one process, to be used at once: the process may end, or become another program. */
+/** One process's vDSO. Use it immediately, because the process may exit or exec. */
 export class ProcessVdso implements Disposable {
   readonly #memory: Memory;
   readonly #site: Site;
   readonly #image: Buffer;
   readonly #start: number;
 
-  /** Throws an Error when the process is gone, its memory is not to be had, or it cannot be patched. */
+  /** Throws if the process has exited, its memory is inaccessible or its vDSO cannot be patched. */
   constructor(pid: number) {
     const mapping = findVdso(mapsOf(pid));
     if (mapping === undefined) throw new Error('it has no vDSO');
@@ -104,7 +105,7 @@ export class ProcessVdso implements Disposable {
     }
   }
 
-  /** Of this process, as it was read; undefined when it is not patched. Throws an Error when only a part of the patch is there. */
+  /** The process's clocks; undefined if it is unpatched. Throws if it is only partly patched. */
   get lines(): Lines | undefined {
     const at = this.#offset(this.#site.code);
     const code = this.#image.subarray(at, at + blob.state);
@@ -121,12 +122,14 @@ export class ProcessVdso implements Disposable {
     return decodeState(this.#state()).lines;
   }
 
-  /** Whether a thread that goes on from there would run the end of an instruction that the patch overwrites. */
+  /** Whether a thread with this program counter would resume in the middle of a patched jump. */
   isInTheWay(counter: number): boolean {
     return this.#site.jumps.some(({ at }) => counter > at && counter < at + jumpBytes);
   }
 
-  /** To be called while the process is still and no thread is in the way. Throws an Error when the place is in use. */
+  /**
+   * The process must be stopped, with no thread inside a jump. Throws if the vDSO's tail is in use.
+   */
   patch(lines: Lines): void {
     const { code, jumps } = this.#site;
     if (this.#image.subarray(this.#offset(code)).some((byte) => byte !== 0)) {
@@ -137,7 +140,7 @@ export class ProcessVdso implements Disposable {
     for (const { at, bytes } of jumps) this.#memory.write(at, bytes);
   }
 
-  /** Puts other lines in force, in an instant. Of a patched process that runs or not. */
+  /** Atomically replaces the clocks of a patched process, which may be running. */
   set(lines: Lines): void {
     const at = this.#site.code + blob.state;
     const sequence = nextSequence(decodeState(this.#state()).sequence);

@@ -1,4 +1,7 @@
-/** The library in `blob/preload.c`: puts it where a program can load it, and tells whether a process is safe to patch without it. */
+/**
+ * Installs the library of `blob/preload.c` for LD_PRELOAD, and checks whether a process is safe to
+ * patch without it.
+ */
 
 import {
   chmodSync,
@@ -40,11 +43,11 @@ export class Preload {
   }
 
   /** The environment of a program that is to load the library. */
-  environment(given: Environment): Environment {
+  environment(env: Environment): Environment {
     const joined = (name: string, value: string): string =>
-      [name in given ? given[name] : process.env[name], value].filter(Boolean).join(':');
+      [name in env ? env[name] : process.env[name], value].filter(Boolean).join(':');
     return {
-      ...given,
+      ...env,
       LD_PRELOAD: joined('LD_PRELOAD', this.#library),
       PROCESS_CLOCK_IMAGE: this.#image,
       // AddressSanitizer refuses to start after another library.

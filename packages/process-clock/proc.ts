@@ -1,11 +1,14 @@
-/** What /proc knows about processes. On a system without it every answer is `undefined`: not known. */
+/** Process information from /proc. Without /proc, queries return undefined. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
 export const hasProc = existsSync('/proc/self/stat');
 
-/** The fields of a stat file from the third on; the second, a name in brackets, may hold anything, brackets too. */
+/**
+ * The fields of a stat file from the third on. The second is a name in parentheses, which may
+ * itself contain parentheses.
+ */
 function statFields(path: string): readonly string[] | undefined {
   try {
     const text = readFileSync(path, 'utf8');
@@ -15,7 +18,7 @@ function statFields(path: string): readonly string[] | undefined {
   }
 }
 
-/** When the process started, in ticks since boot: together with the pid it names a process for ever, pids alone are reused. */
+/** The start time in ticks since boot, which distinguishes processes that reuse a pid. */
 export const startTimeOf = (pid: number): string | undefined =>
   statFields(`/proc/${pid}/stat`)?.[19];
 
@@ -24,7 +27,7 @@ export interface Stat {
   readonly parent: number;
   readonly session: number;
   readonly startTime: string;
-  /** A zombie whose other threads are still exiting has not: they hold its files and memory. */
+  /** False for a zombie whose other threads are still exiting: they hold its files and memory. */
   readonly hasExited: boolean;
 }
 
@@ -44,7 +47,7 @@ export function statOf(pid: number): Stat | undefined {
 export const allPids = (): readonly number[] =>
   hasProc ? readdirSync('/proc').map(Number).filter(Number.isInteger) : [];
 
-/** Whether a process is there and not a zombie. Without /proc: whether a signal could be sent to it. */
+/** Whether the process exists and is not a zombie. Without /proc: whether it can be signalled. */
 export function isAlive(pid: number): boolean {
   if (hasProc) {
     const state = statFields(`/proc/${pid}/stat`)?.[0];
@@ -68,7 +71,7 @@ export function isStopped(pid: number): boolean | undefined {
   }
 }
 
-/** Polls until the condition holds. Gives false when it did not within the time. */
+/** Polls until the condition holds. Returns false on timeout. */
 export async function eventually(holds: () => boolean, withinMs: number): Promise<boolean> {
   const deadline = performance.now() + withinMs;
   while (!holds()) {

@@ -1,8 +1,11 @@
-/** The state of the machine code within a process, byte by byte: `struct state` in `blob/clock.c`. */
+/** Encodes and decodes `struct state` of `blob/clock.c`, the clock state in a patched process. */
 
 import type { NsLine } from './line.ts';
 
-/** What a process's clocks are: of the day (CLOCK_REALTIME and its kin), and that which only goes on (CLOCK_MONOTONIC and its kin). */
+/**
+ * A process's wall clock (CLOCK_REALTIME and variants) and monotonic clock (CLOCK_MONOTONIC and
+ * variants).
+ */
 export interface Lines {
   readonly wall: NsLine;
   readonly monotonic: NsLine;
@@ -14,7 +17,7 @@ const headBytes = 8;
 
 export const stateBytes = headBytes + 2 * linesBytes;
 
-/** Where the lines are that a state with this sequence number makes the ones in force. */
+/** The state is double-buffered: the sequence number's low bit selects the active buffer. */
 export const linesOffset = (sequence: number): number => headBytes + (sequence & 1) * linesBytes;
 
 export const nextSequence = (sequence: number): number => (sequence + 1) & 0xff;
@@ -40,14 +43,14 @@ export function encodeLines({ wall, monotonic }: Lines): Buffer {
   return bytes;
 }
 
-/** A state in which these lines are in force. */
+/** An initial state with these clocks. */
 export function encodeState(lines: Lines): Buffer {
   const bytes = Buffer.alloc(stateBytes);
   encodeLines(lines).copy(bytes, linesOffset(0));
   return bytes;
 }
 
-/** Its sequence number and the lines in force. Throws RangeError when the bytes are too few. */
+/** The sequence number and the active clocks. Throws RangeError if the buffer is too short. */
 export function decodeState(bytes: Buffer): { readonly sequence: number; readonly lines: Lines } {
   const sequence = bytes.readUInt8(0);
   const at = linesOffset(sequence);

@@ -1,12 +1,14 @@
-/** Whether a process that was sent SIGSTOP does nothing any more, thread by thread, and where in its program each thread is. */
+/**
+ * Checks that all threads of a process have halted after SIGSTOP, and reads their program counters.
+ */
 
 import { readdirSync, readFileSync } from 'node:fs';
 
-const attempt = (path: string): string | undefined => {
+const tryRead = (path: string): string | undefined => {
   try {
     return readFileSync(path, 'utf8');
   } catch {
-    // The thread has ended.
+    // The thread has exited.
     return undefined;
   }
 };
@@ -20,22 +22,25 @@ const threadsOf = (pid: number): readonly string[] => {
 };
 
 /**
- * T and t: stopped. D: waits within the kernel for a disk, and comes to its stop before it runs an instruction of its own. Z and X: ended.
+ * T, t: stopped. D: in uninterruptible sleep, and stops before it returns to user space. Z, X:
+ * exited.
  */
-const still: readonly (string | undefined)[] = ['T', 't', 'D', 'Z', 'X', undefined];
+const quiescentStates: readonly (string | undefined)[] = ['T', 't', 'D', 'Z', 'X', undefined];
 
-/** The letter behind the program's name, which is in brackets and may hold any. */
-const letterOf = (stat: string | undefined): string | undefined =>
+/** The state follows the program name, which is in parentheses and may itself contain them. */
+const stateOf = (stat: string | undefined): string | undefined =>
   stat?.slice(stat.lastIndexOf(')') + 2)[0];
 
-/** To be asked after SIGSTOP was sent. */
+/** Meaningful only after SIGSTOP was sent. */
 export const isStill = (pid: number): boolean =>
-  threadsOf(pid).every((thread) => still.includes(letterOf(attempt(`${thread}/stat`))));
+  threadsOf(pid).every((thread) => quiescentStates.includes(stateOf(tryRead(`${thread}/stat`))));
 
-/** The address that each thread of a process which is still goes on from; undefined for one that is not still after all. */
+/**
+ * The program counter of each thread of a stopped process; undefined for a thread that is running.
+ */
 export const programCounters = (pid: number): readonly (number | undefined)[] =>
   threadsOf(pid).flatMap((thread) => {
-    const line = attempt(`${thread}/syscall`)?.trim();
+    const line = tryRead(`${thread}/syscall`)?.trim();
     if (line === undefined || line === '') return [];
     return [line === 'running' ? undefined : Number(line.split(' ').at(-1))];
   });

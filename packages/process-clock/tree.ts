@@ -58,7 +58,7 @@ export class ProcessTree {
   #foreign = new Set<number>();
   #scannedMs = Number.NEGATIVE_INFINITY;
   #lastSignal: NodeJS.Signals | undefined;
-  /** Once it is empty its pids may belong to anybody. */
+  /** Set once the tree is empty, after which its pids may be reused. */
   #isOver = false;
 
   constructor(root: TreeRoot) {

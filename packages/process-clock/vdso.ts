@@ -1,26 +1,29 @@
-/** The kernel's vDSO: the small library that it maps into every process, and in which programs ask for the time. An ELF file of one page or some. */
+/**
+ * Parses the vDSO: the small ELF library with the time functions that the kernel maps into every
+ * process.
+ */
 
-/** Where it is in a process's memory; addresses are below 2^47. */
+/** Its address range. Addresses are below 2^47, so they fit in a number. */
 export interface Mapping {
   readonly start: number;
   readonly end: number;
 }
 
 export interface Vdso {
-  /** Offset of each function that it has, by its name without `__vdso_`; aliases have the offset of what they stand for. */
+  /** By name without the `__vdso_` prefix. Aliases share an offset. */
   readonly functions: ReadonlyMap<string, { readonly offset: number; readonly bytes: number }>;
-  /** From here to the end nothing of it is in use. */
+  /** Where the unused tail begins. */
   readonly endOffset: number;
 }
 
-/** Finds it in the text of /proc/PID/maps; undefined when the process has none, as while it is being started. */
+/** Finds the vDSO in the text of /proc/PID/maps; undefined if there is none, as during an exec. */
 export function findVdso(maps: string): Mapping | undefined {
   const [, start, end] = /^([0-9a-f]+)-([0-9a-f]+) \S+ .*\[vdso\]$/m.exec(maps) ?? [];
   if (start === undefined || end === undefined) return undefined;
   return { start: Number.parseInt(start, 16), end: Number.parseInt(end, 16) };
 }
 
-/** Names of its segments, sections and symbols that are looked at, by their numbers in the ELF specification. */
+/** Constants from the ELF specification. */
 const elf = {
   magic: 0x464c457f,
   class64: 2,
@@ -67,7 +70,7 @@ function dynamicOf(image: Buffer, { offset, bytes }: Segment): ReadonlyMap<numbe
   return new Map(entries);
 }
 
-/** The file's own end: of its segments and of its table of sections, whichever is later. */
+/** The end of the ELF file: that of its last segment or its section table, whichever is later. */
 function endOf(image: Buffer, segments: readonly Segment[]): number {
   const sections = number64(image, 40) + image.readUInt16LE(58) * image.readUInt16LE(60);
   const loaded = segments.map(({ type, offset, bytes }) =>
@@ -78,7 +81,7 @@ function endOf(image: Buffer, segments: readonly Segment[]): number {
 
 function functionsOf(image: Buffer, base: number, symbols: number, strings: number) {
   const functions = new Map<string, { offset: number; bytes: number }>();
-  // The table does not tell its length; linkers put the names right behind it.
+  // The symbol table has no length field, but linkers put the string table right after it.
   for (let at = symbols; at + 24 <= strings; at += 24) {
     const isFunction = (image.readUInt8(at + 4) & 15) === elf.function;
     const isDefined = image.readUInt16LE(at + 6) !== 0;
@@ -91,7 +94,7 @@ function functionsOf(image: Buffer, base: number, symbols: number, strings: numb
   return functions;
 }
 
-/** Reads its image. Throws an Error that says what about it is not understood. */
+/** Throws for an unsupported image. */
 export function parseVdso(image: Buffer): Vdso {
   if (image.length < 64 || image.readUInt32LE(0) !== elf.magic) {
     throw new Error('its vDSO is not an ELF file');

@@ -1,4 +1,4 @@
-/** Where a proxy listens and where it connects to. */
+/** Parses a proxy's listen and upstream addresses. */
 
 import { ApiError, badRequestBody } from './errors.ts';
 

@@ -1,4 +1,4 @@
-/** The endpoints: what each does and what it answers. */
+/** The routes of the HTTP API and their handlers. */
 
 import {
   decodePopulate,
@@ -17,7 +17,7 @@ import { metricsOf } from './traffic.ts';
 export interface Call {
   readonly proxies: ProxyCollection;
   readonly version: string;
-  /** The variable parts of the path. */
+  /** Path parameters. */
   readonly proxy: string;
   readonly toxic: string;
   /** The parsed body. Throws ApiError 400 when it is not JSON. */
@@ -26,16 +26,16 @@ export interface Call {
 
 export interface Reply {
   readonly status: number;
-  /** Sent as JSON; left out: no body. */
+  /** The JSON body, if any. */
   readonly json?: unknown;
-  /** In place of JSON. */
+  /** A plain-text body instead. */
   readonly text?: string;
   readonly contentType?: string;
 }
 
 export interface Route {
   readonly methods: readonly string[];
-  /** `:proxy` and `:toxic` stand for a name. */
+  /** `:proxy` and `:toxic` are parameters. */
   readonly path: string;
   readonly handle: (call: Call) => Reply | Promise<Reply>;
 }
@@ -52,7 +52,7 @@ async function populate(call: Call): Promise<Reply> {
     return created({ proxies: done.map(proxyBody) });
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    // What was done before the failure stays, so the client is told about both.
+    // Proxies created before the failure remain, so report them with the error.
     const json = { error: error.message, status: error.status, proxies: done.map(proxyBody) };
     return { status: error.status, json };
   }

@@ -1,4 +1,4 @@
-/** Requests and responses: decoding what clients send, and what they get to see. */
+/** Decodes request bodies and encodes response bodies. */
 
 import { formatAddress, parseListen, parseUpstream } from './address.ts';
 import type { ProxyChange, ProxySpec } from './collection.ts';
@@ -64,7 +64,7 @@ export function decodeToxic(body: unknown): Toxic {
   };
 }
 
-/** The attributes and the toxicity that are given; nothing else of a toxic can change. Throws ApiError 400. */
+/** Only a toxic's attributes and toxicity can be updated. Throws ApiError 400. */
 export function decodeToxicChange(
   kind: ToxicKind,
   body: unknown,
@@ -107,7 +107,7 @@ function decodeToxicity(fields: Fields): number | undefined {
   return toxicity;
 }
 
-/** Attributes of other kinds are ignored, as the real server does. */
+/** Ignores unknown attributes, like upstream Toxiproxy. */
 function decodeAttributes(kind: ToxicKind, fields: Fields): Record<string, number> {
   const given = fields['attributes'] ?? {};
   const attributes = objectOf(given, 'attributes');

@@ -4,7 +4,6 @@ import { formatAddress, type HostPort } from './address.ts';
 import { proxyAlreadyExists, proxyNotFound } from './errors.ts';
 import { ToxicProxy } from './proxy.ts';
 
-/** A proxy as asked for. */
 export interface ProxySpec {
   readonly name: string;
   readonly listen: HostPort;
@@ -12,7 +11,7 @@ export interface ProxySpec {
   readonly enabled: boolean;
 }
 
-/** What a change asks for; what is left out stays. */
+/** Omitted fields are unchanged. */
 export type ProxyChange = Partial<Omit<ProxySpec, 'name'>>;
 
 export class ProxyCollection {
@@ -34,7 +33,10 @@ export class ProxyCollection {
     return proxy;
   }
 
-  /** Throws ApiError 409 when the name is taken, 500 when the address cannot be had; then nothing was added. */
+  /**
+   * Throws ApiError 409 if the name is taken, or 500 if the address cannot be bound. A failure adds
+   * nothing.
+   */
   async add(spec: ProxySpec): Promise<ToxicProxy> {
     if (this.#proxies.has(spec.name)) throw proxyAlreadyExists();
     const proxy = new ToxicProxy(spec.name, spec.listen, spec.upstream, this.#seed);
@@ -43,7 +45,10 @@ export class ProxyCollection {
     return proxy;
   }
 
-  /** One of the same name, listen address and upstream stays untouched; one that differs is replaced, toxics and all. */
+  /**
+   * Keeps an existing proxy with the same name and addresses. One with other addresses is replaced
+   * and loses its toxics.
+   */
   async addOrReplace(spec: ProxySpec): Promise<ToxicProxy> {
     const existing = this.#proxies.get(spec.name);
     if (existing !== undefined) {
@@ -53,7 +58,10 @@ export class ProxyCollection {
     return this.add(spec);
   }
 
-  /** A new address restarts the proxy, which cuts its connections. Throws ApiError 404, or 500: then it is left disabled. */
+  /**
+   * A new address restarts the proxy, which closes its connections. Throws ApiError 404, or 500,
+   * which leaves the proxy disabled.
+   */
   async change(name: string, change: ProxyChange): Promise<ToxicProxy> {
     const proxy = this.get(name);
     const enabled = change.enabled ?? proxy.enabled;
@@ -74,7 +82,10 @@ export class ProxyCollection {
     this.#proxies.delete(name);
   }
 
-  /** Every proxy enabled, no toxics. Throws ApiError 500 when an address cannot be had; the other proxies are reset all the same. */
+  /**
+   * Enables every proxy and removes all toxics. If an address cannot be bound, resets the other
+   * proxies and then throws ApiError 500.
+   */
   async reset(): Promise<void> {
     const failures: unknown[] = [];
     for (const proxy of this.#proxies.values()) {

@@ -14,11 +14,11 @@ export interface ConnectionOptions {
   readonly seed: number;
   /** Names the connection's random streams: the proxy and the number of the connection on it. */
   readonly label: string;
-  /** The toxics of the proxy at this moment, in order. */
+  /** The proxy's current toxics, in order. */
   readonly toxics: () => readonly Toxic[];
-  /** Where bytes are counted. */
+  /** The proxy's byte counters. */
   readonly traffic: ProxyTraffic;
-  /** Both sockets are gone. */
+  /** Called when both sockets have closed. */
   readonly onGone: () => void;
 }
 
@@ -30,7 +30,10 @@ export class Connection {
   #closing = false;
   #open = 2;
 
-  /** Takes a paused client socket and dials the upstream. The client is closed when that fails, as it was accepted already. */
+  /**
+   * Takes an accepted, paused client socket and dials the upstream. Closes the client if that
+   * fails.
+   */
   constructor(client: Socket, options: ConnectionOptions) {
     this.#options = options;
     this.#client = client;
@@ -42,18 +45,18 @@ export class Connection {
     this.#watch(this.#upstream, 'downstream');
   }
 
-  /** The toxics of the proxy have changed. */
+  /** Call after the proxy's toxics have changed. */
   apply(): void {
     this.#links?.upstream.apply(this.#affecting('upstream'));
     this.#links?.downstream.apply(this.#affecting('downstream'));
   }
 
-  /** The attributes of a toxic have changed. */
+  /** Call after a toxic's attributes have changed. */
   update(toxic: Toxic): void {
     this.#links?.[toxic.stream].update(toxic);
   }
 
-  /** Cuts the connection. What was written already is still delivered with `fin`; what the toxics hold is not. */
+  /** With `fin`, data already written is still delivered. Data buffered in toxics is dropped. */
   close(how: CloseHow): void {
     if (this.#closing) return;
     this.#closing = true;
@@ -61,7 +64,7 @@ export class Connection {
     this.#links?.downstream.stop();
     for (const socket of [this.#client, this.#upstream]) {
       if (how === 'reset') socket.resetAndDestroy();
-      else closeGently(socket);
+      else closeGracefully(socket);
     }
   }
 
@@ -77,26 +80,26 @@ export class Connection {
       downstream: new Link(this.#upstream, this.#client, owner, traffic.downstream),
     };
     this.apply();
-    // Accepted paused; a paused upstream cannot be, it has just connected.
+    // Only the client socket starts paused.
     this.#client.resume();
   }
 
   /** `reads` is the direction that this socket is the source of. */
   #watch(socket: Socket, reads: Stream): void {
-    // An error is always followed by 'close', which says all that matters here.
+    // 'close' always follows an error, and handles it.
     socket.on('error', () => {});
     socket.on('close', () => {
       this.#open -= 1;
       if (this.#open === 0) this.#options.onGone();
-      else this.#onHalfGone(reads);
+      else this.#onSocketClosed(reads);
     });
   }
 
   /**
-   * One socket is gone for good while the other lives. What was read from it is still delivered, with the delays the
-   * toxics impose; then the other side is closed, as nothing it sends could arrive.
+   * Handles the close of one socket. Data already read from it still passes through the toxics.
+   * Then the other socket is closed, since nothing that it sends could arrive.
    */
-  #onHalfGone(reads: Stream): void {
+  #onSocketClosed(reads: Stream): void {
     if (this.#closing) return;
     if (this.#links === undefined) {
       this.close('fin');
@@ -114,7 +117,9 @@ export class Connection {
     return this.#options.toxics().filter((t) => t.stream === direction && this.#isAffectedBy(t));
   }
 
-  /** Drawn from the seed, so decided once for a connection and a toxic, whatever happens to its neighbours. */
+  /**
+   * Derived from the seed, so it is fixed per connection and toxic, even if other toxics change.
+   */
   #isAffectedBy(toxic: Toxic): boolean {
     if (toxic.toxicity >= 1) return true;
     const { seed, label } = this.#options;
@@ -128,11 +133,11 @@ export class Connection {
 }
 
 /**
- * FIN, then time for the peer to read and to close. Closing a socket with unread bytes at once would send a RST, which can
- * overtake the last bytes written; so they are read and thrown away until the peer is gone or the grace is over. A peer
- * that reads slowly gets a new grace as long as it reads at all.
+ * Sends FIN, then discards input until the peer closes or the grace period ends. Closing with
+ * unread input would send a RST, which can overtake the last bytes written. The grace period is
+ * renewed as long as the peer keeps reading.
  */
-function closeGently(socket: Socket): void {
+function closeGracefully(socket: Socket): void {
   if (socket.destroyed) return;
   if (socket.connecting) {
     socket.destroy();

@@ -1,4 +1,4 @@
-/** What the API answers when it cannot do what was asked. */
+/** The error responses of the HTTP API. */
 
 /** Becomes the response `{"error": message, "status": status}`. */
 export class ApiError extends Error {
@@ -11,11 +11,9 @@ export class ApiError extends Error {
   }
 }
 
-/** 400: the body is not what the endpoint takes. */
 export const badRequestBody = (why: string): ApiError =>
   new ApiError(400, `bad request body: ${why}`);
 
-/** 400: a field that has no default is not there. */
 export const missingField = (field: string): ApiError =>
   new ApiError(400, `missing required field: ${field}`);
 

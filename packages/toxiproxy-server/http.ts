@@ -1,4 +1,4 @@
-/** HTTP around the API: finds the route, reads the body, writes the reply or the error. */
+/** The HTTP layer of the API: routing, request bodies and responses. */
 
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -11,12 +11,12 @@ import { limits } from './limits.ts';
 export interface Context {
   readonly proxies: ProxyCollection;
   readonly version: string;
-  /** Runs a change when those before it are done. */
+  /** Runs mutations one at a time. */
   readonly inTurn: (work: () => Promise<Reply>) => Promise<Reply>;
   readonly log: (line: string) => void;
 }
 
-/** Answers one request, whatever happens. */
+/** Always sends a response; errors become error responses. */
 export async function answer(
   request: IncomingMessage,
   response: ServerResponse,
@@ -28,7 +28,7 @@ export async function answer(
   if (matches.length === 0) return plain(response, 404, '404 page not found\n');
   if (match === undefined) return plain(response, 405, '');
   response.setHeader('X-Toxiproxy-Request-Id', randomUUID());
-  // A web page must not be able to use the API behind its visitor's back.
+  // Reject browsers, to prevent cross-site request forgery.
   if (request.headers['user-agent']?.startsWith('Mozilla/'))
     return plain(response, 403, 'User agent not allowed\n');
   try {
@@ -47,7 +47,7 @@ export async function answer(
     const { status, message } =
       error instanceof ApiError ? error : { status: 500, message: String(error) };
     context.log(`${method} ${url} ${status} ${message}`);
-    // Text, not JSON, by its header: so does the real server, and clients may have come to rely on it.
+    // Upstream Toxiproxy also sends this JSON as text/plain, and clients may rely on that.
     plain(response, status, `${JSON.stringify({ error: message, status })}\n`);
   }
 }
@@ -72,7 +72,7 @@ function matchRoute(
   return [{ route, names }];
 }
 
-/** A part with a broken escape is no name that exists. */
+/** Leaves a malformed escape undecoded. */
 function decodePart(part: string): string {
   try {
     return decodeURIComponent(part);

@@ -1,16 +1,19 @@
 /**
- * The embedded Toxiproxy: the HTTP API of Shopify's server (v2.12.0) and its toxics, in TypeScript, so that a fresh machine
- * needs nothing else. On purpose different from the real one:
+ * The embedded Toxiproxy: the HTTP API and toxics of Shopify's server (v2.12.0) in TypeScript, so
+ * that nothing else has to be installed. It deliberately differs from upstream:
  *
- * - A half-close passes on as one: the other direction goes on, and late replies arrive.
- * - A toxicity is drawn once per connection and toxic, from the server's seed; changes to other toxics do not redraw it.
- * - `reset_peer` resets every connection it affects, also those opened before it, and no other.
- * - A `timeout` toxic that is taken away closes the connections it affected, and no other.
- * - `bandwidth` with rate 0 holds the end of a stream too, like a cable that is cut.
- * - `bandwidth` toxics with the same name that begins with `shared-` share their rate among connections and proxies.
+ * - A half-close is forwarded as such: the other direction stays open, and late responses arrive.
+ * - Toxicity is sampled once per connection and toxic, from the server's seed. Changes to other
+ *   toxics do not resample it.
+ * - `reset_peer` resets exactly the connections that it affects, including existing ones.
+ * - Removing a `timeout` toxic closes exactly the connections that it affected.
+ * - `bandwidth` with rate 0 also holds back the end of the stream, like an unplugged cable.
+ * - `bandwidth` toxics with the same `shared-...` name share their rate across connections and
+ *   proxies.
  * - Changing toxics never waits for a peer, so it cannot deadlock on one that does not read.
- * - `/metrics` is always there, and counts bytes as they pass, not when their connection is closed.
- * - Loopback only; bad addresses, negative attributes and toxicities outside 0..1 are refused with 400.
+ * - `/metrics` is always enabled, and counts bytes as they pass, not when the connection closes.
+ * - It listens on loopback only. Bad addresses, negative attributes and toxicities outside 0..1 get
+ *   status 400.
  */
 
 import { createServer } from 'node:http';
@@ -19,7 +22,7 @@ import { ProxyCollection } from './collection.ts';
 import { answer } from './http.ts';
 import { limits } from './limits.ts';
 
-/** The release whose behaviour is followed, and that this is not it. */
+/** The upstream release that is emulated, with a suffix that identifies this server. */
 export const version = '2.12.0+dissent.embedded';
 
 export interface EmbeddedOptions {
@@ -27,7 +30,7 @@ export interface EmbeddedOptions {
   readonly host: string;
   /** 0 for any free port. */
   readonly port: number;
-  /** Decides which connections a toxicity affects, jitter and slices. */
+  /** Seeds toxicity, jitter and slice sizes. */
   readonly seed: number;
   /** One line per request that changes something. */
   readonly log?: (line: string) => void;
@@ -40,23 +43,28 @@ export interface EmbeddedServer {
   close(): Promise<void>;
 }
 
-/** The port cannot be had, and why. */
+/** The API's port cannot be bound. */
 export class CannotListen extends Error {
   override readonly name = 'CannotListen';
 }
 
-/** Resolves when the API answers. Throws CannotListen when the port cannot be had. */
+/** Resolves once the API is listening. Throws CannotListen. */
 export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedServer> {
   const proxies = new ProxyCollection(options.seed);
-  // Changes run one after the other, each to its end, so that none sees half of another.
-  let turn: Promise<unknown> = Promise.resolve();
-  const inTurn = (work: () => Promise<Reply>): Promise<Reply> => {
-    const mine = turn.then(work);
-    turn = mine.catch(() => {});
-    return mine;
+  // Serialize mutations, so that each is atomic.
+  let queue: Promise<unknown> = Promise.resolve();
+  const serialize = (work: () => Promise<Reply>): Promise<Reply> => {
+    const result = queue.then(work);
+    queue = result.catch(() => {});
+    return result;
   };
   const server = createServer({ keepAliveTimeout: limits.keepAliveMs }, (request, response) => {
-    void answer(request, response, { proxies, version, inTurn, log: options.log ?? (() => {}) });
+    void answer(request, response, {
+      proxies,
+      version,
+      inTurn: serialize,
+      log: options.log ?? (() => {}),
+    });
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) =>

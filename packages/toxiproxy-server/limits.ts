@@ -1,22 +1,22 @@
-/** Every bound of the embedded server, with its reason. */
+/** The limits of the embedded server. */
 
 export const limits = {
-  /** Bytes a toxic holds before reading stops, so that a slow toxic pushes back on the sender as a slow network would. */
+  /** Bytes that a toxic buffers before it applies backpressure, as a slow network would. */
   heldBytes: 64 * 1024,
-  /** `latency` needs a longer pipe: what is under way must fit, or the delay would cost throughput. Rate x delay up to this. */
+  /** `latency` must buffer the bandwidth-delay product, or the delay would reduce throughput. */
   latencyHeldBytes: 32 * 1024 * 1024,
   /** Bounds the queue of `latency` when the chunks are tiny. */
   heldChunks: 64 * 1024,
-  /** After a connection is cut, how long the peers get to read their last bytes and to close, before the socket is destroyed. */
+  /** How long a peer has to drain and close a closing connection before its socket is destroyed. */
   closeGraceMs: 1000,
-  /** A rate limit may catch up at most this much after its sink was blocked, so that it does not turn into a burst. */
+  /** Caps the burst with which a rate limit catches up after its sink was blocked. */
   bandwidthCatchUpMs: 100,
-  /** A request body: thousands of proxies in one `populate`. */
+  /** Enough for thousands of proxies in one `populate` request. */
   bodyBytes: 16 * 1024 * 1024,
-  /** The longest delay a timer of Node can take; longer waits are asked for again. */
+  /** The maximum delay of a Node timer; longer waits re-arm it. */
   timerMs: 2 ** 31 - 1,
-  /** Idle API connections are kept as long as the real server keeps them. */
+  /** The idle timeout of API connections, as in upstream Toxiproxy. */
   keepAliveMs: 60_000,
-  /** Connections the kernel queues for a proxy that has not accepted them yet. */
+  /** The listen backlog of a proxy. */
   backlog: 1024,
 } as const;

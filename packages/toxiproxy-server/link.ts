@@ -1,9 +1,12 @@
 /**
- * One direction of one connection: a socket that is read, the stages of the toxics that affect this connection in the
- * order they were added, a socket that is written. Without toxics bytes go straight from one to the other.
+ * One direction of a connection: a pipeline from a source socket to a sink, with one stage per
+ * toxic, in the order in which they were added.
  *
- *     source --> [latency] --> [bandwidth] --> sink        each holds what it may not pass yet;
- *            <-- room ---- <-- room ------ <--             reading stops while the first of them is full
+ *     source --> [latency] --> [bandwidth] --> sink
+ *            <-- drain --- <-- drain ----- <--
+ *
+ * Each stage buffers what it may not forward yet. The source is paused while the first stage is
+ * full.
  */
 
 import type { Socket } from 'node:net';
@@ -14,7 +17,7 @@ import type { Traffic } from './traffic.ts';
 
 /** What a link needs to know from its connection. */
 export interface LinkOwner {
-  /** A fresh behaviour, with randomness of this connection and toxic. */
+  /** Creates the toxic's state for this connection, with its own random stream. */
   behaviour(toxic: Toxic): Behaviour;
   close(how: CloseHow): void;
 }
@@ -48,7 +51,7 @@ export class Link implements Feeder {
     if (!this.#first.hasRoom) this.#source.pause();
   }
 
-  /** Nothing more will be read: passes down the stages after all that is held. */
+  /** Propagates the end of the stream, after all buffered data. */
   end(): void {
     if (this.#ended || this.#stopped) return;
     this.#ended = true;
@@ -60,8 +63,8 @@ export class Link implements Feeder {
   }
 
   /**
-   * Makes the stages those of `toxics`, in that order. Stages that stay keep their state and what they hold; one that
-   * goes flushes into what follows it, oldest bytes first, or closes the connection. Never waits for anything.
+   * Rebuilds the pipeline for `toxics`, without blocking. Remaining stages keep their state and
+   * buffers. A removed stage flushes into its successor, or closes the connection.
    */
   apply(toxics: readonly Toxic[]): void {
     if (this.#stopped) return;
@@ -69,29 +72,29 @@ export class Link implements Feeder {
       this.#owner.close('fin');
       return;
     }
-    this.#release(toxics);
+    this.#removeStages(toxics);
     const stages: Stage[] = [];
     for (const toxic of toxics) stages.push(this.#stageOf(toxic, stages));
     this.#stages = stages;
     this.#wire();
-    // From the end, so that each finds room ahead of it.
+    // Last stage first, so that each makes room for its predecessor.
     for (const stage of this.#stages.toReversed()) stage.pump();
     this.roomAhead();
   }
 
-  /** The attributes of a toxic have changed. */
+  /** Call after a toxic's attributes have changed. */
   update(toxic: Toxic): void {
     this.#stages.find((s) => s.toxic === toxic)?.update();
   }
 
-  /** Nothing passes any more, timers are gone, what is held is dropped. */
+  /** Stops forwarding, cancels the timers and drops buffered data. */
   stop(): void {
     this.#stopped = true;
     for (const stage of this.#stages) stage.stop();
   }
 
-  /** Takes out the stages not in `keep`, the last one first: what it holds is older than what is before it. */
-  #release(keep: readonly Toxic[]): void {
+  /** Removes the stages not in `keep`, last first, because later stages hold older data. */
+  #removeStages(keep: readonly Toxic[]): void {
     for (const stage of this.#stages.toReversed()) {
       if (keep.includes(stage.toxic)) continue;
       stage.flush();
@@ -107,7 +110,8 @@ export class Link implements Feeder {
     const stage = new Stage(toxic, this.#owner.behaviour(toxic), this.#sink, (how) =>
       this.#owner.close(how),
     );
-    // The end of the stream is already past this place, so there is nothing left to do here (or to time out).
+    // The end of the stream has already passed this position, so the stage must not act or time
+    // out.
     if (this.#ended && before.every((s) => s.done)) stage.stop();
     return stage;
   }

@@ -1,4 +1,4 @@
-/** The server as a process of its own. Lives as long as its stdin: it ends when whoever started it is gone. */
+/** Runs the server as a process. It exits when stdin closes, so it cannot outlive its parent. */
 
 import { parseArgs } from 'node:util';
 import { CannotListen, startEmbedded, version } from './index.ts';

@@ -37,7 +37,10 @@ export class ToxicProxy {
     return [...of('upstream'), ...of('downstream')];
   }
 
-  /** Starts to listen; a port 0 becomes the one it got. Throws ApiError 500 when the address cannot be had. */
+  /**
+   * Starts listening, and replaces port 0 with the bound port. Throws ApiError 500 if the address
+   * cannot be bound.
+   */
   async start(): Promise<void> {
     if (this.enabled) return;
     const server = createServer(
@@ -48,7 +51,7 @@ export class ToxicProxy {
     this.#server = server;
   }
 
-  /** Stops listening and cuts every connection. New ones are refused by the kernel from here on. */
+  /** Stops listening and closes every connection. The kernel then refuses new ones. */
   stop(): void {
     this.#server?.close();
     this.#server = undefined;
@@ -118,7 +121,7 @@ export class ToxicProxy {
   }
 }
 
-/** Resolves with the address it got. */
+/** Resolves with the bound address. */
 function listenOn(server: Server, { host, port }: HostPort): Promise<HostPort> {
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {

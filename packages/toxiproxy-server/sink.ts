@@ -1,4 +1,4 @@
-/** The end of a link: writes to a socket and tells when it has room again. */
+/** The end of a link's pipeline: writes to a socket and signals backpressure. */
 
 import type { Socket } from 'node:net';
 import type { Feeder, Outlet } from './stage.ts';
@@ -24,7 +24,7 @@ export class Sink implements Outlet {
     this.write(chunk.data);
   }
 
-  /** Writes bytes; on a socket that is gone they are dropped, as the connection is about to be. */
+  /** Drops the data if the socket has closed, since the connection is closing too. */
   write(data: Buffer): void {
     if (!this.#socket.writable) return;
     this.#traffic.sent += data.length;

@@ -1,16 +1,16 @@
-/** One toxic's place in a link: the queue and the timer around its behaviour. */
+/** One stage of a link's pipeline: the queue and timer that drive a toxic's behaviour. */
 
 import { limits } from './limits.ts';
 import type { Behaviour, Chunk, CloseHow, Toxic } from './toxic.ts';
 
 /** Where bytes go: the next stage, or the socket at the end. */
 export interface Outlet {
-  /** Whoever fills this outlet; told when there is room again. */
+  /** The previous element of the pipeline, notified when there is room again. */
   feeder: Feeder;
-  /** False: hold back. A push is taken all the same, so that a flush can never block. */
+  /** False signals backpressure. Pushes are still accepted, so that a flush never blocks. */
   readonly hasRoom: boolean;
   push(chunk: Chunk): void;
-  /** Nothing follows. */
+  /** Signals the end of the stream. */
   end(): void;
 }
 
@@ -40,7 +40,7 @@ export class Stage implements Outlet, Feeder {
     this.#close = close;
   }
 
-  /** The end went through here, or the stage was taken out: nothing will pass any more. */
+  /** Whether the stream has ended here, or the stage was removed. */
   get done(): boolean {
     return this.#done;
   }
@@ -65,13 +65,15 @@ export class Stage implements Outlet, Feeder {
     this.pump();
   }
 
-  /** The attributes of the toxic have changed. */
+  /** Call after the toxic's attributes have changed. */
   update(): void {
     this.#behaviour.onUpdate?.(nowMs());
     this.pump();
   }
 
-  /** Carries out steps until the behaviour wants to wait, or the next outlet is full. Safe to call at any time. */
+  /**
+   * Executes steps until the behaviour waits or the next outlet is full. Safe to call at any time.
+   */
   pump(): void {
     if (this.#pumping || this.#done) return;
     this.#pumping = true;
@@ -90,20 +92,20 @@ export class Stage implements Outlet, Feeder {
     if (!hadRoom && this.hasRoom) this.feeder.roomAhead();
   }
 
-  /** Taken out of the link: what it holds goes on at once, ahead of anything newer. */
+  /** On removal: forwards all buffered data immediately, ahead of newer data. */
   flush(): void {
     this.stop();
     for (const chunk of this.#queue.splice(0)) this.next.push(chunk);
     if (this.#ended) this.next.end();
   }
 
-  /** Lets go of the timer; nothing passes any more. */
+  /** Stops forwarding and cancels the timer. */
   stop(): void {
     this.#done = true;
     clearTimeout(this.#timer);
   }
 
-  /** One step. Returns when to ask again, or undefined for at once. */
+  /** Returns the time of the next step, or undefined to continue immediately. */
   #step(): number | undefined {
     const now = nowMs();
     const head = this.#queue[0];

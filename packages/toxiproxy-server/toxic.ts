@@ -1,7 +1,7 @@
 /**
- * What a toxic is. Each kind is a small pure machine that is asked what to do with the oldest chunk it holds, and answers
- * with a step; the stage around it owns the queue, the timer and the sockets. So a toxic never blocks, can be taken away
- * at any moment, and whatever it held is still in the queue to be flushed.
+ * The interface of toxics. A toxic is a state machine without I/O: given the oldest buffered chunk,
+ * it returns the next step. Its `Stage` owns the queue and the timer, so a toxic never blocks and
+ * can be removed at any time without losing data.
  */
 
 import type { Random } from '../seeded-random/random.ts';
@@ -9,19 +9,21 @@ import type { Random } from '../seeded-random/random.ts';
 /** Bytes as they were read from a socket, or a part of them. */
 export interface Chunk {
   data: Buffer;
-  /** When the network "delivered" it, ms on the monotonic clock. A delaying toxic moves this on, so that delays add up. */
+  /**
+   * The arrival time on the monotonic clock. A delaying toxic advances it, so that delays add up.
+   */
   receivedMs: number;
   /** When it entered the stage that holds it now. */
   enteredMs: number;
 }
 
-/** Ask again at `untilMs`; Infinity means when something changes. */
+/** Poll again at `untilMs`, or with Infinity at the next event. */
 export interface Wait {
   readonly kind: 'wait';
   readonly untilMs: number;
 }
 
-/** Cut the whole connection: with FIN after what was sent, or with RST. */
+/** Close the whole connection, with FIN or RST. */
 export interface Close {
   readonly kind: 'close';
   readonly how: CloseHow;
@@ -29,39 +31,46 @@ export interface Close {
 export type CloseHow = 'fin' | 'reset';
 
 export type ChunkStep =
-  /** The first `bytes` go on now; the rest stays at the head. `receivedMs` replaces the chunk's when given. */
+  /**
+   * Forward the first `bytes`; the rest stays queued. `receivedMs`, if set, replaces the chunk's.
+   */
   | { readonly kind: 'pass'; readonly bytes: number; readonly receivedMs?: number }
-  /** The chunk vanishes. */
   | { readonly kind: 'drop' }
   | Wait
   | Close;
 export type EndStep = { readonly kind: 'pass' } | Wait | Close;
 export type IdleStep = Wait | Close;
 
-/** One toxic on one direction of one connection. A `pass` it answers is always carried out, so it may count on it. */
+/** A toxic's state for one direction of one connection. A returned `pass` is always executed. */
 export interface Behaviour {
   onChunk(head: Chunk, nowMs: number): ChunkStep;
-  /** The sender has closed and nothing is held any more. Left out: the end passes at once. */
+  /**
+   * Called when the sender has closed and the queue is empty. By default, the close is forwarded
+   * immediately.
+   */
   onEnd?(nowMs: number): EndStep;
-  /** Nothing is held. Left out: nothing happens. */
+  /** Called when the queue is empty. */
   onIdle?(nowMs: number): IdleStep;
-  /** The attributes have changed: forget what was derived from them. */
+  /** Called when the attributes change, to discard derived state. */
   onUpdate?(nowMs: number): void;
 }
 
 export type Attributes<Name extends string = string> = Readonly<Record<Name, number>>;
 
-/** A kind of toxic, by the real server's name and attributes (integers from 0 on, 0 when not given). */
+/**
+ * A toxic type, with upstream's name and attributes. Attributes are non-negative integers and
+ * default to 0.
+ */
 export interface ToxicKind<Name extends string = string> {
   readonly type: string;
   readonly attributes: readonly Name[];
-  /** False: it makes its decisions even while nothing can be written, because it writes nothing. */
+  /** False for toxics that forward nothing, and therefore run despite backpressure. */
   readonly needsRoom: boolean;
-  /** Bytes held before reading stops. */
+  /** Bytes buffered before reading pauses. */
   readonly heldBytes: number;
-  /** When taken away: what it holds is delivered at once, or the connection is closed. */
+  /** Whether removal flushes the buffered data or closes the connection. */
   readonly onRemove: 'flush' | 'close';
-  /** `attributes` is live: it always reads as the latest update. */
+  /** `attributes` is updated in place. */
   create(attributes: Attributes<Name>, random: Random, name?: string): Behaviour;
   /** Called when a toxic of this name is added to a proxy. */
   onAdd?(name: string): void;
@@ -74,7 +83,7 @@ export interface Toxic {
   readonly name: string;
   readonly kind: ToxicKind;
   readonly stream: Stream;
-  /** The part of the connections it affects, 0 to 1. */
+  /** The fraction of connections that it affects, from 0 to 1. */
   toxicity: number;
   readonly attributes: Record<string, number>;
 }

@@ -1,10 +1,10 @@
-/** How many bytes a proxy has carried, in the words of the real server's metrics. */
+/** Per-proxy byte counters, under upstream Toxiproxy's metric names. */
 
 import { formatAddress } from './address.ts';
 import type { ToxicProxy } from './proxy.ts';
 import type { Stream } from './toxic.ts';
 
-/** Bytes in one direction since the proxy was created: read from who sent them, and written to whom they are for. */
+/** Bytes read and written in one direction since the proxy was created. */
 export interface Traffic {
   received: number;
   sent: number;

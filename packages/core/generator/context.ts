@@ -105,7 +105,7 @@ class View implements Context {
   /** The free slots, in any order, in the first `freeCount` elements. */
   readonly #free: Int32Array;
   /** The index of each slot in `#free`, or `notFree` or `notMember`. Offset by the lowest slot of the view. */
-  readonly #place: Int32Array;
+  readonly #freeIndex: Int32Array;
   readonly #lowest: number;
   readonly #narrower = new WeakMap<Selection, View>();
   freeCount = 0;
@@ -118,18 +118,18 @@ class View implements Context {
     const lowest = slots.reduce((a, b) => Math.min(a, b), board.concurrency);
     const highest = slots.reduce((a, b) => Math.max(a, b), lowest);
     this.#lowest = lowest;
-    this.#place = new Int32Array(highest - lowest + 1).fill(notMember);
+    this.#freeIndex = new Int32Array(highest - lowest + 1).fill(notMember);
     for (const slot of slots) {
-      if (lowest < 0 || this.#placeOf(slot) !== notMember) {
+      if (lowest < 0 || this.#freeIndexOf(slot) !== notMember) {
         throw new RangeError(`a selection chose ${threads.join()}: a duplicate or unknown thread`);
       }
-      this.#place[slot - lowest] = notFree;
+      this.#freeIndex[slot - lowest] = notFree;
       if (!board.isBusy(slot)) this.add(slot);
     }
   }
 
-  #placeOf(slot: number): number {
-    return this.#place[slot - this.#lowest] ?? notMember;
+  #freeIndexOf(slot: number): number {
+    return this.#freeIndex[slot - this.#lowest] ?? notMember;
   }
 
   get timeNs(): number {
@@ -145,11 +145,11 @@ class View implements Context {
   }
 
   has(thread: Thread): boolean {
-    return this.#placeOf(this.#board.slotOf(thread)) !== notMember;
+    return this.#freeIndexOf(this.#board.slotOf(thread)) !== notMember;
   }
 
   isFree(thread: Thread): boolean {
-    return this.#placeOf(this.#board.slotOf(thread)) >= 0;
+    return this.#freeIndexOf(this.#board.slotOf(thread)) >= 0;
   }
 
   someFree(filter?: (thread: Thread) => boolean): Thread | undefined {
@@ -178,22 +178,22 @@ class View implements Context {
 
   add(slot: number): void {
     this.#free[this.freeCount] = slot;
-    this.#place[slot - this.#lowest] = this.freeCount;
+    this.#freeIndex[slot - this.#lowest] = this.freeCount;
     this.freeCount += 1;
   }
 
   /** Swaps with the last free slot. */
   remove(slot: number): void {
-    const place = this.#placeOf(slot);
+    const index = this.#freeIndexOf(slot);
     const last = this.#free[this.freeCount - 1] as number;
-    this.#free[place] = last;
-    this.#place[last - this.#lowest] = place;
-    this.#place[slot - this.#lowest] = notFree;
+    this.#free[index] = last;
+    this.#freeIndex[last - this.#lowest] = index;
+    this.#freeIndex[slot - this.#lowest] = notFree;
     this.freeCount -= 1;
   }
 
-  #threadAt(place: number): Thread {
-    const slot = this.#free[place] as number;
+  #threadAt(index: number): Thread {
+    const slot = this.#free[index] as number;
     return slot === this.#board.concurrency ? 'nemesis' : slot;
   }
 }

@@ -83,8 +83,8 @@ const stepsAtOnceMax = 100_000;
 
 class Simulator {
   readonly #board: ThreadBoard;
-  readonly #answer: Answer;
-  readonly #answers: Random;
+  readonly #respond: Answer;
+  readonly #responseRandom: Random;
   readonly #operationsMax: number;
   readonly #events: Simulated[] = [];
   readonly #invocations: Simulated[] = [];
@@ -100,8 +100,8 @@ class Simulator {
       nemesis: options.nemesis ?? false,
       random: options.random ?? stream(seed, 'generator'),
     });
-    this.#answer = options.answer ?? perfect();
-    this.#answers = stream(seed, 'answers');
+    this.#respond = options.answer ?? perfect();
+    this.#responseRandom = stream(seed, 'answers');
     this.#operationsMax = options.operationsMax ?? 10_000;
     this.#generator = generator;
   }
@@ -176,7 +176,11 @@ class Simulator {
       return;
     }
     const { thread, op } = planned;
-    const { afterNs, completion } = this.#answer(op, this.#answers, this.#invocations.length);
+    const { afterNs, completion } = this.#respond(
+      op,
+      this.#responseRandom,
+      this.#invocations.length,
+    );
     this.#invocations.push(this.#record(thread, 'invoke', op, op.value));
     this.#schedule({ timeNs: timeNs + afterNs, thread, completes: { op, completion } });
   }
@@ -214,8 +218,8 @@ class Simulator {
 
   /** Events with equal times keep their order of insertion. */
   #schedule(due: Due): void {
-    let place = this.#due.length;
-    while (place > 0 && (this.#due[place - 1] as Due).timeNs <= due.timeNs) place -= 1;
-    this.#due.splice(place, 0, due);
+    let index = this.#due.length;
+    while (index > 0 && (this.#due[index - 1] as Due).timeNs <= due.timeNs) index -= 1;
+    this.#due.splice(index, 0, due);
   }
 }

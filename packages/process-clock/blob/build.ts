@@ -1,4 +1,7 @@
-/** Makes built.ts out of clock.c, and built-preload.ts out of preload.c: `node packages/process-clock/blob/build.ts`. Needs gcc and binutils, on x86-64 Linux. */
+/**
+ * Compiles clock.c to built.ts, and preload.c to built-preload.ts:
+ * `node packages/process-clock/blob/build.ts`. Needs gcc and binutils, on x86-64 Linux.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,10 +10,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export interface Built {
-  /** Which compiler made it: another one makes other bytes. */
+  /** The compiler version, on which the exact bytes depend. */
   readonly compiler: string;
   readonly code: Buffer;
-  /** Where in it each symbol of clock.c is that others may know. */
+  /** The offset in `code` of each global symbol. */
   readonly symbols: Readonly<Record<string, number>>;
 }
 
@@ -27,7 +30,8 @@ const flags = [
   '-fno-stack-protector',
   '-fno-asynchronous-unwind-tables',
   '-fcf-protection=none',
-  // No vector registers, which a caller of the vDSO may not have saved; no tables of addresses, which nobody would relocate.
+  // No vector registers, which a caller of the vDSO may not have saved, and no jump tables, which
+  // would need relocation.
   '-mgeneral-regs-only',
   '-mno-red-zone',
   '-fno-jump-tables',

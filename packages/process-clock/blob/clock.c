@@ -1,6 +1,7 @@
 /*
- * What a process with a wrong clock runs in place of the kernel's vDSO functions. Position independent, without data of its own but
- * `state`, which is written from outside through /proc/PID/mem: the process itself may only read and execute these pages.
+ * Replacements for the vDSO's time functions in a process with a skewed clock. The code is position
+ * independent. Its only data is `state`, which is read-only for the process itself and written from
+ * outside through /proc/PID/mem.
  *
  * build.ts turns this into built.ts.
  */
@@ -11,14 +12,14 @@ struct timespec { i64 seconds, nanoseconds; };
 struct timeval { i64 seconds, microseconds; };
 
 /*
- * A clock as a line over the true one, in ns: `shown` at `since`, and from there `rate` / 2^32 ns per true ns. Before `since` it is the
- * line that held until then, so that a change of the rate is continuous, whenever the process comes to see it.
+ * A clock as a piecewise linear function of true time, in ns. It reads `shown` at `since`, with slope
+ * `rate_before` / 2^32 before that and `rate` / 2^32 after, so a rate change is continuous.
  */
 struct line { i64 since, shown, rate_before, rate; };
 
 enum { wall, monotonic };
 
-/* The lines in force are lines[sequence & 1]; the others are written while nobody reads them, then one byte makes them the ones in force. */
+/* Double-buffered: readers use lines[sequence & 1]. The writer fills the other, then increments `sequence`. */
 struct state {
   volatile u8 sequence;
   u8 unused[7];
@@ -51,7 +52,7 @@ static __attribute__((noinline)) i64 shown_at(u8 sequence, int which, i64 true_n
   return line->shown + (i64)(((__int128)elapsed * rate) >> 32);
 }
 
-/* How far a line is from the truth now. */
+/* A clock's current offset from true time. */
 static __attribute__((noinline)) i64 error_of(u8 sequence, int which, i64 id) {
   i64 now = nanoseconds(id);
   return shown_at(sequence, which, now) - now;
@@ -65,7 +66,7 @@ static __attribute__((noinline)) i64 shown(u8 sequence, i64 id, i64 now) {
     case monotonic_true:
     case monotonic_coarse:
       return shown_at(sequence, monotonic, now);
-    /* These tick with one of the above and count from elsewhere. */
+    /* These advance with one of the clocks above, from a different epoch. */
     case tai:
       return now + error_of(sequence, wall, realtime);
     case raw:
@@ -79,8 +80,8 @@ static __attribute__((noinline)) i64 shown(u8 sequence, i64 id, i64 now) {
 int dissent_clock_gettime(i64 id, struct timespec *to) {
   id = (int)id;
   /*
-   * The same lines have to be in force before and after the true clock is read. A thread that was kept waiting in between, over two changes
-   * of the rate, would take the second line for its reading, which says nothing about so long ago: its clock would step.
+   * A seqlock. A thread that is preempted across two rate changes would otherwise apply a line to a
+   * reading that is too old for it, and its clock would step.
    */
   u8 sequence;
   i64 now;
@@ -102,7 +103,7 @@ int dissent_clock_gettime(i64 id, struct timespec *to) {
 }
 
 int dissent_gettimeofday(struct timeval *to, void *zone) {
-  /* The zone, which hardly anybody asks for, is the kernel's. */
+  /* The rarely used time zone comes from the kernel. */
   if (zone != 0) {
     i64 result = call(sys_gettimeofday, 0, (i64)zone);
     if (result != 0) return (int)result;

@@ -1,8 +1,9 @@
 /**
- * bandwidth: at most `rate` KB/s (1 KB = 1000 bytes) per connection and direction, in pieces of at most 100 ms.
- * Rate 0 is a stalled cable: neither bytes nor the end of the stream pass until the toxic goes, and then all of it does.
+ * bandwidth: at most `rate` KB/s (1 KB = 1000 bytes) per connection and direction, in chunks of at
+ * most 100 ms. Rate 0 holds back all data and the end of the stream until the toxic is removed.
  *
- * An extension: toxics with the same name that begins with `shared-` divide one rate among all their connections, on all proxies.
+ * An extension: toxics with the same name that begins with `shared-` divide one rate among all
+ * their connections, on all proxies.
  */
 
 import { limits } from '../limits.ts';
@@ -11,16 +12,22 @@ import { waitForever } from '../toxic.ts';
 
 type Name = 'rate';
 
-const pieceMs = 100;
+const chunkMs = 100;
 
 export const sharedPrefix = 'shared-';
 
-/** By name of a shared toxic: when the pieces that were queued so far will have been sent. A new toxic starts with an empty queue. */
+/**
+ * By name of a shared toxic: when the chunks that were queued so far will have been sent. A new
+ * toxic starts with an empty queue.
+ */
 const channels = new Map<string, number>();
 
 function create(attributes: Attributes<Name>, _: unknown, name = ''): Behaviour {
   const freeAtMs = name.startsWith(sharedPrefix) ? channels : new Map<string, number>();
-  /** The time that is reserved for the waiting piece. Reserving one piece at a time serves the connections in turn. */
+  /**
+   * The time slot reserved for the pending chunk. Reserving one chunk at a time serves the
+   * connections round-robin.
+   */
   let slot: { readonly startMs: number; endMs: number } | undefined;
   return {
     onChunk(head, nowMs) {
@@ -37,7 +44,7 @@ function create(attributes: Attributes<Name>, _: unknown, name = ''): Behaviour 
         slot = { startMs, endMs: startMs };
         freeAtMs.set(name, startMs);
       }
-      const bytes = Math.min(head.data.length, rate * pieceMs);
+      const bytes = Math.min(head.data.length, rate * chunkMs);
       const dueMs = slot.startMs + bytes / rate;
       // The rate may have changed since the slot was reserved.
       freeAtMs.set(name, (freeAtMs.get(name) ?? slot.endMs) - slot.endMs + dueMs);

@@ -1,4 +1,4 @@
-/** The toxics there are, by type name. */
+/** All toxic types, by name. */
 
 import type { ToxicKind } from '../toxic.ts';
 import { bandwidth } from './bandwidth.ts';

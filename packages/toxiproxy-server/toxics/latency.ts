@@ -7,7 +7,7 @@ import type { Attributes, Behaviour, ToxicKind } from '../toxic.ts';
 type Name = 'latency' | 'jitter';
 
 function create(attributes: Attributes<Name>, random: Random): Behaviour {
-  // Drawn once per chunk; undefined when the head is new.
+  // Sampled once per chunk; undefined until then.
   let delayMs: number | undefined;
   return {
     onChunk(head, nowMs) {

@@ -1,4 +1,4 @@
-/** limit_data: passes `bytes` bytes of the connection, counted since the toxic came, then closes it. */
+/** limit_data: closes a connection once `bytes` bytes have passed since the toxic was added. */
 
 import { limits } from '../limits.ts';
 import { type Attributes, type Behaviour, type ToxicKind, waitForever } from '../toxic.ts';
@@ -15,7 +15,8 @@ function create(attributes: Attributes<Name>): Behaviour {
       passed += bytes;
       return { kind: 'pass', bytes };
     },
-    // Reached exactly: closes without waiting for a byte too many. A limit of 0 waits for the first byte.
+    // Close as soon as the limit is reached, without waiting for more data. A limit of 0 waits for
+    // the first byte.
     onIdle: () =>
       passed > 0 && passed >= attributes.bytes ? { kind: 'close', how: 'fin' } : waitForever,
   };

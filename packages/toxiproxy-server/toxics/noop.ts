@@ -1,4 +1,4 @@
-/** noop: everything passes as it came. */
+/** noop: forwards everything unchanged. */
 
 import { limits } from '../limits.ts';
 import { passAll, type ToxicKind } from '../toxic.ts';

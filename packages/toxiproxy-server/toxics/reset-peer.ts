@@ -7,12 +7,12 @@ type Name = 'timeout';
 
 function create(attributes: Attributes<Name>): Behaviour {
   let triggeredMs: number | undefined;
-  const fuse = (nowMs: number): Wait | Close => {
+  const countDown = (nowMs: number): Wait | Close => {
     triggeredMs ??= nowMs;
     const untilMs = triggeredMs + attributes.timeout;
     return nowMs < untilMs ? { kind: 'wait', untilMs } : { kind: 'close', how: 'reset' };
   };
-  return { onChunk: (_head, nowMs) => fuse(nowMs), onEnd: fuse };
+  return { onChunk: (_head, nowMs) => countDown(nowMs), onEnd: countDown };
 }
 
 export const resetPeer: ToxicKind<Name> = {

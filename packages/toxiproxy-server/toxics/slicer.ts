@@ -9,7 +9,7 @@ import type { Attributes, Behaviour, ToxicKind } from '../toxic.ts';
 
 type Name = 'average_size' | 'size_variation' | 'delay';
 
-/** How much a late timer may be made up for; more would send a burst. */
+/** The maximum catch-up after a late timer; more would send a burst. */
 const catchUpMs = 2;
 
 function create(attributes: Attributes<Name>, random: Random): Behaviour {
@@ -30,7 +30,7 @@ function create(attributes: Attributes<Name>, random: Random): Behaviour {
   };
 }
 
-/** Halves until small enough, the middle moved at random; at least one byte each. */
+/** Splits recursively at a jittered midpoint until the slices are small enough. None is empty. */
 function slices(length: number, attributes: Attributes<Name>, random: Random): number[] {
   const average = Math.max(1, attributes.average_size);
   const variation = Math.min(attributes.size_variation, average - 1);

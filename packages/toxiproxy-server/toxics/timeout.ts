@@ -1,6 +1,6 @@
 /**
- * timeout: all data vanishes, and after `timeout` ms without any the connection is closed (0: never). Bytes are missing from
- * the stream from then on, so taking the toxic away closes the connection too: the peers must not go on as if nothing was.
+ * timeout: discards all data, and closes the connection after `timeout` ms without traffic (0:
+ * never). Removing the toxic also closes the connection, because its stream now has a gap.
  */
 
 import { limits } from '../limits.ts';
