@@ -115,6 +115,11 @@ export class Collector {
     this.#followsOrder = followsOrder;
   }
 
+  /** The operation that was added last. */
+  get last(): Draft | undefined {
+    return this.#history.at(-1);
+  }
+
   get size(): number {
     return this.#history.length;
   }

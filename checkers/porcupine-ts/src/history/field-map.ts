@@ -42,6 +42,7 @@ const eventNames: Readonly<Partial<Record<Meaning, string>>> = {
   outcome: 'type',
   result: 'value',
   value: 'value',
+  amount: 'value',
   key: 'key',
   error: 'error',
   time: 'time',
@@ -138,6 +139,26 @@ export class Mapping {
     return this.isEmpty ? undefined : this.#codes.get(plainName(field));
   }
 
+  /** The meanings of `FIELD:=MEANING` for the fields that this record omits. */
+  codesOfOmitted(record: Fields): string[] {
+    return [...this.#codes].flatMap(([name, codes]) => {
+      const meaning = codes.get('');
+      if (meaning === undefined) return [];
+      return Object.keys(record).some((one) => plainName(one) === name) ? [] : [meaning];
+    });
+  }
+
+  /** For a file of events. Throws BadInput for an entry that only a record of a whole operation can use. */
+  refuseIntervalFields(file: string): void {
+    for (const [name, meaning] of this.#meanings) {
+      if (this.#unseen.has(name) || !['start', 'end', 'duration', 'request'].includes(meaning))
+        continue;
+      throw new BadInput(
+        `${file}: ${mapFlag(`${name}=${meaning}`)} needs one record per operation, but the file has invocations and completions. Allowed: ${mapFlag(`${name}=${meaning === 'request' ? 'value' : 'time'}`)}, or ignore.`,
+      );
+    }
+  }
+
   get unseen(): readonly string[] {
     return [...this.#unseen.values()];
   }
@@ -146,16 +167,22 @@ export class Mapping {
   event(fields: Fields): Fields {
     if (this.isEmpty) return fields;
     const [kept, renamed]: [[string, unknown][], [string, unknown][]] = [[], []];
+    const cas: { expected?: unknown; new?: unknown } = {};
     for (const [field, given] of Object.entries(fields)) {
       const meaning = this.meaningOf(field);
       const code = this.codesOf(field)?.get(codeOf(given));
       const value = code === undefined ? given : literal(code);
       const name = meaning === undefined ? undefined : eventNames[meaning];
-      if (name === undefined) {
+      if (meaning === 'expected' || meaning === 'new') cas[meaning] = value;
+      else if (name === undefined) {
         if (meaning !== 'ignore') kept.push([field, value]);
       } else if (value === null) kept.unshift([name, value]);
       else renamed.push([name, value]);
     }
-    return Object.fromEntries([...kept, ...renamed]);
+    const event = Object.fromEntries([...kept, ...renamed]);
+    const to = cas.new ?? event['value'] ?? null;
+    if (Object.keys(cas).length === 0 || to === null) return event;
+    const isCas = /^(?:cas$|compare)/.test(codeOf(event['f']));
+    return { ...event, value: isCas ? [cas.expected ?? null, to] : (event['value'] ?? to) };
   }
 }

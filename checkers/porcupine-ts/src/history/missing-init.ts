@@ -89,6 +89,7 @@ const guesses: Readonly<Record<string, (all: readonly Pair[]) => unknown>> = {
   register: unwritten,
   'cas-register': unwritten,
   causal: unwritten,
+  eventual: unwritten,
   kv: unwritten,
   'multi-register': startOfRegisters,
   counter: startOfCounter,

@@ -111,7 +111,7 @@ export class FieldSorter {
 
   sort(record: Fields): Sorted {
     const sorted: Sorted = { outcomes: [], unread: [] };
-    const fields = this.#fields(record);
+    const fields = this.fields(record);
     const ends = fields.filter(({ meaning }) => meaning === 'end').length;
     for (const field of fields) {
       const { meaning, name, value } = field;
@@ -129,7 +129,7 @@ export class FieldSorter {
     return sorted;
   }
 
-  #fields(record: Fields): Field[] {
+  fields(record: Fields): Field[] {
     return Object.entries(record).map(([name, given]) => {
       const { meaning, rank } = this.#meaning(name);
       const code = this.mapping.codesOf(name)?.get(codeOf(given));
@@ -154,7 +154,7 @@ export class FieldSorter {
 
   /** An object of request fields, or else the argument itself. */
   #request(sorted: Sorted, request: Field): void {
-    const inner = isObject(request.value) ? this.#fields(request.value) : [];
+    const inner = isObject(request.value) ? this.fields(request.value) : [];
     const parts = inner.some(({ meaning }) => requestMeanings.has(meaning))
       ? inner.filter(({ meaning }) => requestMeanings.has(meaning) || meaning === 'client')
       : [{ ...request, meaning: 'value' as const, rank: Infinity }];
@@ -170,7 +170,7 @@ export class FieldSorter {
 
   /** An object with a value or an outcome in it is an envelope; any other is the response itself. */
   #response(sorted: Sorted, response: Fields): void {
-    const inner = this.#fields(response);
+    const inner = this.fields(response);
     const isValue = ({ meaning }: Field): boolean => meaning === 'value' || meaning === 'result';
     const isEnvelope =
       inner.some((field) => isValue(field) || isOutcome(field.meaning)) ||

@@ -2,6 +2,7 @@
 
 import { isObject } from '../unknown-values.ts';
 import { type Collected, Collector, type RawOperation } from './collector.ts';
+import { EventOutcomes } from './event-outcomes.ts';
 import type { Mapping } from './field-map.ts';
 import { Intervals } from './intervals.ts';
 import { isPorcupineEvent, PorcupineEvents } from './porcupine-events.ts';
@@ -32,6 +33,7 @@ export class Records {
   readonly #file: string;
   readonly #events: Collector;
   readonly #sorter: FieldSorter;
+  readonly #outcomes: EventOutcomes;
   #intervals: Intervals | undefined;
   #porcupine: PorcupineEvents | undefined;
 
@@ -39,6 +41,7 @@ export class Records {
     this.#file = file;
     this.#events = new Collector(file, { isMappable: true });
     this.#sorter = new FieldSorter(mapping);
+    this.#outcomes = new EventOutcomes(file, this.#sorter);
   }
 
   /** `linesOf`: where the items of a list of this object begin, if it spans several lines. */
@@ -50,7 +53,7 @@ export class Records {
     const fields: Fields & RawOperation = inSmallLetters(this.#sorter.mapping.event(given));
     // The first operation decides: looking at the names of all would take longer than reading them.
     if (this.#events.size > 0 || fields.type === 'invoke') {
-      this.#events.add(fields, line);
+      this.#addEvent(fields, given, line);
       return;
     }
     const sorted = this.#sorter.sort(given);
@@ -76,7 +79,7 @@ export class Records {
           next: 'Name the fields with --map FIELD=start,FIELD=end, or with --map FIELD=type',
         });
       }
-      this.#events.add(fields, line);
+      this.#addEvent(fields, given, line);
       return;
     }
     const lines = linesOf?.(name) ?? [];
@@ -90,6 +93,12 @@ export class Records {
     }
   }
 
+  #addEvent(fields: RawOperation, given: Fields, line: number): void {
+    this.#events.add(fields, line);
+    const op = this.#events.last;
+    if (op !== undefined) this.#outcomes.apply(op, given, line);
+  }
+
   #addInterval(record: Fields, line: number, sorted = this.#sorter.sort(record)): void {
     this.#intervals ??= new Intervals(this.#file, this.#sorter);
     this.#intervals.add(record, sorted, line);
@@ -97,11 +106,15 @@ export class Records {
 
   finish(): Collected {
     for (const { record, line } of this.#porcupine?.finish() ?? []) this.#addInterval(record, line);
+    if (this.#intervals === undefined && this.#events.size > 0) {
+      this.#sorter.mapping.refuseIntervalFields(this.#file);
+    }
+    const interpreted = this.#outcomes.finish();
     const collected = this.#intervals?.finish(this.#events) ?? this.#events.finish();
     const unseen = this.#sorter.mapping.unseen.map((name) => ({
       kind: 'interpreted' as const,
       message: `${this.#file}: --map names the field ${show(name)}, which no record has`,
     }));
-    return { ...collected, warnings: [...collected.warnings, ...unseen] };
+    return { ...collected, warnings: [...collected.warnings, ...interpreted, ...unseen] };
   }
 }

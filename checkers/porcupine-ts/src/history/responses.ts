@@ -28,7 +28,7 @@ interface Response {
 }
 
 /** An outcome that is not certain is `info`, which is never a false alarm. */
-function endOf(outcome: Outcome, f: string): Effect['end'] {
+export function endOf(outcome: Outcome, f: string): Effect['end'] {
   if (outcome === 'ok' || outcome === 'info' || outcome === 'fail') return outcome;
   if (outcome === 'absent') {
     if (isTransaction(f)) return 'info';

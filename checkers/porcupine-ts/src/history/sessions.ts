@@ -4,7 +4,8 @@
 
 import { isObject } from '../unknown-values.ts';
 import { type Collected, Collector } from './collector.ts';
-import { isTooDeep, parseJson } from './json-text.ts';
+import { syntaxErrorIn } from './json-lines-of.ts';
+import { isTooDeep, parseJson, tooDeep } from './json-text.ts';
 import { type Line, lineReader, longestPart, tooLong } from './lines.ts';
 import { refuseIfFull } from './memory.ts';
 import type { FormatReader } from './reader.ts';
@@ -112,8 +113,16 @@ function dbcopTransactions(file: string, text: string): Transaction[] {
       allowed:
         'a list of sessions, also under "data", each a list of transactions such as {"events": [{"Write": {"variable": 0, "version": 1}}], "committed": true}',
     });
-  const parsed = isTooDeep(text) ? undefined : parseJson(text);
-  if (parsed === undefined) throw bad(1, 'not JSON, or truncated');
+  if (isTooDeep(text)) throw tooDeep(file, 1);
+  const parsed = parseJson(text);
+  if (parsed === undefined) {
+    const error = syntaxErrorIn(text, 1);
+    const lastLine = text.trimEnd().split('\n').length;
+    const isAtEnd = (error?.line ?? lastLine) === lastLine && !/[\]}]\s*$/.test(text.slice(-100));
+    throw error === undefined || isAtEnd
+      ? bad(lastLine, 'not JSON, or truncated')
+      : bad(error.line, `not JSON: ${error.problem}`);
+  }
   const sessions = isObject(parsed) ? parsed['data'] : parsed;
   if (!Array.isArray(sessions)) throw bad(1, 'no list of sessions');
   const lines = transactionLines(text);

@@ -224,7 +224,7 @@ export class Statuses {
 }
 
 /** Go writes every field of a struct, so a put has `"found": false` and a get has `"swapped": false`. */
-function applies(f: string, { meaning }: Field): boolean {
+export function applies(f: string, { meaning }: Field): boolean {
   if (meaning === 'swapped') return isConditional(f);
   return meaning !== 'found' || !isUpdate(f);
 }

@@ -53,6 +53,6 @@ export async function readToCheck(
   const apart = isSettled ? read : byKey(read);
   const plain = isRegister && !isSettled ? withoutVersions(apart) : apart;
   if (model !== undefined && !isRegister && compact) refuseChosenValues(plain);
-  const hasKeys = isRegister || ['kv', 'sequential', 'causal'].includes(model ?? '');
+  const hasKeys = isRegister || ['kv', 'sequential', 'causal', 'eventual'].includes(model ?? '');
   return hasKeys ? withMissingKeysRead(plain) : plain;
 }

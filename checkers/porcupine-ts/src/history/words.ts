@@ -39,6 +39,7 @@ const wordsOf: Readonly<Record<string, Words>> = {
   register,
   'cas-register': register,
   causal: register,
+  eventual: register,
   sequential: register,
   kv: { set: 'put', del: 'delete' },
   set,
