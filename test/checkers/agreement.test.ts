@@ -19,7 +19,7 @@ const check = async (lines: readonly Line[]) => {
 };
 
 describe('agreement', () => {
-  it('accepts that everybody is told the value of one of them', async () => {
+  it('accepts a single proposed value decided for all clients', async () => {
     const lines: Line[] = [
       ['invoke', 0, 'a', 1],
       ['invoke', 1, 'a', 2],
@@ -29,7 +29,7 @@ describe('agreement', () => {
     assert.equal((await check(lines)).valid, true);
   });
 
-  it('accepts the value of a proposal whose outcome is unknown', async () => {
+  it('accepts the value of an indeterminate proposal', async () => {
     const lines: Line[] = [
       ['invoke', 0, 'a', 1],
       ['info', 0, 'a', 1],
@@ -39,7 +39,7 @@ describe('agreement', () => {
     assert.equal((await check(lines)).valid, true);
   });
 
-  it('names two different answers', async () => {
+  it('reports two different decisions', async () => {
     const result = await check([
       ['invoke', 0, 'a', 1],
       ['invoke', 1, 'a', 2],
@@ -54,7 +54,7 @@ describe('agreement', () => {
     );
   });
 
-  it('names a value that nobody had proposed by then, or only for another key', async () => {
+  it('reports a decided value not yet proposed for that key', async () => {
     const early = await check([
       ['invoke', 0, 'a', 1],
       ['ok', 0, 'a', 2],
@@ -80,14 +80,16 @@ describe('agreement', () => {
     );
     await fc.assert(
       fc.asyncProperty(fc.array(line, { maxLength: 8 }), async (lines) => {
-        const told = lines.flatMap(([type, , key, value], at) =>
+        const decisions = lines.flatMap(([type, , key, value], at) =>
           type === 'ok' ? [{ key, value, at }] : [],
         );
-        const agree = told.every((a) => told.every((b) => a.key !== b.key || a.value === b.value));
-        const proposed = told.every(({ key, value, at }) =>
+        const agree = decisions.every((a) =>
+          decisions.every((b) => a.key !== b.key || a.value === b.value),
+        );
+        const proposed = decisions.every(({ key, value, at }) =>
           lines.slice(0, at).some(([t, , k, v]) => t === 'invoke' && k === key && v === value),
         );
-        const valid = told.length === 0 ? 'unknown' : agree && proposed;
+        const valid = decisions.length === 0 ? 'unknown' : agree && proposed;
         assert.equal((await check(lines as readonly Line[])).valid, valid);
       }),
       { numRuns: 3000 },

@@ -1,4 +1,4 @@
-/** The checkers against their definitions, on random histories, and on planted mistakes. */
+/** Tests the checkers against brute-force oracles on random histories, and on known anomalies. */
 
 import assert from 'node:assert/strict';
 import type { Checker } from '#checkers/checker';
@@ -14,11 +14,14 @@ import { kafka } from '#src/maelstrom/checkers/kafka';
 import { countOperations } from '#src/maelstrom/checkers/operations';
 import { historyOf, interleaved, phase } from './histories.ts';
 
-const judge = async (checker: Checker, history: History) =>
+const check = async (checker: Checker, history: History) =>
   checker.check({ history, timeLimitMs: 10_000 });
 
-/** By its definition: every last read has all that was known when it began, and no read has what nobody added by its end. */
-function isRight(history: History): boolean {
+/**
+ * Oracle: each final read contains every element acknowledged or read before it began, and no read
+ * contains an element whose add was not yet invoked.
+ */
+function oracleAccepts(history: History): boolean {
   const from = history.find(({ value }) => value === 'final')?.index ?? 0;
   const all = pairs(history);
   const adds = all.filter(({ invoke }) => invoke.f === 'add');
@@ -44,7 +47,7 @@ function isRight(history: History): boolean {
   });
 }
 
-/** Four elements; reads have most of them, now and then one too many. */
+/** A history of four adds. Reads may miss elements, and occasionally have an extra one. */
 function randomSets(random: Random): History {
   const read = (share: number) => {
     const values = [0, 1, 2, 3].filter(() => random.below(100) < share);
@@ -67,12 +70,12 @@ function randomSets(random: Random): History {
 }
 
 describe('checkers of Maelstrom workloads', () => {
-  it('eventual sets: as their definition says', async () => {
+  it('eventual sets: agrees with the oracle', async () => {
     const verdicts = { right: 0, wrong: 0 };
     for (let seed = 0; seed < 3000; seed += 1) {
       const history = randomSets(stream(seed, 'sets'));
-      const { valid } = await judge(eventualSet('add'), history);
-      const right = isRight(history);
+      const { valid } = await check(eventualSet('add'), history);
+      const right = oracleAccepts(history);
       if (valid === 'unknown') assert.ok(right, `seed ${seed}`);
       else assert.equal(valid, right, `seed ${seed}`);
       verdicts[right ? 'right' : 'wrong'] += 1;
@@ -80,7 +83,7 @@ describe('checkers of Maelstrom workloads', () => {
     assert.ok(verdicts.right > 300 && verdicts.wrong > 300, JSON.stringify(verdicts));
   });
 
-  it('eventual sets: without last reads nothing is known', async () => {
+  it('eventual sets: inconclusive without final reads', async () => {
     const add = { process: 0, f: 'broadcast', value: 1 } as const;
     const read = { process: 0, f: 'read' } as const;
     const history = historyOf([
@@ -89,10 +92,10 @@ describe('checkers of Maelstrom workloads', () => {
       { ...read, type: 'invoke' },
       { ...read, type: 'ok', value: [] },
     ]);
-    assert.equal((await judge(eventualSet('broadcast'), history)).valid, 'unknown');
+    assert.equal((await check(eventualSet('broadcast'), history)).valid, 'unknown');
   });
 
-  it('eventual counters: the last reads are a sum that is possible', async () => {
+  it('eventual counters: a final read must be a possible sum of the adds', async () => {
     const verdicts = { right: 0, wrong: 0 };
     for (let seed = 0; seed < 2000; seed += 1) {
       const random = stream(seed, 'counters');
@@ -114,7 +117,7 @@ describe('checkers of Maelstrom workloads', () => {
       const isPossible = Array.from({ length: 2 ** open.length }, (_, chosen) =>
         open.reduce((total, amount, i) => total + ((chosen >> i) & 1) * amount, sum),
       ).includes(value);
-      assert.equal((await judge(eventualCounter(), history)).valid, isPossible, `seed ${seed}`);
+      assert.equal((await check(eventualCounter(), history)).valid, isPossible, `seed ${seed}`);
       verdicts[isPossible ? 'right' : 'wrong'] += 1;
     }
     assert.ok(verdicts.right > 300 && verdicts.wrong > 300, JSON.stringify(verdicts));
@@ -125,7 +128,7 @@ describe('checkers of Maelstrom workloads', () => {
       ['send', [['send', '0', value]], 'ok', [['send', '0', [offset, value]]]] as const;
     const poll = (asked: object, answered: object) =>
       ['poll', [['poll', asked]], 'ok', [['poll', answered]]] as const;
-    const inTurn = (
+    const sequential = (
       main: Parameters<typeof interleaved>[1],
       last: Parameters<typeof interleaved>[1] = [],
     ) => {
@@ -138,21 +141,21 @@ describe('checkers of Maelstrom workloads', () => {
     };
     const main = [send('a', 0), send('b', 3), poll({ 0: 0 }, { 0: [[0, 'a']] })];
     const anomalies = async (history: History) =>
-      ((await judge(kafka(), history)).anomalies ?? []).map(({ name }) => name);
+      ((await check(kafka(), history)).anomalies ?? []).map(({ name }) => name);
 
-    it('gaps are fine, and so is a poll that lags', async () => {
+    it('accepts offset gaps and lagging polls', async () => {
       const last = [poll({ 0: 3 }, { 0: [[3, 'b']] }), poll({ 0: 0 }, { 0: [[0, 'a']] })];
-      assert.equal((await judge(kafka(), inTurn(main, last))).valid, true);
+      assert.equal((await check(kafka(), sequential(main, last))).valid, true);
     });
 
-    it('a message that the last polls do not get is lost', async () => {
+    it('a message missing from the final polls is lost', async () => {
       for (const got of [{}, { 0: [] }, { 0: [[3, 'c']] }, { 0: [[4, 'b']] }]) {
-        const found = await anomalies(inTurn(main, [poll({ 0: 3 }, got)]));
+        const found = await anomalies(sequential(main, [poll({ 0: 3 }, got)]));
         assert.deepEqual(found, ['lost-write'], JSON.stringify(got));
       }
     });
 
-    it('last polls: each begins with the message that it asks for', async () => {
+    it('each final poll must start with the message at its requested offset', async () => {
       const found = { right: 0, wrong: 0 };
       for (let seed = 0; seed < 500; seed += 1) {
         const random = stream(seed, 'kafka');
@@ -183,7 +186,7 @@ describe('checkers of Maelstrom workloads', () => {
             )
             .map(({ asked }) => asked.value),
         );
-        const history = inTurn(
+        const history = sequential(
           sent.map((one) => send(one.value, one.offset)),
           polls.map(({ asked, got }) =>
             poll({ 0: asked.offset }, { 0: got.map((one) => [one.offset, one.value]) }),
@@ -200,7 +203,7 @@ describe('checkers of Maelstrom workloads', () => {
       assert.ok(found.right > 50 && found.wrong > 50, JSON.stringify(found));
     });
 
-    it('a poll that leaves out a message which others got', async () => {
+    it('detects a poll that skips a message which another poll returned', async () => {
       const all = poll(
         { 0: 0 },
         {
@@ -221,37 +224,41 @@ describe('checkers of Maelstrom workloads', () => {
         },
       );
       assert.deepEqual(
-        await anomalies(inTurn([send('a', 0), send('x', 1), send('b', 3), all])),
+        await anomalies(sequential([send('a', 0), send('x', 1), send('b', 3), all])),
         [],
       );
       const first = { process: 1, type: 'invoke', f: 'poll', value: skips[1] } as const;
       const history = historyOf([
-        ...inTurn([send('a', 0), send('x', 1), send('b', 3), all]).slice(0, -1),
+        ...sequential([send('a', 0), send('x', 1), send('b', 3), all]).slice(0, -1),
         first,
         { ...first, type: 'ok', value: skips[3] },
       ]);
       assert.deepEqual(await anomalies(history), ['int-poll-skip']);
     });
 
-    it('a commit that nobody asked for', async () => {
+    it('detects a committed offset that no client committed', async () => {
       const assign = (offset: number) =>
         ['assign', ['0'], 'ok', { asked: ['0'], committed: { 0: offset } }] as const;
       const commit = ['commit', { 0: 3 }, 'info', { 0: 3 }] as const;
-      assert.deepEqual(await anomalies(inTurn([...main, commit, assign(3)])), []);
-      assert.deepEqual(await anomalies(inTurn([...main, commit, assign(2)])), ['garbage-commit']);
-      assert.deepEqual(await anomalies(inTurn([...main, commit, assign(4)])), []);
-      assert.deepEqual(await anomalies(inTurn([...main, commit, assign(5)])), ['garbage-commit']);
+      assert.deepEqual(await anomalies(sequential([...main, commit, assign(3)])), []);
+      assert.deepEqual(await anomalies(sequential([...main, commit, assign(2)])), [
+        'garbage-commit',
+      ]);
+      assert.deepEqual(await anomalies(sequential([...main, commit, assign(4)])), []);
+      assert.deepEqual(await anomalies(sequential([...main, commit, assign(5)])), [
+        'garbage-commit',
+      ]);
       for (const offset of [-1, 0])
-        assert.deepEqual(await anomalies(inTurn([...main, assign(offset)])), []);
-      assert.deepEqual(await anomalies(inTurn([assign(0), send('a', 1), assign(1)])), []);
+        assert.deepEqual(await anomalies(sequential([...main, assign(offset)])), []);
+      assert.deepEqual(await anomalies(sequential([assign(0), send('a', 1), assign(1)])), []);
     });
 
     it('a message that appears when a final poll is repeated is late, not lost', async () => {
       const last = [poll({ 0: 3 }, {}), poll({ 0: 3 }, { 0: [[3, 'b']] })];
-      assert.equal((await judge(kafka(), inTurn(main, last))).valid, true);
+      assert.equal((await check(kafka(), sequential(main, last))).valid, true);
     });
 
-    it('a message that a final poll passes over is lost', async () => {
+    it('a message that a final poll skips is lost', async () => {
       const last = [
         poll(
           { 0: 0 },
@@ -263,31 +270,31 @@ describe('checkers of Maelstrom workloads', () => {
           },
         ),
       ];
-      assert.deepEqual(await anomalies(inTurn([...main, send('c', 4)], last)), ['lost-write']);
+      assert.deepEqual(await anomalies(sequential([...main, send('c', 4)], last)), ['lost-write']);
     });
 
     it('a log whose end no poll reached is inconclusive', async () => {
       const failed = ['poll', [['poll', { 0: 0 }]], 'fail', [['poll', { 0: 0 }]]] as const;
-      assert.equal((await judge(kafka(), inTurn(main, [failed]))).valid, 'unknown');
+      assert.equal((await check(kafka(), sequential(main, [failed]))).valid, 'unknown');
     });
 
     it('a commit counts as a part of its poll', () => {
       const commit = (type: 'ok' | 'info') => ['commit', { 0: 0 }, type, { 0: 0 }] as const;
-      assert.deepEqual(countOperations(inTurn([...main, commit('ok')])), { all: 3, ok: 3 });
-      assert.deepEqual(countOperations(inTurn([...main, commit('info')])), { all: 3, ok: 2 });
+      assert.deepEqual(countOperations(sequential([...main, commit('ok')])), { all: 3, ok: 3 });
+      assert.deepEqual(countOperations(sequential([...main, commit('info')])), { all: 3, ok: 2 });
     });
   });
 
-  it('echo: another value, and the same in another order', async () => {
+  it('echo: detects a changed value and ignores key order', async () => {
     const sent = { a: 1, b: [2] };
     const answered = (value: unknown) =>
       historyOf([
         { process: 0, type: 'invoke', f: 'echo', value: sent },
         { process: 0, type: 'ok', f: 'echo', value },
       ]);
-    assert.equal((await judge(echo(), answered({ b: [2], a: 1 }))).valid, true);
-    assert.equal((await judge(echo(), answered({ a: 1, b: ['2'] }))).valid, false);
-    assert.equal((await judge(echo(), historyOf([]))).valid, 'unknown');
+    assert.equal((await check(echo(), answered({ b: [2], a: 1 }))).valid, true);
+    assert.equal((await check(echo(), answered({ a: 1, b: ['2'] }))).valid, false);
+    assert.equal((await check(echo(), historyOf([]))).valid, 'unknown');
   });
 
   it('echo: an error is a wrong echo, and so is a timeout unless a node was paused', async () => {
@@ -306,7 +313,7 @@ describe('checkers of Maelstrom workloads', () => {
         invoke,
         { ...line, type: 'info', error },
       ] as const;
-      return (await judge(echo(), historyOf([...faults, ...lines]))).valid;
+      return (await check(echo(), historyOf([...faults, ...lines]))).valid;
     };
     assert.equal(await verdict('crash: oops', pause), false);
     assert.equal(await verdict('no answer within 5000 ms'), false);
@@ -327,14 +334,14 @@ describe('checkers of Maelstrom workloads', () => {
         { process: 0, type: 'ok', f: 'read', value },
       ]);
     for (const value of [elements.slice(1), [...elements, 7]]) {
-      const result = await judge(eventualSet('add'), read(value));
+      const result = await check(eventualSet('add'), read(value));
       assert.equal(result.valid, false);
       assert.doesNotMatch(result.reason ?? '', /\n/);
       assert.equal(reasonWithCulprit(result, { faults: [] }), result.reason);
     }
   });
 
-  it('availability: the share that succeeded', async () => {
+  it('availability: compares the success rate with a threshold', async () => {
     const line = { process: 0, f: 'read' } as const;
     const half = historyOf([
       { ...line, type: 'invoke' },
@@ -342,7 +349,7 @@ describe('checkers of Maelstrom workloads', () => {
       { ...line, type: 'invoke' },
       { ...line, type: 'fail' },
     ]);
-    assert.equal((await judge(availability(0.5), half)).valid, true);
-    assert.equal((await judge(availability(0.51), half)).valid, false);
+    assert.equal((await check(availability(0.5), half)).valid, true);
+    assert.equal((await check(availability(0.51), half)).valid, false);
   });
 });

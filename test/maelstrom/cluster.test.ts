@@ -7,7 +7,7 @@ import { stdoutReader } from '#src/maelstrom/node';
 import { canonical, forHistory, parseExact } from '#src/maelstrom/numbers';
 
 describe('a node that omits the newline', () => {
-  it('is shown its unfinished line', async () => {
+  it('gets an error that quotes its unterminated line', async () => {
     const starting = startCluster({
       nodes: ['n0'],
       seed: 1,
@@ -93,7 +93,7 @@ async function clusterOf(latencyMs = 0) {
 }
 
 describe('a cluster of Maelstrom nodes', () => {
-  it('passes numbers on as they were written, and bodies without a type', async () => {
+  it('forwards numbers verbatim, and bodies without a type', async () => {
     const { write, stdin } = await clusterOf();
     const body = '{"gossip":[1766634000123456789,1.0,1e3,-0,0.10,"1.0"]}';
     write('n0', 'n1', body);
@@ -134,7 +134,7 @@ describe('a cluster of Maelstrom nodes', () => {
     assert.match(refusals[0] ?? '', /is from "", which does not exist.*"init"/s);
   });
 
-  it('latency, also to oneself, and timeouts run on the given timers', async () => {
+  it('uses the injected timers for timeouts and latency, including messages to self', async () => {
     const { cluster, write, stdin, fire } = await clusterOf(70);
     write('n0', 'n0', '{"type":"tick"}');
     assert.equal(stdin.length, 0);
@@ -145,7 +145,7 @@ describe('a cluster of Maelstrom nodes', () => {
     assert.equal((await outcome).kind, 'unknown');
   });
 
-  it('the diagram shows delivered and dropped messages, and keeps their text as text', async () => {
+  it('the diagram shows delivered and dropped messages, and escapes their text', async () => {
     const { cluster, write, diagram } = await clusterOf();
     write('n0', 'n1', '{"type":"<script>\\u0000"}');
     await cluster.world.links.cut('a', [{ from: 'n0', to: 'n1' }], 'drop');

@@ -1,11 +1,11 @@
-/** Small random histories of nodes that tell each other what they know, or forget to. */
+/** Builders of small random histories. */
 
 import type { History, Operation } from '#packages/core/history/operation';
 import type { Random } from '#packages/core/random/random';
 
 type Line = Omit<Operation, 'index' | 'time'>;
 
-/** Numbers the lines; a millisecond passes from one to the next. */
+/** Assigns indices, and times 1 ms apart. */
 export const historyOf = (lines: readonly Line[]): History =>
   lines.map((line, index) => ({ ...line, index, time: index * 1e6 }));
 
@@ -16,14 +16,14 @@ export const phase = (value: string): Line => ({
   value,
 });
 
-/** Operations of three processes that overlap at random; each is [f, what is asked, how it ends, what is answered]. */
+/** Randomly interleaves operations on three processes. Each is [f, argument, outcome, result]. */
 export function interleaved(
   random: Random,
   operations: readonly (readonly [
     f: string,
-    asked: unknown,
+    argument: unknown,
     type: Line['type'],
-    answer: unknown,
+    result: unknown,
   ])[],
 ): Line[] {
   const lines: Line[] = [];
@@ -33,11 +33,11 @@ export function interleaved(
     if (line !== undefined) lines.push(line);
     open.delete(process);
   };
-  for (const [f, asked, type, answer] of operations) {
+  for (const [f, argument, type, result] of operations) {
     const process = random.below(3);
     end(process);
-    lines.push({ process, type: 'invoke', f, value: asked });
-    open.set(process, { process, type, f, value: answer });
+    lines.push({ process, type: 'invoke', f, value: argument });
+    open.set(process, { process, type, f, value: result });
     if (random.below(2) === 0) end(random.below(3));
   }
   for (const process of [0, 1, 2]) end(process);

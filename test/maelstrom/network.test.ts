@@ -1,4 +1,4 @@
-/** Messages: who gets them, when, and how they are counted. */
+/** Message delivery, latency and accounting. */
 
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -22,7 +22,7 @@ function network(meanMs = 0) {
 }
 
 describe('the network of Maelstrom nodes', () => {
-  it('drops on cut links in their direction, and nothing of clients and services', async () => {
+  it('drops messages on blocked links per direction, sparing clients and services', async () => {
     const { network: net, got, send } = network();
     await net.links.cut('a', [{ from: 'n0', to: 'n1' }], 'drop');
     await net.links.cut('b', [{ from: 'n0', to: 'n1' }], 'drop');
@@ -38,7 +38,7 @@ describe('the network of Maelstrom nodes', () => {
     assert.deepEqual(net.traffic, { servers: 5, clients: 1, betweenNodes: 4, dropped: 2, lost: 0 });
   });
 
-  it('looks at a cut when a message is due, and delays only between servers', async () => {
+  it('applies partitions at delivery time, and latency only between servers', async () => {
     const { network: net, got, send } = network(30);
     send('n0', 'n1');
     send('n0', 'c1');
@@ -54,13 +54,13 @@ describe('the network of Maelstrom nodes', () => {
     net.close();
   });
 
-  it('can do nothing to messages that Maelstrom does not', async () => {
+  it('rejects faults that Maelstrom does not have', async () => {
     const { network: net } = network();
     await assert.rejects(net.links.cut('a', [], 'hold'), /drops/);
     await assert.rejects(net.links.degrade('a', [], { duplicates: 0.5 }), /nothing else/);
   });
 
-  it('latencies have the mean that was asked for', () => {
+  it('latencies have the configured mean', () => {
     for (const distribution of ['constant', 'uniform', 'exponential'] as const) {
       const random = stream(1, distribution);
       const draws = Array.from({ length: 20_000 }, () =>
@@ -82,7 +82,7 @@ describe('the protocol of Maelstrom', () => {
     assert.match(problem('{"src": "n1", "dest": "c1", "body": {}}') ?? '', /"type"/);
   });
 
-  it('knows which errors are definite; those of a node itself are not', () => {
+  it('classifies errors as definite or not; custom codes are indeterminate', () => {
     const definite = (code: unknown) => describeError({ type: 'error', code }).definite;
     assert.deepEqual([0, 11, 13, 14, 22, 1000, '22'].map(definite), [
       false,
@@ -95,14 +95,14 @@ describe('the protocol of Maelstrom', () => {
     ]);
   });
 
-  it('lines may come in pieces', () => {
+  it('reassembles lines from chunks', () => {
     const lines: string[] = [];
     const take = splitLines((line) => lines.push(line));
     for (const piece of ['{"a"', ': 1}\n\n{"b"', ': 2}\n{', '}']) take(piece);
     assert.deepEqual(lines, ['{"a": 1}', '{"b": 2}']);
   });
 
-  it('topologies: neighbours know each other, and all nodes are connected', () => {
+  it('topologies are symmetric and connected', () => {
     for (const name of topologies) {
       for (let count = 1; count <= 26; count += 1) {
         const nodes = Array.from({ length: count }, (_, i) => `n${i}`);

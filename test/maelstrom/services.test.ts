@@ -24,56 +24,56 @@ const service = (name: string, seed = 1): Service => {
 describe('services of Maelstrom', () => {
   for (const name of ['lin-kv', 'seq-kv', 'lww-kv']) {
     it(`${name}: missing keys, compare-and-set, unknown requests`, () => {
-      const ask = service(name);
-      assert.equal(ask(read('x'), 'n1')['code'], 20);
-      assert.equal(ask(cas('x', 1, 2), 'n1')['code'], 20);
-      assert.equal(ask({ type: 'delete', key: 'x' }, 'n1')['code'], 10);
-      const created = ask(cas('x', 1, 2, { create_if_not_exists: true }), 'n1');
+      const send = service(name);
+      assert.equal(send(read('x'), 'n1')['code'], 20);
+      assert.equal(send(cas('x', 1, 2), 'n1')['code'], 20);
+      assert.equal(send({ type: 'delete', key: 'x' }, 'n1')['code'], 10);
+      const created = send(cas('x', 1, 2, { create_if_not_exists: true }), 'n1');
       assert.deepEqual(created, { type: 'cas_ok' });
     });
   }
 
   it('lin-kv: values are any JSON, and 1 and "1" are two keys', () => {
-    const ask = service('lin-kv');
-    ask(write(1, { a: [1] }), 'n1');
-    assert.equal(ask(read('1'), 'n2')['code'], 20);
-    assert.equal(ask(cas(1, { a: [2] }, 3), 'n2')['code'], 22);
-    assert.deepEqual(ask(cas(1, { a: [1] }, 3), 'n2'), { type: 'cas_ok' });
-    assert.deepEqual(ask(read(1), 'n1'), { type: 'read_ok', value: 3 });
+    const send = service('lin-kv');
+    send(write(1, { a: [1] }), 'n1');
+    assert.equal(send(read('1'), 'n2')['code'], 20);
+    assert.equal(send(cas(1, { a: [2] }, 3), 'n2')['code'], 22);
+    assert.deepEqual(send(cas(1, { a: [1] }, 3), 'n2'), { type: 'cas_ok' });
+    assert.deepEqual(send(read(1), 'n1'), { type: 'read_ok', value: 3 });
   });
 
-  it('seq-kv: reads may be stale, never go back, and writes see the newest', () => {
-    const ask = service('seq-kv');
-    for (let value = 0; value < 40; value += 1) ask(write('x', value), 'n1');
-    assert.equal(ask(read('x'), 'n1')['value'], 39);
+  it('seq-kv: reads may be stale but are monotonic, and a write brings the client up to date', () => {
+    const send = service('seq-kv');
+    for (let value = 0; value < 40; value += 1) send(write('x', value), 'n1');
+    assert.equal(send(read('x'), 'n1')['value'], 39);
     let before = 7;
     const seen = new Set<number>();
     for (let i = 0; i < 200; i += 1) {
-      const value = ask(read('x'), 'n2')['value'] as number;
+      const value = send(read('x'), 'n2')['value'] as number;
       assert.ok(value >= before, `${value} after ${before}`);
       before = value;
       seen.add(value);
     }
     assert.ok(seen.size > 1);
-    ask(write('y', 1), 'n3');
-    assert.equal(ask(read('x'), 'n3')['value'], 39);
+    send(write('y', 1), 'n3');
+    assert.equal(send(read('x'), 'n3')['value'], 39);
   });
 
   it('lww-kv: acknowledged writes can be lost', () => {
     const lost = Array.from({ length: 50 }, (_, seed) => {
-      const ask = service('lww-kv', seed);
-      ask(write('x', 1), 'n1');
-      ask(write('x', 2), 'n1');
-      for (let i = 0; i < 100; i += 1) ask(read('y'), 'n1');
-      return ask(read('x'), 'n1')['value'];
+      const send = service('lww-kv', seed);
+      send(write('x', 1), 'n1');
+      send(write('x', 2), 'n1');
+      for (let i = 0; i < 100; i += 1) send(read('y'), 'n1');
+      return send(read('x'), 'n1')['value'];
     });
     assert.ok(lost.includes(1) && lost.includes(2));
   });
 
   it('lin-tso: 0, 1, 2, ...', () => {
-    const ask = service('lin-tso');
+    const send = service('lin-tso');
     assert.deepEqual(
-      [0, 1, 2].map(() => ask({ type: 'ts' }, 'n1')['ts']),
+      [0, 1, 2].map(() => send({ type: 'ts' }, 'n1')['ts']),
       [0, 1, 2],
     );
   });

@@ -18,7 +18,7 @@ export interface NodesRequest extends Partial<TestRequest> {
   readonly latency?: number;
 }
 
-/** Rejects as `runTest` does. Leaves nothing behind. */
+/** Runs `runTest` in a temporary store. */
 export async function runNodes({ bin, args, latency, ...request }: NodesRequest): Promise<Results> {
   const store = mkdtempSync(join(tmpdir(), 'dissent-maelstrom-'));
   try {

@@ -68,14 +68,14 @@ describe('the workloads of Maelstrom', () => {
     return { asked, seconds: endNs / 1e9 };
   }
 
-  it('kafka rests, reads each log once, and repeats empty polls for 10 s', () => {
+  it('kafka waits, reads each log once, and retries empty polls for 10 s', () => {
     assert.equal(create('kafka').restMs, 10_000);
     assert.deepEqual(finalPolls(0).asked, [0, 2, 6]);
     assert.deepEqual(finalPolls(2).asked, [0, 0, 0, 2, 6]);
     assert.equal(Math.floor(finalPolls(Number.POSITIVE_INFINITY).seconds), 10);
   });
 
-  it('null is an empty list, and a missing list is no response', () => {
+  it('null is an empty list, and a missing list fails the read', () => {
     const completed = (name: string, f: string, result: object) =>
       create(name).completion({ f, value: null }, { kind: 'ok', result });
     const empty = { type: 'ok', value: [] };
@@ -96,7 +96,7 @@ describe('the workloads of Maelstrom', () => {
     );
   });
 
-  it('results.edn has the keys of Maelstrom, and a field outside the protocol is warned of', async () => {
+  it("results.edn has Maelstrom's keys, and an unknown response field causes a warning", async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-net-'));
     const traffic = { servers: 6, clients: 4, betweenNodes: 6, dropped: 1, lost: 0 };
     const received = { clients: 4, servers: 5 };
@@ -138,7 +138,7 @@ describe('the workloads of Maelstrom', () => {
     assert.equal(parsed.workload.reason, set.reason);
   });
 
-  it('the first words about a transaction say what is wrong', () => {
+  it('the summary of a transaction anomaly leads with the violation', () => {
     const explanation =
       'T1 is operation 2 of process 0: r k1 0.\nT1 read 0, which was never written.\nMore.';
     assert.equal(

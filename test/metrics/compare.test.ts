@@ -22,7 +22,7 @@ const episode = (figures: EpisodeFigures, atLeast: Episode['atLeast'] = {}): Epi
 const outages = (...values: readonly number[]): Episode[] =>
   values.map((lostMs) => episode({ lostMs }));
 
-/** Recoveries; null with the time that it was waited for. */
+/** Episodes with these recovery times. `[ms]` is censored: no recovery within that time. */
 const recoveries = (...values: readonly (number | readonly [atLeast: number])[]): Episode[] =>
   values.map((value) =>
     typeof value === 'number'
@@ -42,11 +42,11 @@ const rounds = (a: readonly Episode[], b: readonly Episode[]): Round[] =>
     ...(b[i] === undefined ? {} : { b: [b[i]] }),
   }));
 
-const judge = (a: readonly Episode[], b: readonly Episode[]) =>
+const verdictOf = (a: readonly Episode[], b: readonly Episode[]) =>
   only(compareEpisodes(rounds(a, b))).verdict;
 
 describe('metrics: comparison', () => {
-  it('shows medians and ranges, who is better by how much, and what could have been shown', () => {
+  it('reports medians, ranges, the difference and the minimum detectable effect', () => {
     const row = only(
       compareEpisodes(rounds(outages(300, 310, 290, 305, 295), outages(500, 510, 490, 505, 495))),
     );
@@ -59,14 +59,14 @@ describe('metrics: comparison', () => {
     assert.deepEqual([better, worse, difference.by], ['a', 'b', 200]);
     assert.ok(difference.from > 100 && difference.to < 300);
     assert.ok(Math.abs((row.smallest ?? 0) - (difference.to - difference.by)) < 1e-9);
-    // One order of 126, either way round.
+    // The exact two-sided p-value is 1/126.
     assert.ok(chance > 0.004 && chance < 0.013, String(chance));
     assert.match(row.verdict.sentence, /^a was shorter by 200 ms \(\d+ ms to \d+ ms\)\.$/);
   });
 
   it('more availability is better', () => {
     const share = (...values: number[]) => values.map((availability) => episode({ availability }));
-    const verdict = judge(
+    const verdict = verdictOf(
       share(0.9, 0.91, 0.9, 0.91, 0.9, 0.91),
       share(0.98, 0.97, 0.98, 0.97, 0.98, 0.97),
     );
@@ -74,7 +74,7 @@ describe('metrics: comparison', () => {
     assert.match(verdict.sentence, /b was higher by 7 points/);
   });
 
-  it('what overlaps is no difference, and the row says which one would have been seen', () => {
+  it('overlapping samples are not significant, and report the minimum detectable effect', () => {
     const row = only(
       compareEpisodes(rounds(outages(100, 200, 300, 400, 500), outages(200, 300, 400, 500, 600))),
     );
@@ -82,31 +82,31 @@ describe('metrics: comparison', () => {
     assert.ok((row.smallest ?? 0) > 100);
   });
 
-  it('a steady difference below 5 % is not named', () => {
+  it('a consistent difference below 5% is not reported', () => {
     const same = (value: number) => outages(value, value, value, value, value);
-    const verdict = judge(same(100), same(104));
+    const verdict = verdictOf(same(100), same(104));
     assert.equal(verdict.kind, 'within-noise');
     assert.match(verdict.sentence, /margin 5 ms/);
-    assert.equal(judge(same(100), same(200)).kind, 'larger-than-noise');
+    assert.equal(verdictOf(same(100), same(200)).kind, 'larger-than-noise');
   });
 
-  it('three rounds find a large difference in downtime, and two find nothing', () => {
-    const verdict = judge(outages(350, 400, 450), outages(700, 800, 900));
+  it('three rounds detect a large difference in downtime, and two are too few', () => {
+    const verdict = verdictOf(outages(350, 400, 450), outages(700, 800, 900));
     assert.ok(verdict.kind === 'larger-than-noise');
     assert.deepEqual([verdict.better, verdict.difference.by], ['a', 400]);
     // t = 6.1 with four degrees of freedom.
     assert.ok(verdict.chance > 0.003 && verdict.chance < 0.004, String(verdict.chance));
-    assert.equal(judge(outages(350, 400, 650), outages(500, 800, 600)).kind, 'within-noise');
-    assert.equal(judge(outages(100, 101), outages(900, 901)).kind, 'too-few');
+    assert.equal(verdictOf(outages(350, 400, 650), outages(500, 800, 600)).kind, 'within-noise');
+    assert.equal(verdictOf(outages(100, 101), outages(900, 901)).kind, 'too-few');
   });
 
-  it('three rounds prove nothing from counts, or from outages at the threshold: these agree by luck', () => {
+  it('three rounds are not significant for counts or near-threshold outages, which repeat by chance', () => {
     const elections = (count: number) => [0, 1, 2].map(() => episode({ elections: count }));
-    assert.equal(judge(elections(1), elections(2)).kind, 'too-few');
-    assert.equal(judge(outages(0, 0, 0), outages(105, 110, 115)).kind, 'within-noise');
+    assert.equal(verdictOf(elections(1), elections(2)).kind, 'too-few');
+    assert.equal(verdictOf(outages(0, 0, 0), outages(105, 110, 115)).kind, 'within-noise');
   });
 
-  it('three rounds stay below 5 % false differences when the faults of a run depend on each other', () => {
+  it("three rounds keep false positives below 5% when a run's faults are correlated", () => {
     const random = stream(1, 'dependent faults');
     const uniform = (): number => random.below(1e6) / 1e6;
     const run = (): Episode[] => {
@@ -126,12 +126,12 @@ describe('metrics: comparison', () => {
     assert.ok(wrong.length > 0 && wrong.length <= 50, String(wrong.length));
   });
 
-  it('a system that was not seen to recover in time is not better for it', () => {
-    const never = (atLeast: number) => [atLeast] as const;
+  it('a system with a censored recovery time cannot win', () => {
+    const censoredAt = (atLeast: number) => [atLeast] as const;
     const row = only(
       compareEpisodes(
         rounds(
-          recoveries(10, never(9), 12, 11, 10, 12),
+          recoveries(10, censoredAt(9), 12, 11, 10, 12),
           recoveries(2000, 2010, 2020, 2000, 2010, 2020),
         ),
       ),
@@ -142,13 +142,13 @@ describe('metrics: comparison', () => {
     assert.equal(row.values['a']?.n, 5);
   });
 
-  it('not recovering for longer than the other ever took is worse', () => {
+  it("censored recovery times above all of the other system's times lose", () => {
     const late = recoveries([2000], [2010], [2020], [2000], [2010], [2020]);
-    const verdict = judge(recoveries(10, 12, 11, 10, 12, 11), late);
+    const verdict = verdictOf(recoveries(10, 12, 11, 10, 12, 11), late);
     assert.equal(verdict.kind === 'larger-than-noise' && verdict.better, 'a');
   });
 
-  it('leaves out what nobody has', () => {
+  it('omits metrics that no system has', () => {
     const one = [episode({ elections: 1, fsyncsPerOp: null })];
     assert.deepEqual(
       compareEpisodes(rounds(one, one)).map(({ metric }) => metric),
@@ -156,7 +156,7 @@ describe('metrics: comparison', () => {
     );
   });
 
-  it('of three systems the best is set against the worst', () => {
+  it('compares the best of three systems with the worst', () => {
     const near = (value: number) => outages(...[0, 1, 2, 1, 0].map((more) => value + more));
     const [a, b, c] = [near(500), near(100), near(900)];
     const three = a.map((one, i) => ({
@@ -170,7 +170,7 @@ describe('metrics: comparison', () => {
   });
 });
 
-/** A fault aimed at a minority, which had the leader in it or not. */
+/** A partition of a minority, with or without the leader. */
 const minority = (hasLeader: boolean, lostMs: number): Episode => ({
   fault: 'partition',
   role: `minority ${hasLeader ? 'with' : 'without'} the leader`,
@@ -180,11 +180,11 @@ const minority = (hasLeader: boolean, lostMs: number): Episode => ({
   atLeast: {},
 });
 
-describe('metrics: like with like', () => {
+describe('metrics: comparing only equivalent faults', () => {
   const times = [0, 1, 2, 3, 4];
 
   it('nothing is concluded where a fault hit the leader of one system and not of the other', () => {
-    // What was once called "shorter with b".
+    // A naive comparison would call b better.
     const unlike = times.map((i) => ({
       a: [minority(true, 600 + i)],
       b: [minority(false, 30 + i)],
@@ -193,7 +193,7 @@ describe('metrics: like with like', () => {
     assert.deepEqual([row.role, row.verdict.kind], ['minority', 'unlike-hits']);
   });
 
-  it('rounds in which the same was hit are compared without the others', () => {
+  it('rounds whose faults hit the same roles are compared separately', () => {
     const rows = compareEpisodes([
       ...times.map((i) => ({ a: [minority(true, 600 + i)], b: [minority(true, 300 + i)] })),
       { a: [minority(true, 600)], b: [minority(false, 30)] },
@@ -207,7 +207,7 @@ describe('metrics: like with like', () => {
     );
   });
 
-  it('a whole run is like another only when all faults in it were', () => {
+  it('whole runs are comparable only if all their faults are', () => {
     const run = (hasLeader: boolean, lostMs: number): Episode[] => [
       { fault: wholeRun, role: 'all', figures: { lostMs }, atLeast: {} },
       minority(hasLeader, 1),
@@ -219,7 +219,7 @@ describe('metrics: like with like', () => {
     );
   });
 
-  it('a fault that did not take effect in one system is not like the other', () => {
+  it('a fault that took effect in only one system is not comparable', () => {
     const missed = times.map((i) => ({ a: [minority(true, 600 + i)], b: [] }));
     assert.equal(only(compareEpisodes(missed)).verdict.kind, 'unlike-hits');
   });
@@ -248,22 +248,22 @@ const anyEpisode: fc.Arbitrary<Episode> = fc
     waitedMs: fc.nat(500),
   })
   .map(({ fault, role, figures, waitedMs }) => {
-    const inVain = awaited.filter((metric) => figures[metric] === null);
-    const atLeast = Object.fromEntries(inVain.map((metric) => [metric, waitedMs]));
+    const censored = awaited.filter((metric) => figures[metric] === null);
+    const atLeast = Object.fromEntries(censored.map((metric) => [metric, waitedMs]));
     return { fault, role, figures, atLeast };
   });
 
 const episodes = fc.array(anyEpisode, { maxLength: 14 });
 
-describe('metrics: comparison of anything', () => {
-  it('names the same winner whichever system is named first', () => {
+describe('metrics: comparison properties', () => {
+  it('picks the same winner in either system order', () => {
     const times = fc.array(fc.nat(300), { minLength: 6, maxLength: 10 });
     fc.assert(
       fc.property(times, (fast) => {
         const slow = fast.map((ms) => ms + 5000);
-        const there = rounds(outages(...fast), outages(...slow));
-        const back = there.map(({ a = [], b = [] }) => ({ b, a }));
-        const { verdict } = only(compareEpisodes(there));
+        const forward = rounds(outages(...fast), outages(...slow));
+        const back = forward.map(({ a = [], b = [] }) => ({ b, a }));
+        const { verdict } = only(compareEpisodes(forward));
         assert.equal(verdict.kind === 'larger-than-noise' && verdict.better, 'a');
         assert.deepEqual(only(compareEpisodes(back)).verdict, verdict);
       }),
@@ -271,14 +271,14 @@ describe('metrics: comparison of anything', () => {
     );
   });
 
-  it('judges the same whichever system is named first', () => {
+  it('returns the same verdicts in either system order', () => {
     fc.assert(
       fc.property(episodes, episodes, (a, b) => {
-        const there = compareEpisodes(rounds(a, b));
+        const forward = compareEpisodes(rounds(a, b));
         const back = compareEpisodes(
           rounds(a, b).map((round) => Object.fromEntries(Object.entries(round).toReversed())),
         );
-        for (const row of there) {
+        for (const row of forward) {
           const other = back.find(
             (one) => one.fault === row.fault && one.role === row.role && one.metric === row.metric,
           );
@@ -287,13 +287,13 @@ describe('metrics: comparison of anything', () => {
           if (row.verdict.kind === 'larger-than-noise')
             assert.deepEqual(other.verdict, row.verdict);
         }
-        assert.equal(there.length, back.length);
+        assert.equal(forward.length, back.length);
       }),
       { numRuns: 30 },
     );
   });
 
-  it('a system against itself is never more than noise', () => {
+  it('finds no significant difference between a system and itself', () => {
     fc.assert(
       fc.property(episodes, (list) => {
         const kinds = compareEpisodes(rounds(list, list)).map(({ verdict }) => verdict.kind);
@@ -303,7 +303,7 @@ describe('metrics: comparison of anything', () => {
     );
   });
 
-  it('holds no NaN, and every median lies in its range', () => {
+  it('contains no NaN, and every median is within its range', () => {
     fc.assert(
       fc.property(episodes, episodes, (a, b) => {
         const rows = compareEpisodes(rounds(a, b));
@@ -324,14 +324,14 @@ describe('metrics: comparison of anything', () => {
   });
 });
 
-describe('metrics: words', () => {
-  it('every figure has a name of its own, a definition and a unit', () => {
+describe('metrics: labels', () => {
+  it('every metric has a unique name and a definition', () => {
     const names = episodeMetrics.map((metric) => metricWords[metric].name);
     assert.equal(new Set(names).size, names.length);
     for (const metric of episodeMetrics) assert.match(metricWords[metric].definition, /\.$/);
   });
 
-  it('writes values as people do', () => {
+  it('formats values with units and rounding', () => {
     assert.equal(inWords('recoveryMs', 0.4), '400 µs');
     assert.equal(inWords('recoveryMs', 0), '0 ms');
     assert.equal(inWords('recoveryMs', 430.4), '430 ms');

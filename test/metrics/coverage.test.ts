@@ -21,7 +21,7 @@ const fault = (
 });
 
 describe('coverage', () => {
-  it('says who was hit and how many', () => {
+  it('classifies the affected nodes by role and count', () => {
     const of = (resolved: readonly string[], leader?: string) =>
       rolesOf(fault('kill', resolved, leader), 5);
     assert.deepEqual(of(['n1'], 'n1'), ['leader', 'minority']);
@@ -29,11 +29,11 @@ describe('coverage', () => {
     assert.deepEqual(of(['n1', 'n2', 'n3'], 'n3'), ['leader', 'follower', 'majority']);
     assert.deepEqual(of(['n1', 'n2', 'n3', 'n4', 'n5'], 'n3'), ['leader', 'follower', 'all']);
     assert.deepEqual(of(['n2']), ['leaderless', 'minority']);
-    // Half of the nodes are neither.
+    // Exactly half is neither a minority nor a majority.
     assert.deepEqual(rolesOf(fault('kill', ['n1'], 'n1'), 2), ['leader']);
   });
 
-  it('counts what took effect, and keeps what did not apart', () => {
+  it('counts installed, skipped and failed faults separately', () => {
     const faults = [
       fault('kill', ['n1'], 'n1'),
       fault('kill', ['n2'], 'n1'),
@@ -60,7 +60,7 @@ describe('coverage', () => {
     });
   });
 
-  it('cells are kinds, or kinds and roles', () => {
+  it('a cell is written as kind or kind:role', () => {
     for (const cell of ['kill', 'slow-cpu:leader', 'pause:all']) assert.match(cell, cellPattern);
     for (const cell of ['kill:king', ':leader', 'Kill', 'kill:']) {
       assert.doesNotMatch(cell, cellPattern);

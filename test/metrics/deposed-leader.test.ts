@@ -13,11 +13,11 @@ describe('a leader that steps down before the fault is confirmed', () => {
     return strikesOf({ strikes, leader: 'n1', startNs: 2e9 }, leaderships)[0]?.wasLeader;
   };
 
-  it('was hit as the leader by a partition, which takes effect link by link', () => {
+  it('counts as the leader for a partition, which takes effect link by link', () => {
     assert.deepEqual([wasLeader('cut', 'n1'), wasLeader('cut', 'n2')], [true, false]);
   });
 
-  it('was not killed as the leader', () => {
+  it('does not count as the leader for a kill', () => {
     assert.equal(wasLeader('killed', 'n1'), false);
   });
 });

@@ -22,7 +22,7 @@ const kill = (startMs: number, endMs: number, begunMs = startMs): FaultWindow =>
   outcome: { kind: 'installed' },
 });
 
-/** Reads and writes in turn for 3 s; each completes after 1 ms. */
+/** Alternating reads and writes for 3 s, each taking 1 ms. */
 const steady = (everyMs: number, fails: (atMs: number, f: string) => boolean): Operation[] =>
   Array.from({ length: 3000 / everyMs }, (_, i) => {
     const op = { process: 0, node: 'n1', f: i % 2 === 0 ? 'read' : 'write' };
@@ -80,7 +80,7 @@ describe('metrics: downtime', () => {
     );
   });
 
-  it('is exact, and belongs whole to the fault that was being injected when it began', () => {
+  it('is exact, and attributed entirely to the fault being injected when it began', () => {
     const history = steady(10, (at) => at >= 1030 && at < 1390);
     const { faults } = measure({
       history,
@@ -142,7 +142,7 @@ describe('metrics: downtime', () => {
     assert.equal(early.availability.lostMs, 140);
   });
 
-  it('does not take writes that fail from the start for a warm-up', () => {
+  it('does not mistake initially failing writes for a warm-up', () => {
     const history = steady(10, (at, f) => f === 'write' && at < 1500);
     const { availability, load } = measure({ history, faults: [], workloadEndNs });
     assert.deepEqual([load.warmUpMs, availability.writes?.lostMs], [0, 1501]);
@@ -165,7 +165,7 @@ describe('metrics: downtime', () => {
     assert.equal(measured((at) => at === 2990).availability.isLowerBound, undefined);
   });
 
-  it('tells reads from writes by the name, and transactions by their micro-operations', () => {
+  it('classifies operations as reads or writes by name, and transactions by their micro-operations', () => {
     const reads = ['read', 'read-many', 'poll', 'getUser', 'list_committed_offsets'];
     const writes = ['write', 'cas', 'dequeue', 'ready', 'list-append', 'getset'];
     assert.deepEqual(

@@ -27,16 +27,16 @@ const fault = (kind: string, startMs: number, endMs: number): FaultWindow => ({
   outcome: { kind: 'installed' },
 });
 
-/** One operation every `everyMs` from 0, each taking 2 ms, all to n1; those asked in a silence are never answered. */
+/** One 2 ms read on n1 every `everyMs`. Those invoked during an outage get no response. */
 function steady(
   untilMs: number,
   everyMs: number,
-  silences: readonly (readonly [number, number])[] = [],
+  outages: readonly (readonly [number, number])[] = [],
 ): History {
   const lines: Omit<Operation, 'index'>[] = [];
   let process = 0;
   for (let at = 0; at < untilMs; at += everyMs) {
-    const silent = silences.some(([from, to]) => at >= from && at < to);
+    const silent = outages.some(([from, to]) => at >= from && at < to);
     const call = { process, f: 'read', node: 'n1' };
     lines.push({ ...call, type: 'invoke', time: at * ms });
     lines.push({ ...call, type: silent ? 'info' : 'ok', time: (at + 2) * ms });
@@ -55,7 +55,7 @@ const evidence = (given: Partial<EpisodeEvidence>): EpisodeEvidence => ({
   ...given,
 });
 
-const look = (
+const sample = (
   timeMs: number,
   node: string,
   pid: number,
@@ -74,21 +74,21 @@ const named = (episodes: readonly Episode[], name: string): Episode => {
 };
 
 describe('metrics: episodes', () => {
-  it('latency before a fault is that of operations that were over when it struck', () => {
+  it('pre-fault latency includes only operations that completed before the fault', () => {
     const calls = steady(1000, 1);
-    // Asked at 995 ms, answered at 1800 ms by whoever led then.
-    const caught = { process: 999, f: 'read', node: 'n1' };
+    // In flight during the fault: invoked at 995 ms, completed at 1800 ms.
+    const inFlight = { process: 999, f: 'read', node: 'n1' };
     const history = [
       ...calls,
-      { ...caught, type: 'invoke' as const, time: 995 * ms },
-      { ...caught, type: 'ok' as const, time: 1800 * ms },
+      { ...inFlight, type: 'invoke' as const, time: 995 * ms },
+      { ...inFlight, type: 'ok' as const, time: 1800 * ms },
     ].map((line, index) => ({ ...line, index }));
     const faults = [fault('kill', 1000, 1500)];
     const episodes = episodesOf(evidence({ history, faults, workloadEndNs: 2000 * ms }));
     assert.equal(named(episodes, 'kill').figures.latencyBeforeP99Ms, 2);
   });
 
-  it('a hundred operations tell a median, and no p99: that was the slowest one', () => {
+  it('100 operations are enough for a median but not for a p99', () => {
     const faults = [fault('kill', 1000, 1500)];
     const history = steady(2000, 10);
     const episodes = episodesOf(evidence({ history, faults, workloadEndNs: 2000 * ms }));
@@ -96,7 +96,7 @@ describe('metrics: episodes', () => {
     assert.deepEqual([latencyBeforeP50Ms, latencyBeforeP99Ms], [2, null]);
   });
 
-  it('an outage from a fault on counts to that fault, until the next one', () => {
+  it('an outage is attributed to the most recent fault', () => {
     const episodes = episodesOf(
       evidence({
         history: steady(4000, 10, [
@@ -112,7 +112,7 @@ describe('metrics: episodes', () => {
       [wholeRun, 'kill', 'pause'],
     );
     const { figures } = named(episodes, 'kill');
-    // The last answer before the fault came at 992 ms, but only the time since the fault is its doing.
+    // The last response before the fault is at 992 ms, but only the time after injection counts.
     assert.equal(figures.longestOutageMs, 302);
     assert.equal(figures.timeToFirstOkMs, 302);
     assert.equal(figures.recoveryMs, 2);
@@ -121,7 +121,7 @@ describe('metrics: episodes', () => {
     assert.equal(named(episodes, 'pause').figures.longestOutageMs, 102);
   });
 
-  it('what comes only after the next fault is not seen, and is known to take at least until then', () => {
+  it('recovery after the next fault is censored, with a lower bound', () => {
     const episodes = episodesOf(
       evidence({
         history: steady(4000, 10, [[1000, 3200]]),
@@ -138,7 +138,7 @@ describe('metrics: episodes', () => {
     assert.equal(named(episodes, 'pause').figures.timeToFirstOkMs, 202);
   });
 
-  it('when the next fault begins before this one is healed nothing is known of its recovery', () => {
+  it('recovery is unknown if the next fault starts before this one heals', () => {
     const { figures, atLeast } = named(
       episodesOf(
         evidence({
@@ -154,7 +154,7 @@ describe('metrics: episodes', () => {
     assert.equal(figures.latencyAfterP50Ms, null);
   });
 
-  it('faults without effect, or after the workload, are no episodes', () => {
+  it('skipped faults and faults after the workload have no episode', () => {
     const skipped = {
       ...fault('kill', 100, 100),
       outcome: { kind: 'skipped', reason: 'x' },
@@ -169,18 +169,18 @@ describe('metrics: episodes', () => {
     assert.equal(episodes.length, 1);
   });
 
-  it('counts what nodes spent per success, processes that started in between from zero', () => {
+  it('computes cost per successful operation across counter resets', () => {
     const [whole] = episodesOf(
       evidence({
         history: steady(1000, 10),
         workloadEndNs: 1000 * ms,
         samples: [
-          look(5, 'n1', 1, [100, 1000, 10]),
-          look(5, 'n2', 2, [50, 500, 5]),
-          look(500, 'n1', 1, [200, 2000, 20]),
-          look(900, 'n1', 3, [40, 400, 4]),
-          look(900, 'n2', 2, [110, 1100, 11]),
-          look(1100, 'n2', 2, [9999, 9999, 9999]),
+          sample(5, 'n1', 1, [100, 1000, 10]),
+          sample(5, 'n2', 2, [50, 500, 5]),
+          sample(500, 'n1', 1, [200, 2000, 20]),
+          sample(900, 'n1', 3, [40, 400, 4]),
+          sample(900, 'n2', 2, [110, 1100, 11]),
+          sample(1100, 'n2', 2, [9999, 9999, 9999]),
         ],
       }),
     );
@@ -211,13 +211,13 @@ describe('metrics: episodes', () => {
     assert.equal(named(episodes, 'kill').figures.leaderChanges, 1);
   });
 
-  it('without traces nothing is said about leaders', () => {
+  it('leader metrics are null without traces', () => {
     const [whole] = episodesOf(evidence({ history: steady(500, 10), workloadEndNs: 500 * ms }));
     assert.equal(whole?.figures.elections, null);
     assert.equal(whole?.figures.leaderChanges, null);
   });
 
-  it('a run without any operation has episodes without figures', () => {
+  it('a run without operations has zero availability and null metrics', () => {
     const episodes = episodesOf(
       evidence({ faults: [fault('kill', 10, 400)], workloadEndNs: 500 * ms }),
     );
@@ -253,12 +253,12 @@ const anyEvidence: fc.Arbitrary<EpisodeEvidence> = fc
       electionsNs: [3, 70, 900].map((at) => at * ms),
       samples: looks
         .toSorted(([a], [b]) => a - b)
-        .map(([at, pid], i) => look(at, 'n1', pid, [i, i, i])),
+        .map(([at, pid], i) => sample(at, 'n1', pid, [i, i, i])),
     }),
   );
 
-describe('metrics: episodes of anything', () => {
-  it('holds no NaN and nothing negative or infinite, and shares are shares', () => {
+describe('metrics: episode properties', () => {
+  it('metrics are finite and non-negative, and availability is at most 1', () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { figures, atLeast } of episodesOf(given)) {
@@ -271,7 +271,7 @@ describe('metrics: episodes of anything', () => {
     );
   });
 
-  it('agrees with the results of the run about its availability', () => {
+  it("whole-run availability matches the run's results", () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         const [whole] = episodesOf(given);
@@ -282,7 +282,7 @@ describe('metrics: episodes of anything', () => {
     );
   });
 
-  it('agrees with a naive twin about what clients saw', () => {
+  it('availability and longest outage agree with the brute-force oracle', () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         const installed = given.faults
@@ -303,7 +303,7 @@ describe('metrics: episodes of anything', () => {
     );
   });
 
-  it('what was waited for is either seen before the next fault, or known to take longer', () => {
+  it('each recovery metric has either a value or a lower bound', () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { fault: name, figures, atLeast } of episodesOf(given)) {
@@ -316,7 +316,7 @@ describe('metrics: episodes of anything', () => {
     );
   });
 
-  it('has every figure that there is for every fault', () => {
+  it('every fault has every metric', () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { figures } of episodesOf(given).slice(1)) {

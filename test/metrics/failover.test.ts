@@ -3,14 +3,14 @@ import type { Operation } from '#packages/core/history/operation';
 import { failoversIn } from '#packages/core/metrics/failover';
 
 interface Scene {
-  /** When n1 is killed and when that begins to be healed, ms. */
+  /** When n1 is killed and when healing starts, in ms. */
   readonly fault: readonly [number, number];
   readonly leader?: string;
-  /** Whether a request that is made then, ms, is answered 1 ms later. */
+  /** Whether a request sent at that time succeeds, 1 ms later. */
   readonly isServed: (atMs: number, f: string, node: string) => boolean;
 }
 
-/** 300 requests a second at three nodes, half of them reads; those that are not served end after 100 ms without an answer. */
+/** 300 requests/s on three nodes, half of them reads. Unserved requests time out after 100 ms. */
 function historyOf({ fault: [startMs, endMs], leader = 'n1', isServed }: Scene): Operation[] {
   const lines: Omit<Operation, 'index'>[] = [];
   for (let i = 0; i < 900; i += 1) {
@@ -48,45 +48,45 @@ function lost(scene: Scene) {
 const near = (value: number | null, expected: number): void =>
   assert.ok(value !== null && Math.abs(value - expected) <= 15, `${value}, not ${expected}`);
 
-describe('metrics: what clients saw of a lost leader', () => {
-  it('counts from the last answer, not from the injection', () => {
+describe('metrics: client-observed failover', () => {
+  it('is measured from the last response, not from the injection', () => {
     const isServed = (ms: number, _f: string, node: string) =>
       ms < 1030 || (node !== 'n1' && ms >= 1430);
     const { outageMs, oldRateMs, unknown, errors } = lost({ fault: [1000, 2000], isServed });
     near(outageMs, 400);
     near(oldRateMs, 400);
     assert.equal(errors, 0);
-    // All for 400 ms, and those that were open.
+    // 400 ms of requests, plus those in flight.
     assert.ok(unknown >= 118 && unknown <= 122, String(unknown));
   });
 
-  it('is not over while one kind of request gets no answer', () => {
+  it('lasts until every operation type is served again', () => {
     const isServed = (ms: number, f: string) => ms < 1000 || f === 'read' || ms >= 1600;
     near(lost({ fault: [1000, 2000], isServed }).outageMs, 600);
   });
 
-  it('tells the first answers from the old rate', () => {
+  it('distinguishes the first responses from baseline throughput', () => {
     const isServed = (ms: number) =>
       ms < 1000 || ms >= 1700 || (ms > 1300 && Math.floor(ms / 10) % 4 === 0);
     const { outageMs, oldRateMs } = lost({ fault: [1000, 2500], isServed });
     near(outageMs, 320);
-    // A span may lack a fifth of its answers.
+    // A window counts as recovered at 80% of the baseline.
     assert.ok(oldRateMs !== null && oldRateMs > 620 && oldRateMs < 700, String(oldRateMs));
   });
 
-  it('takes no pause between two requests right before the healing for an outage', () => {
+  it('does not count a gap just before healing as the outage', () => {
     const isServed = (ms: number) => ms < 1900 || ms > 2000;
     const { outageMs } = lost({ fault: [1000, 2000], isServed });
     assert.ok(outageMs !== null && outageMs < 20, String(outageMs));
   });
 
-  it('has no time for what only the healing ended', () => {
+  it('has no duration if service resumed only after healing', () => {
     const isServed = (ms: number) => ms < 1000 || ms >= 2010;
     const { outageMs, oldRateMs, heldMs } = lost({ fault: [1000, 2000], isServed });
     assert.deepEqual([outageMs, oldRateMs, heldMs], [null, null, 1000]);
   });
 
-  it('leaves out a fault that hit somebody else', () => {
+  it('excludes a fault that missed the leader', () => {
     const one = only({ fault: [1000, 2000], leader: 'n2', isServed: () => true });
     assert.equal(one?.kind, 'missed');
   });

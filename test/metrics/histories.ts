@@ -1,4 +1,4 @@
-/** Random histories for the properties of the metrics: short, crowded, with every way an attempt can end. */
+/** Short, concurrent random histories with every outcome, for property tests of the metrics. */
 
 import fc from 'fast-check';
 import type { Operation } from '#packages/core/history/operation';
@@ -12,13 +12,15 @@ interface Step {
 
 const step: fc.Arbitrary<Step> = fc.record({
   process: fc.nat(3),
-  // Now and then nobody asks anything for a while.
+  // Occasional idle periods.
   waitNs: fc.oneof({ weight: 6, arbitrary: fc.nat(80_000_000) }, fc.nat(400_000_000)),
   f: fc.constantFrom('read', 'write'),
   end: fc.constantFrom('ok', 'ok', 'ok', 'fail', 'info'),
 });
 
-/** Process p talks to node n(p % 3 + 1). A step of an idle process invokes, of a busy one completes. */
+/**
+ * Process p uses node n(p % 3 + 1). A step invokes if its process is idle, and otherwise completes.
+ */
 function play(steps: readonly Step[]): Operation[] {
   const open = new Map<number, string>();
   let time = 0;

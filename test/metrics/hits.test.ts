@@ -20,13 +20,13 @@ const fault = (given: Partial<FaultWindow>): FaultWindow => ({
 const hit = (given: Partial<FaultWindow>, led = leaderships): string =>
   whomItHit(fault(given), led, 5);
 
-describe('metrics: whom a fault hit', () => {
-  it('tells a minority with the leader from one without', () => {
+describe('metrics: the role that a fault hit', () => {
+  it('distinguishes minorities with and without the leader', () => {
     assert.equal(hit({ strikes: strikes('killed', 'n1', 'n2') }), 'minority with the leader');
     assert.equal(hit({ strikes: strikes('killed', 'n2', 'n3') }), 'minority without the leader');
   });
 
-  it('calls the same by the same name, whatever the schedule said', () => {
+  it('depends on the affected nodes, not on the scheduled target', () => {
     for (const target of ['leader', 'one', 'n1', 'minority-third']) {
       assert.equal(hit({ target, strikes: strikes('paused', 'n1') }), 'leader');
     }
@@ -35,21 +35,21 @@ describe('metrics: whom a fault hit', () => {
     assert.equal(hit({ strikes: strikes('killed', 'n1', 'n2', 'n3', 'n4', 'n5') }), 'all');
   });
 
-  it('names those that a partition cut off, not those that it was aimed at', () => {
+  it('is that of the isolated side of a partition', () => {
     const resolved = ['n1', 'n2', 'n3'];
     const cut = { kind: 'partition', target: 'majority', resolved };
     assert.equal(
       hit({ ...cut, strikes: strikes('cut', 'n4', 'n5') }),
       'minority without the leader cut off',
     );
-    // A bridge leaves everybody with a majority.
+    // In a bridge, every node still reaches a majority.
     assert.equal(
       hit({ kind: 'partition', target: 'leader', resolved: ['n1'], leader: 'n1' }),
       'leader',
     );
   });
 
-  it('tells those that were hit one after the other from those that were hit together', () => {
+  it('distinguishes rolling from simultaneous faults', () => {
     const rolling = ['n2', 'n1', 'n3'].map((node, i) => ({
       kind: 'killed',
       node,
@@ -59,7 +59,7 @@ describe('metrics: whom a fault hit', () => {
     assert.equal(hit({ strikes: rolling }), 'majority with the leader in turn');
   });
 
-  it('leaves the name of the schedule where nobody knows who led', () => {
+  it('falls back to the scheduled target if the leader is unknown', () => {
     assert.equal(hit({ strikes: strikes('killed', 'n1', 'n2') }, []), 'minority');
   });
 });

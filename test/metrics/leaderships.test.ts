@@ -42,7 +42,7 @@ describe('metrics: leaderships', () => {
     assert.deepEqual([found.changes, found.elections], [2, 2]);
   });
 
-  it('tolerates torn, foreign and odd lines', () => {
+  it('tolerate truncated and malformed trace lines', () => {
     const found = figures(
       'n1',
       [
@@ -59,7 +59,7 @@ describe('metrics: leaderships', () => {
     assert.deepEqual(found.leaderships, [{ node: 'n1', term: 0, startMs: 5, endMs: 9 }]);
   });
 
-  it('reads the files of a run folder, with nodes that have none', async () => {
+  it('are read from a run folder in which some nodes have no trace', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-trace-'));
     try {
       mkdirSync(join(folder, 'nodes', 'n1'), { recursive: true });

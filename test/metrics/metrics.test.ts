@@ -58,7 +58,7 @@ describe('metrics: attempts', () => {
     );
   });
 
-  it('leaves out the nemesis and survives completions from nowhere', () => {
+  it('ignores the nemesis and unmatched completions', () => {
     const lines: History = [
       { index: 0, time: 0, type: 'info', process: 'nemesis', f: 'kill' },
       { index: 1, time: 1, type: 'ok', process: 3, f: 'read' },
@@ -102,7 +102,7 @@ describe('metrics: latency', () => {
     assert.throws(() => quantiles(Float64Array.of(1, Number.NaN)), RangeError);
   });
 
-  it('leaves at most the share above it (naive twin: counting)', () => {
+  it('agrees with a brute-force quantile', () => {
     const some = fc.array(fc.double({ min: 0, max: 1e6, noNaN: true }), {
       minLength: 1,
       maxLength: 60,
@@ -149,7 +149,7 @@ describe('metrics: availability', () => {
     });
   });
 
-  it('has an answer for nothing at all, and for no success', () => {
+  it('is zero for an empty history or one without successes', () => {
     const none = { fraction: 0, windowMs: 100, longestOutageMs: 0, lostMs: 0 };
     assert.deepEqual(availability(attemptsOf([]), { faults: [], workloadEndNs: 5 }), none);
     const failing = attemptsOf(history([0, 'invoke', 0], [0, 'fail', 10]));
@@ -161,7 +161,7 @@ describe('metrics: availability', () => {
     });
   });
 
-  it('agrees with looking at every wait (naive twin)', () => {
+  it('agrees with the brute-force oracle', () => {
     fc.assert(
       fc.property(anyHistory, fc.nat(3_000 * ms), (lines, endNs) => {
         const start = measuredSpan(attemptsOf(lines), { faults: [], workloadEndNs: endNs }).fromNs;
@@ -175,7 +175,7 @@ describe('metrics: availability', () => {
 });
 
 describe('metrics: gaps', () => {
-  it('finds the longest gap in any stretch, also over many blocks (naive twin)', () => {
+  it('agrees with brute force on the longest gap in any interval, across blocks', () => {
     const edges = fc
       .uniqueArray(fc.nat(50_000), { maxLength: 4_000, size: 'max' })
       .map((values) => values.sort((a, b) => a - b));
@@ -193,7 +193,7 @@ describe('metrics: gaps', () => {
 });
 
 describe('metrics: faults', () => {
-  it('measures a fault as the picture in docs/metrics.md says', () => {
+  it('matches the diagram in docs/metrics.md', () => {
     const lines = history(
       [0, 'invoke', 90, 'n1'],
       [0, 'ok', 105, 'n1'], // invoked before the fault: only fills the gap
@@ -231,7 +231,7 @@ describe('metrics: faults', () => {
     });
   });
 
-  it('says never, and measures nothing of a fault that was skipped', () => {
+  it('reports null for no recovery, and no downtime for a skipped fault', () => {
     const lines = history([0, 'invoke', 0, 'n1'], [0, 'ok', 1, 'n1'], [0, 'invoke', 2, 'n1']);
     const fault = { kind: 'kill', target: 'n1', resolved: ['n1'], startNs: 2 * ms, endNs: 9 * ms };
     const skipped = { kind: 'skipped', reason: 'nobody leads' } as const;
@@ -253,7 +253,7 @@ describe('metrics: faults', () => {
     );
   });
 
-  it('does not wait for a node that clients ask no more: it is no member', () => {
+  it('excludes from recovery a removed node that gets no more requests', () => {
     const lines = history(
       [0, 'invoke', 0, 'n1'],
       [1, 'invoke', 1, 'n2'],
@@ -269,7 +269,7 @@ describe('metrics: faults', () => {
     assert.equal(removed?.recoveryMs, 15);
   });
 
-  it('waits for every node but those that were given up', () => {
+  it('waits for every node to recover, except permanently lost ones', () => {
     const lines = history(
       [0, 'invoke', 0, 'n1'],
       [1, 'invoke', 1, 'n2'],
@@ -291,7 +291,7 @@ describe('metrics: faults', () => {
     assert.deepEqual([other?.recoveryMs, other?.givenUp], [null, undefined]);
   });
 
-  it('agrees with searching the whole history for each fault (naive twin)', () => {
+  it('agrees with a brute-force scan of the history', () => {
     fc.assert(
       fc.property(anyHistory, anyFault, (lines, fault) => {
         const attempts = [...attemptsOf(lines)];
@@ -348,7 +348,7 @@ describe('metrics: faults', () => {
     assert.deepEqual(found[0]?.parameters, { kind: 'kill' });
   });
 
-  it('a fault that passed over some of its targets has hit the others only: it covers no cell of all of them', () => {
+  it('a fault that skipped some targets counts for coverage only on the nodes it hit', () => {
     const value = { index: 0, target: 'all', resolved: ['n1', 'n2', 'n3'], outcome: installed };
     const figuresOf = (more: object) =>
       faultFigures(
@@ -372,7 +372,7 @@ describe('metrics: faults', () => {
   });
 });
 
-describe('metrics: a condition that was not met', () => {
+describe('metrics: a failed precondition', () => {
   const error = 'precondition: another value was there';
   const lines = Array.from({ length: 10 }, (_, i) => [
     { process: 0, f: 'cas', type: 'invoke' as const, time: i * 100 * ms },
@@ -381,7 +381,7 @@ describe('metrics: a condition that was not met', () => {
     .flat()
     .map((line, index) => ({ ...line, index }));
 
-  it('is an answer: the system was available, and did not fail', () => {
+  it('counts as available', () => {
     const found = measure({ history: lines, faults: [], workloadEndNs: 1000 * ms });
     assert.deepEqual(found.counts, { ok: 0, fail: 10, info: 0 });
     assert.equal(found.refused, 10);
@@ -390,7 +390,7 @@ describe('metrics: a condition that was not met', () => {
     assert.deepEqual([refused, fail], [[10], [0]]);
   });
 
-  it('is none where the error says something else', () => {
+  it('is distinguished from other errors', () => {
     const failed = lines.map((op) => (op.type === 'fail' ? { ...op, error: 'no leader' } : op));
     const found = measure({ history: failed, faults: [], workloadEndNs: 1000 * ms });
     assert.deepEqual([found.refused, found.availability.fraction], [0, 0]);
@@ -410,7 +410,7 @@ describe('metrics: throughput', () => {
     assert.throws(() => throughput(attemptsOf([]), 0), RangeError);
   });
 
-  it('loses nothing', () => {
+  it('counts every completion once', () => {
     fc.assert(
       fc.property(anyHistory, fc.integer({ min: 1, max: 500 }), (lines, binMs) => {
         const bins = throughput(attemptsOf(lines), binMs);
@@ -425,15 +425,15 @@ describe('metrics: throughput', () => {
     );
   });
 
-  it('chooses a bin that a reader can divide by', () => {
+  it('chooses a round bin width', () => {
     assert.equal(niceBinMs(30_000, 300), 100);
     assert.equal(niceBinMs(31_000, 300), 200);
     assert.equal(niceBinMs(7 * 86_400_000, 300), 2_016_000);
   });
 });
 
-describe('metrics: cost and all together', () => {
-  it('adds up processes by their last counters', () => {
+describe('metrics: cost and leadership', () => {
+  it('sums the last counters of each process', () => {
     const sample = (node: string, pid: number, n: number) => ({
       node,
       pid,
@@ -454,7 +454,7 @@ describe('metrics: cost and all together', () => {
     assert.equal(costPerOp([], 4).fsyncsPerOp, null);
   });
 
-  it('ends a killed leader at its kill', () => {
+  it('ends a leadership when the leader is killed', () => {
     const found = measure({
       history: history([0, 'invoke', 0], [0, 'ok', 1000]),
       workloadEndNs: 1000 * ms,
@@ -474,11 +474,11 @@ describe('metrics: cost and all together', () => {
       ],
     });
     assert.deepEqual(found.leaderships, [{ node: 'n1', term: 1, startMs: 100, endMs: 400 }]);
-    // Somebody elected it, and no node told of that.
+    // There was an election, but no trace records it.
     assert.deepEqual(found.leader, { changes: 0, elections: null });
   });
 
-  it('without traces nobody knows who led: that is no figure, and not none', () => {
+  it('reports leader metrics as null, not zero, without traces', () => {
     const found = measure({ history: [], workloadEndNs: ms, faults: [], roleEvents: [] });
     assert.deepEqual(found.leader, { changes: null, elections: null });
   });

@@ -10,55 +10,57 @@ interface Wait {
 }
 
 interface Request extends Wait {
-  readonly isAnswered: boolean;
+  readonly isServed: boolean;
 }
 
 const requestsOf = (history: History): Request[] =>
   history.flatMap((op, i) => {
     if (op.type !== 'invoke' || op.process === 'nemesis') return [];
     const end = history.slice(i + 1).find(({ process }) => process === op.process);
-    return { fromNs: op.time, toNs: end?.time ?? Infinity, isAnswered: end?.type === 'ok' };
+    return { fromNs: op.time, toNs: end?.time ?? Infinity, isServed: end?.type === 'ok' };
   });
 
-/** One that was overtaken counts only until then. */
+/** A request stops counting as pending once a later request succeeds. */
 const untilOvertaken = (requests: readonly Request[]): Request[] =>
   requests.map((one, i) => {
-    const later = requests.slice(i + 1).filter(({ isAnswered }) => isAnswered);
+    const later = requests.slice(i + 1).filter(({ isServed }) => isServed);
     return { ...one, toNs: Math.min(one.toNs, ...later.map(({ toNs }) => toNs)) };
   });
 
-const answersOf = (requests: readonly Request[]): number[] =>
-  requests.filter(({ isAnswered }) => isAnswered).map(({ toNs }) => toNs);
+const responseTimesOf = (requests: readonly Request[]): number[] =>
+  requests.filter(({ isServed }) => isServed).map(({ toNs }) => toNs);
 
 const sorted = (moments: readonly number[]): number[] =>
   [...new Set(moments)].sort((a, b) => a - b);
 
-/** When a request was open, or the next one came soon after one that was refused. */
-function openSpans(requests: readonly Request[], answers: readonly number[]): Wait[] {
+/** Intervals with a pending request, or between a failure and a prompt retry. */
+function openSpans(requests: readonly Request[], responseTimes: readonly number[]): Wait[] {
   const moments = sorted(requests.flatMap(({ fromNs, toNs }) => [fromNs, toNs]));
   return moments.flatMap((fromNs, i) => {
     const toNs = moments[i + 1] ?? Infinity;
     const isOpen = requests.some((one) => one.fromNs <= fromNs && one.toNs >= toNs);
-    const isAskedAgain = !answers.includes(fromNs) && toNs - fromNs <= windowNs;
-    return toNs > fromNs && (isOpen || isAskedAgain) ? [{ fromNs, toNs }] : [];
+    const isRetried = !responseTimes.includes(fromNs) && toNs - fromNs <= windowNs;
+    return toNs > fromNs && (isOpen || isRetried) ? [{ fromNs, toNs }] : [];
   });
 }
 
-/** Between two neighbours of all moments nothing happens: somebody waits all the time, or nobody does. */
+/**
+ * The intervals in which some client waits. The state is constant between consecutive event times.
+ */
 function waitsOf(all: readonly Request[]): Wait[] {
-  const answers = answersOf(all);
+  const responseTimes = responseTimesOf(all);
   const requests = untilOvertaken(all);
-  const open = openSpans(requests, answers);
+  const open = openSpans(requests, responseTimes);
   const waits: Wait[] = [];
-  const moments = sorted([...requests.flatMap((one) => [one.fromNs, one.toNs]), ...answers]);
+  const moments = sorted([...requests.flatMap((one) => [one.fromNs, one.toNs]), ...responseTimes]);
   for (const [i, fromNs] of moments.entries()) {
     const toNs = moments[i + 1] ?? Infinity;
     const before = waits.at(-1);
-    const goesOn = before?.toNs === fromNs && !answers.includes(fromNs);
+    const extendsPrevious = before?.toNs === fromNs && !responseTimes.includes(fromNs);
     if (open.some((span) => span.fromNs <= fromNs && span.toNs >= toNs && toNs > fromNs)) {
-      if (goesOn) waits.pop();
-      waits.push({ fromNs: goesOn ? before.fromNs : fromNs, toNs });
-    } else if (!goesOn && !answers.includes(fromNs) && fromNs < Infinity) {
+      if (extendsPrevious) waits.pop();
+      waits.push({ fromNs: extendsPrevious ? before.fromNs : fromNs, toNs });
+    } else if (!extendsPrevious && !responseTimes.includes(fromNs) && fromNs < Infinity) {
       waits.push({ fromNs, toNs: fromNs });
     }
   }
@@ -68,15 +70,15 @@ function waitsOf(all: readonly Request[]): Wait[] {
 /** The parts of the outages that lie within [fromNs, toNs]. */
 function outagesIn(history: History, fromNs: number, toNs: number): number[] {
   const requests = requestsOf(history);
-  const answers = answersOf(requests);
+  const responseTimes = responseTimesOf(requests);
   const joined: Wait[] = [];
   for (const wait of waitsOf(requests)) {
-    if (wait.toNs - wait.fromNs < windowNs && answers.includes(wait.toNs)) continue;
+    if (wait.toNs - wait.fromNs < windowNs && responseTimes.includes(wait.toNs)) continue;
     const last = joined.at(-1);
     const continues =
       last !== undefined &&
       wait.fromNs - last.toNs <= 1e9 &&
-      !answers.some((ns) => ns >= last.toNs && ns <= wait.fromNs);
+      !responseTimes.some((ns) => ns >= last.toNs && ns <= wait.fromNs);
     if (continues) joined.pop();
     joined.push({ fromNs: continues ? last.fromNs : wait.fromNs, toNs: wait.toNs });
   }
@@ -92,7 +94,7 @@ export const naiveDowntimeMs = (history: History, fromNs: number, toNs: number):
   outagesIn(history, fromNs, toNs).reduce((sum, ns) => sum + ns, 0) / 1e6;
 
 export function naiveAvailability(history: History, fromNs: number, toNs: number): number | null {
-  const isAnswered = answersOf(requestsOf(history)).some((ns) => ns >= fromNs && ns < toNs);
-  if (!isAnswered) return outagesIn(history, fromNs, toNs).length === 0 ? null : 0;
+  const isServed = responseTimesOf(requestsOf(history)).some((ns) => ns >= fromNs && ns < toNs);
+  if (!isServed) return outagesIn(history, fromNs, toNs).length === 0 ? null : 0;
   return 1 - naiveDowntimeMs(history, fromNs, toNs) / ((toNs - fromNs) / 1e6);
 }

@@ -8,8 +8,8 @@ const wins = (first: number, second: number, ties = 0): [number, number][] => [
   ...Array.from({ length: ties }, (): [number, number] => [3, 3]),
 ];
 
-describe('metrics: pairs', () => {
-  it('is the sign test: counts who had less, and how likely chance alone does that', () => {
+describe('metrics: sign test', () => {
+  it('counts wins and ties, and returns the two-sided p-value', () => {
     assert.deepEqual(comparePairs(wins(6, 0)), { first: 6, second: 0, ties: 0, chance: 2 / 64 });
     assert.deepEqual(comparePairs(wins(0, 6, 4)), { first: 0, second: 6, ties: 4, chance: 2 / 64 });
     assert.equal(comparePairs(wins(7, 1)).chance, (2 * 9) / 256);
@@ -17,12 +17,12 @@ describe('metrics: pairs', () => {
     assert.equal(comparePairs([]).chance, 1);
   });
 
-  it('cannot call anything more than noise with fewer pairs than it says', () => {
+  it('needs fewestPairs pairs to reach significance', () => {
     assert.ok(comparePairs(wins(fewestPairs, 0)).chance <= chanceMax);
     assert.ok(comparePairs(wins(fewestPairs - 1, 0)).chance > chanceMax);
   });
 
-  it('is as likely either way round, and more even counts are more likely', () => {
+  it('is symmetric, and the p-value falls as the imbalance grows', () => {
     fc.assert(
       fc.property(fc.nat(40), fc.nat(40), (a, b) => {
         const one = comparePairs(wins(a, b)).chance;
@@ -33,7 +33,7 @@ describe('metrics: pairs', () => {
     );
   });
 
-  it('agrees with counting all the ways that coins can fall', () => {
+  it('agrees with enumerating all coin-flip outcomes', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 10 }), fc.nat(10), (n, k) => {
         const first = Math.min(n, k);

@@ -3,20 +3,20 @@ import fc from 'fast-check';
 import { permutationTest } from '#packages/core/metrics/permutation';
 import { fraction, stream } from '#packages/core/random/random';
 
-/** Every way to give `count` of the places to the first system. */
-function choices(places: number, count: number, from = 0): number[][] {
+/** All subsets of `count` indices: the possible assignments of runs to the first system. */
+function combinations(size: number, count: number, from = 0): number[][] {
   if (count === 0) return [[]];
   const out: number[][] = [];
-  for (let first = from; first <= places - count; first += 1) {
-    for (const rest of choices(places, count - 1, first + 1)) out.push([first, ...rest]);
+  for (let first = from; first <= size - count; first += 1) {
+    for (const rest of combinations(size, count - 1, first + 1)) out.push([first, ...rest]);
   }
   return out;
 }
 
-/** Welch's t, as in a textbook, with the floor of its standard error. */
-function t(figure: readonly number[], own: readonly number[]): number {
-  const first = own.map((place) => figure[place] as number);
-  const second = figure.filter((_, place) => !own.includes(place));
+/** Textbook Welch's t, with a floor on the standard error. */
+function t(metric: readonly number[], own: readonly number[]): number {
+  const first = own.map((index) => metric[index] as number);
+  const second = metric.filter((_, index) => !own.includes(index));
   const mean = (of: readonly number[]) => of.reduce((sum, one) => sum + one, 0) / of.length;
   const error = (of: readonly number[]) =>
     of.reduce((sum, one) => sum + (one - mean(of)) ** 2, 0) / (of.length - 1) / of.length;
@@ -26,8 +26,8 @@ function t(figure: readonly number[], own: readonly number[]): number {
   );
 }
 
-/** Several figures of ten runs, some of them whole numbers, as counts are. */
-const figures = fc.array(
+/** Up to four metrics over eight runs. Small integers produce ties, as counts do. */
+const anyMetrics = fc.array(
   fc.array(fc.oneof(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 1000 })), {
     minLength: 8,
     maxLength: 8,
@@ -36,20 +36,20 @@ const figures = fc.array(
 );
 
 describe('metrics: permutation test', () => {
-  it('finds the same chance as counting every way to name the runs', () => {
+  it('agrees with the p-value from enumerating every relabelling', () => {
     fc.assert(
-      fc.property(figures, (all) => {
+      fc.property(anyMetrics, (all) => {
         const own = [0, 1, 2, 3];
-        const largest = choices(8, 4).map((one) =>
-          Math.max(...all.map((figure) => t(figure, one))),
+        const largest = combinations(8, 4).map((one) =>
+          Math.max(...all.map((metric) => t(metric, one))),
         );
         const { tested } = permutationTest(
-          all.map((figure) => Float64Array.from(figure)),
+          all.map((metric) => Float64Array.from(metric)),
           4,
           0.05,
         );
-        for (const [i, figure] of all.entries()) {
-          const seen = t(figure, own);
+        for (const [i, metric] of all.entries()) {
+          const seen = t(metric, own);
           const share = largest.filter((one) => one >= seen * (1 - 1e-9)).length / largest.length;
           assert.ok(Math.abs((tested[i]?.chance ?? 0) - share) < 1e-9);
         }
@@ -58,7 +58,7 @@ describe('metrics: permutation test', () => {
     );
   });
 
-  it('finds a difference between alike systems no more often than it says, however many figures there are', () => {
+  it('controls the family-wise error rate over 20 metrics', () => {
     const random = stream(7, 'alike');
     const trials = 300;
     let found = 0;
@@ -67,15 +67,15 @@ describe('metrics: permutation test', () => {
         Float64Array.from({ length: 10 }, () => 100 + 50 * fraction(random) ** 3),
       );
       const { tested, critical } = permutationTest(all, 5, 0.05);
-      const isNamed = tested.some(
+      const isSignificant = tested.some(
         ({ difference, standardError }) => Math.abs(difference) > critical * standardError,
       );
-      if (isNamed) found += 1;
+      if (isSignificant) found += 1;
     }
     assert.ok(found / trials < 0.08, `${found} of ${trials}`);
   });
 
-  it('shows nothing with fewer runs than it takes', () => {
+  it('finds nothing significant with too few runs', () => {
     const apart = Float64Array.from([1, 1, 1, 900, 900, 900]);
     assert.equal(permutationTest([apart], 3, 0.05).critical, Infinity);
     const fewestRuns = (level: number) =>

@@ -2,24 +2,26 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { boundRisk, estimateQuantile, fewestFor } from '#packages/core/metrics/quantile-bounds';
 
-/** The same by adding up the chances of every outcome of n throws. */
-function chanceOfAtMost(k: number, n: number, q: number): number {
+/** The binomial CDF, by dynamic programming. */
+function binomialCdf(k: number, n: number, q: number): number {
   if (k < 0) return 0;
-  let chances = [1];
-  for (let thrown = 0; thrown < n; thrown += 1) {
-    chances = [...chances, 0].map((own, i) => own * (1 - q) + (chances[i - 1] ?? 0) * q);
+  let probabilities = [1];
+  for (let trial = 0; trial < n; trial += 1) {
+    probabilities = [...probabilities, 0].map(
+      (own, i) => own * (1 - q) + (probabilities[i - 1] ?? 0) * q,
+    );
   }
-  return chances.slice(0, k + 1).reduce((sum, chance) => sum + chance, 0);
+  return probabilities.slice(0, k + 1).reduce((sum, chance) => sum + chance, 0);
 }
 
-describe('metrics: quantiles with their uncertainty', () => {
-  it('bounds are as narrow as the risk allows', () => {
+describe('metrics: confidence intervals of quantiles', () => {
+  it('are the narrowest that the confidence level allows', () => {
     const size = fc.integer({ min: 1, max: 30 });
     fc.assert(
       fc.property(size, fc.constantFrom(0.1, 0.5, 0.9, 0.99), (n, q) => {
         const ranks = Array.from({ length: n }, (_, i) => i + 1);
         const { from, to } = estimateQuantile(ranks, q);
-        const tooHigh = (rank: number): number => chanceOfAtMost(rank - 1, n, q);
+        const tooHigh = (rank: number): number => binomialCdf(rank - 1, n, q);
         const tooLow = (rank: number): number => 1 - tooHigh(rank);
         const low = ranks.findLast((rank) => tooHigh(rank) <= boundRisk + 1e-12) ?? null;
         const high = ranks.find((rank) => tooLow(rank) <= boundRisk + 1e-12) ?? null;
@@ -28,7 +30,7 @@ describe('metrics: quantiles with their uncertainty', () => {
     );
   });
 
-  it('says how many values a quantile needs', () => {
+  it('need a minimum sample size for an upper bound', () => {
     assert.deepEqual([0.5, 0.9, 0.99].map(fewestFor), [5, 29, 299]);
     for (const q of [0.5, 0.9, 0.99]) {
       const values = Array.from({ length: fewestFor(q) }, (_, i) => i);

@@ -17,14 +17,14 @@ const fault = (
   outcome: { kind: 'installed' },
 });
 
-/** Every 100 ms each node's client asks, and is served unless `dark` says otherwise. */
-function asking(endMs: number, dark: (node: string, ms: number) => boolean): Operation[] {
+/** One request per node every 100 ms, which succeeds unless `isDown` is true. */
+function requestsUntil(endMs: number, isDown: (node: string, ms: number) => boolean): Operation[] {
   const lines: Omit<Operation, 'index'>[] = [];
   for (let ms = 0; ms < endMs; ms += 100) {
     for (const [process, node] of nodes.entries()) {
       const common = { process, f: 'read', node } as const;
       lines.push({ ...common, time: ms * 1e6, type: 'invoke' });
-      lines.push({ ...common, time: (ms + 50) * 1e6, type: dark(node, ms) ? 'fail' : 'ok' });
+      lines.push({ ...common, time: (ms + 50) * 1e6, type: isDown(node, ms) ? 'fail' : 'ok' });
     }
   }
   return lines.toSorted((a, b) => a.time - b.time).map((line, index) => ({ ...line, index }));
@@ -32,33 +32,35 @@ function asking(endMs: number, dark: (node: string, ms: number) => boolean): Ope
 
 const options = { nodes, limitMs: 2000, endNs: 10_000e6, attemptMs: 100 };
 
-describe('progress that may be asked for', () => {
-  it('finds nothing where the cluster goes on, or stands still for less than the limit', () => {
+describe('stall detection', () => {
+  it('accepts steady progress, and stalls below the limit', () => {
     const faults = [fault(1000, 3000, ['n1'])];
     assert.deepEqual(
       standstills(
-        asking(10_000, () => false),
+        requestsUntil(10_000, () => false),
         faults,
         options,
       ),
       [],
     );
-    const short = asking(10_000, (_, ms) => ms >= 3000 && ms < 4800);
+    const short = requestsUntil(10_000, (_, ms) => ms >= 3000 && ms < 4800);
     assert.deepEqual(standstills(short, faults, options), []);
   });
 
-  it('takes a refusal by the system for an answer, and an error for none', () => {
-    const answers = (error: string) =>
-      asking(10_000, () => true).map((line) => (line.type === 'fail' ? { ...line, error } : line));
+  it('counts a failed precondition as progress, but not an error', () => {
+    const failingWith = (error: string) =>
+      requestsUntil(10_000, () => true).map((line) =>
+        line.type === 'fail' ? { ...line, error } : line,
+      );
     assert.deepEqual(
-      standstills(answers('precondition: another value was there'), [], options),
+      standstills(failingWith('precondition: another value was there'), [], options),
       [],
     );
-    assert.equal(standstills(answers('no-leader'), [], options).length, 1);
+    assert.equal(standstills(failingWith('no-leader'), [], options).length, 1);
   });
 
   it('finds a healed cluster that never serves again', () => {
-    const dead = asking(10_000, (_, ms) => ms >= 1000);
+    const dead = requestsUntil(10_000, (_, ms) => ms >= 1000);
     const found = standstills(dead, [fault(1000, 3000, ['n1'])], options);
     assert.deepEqual(
       found.map(({ fromNs, core }) => [fromNs / 1e6, core.length]),
@@ -70,9 +72,9 @@ describe('progress that may be asked for', () => {
     assert.ok((found[0]?.asked ?? 0) > 10);
   });
 
-  it('asks nothing while a node outside hears a part of the majority, or is heard by it', () => {
-    const dead = asking(10_000, (_, ms) => ms >= 1000);
-    // n3 hears two sides that do not hear each other.
+  it('requires no progress under partial or one-way connectivity to the majority', () => {
+    const dead = requestsUntil(10_000, (_, ms) => ms >= 1000);
+    // n3 bridges two sides that cannot reach each other.
     const sides = ['n1', 'n2'].flatMap((a) => ['n4', 'n5'].map((b) => [a, b] as const));
     const cut = sides.flatMap(([a, b]) => [`${a}->${b}`, `${b}->${a}`]);
     const bridge = [fault(1000, 10_000, ['n3'], { cut })];
@@ -88,8 +90,8 @@ describe('progress that may be asked for', () => {
     );
   });
 
-  it('asks nothing while a node has a wrong clock, or links are slow', () => {
-    const dead = asking(10_000, (_, ms) => ms >= 1000);
+  it('requires no progress under clock faults or slow links', () => {
+    const dead = requestsUntil(10_000, (_, ms) => ms >= 1000);
     const found = (kind: string, detail?: object) =>
       standstills(dead, [{ ...fault(1000, 10_000, ['n5'], detail), kind }], options).length;
     assert.equal(found('kill'), 1);
@@ -98,15 +100,15 @@ describe('progress that may be asked for', () => {
     assert.equal(found('slow-link', { links: ['n5->n1'] }), 0);
   });
 
-  it('asks for as many attempts in vain as the caller says', () => {
-    const dead = asking(2000, () => true).filter(({ process }) => process === 0);
+  it('needs fewestAttempts unserved requests', () => {
+    const dead = requestsUntil(2000, () => true).filter(({ process }) => process === 0);
     const found = (fewestAttempts: number) =>
       standstills(dead, [], { ...options, endNs: 2000e6, fewestAttempts });
     assert.equal(found(10).length, 1);
     assert.deepEqual(found(11), []);
   });
 
-  it('does not take for waiting in vain who asked shortly before the end', () => {
+  it('ignores a request invoked shortly before the end', () => {
     const line = (ms: number, type: 'invoke' | 'ok'): Operation => ({
       index: 0,
       time: ms * 1e6,
@@ -127,39 +129,39 @@ describe('progress that may be asked for', () => {
     assert.deepEqual(standstills([line(900, 'invoke'), line(2100, 'ok')], [], slow), []);
   });
 
-  it('does not take a few attempts for all, nor those that were given up before half of the calm was over', () => {
-    const asks = (times: readonly number[]): Operation[] =>
-      asking(10_000, () => true).filter(
+  it('needs enough failed attempts in the second half of the stable period', () => {
+    const attemptsAt = (times: readonly number[]): Operation[] =>
+      requestsUntil(10_000, () => true).filter(
         ({ process, time }) => process === 0 && times.includes(Math.floor(time / 100e6)),
       );
-    const calm = { ...options, endNs: 2000e6 };
-    assert.deepEqual(standstills(asks([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]), [], calm), []);
-    assert.deepEqual(standstills(asks([0, 10, 12, 14, 16]), [], calm), []);
-    assert.equal(standstills(asks([10, 12, 14, 16, 18]), [], calm)[0]?.asked, 5);
+    const stable = { ...options, endNs: 2000e6 };
+    assert.deepEqual(standstills(attemptsAt([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]), [], stable), []);
+    assert.deepEqual(standstills(attemptsAt([0, 10, 12, 14, 16]), [], stable), []);
+    assert.equal(standstills(attemptsAt([10, 12, 14, 16, 18]), [], stable)[0]?.asked, 5);
   });
 
-  it('asks nothing of a minority, nor of clients of nodes outside of the core', () => {
+  it('requires no progress without a quorum, or from nodes outside it', () => {
     const faults = [fault(1000, 9000, ['n1', 'n2', 'n3'])];
     assert.deepEqual(
       standstills(
-        asking(9000, (_, ms) => ms >= 1000),
+        requestsUntil(9000, (_, ms) => ms >= 1000),
         faults,
         options,
       ),
       [],
     );
     const outside = [fault(1000, 9000, ['n1', 'n2'])];
-    const served = asking(9000, (node, ms) => ms >= 1000 && node <= 'n2');
+    const served = requestsUntil(9000, (node, ms) => ms >= 1000 && node <= 'n2');
     assert.deepEqual(standstills(served, outside, options), []);
-    const unserved = asking(9000, (node, ms) => ms >= 1000 && node > 'n2');
+    const unserved = requestsUntil(9000, (node, ms) => ms >= 1000 && node > 'n2');
     assert.equal(standstills(unserved, outside, options).length, 1);
   });
 
-  it('looks at the links that a fault names, not at its targets', () => {
+  it("derives the quorum from a partition's links, not from its targets", () => {
     const others = nodes.slice(1);
     const cut = others.flatMap((node) => [`n1->${node}`, `${node}->n1`]);
     const faults = [fault(1000, 9000, others, { style: 'hold', cut })];
-    const dead = asking(9000, (_, ms) => ms >= 1000);
+    const dead = requestsUntil(9000, (_, ms) => ms >= 1000);
     assert.deepEqual(standstills(dead, faults, options)[0]?.core, others);
     const ring = nodes.flatMap((a, i) => [
       `${a}->${nodes[(i + 2) % 5]}`,
@@ -168,20 +170,20 @@ describe('progress that may be asked for', () => {
     assert.deepEqual(standstills(dead, [fault(1000, 9000, nodes, { cut: ring })], options), []);
   });
 
-  it('takes a fault that was given up on somebody for a disturbance, and one that found nobody for none', () => {
-    const dead = asking(4000, () => true);
-    const calm = { ...options, endNs: 3500e6 };
-    const given = (resolved: readonly string[]): PlayedFault => ({
+  it('lets a skipped fault interrupt a stable period only if it had targets', () => {
+    const dead = requestsUntil(4000, () => true);
+    const stable = { ...options, endNs: 3500e6 };
+    const skippedOn = (resolved: readonly string[]): PlayedFault => ({
       ...fault(1800, 1800, resolved),
       outcome: { kind: 'skipped' },
     });
-    assert.equal(standstills(dead, [given([])], calm).length, 1);
-    assert.deepEqual(standstills(dead, [given(['n1'])], calm), []);
+    assert.equal(standstills(dead, [skippedOn([])], stable).length, 1);
+    assert.deepEqual(standstills(dead, [skippedOn(['n1'])], stable), []);
   });
 
-  it('is more patient with a core where the caller says so', () => {
+  it("scales the limit by the caller's factor for the quorum size", () => {
     const faults = [fault(1000, 9000, ['n1', 'n2'])];
-    const dead = asking(9000, (_, ms) => ms >= 1000);
+    const dead = requestsUntil(9000, (_, ms) => ms >= 1000);
     const found = (factor: number) =>
       standstills(dead, faults, { ...options, patience: (size) => (size === 3 ? factor : 1) });
     assert.equal(found(1).length, 1);
@@ -192,11 +194,11 @@ describe('progress that may be asked for', () => {
     assert.deepEqual(found(4.5), []);
   });
 
-  it('asks nothing while faults keep changing, nor when nobody asks', () => {
+  it('requires no progress while faults keep changing, or without requests', () => {
     const faults = Array.from({ length: 9 }, (_, i) =>
       fault(1000 * i + 500, 1000 * i + 900, ['n1']),
     );
-    const dead = asking(9000, () => true);
+    const dead = requestsUntil(9000, () => true);
     assert.deepEqual(standstills(dead, faults, { ...options, endNs: 9000e6 }), []);
     assert.deepEqual(standstills([], [], options), []);
     assert.equal(standstills(dead, [], { ...options, endNs: 9000e6 }).length, 1);

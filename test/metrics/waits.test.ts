@@ -7,16 +7,16 @@ import { type FaultWindow, faultFigures } from '#packages/core/metrics/faults';
 
 const ms = 1e6;
 
-interface Asked {
+interface TimedRequest {
   readonly atMs: number;
   readonly tookMs: number;
   readonly type?: 'ok' | 'fail' | 'info';
 }
 
-const attemptsAt = (asked: readonly Asked[]) => attemptsOf(historyOf(asked));
+const attemptsAt = (requests: readonly TimedRequest[]) => attemptsOf(historyOf(requests));
 
-const historyOf = (asked: readonly Asked[]): Operation[] =>
-  asked
+const historyOf = (requests: readonly TimedRequest[]): Operation[] =>
+  requests
     .flatMap(({ atMs, tookMs, type = 'ok' }, process) => {
       const call = { process, f: 'read', node: 'n1' };
       return [
@@ -28,7 +28,12 @@ const historyOf = (asked: readonly Asked[]): Operation[] =>
     .map((line, index) => ({ ...line, index }));
 
 /** One every `everyMs`, each taking 3 ms. */
-const asked = (fromMs: number, toMs: number, everyMs: number, type: Asked['type'] = 'ok') =>
+const requests = (
+  fromMs: number,
+  toMs: number,
+  everyMs: number,
+  type: TimedRequest['type'] = 'ok',
+) =>
   Array.from({ length: Math.ceil((toMs - fromMs) / everyMs) }, (_, i) => ({
     atMs: fromMs + i * everyMs,
     tookMs: 3,
@@ -44,10 +49,10 @@ const kill = (startMs: number, endMs: number): FaultWindow => ({
   outcome: { kind: 'installed' },
 });
 
-describe('metrics: time in which nobody asked anything', () => {
-  it('is no outage: two requests a second that are all answered at once are all there is', () => {
-    // One of them is asked in one window and answered in the next.
-    const healthy = [...asked(0, 9500, 500), { atMs: 9699, tookMs: 3 }];
+describe('metrics: idle time', () => {
+  it('is not an outage when sparse requests all succeed', () => {
+    // The last request straddles a window boundary.
+    const healthy = [...requests(0, 9500, 500), { atMs: 9699, tookMs: 3 }];
     assert.deepEqual(
       availability(attemptsAt(healthy), { faults: [], workloadEndNs: 10_000 * ms }),
       {
@@ -79,14 +84,14 @@ describe('metrics: time in which nobody asked anything', () => {
     );
   });
 
-  it('is not lost: only the seconds in which a request waited are', () => {
+  it('is excluded from downtime, which counts only pending requests', () => {
     const attempts = attemptsAt([
-      ...asked(0, 2000, 500),
+      ...requests(0, 2000, 500),
       { atMs: 2000, tookMs: 700, type: 'info' },
       { atMs: 5000, tookMs: 400 },
-      ...asked(6000, 10_000, 500),
+      ...requests(6000, 10_000, 500),
     ]);
-    // 700 ms in vain, and 400 ms until the late answer.
+    // 700 ms until the timeout, and 400 ms until the slow response.
     assert.equal(attempts.outages().downtimeMs({ fromNs: 0, toNs: 10_000 * ms }), 1100);
     assert.equal(
       availability(attempts, { faults: [], workloadEndNs: 10_000 * ms }).longestOutageMs,
@@ -94,13 +99,13 @@ describe('metrics: time in which nobody asked anything', () => {
     );
   });
 
-  it('is not lost either where one client waits for a dead node and all others are served', () => {
+  it('is not downtime when one client waits on a dead node and the others are served', () => {
     const attempts = attemptsAt([
-      ...asked(0, 1000, 300),
+      ...requests(0, 1000, 300),
       { atMs: 1000, tookMs: 3000, type: 'info' },
-      ...asked(1200, 6000, 300),
+      ...requests(1200, 6000, 300),
     ]);
-    // From the question to the next answer.
+    // From the stuck request to the next response.
     assert.equal(attempts.outages().downtimeMs({ fromNs: 0, toNs: 6000 * ms }), 203);
     assert.equal(
       availability(attempts, { faults: [], workloadEndNs: 6000 * ms }).longestOutageMs,
@@ -108,22 +113,22 @@ describe('metrics: time in which nobody asked anything', () => {
     );
   });
 
-  it('says nothing about a fault under which nobody asked', () => {
-    const attempts = attemptsAt([...asked(0, 1000, 100), ...asked(3000, 4000, 100)]);
+  it('leaves downtime unknown for an interval without requests', () => {
+    const attempts = attemptsAt([...requests(0, 1000, 100), ...requests(3000, 4000, 100)]);
     assert.equal(attempts.outages().downtimeMs({ fromNs: 1500 * ms, toNs: 2500 * ms }), null);
   });
 
-  it('is none of a fault that is healed after the workload: clients are silent until then', () => {
-    const attempts = attemptsAt([...asked(0, 2000, 10), ...asked(9000, 9100, 10)]);
+  it('is not downtime between the end of the workload and a late heal', () => {
+    const attempts = attemptsAt([...requests(0, 2000, 10), ...requests(9000, 9100, 10)]);
     const [found] = faultFigures(attempts, [kill(1500, 8000)]);
     assert.deepEqual([found?.unavailableMs, found?.recoveryMs], [0, 1003]);
   });
 
-  it('goes by between two tries: who is refused at once and asks again has waited all along', () => {
+  it('counts as downtime between a fast failure and its retry', () => {
     const attempts = attemptsAt([
-      ...asked(0, 1000, 10),
-      ...asked(1000, 3000, 60, 'fail'),
-      ...asked(3000, 4000, 10),
+      ...requests(0, 1000, 10),
+      ...requests(1000, 3000, 60, 'fail'),
+      ...requests(3000, 4000, 10),
     ]);
     const { fraction, longestOutageMs } = availability(attempts, {
       faults: [],

@@ -1,6 +1,7 @@
 /**
- * What has to hold before a hunt's silence means anything: the same seed is the same run, and a crash at any moment of a small run
- * does no harm. A sample of both here; all of it with DISSENT_SELF_CHECKS=full (`npm run test:self-checks`).
+ * Two checks that a passing hunt relies on: runs are deterministic, and a small run survives a
+ * crash at any point. Both are sampled unless DISSENT_SELF_CHECKS=full (`npm run
+ * test:self-checks`).
  */
 
 import assert from 'node:assert/strict';
@@ -18,7 +19,7 @@ for (const system of ['raft', 'paxos', 'viewstamped', 'disk-paxos', 'pbft'] as c
   describe(`self-checks: ${system}`, function () {
     this.timeout(isFull ? 3_600_000 : 240_000);
 
-    it(`the same seed is the same run, to the last event, for ${seeds} seeds`, async () => {
+    it(`produces identical traces from the same seed, for ${seeds} seeds`, async () => {
       const hashes = new Set<string>();
       for (let seed = 1; seed <= seeds; seed += 1) {
         const first = await runSimulated(drawTest(subject, seed), { hash: true });
@@ -31,7 +32,7 @@ for (const system of ['raft', 'paxos', 'viewstamped', 'disk-paxos', 'pbft'] as c
       assert.equal(hashes.size, seeds, 'other seeds are other runs');
     });
 
-    it(`a crash after every ${step === 1 ? '' : `${step}th `}write, fsync and message does no harm`, async () => {
+    it(`survives a crash after every ${step === 1 ? '' : `${step}th `}write, fsync and message`, async () => {
       const { quiet, points, runs, findings } = await crashEverywhere(smallTest(system), { step });
       assert.deepEqual(quiet, { kind: 'passed' });
       assert.deepEqual(findings, []);

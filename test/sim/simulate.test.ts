@@ -1,4 +1,7 @@
-/** Whole tests in the simulated world: the same every time, valid for sound algorithms, and faults that take effect. */
+/**
+ * End-to-end simulated tests: they are deterministic, correct algorithms pass, and faults take
+ * effect.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -18,7 +21,7 @@ function specOf(request: Partial<TestRequest>, seed = 7): TestSpec {
 const hashed = (spec: TestSpec, options: SimulateOptions = {}): Promise<Simulated> =>
   simulate(spec, { hash: true, ...options });
 
-const rough = {
+const lossy = {
   network: { transport: 'datagram', loss: 0.02, duplicates: 0.05, reordered: 0.05 },
 };
 const nemesis = ['partition', 'kill', 'pause'];
@@ -34,8 +37,8 @@ describe('sim: determinism', () => {
     'disk-paxos',
     'pbft',
   ]) {
-    for (const sim of [undefined, rough]) {
-      it(`${system}, ${sim === undefined ? 'streams' : 'datagrams'}: the same seed is the same run, watched or not, by reference or as JSON`, async () => {
+    for (const sim of [undefined, lossy]) {
+      it(`${system}, ${sim === undefined ? 'streams' : 'datagrams'}: observers and message serialization do not change a seed's trace`, async () => {
         const nodes = system === 'pbft' ? 4 : 3;
         const spec = specOf({ system, nodes, nemesis, ...(sim && { sim }) });
         const first = await hashed(spec);
@@ -62,7 +65,7 @@ describe('sim: runs', () => {
   after(() => rmSync(store, { recursive: true, force: true }));
 
   for (const system of ['raft', 'paxos']) {
-    it(`${system} keeps its promise through partitions, kills and pauses, and its folder says so`, async () => {
+    it(`${system} passes under partitions, kills and pauses, and writes a reproducible run folder`, async () => {
       const spec = specOf({ system, nodes: 5, clients: 5, rate: 100, time: 9, nemesis });
       const { folder, results } = await runTest(spec, { store });
       assert.equal(results.valid, true, results.reasons.join('\n'));
@@ -80,7 +83,7 @@ describe('sim: runs', () => {
     });
   }
 
-  it('a fault that is left out changes nothing before its time', async () => {
+  it('removing a fault does not change the history before it', async () => {
     const schedule = [
       { at: 1_000, for: 500, fault: { kind: 'pause' }, target: 'n1' },
       { at: 3_000, for: 500, fault: { kind: 'pause' }, target: 'n2' },
@@ -93,7 +96,7 @@ describe('sim: runs', () => {
     assert.notEqual(JSON.stringify(both.history), JSON.stringify(first.history));
   });
 
-  it('every event is witnessed in order of time', async () => {
+  it('events are reported in time order', async () => {
     const events: SimEvent[] = [];
     await simulate(specOf({ nemesis: ['kill'] }), { witness: (event) => events.push(event) });
     const kinds = new Set(events.map(({ kind }) => kind));
@@ -105,7 +108,7 @@ describe('sim: runs', () => {
     assert.ok(sent?.kind === 'sent' && sent.term !== undefined);
   });
 
-  it('a node that breaks one of its own rules ends, and that is told', async () => {
+  it('a node that violates an internal invariant exits, and the exit is recorded', async () => {
     const spec = specOf({});
     const run = await simulate(spec, {
       onCluster: (cluster) => {

@@ -20,7 +20,7 @@ const specOf = (sim, valueSize, systemOptions = {}) =>
     1,
   );
 
-/** Of the successful writes, ms. */
+/** The median latency of successful writes, in ms. */
 async function medianLatency(spec) {
   const { history } = await simulate(spec);
   const invoked = new Map();

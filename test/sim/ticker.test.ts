@@ -6,8 +6,8 @@ import { Ticker } from '#src/builtin/sim/ticker';
 import { NodeClock } from '#src/sim/clock';
 import { Deadline, SimTimeline } from '#src/sim/timeline';
 
-/** A replica that has something to do at these readings of its clock, and what is done to the clock meanwhile. */
-interface Story {
+/** A replica's deadlines on its own clock, and the changes made to that clock. */
+interface Scenario {
   readonly dueMs: readonly number[];
   readonly changes: readonly {
     readonly atMs: number;
@@ -18,8 +18,8 @@ interface Story {
 
 const endNs = 2_000e6;
 
-/** When it did what it had to do. `isNaive`: it is told the time at every point of the grid. */
-async function played({ dueMs, changes }: Story, isNaive: boolean): Promise<number[]> {
+/** The times at which the deadlines fired. With `isNaive`, no idle tick is skipped. */
+async function firingTimes({ dueMs, changes }: Scenario, isNaive: boolean): Promise<number[]> {
   const timeline = new SimTimeline(nodeTurns);
   const clock = new NodeClock(0);
   const waiting = dueMs.toSorted((a, b) => a - b);
@@ -49,8 +49,8 @@ async function played({ dueMs, changes }: Story, isNaive: boolean): Promise<numb
 }
 
 describe("a node's timer", () => {
-  it('does everything when a timer that rings all the time would, whatever happens to the clock', async () => {
-    const story = fc.record({
+  it('fires at the same times as a naive periodic timer, under clock jumps and drift', async () => {
+    const scenario = fc.record({
       dueMs: fc.array(fc.double({ min: 0, max: 2500, noNaN: true }), { maxLength: 12 }),
       changes: fc.array(
         fc.record({
@@ -62,21 +62,21 @@ describe("a node's timer", () => {
       ),
     });
     await fc.assert(
-      fc.asyncProperty(story, async (one) => {
-        assert.deepEqual(await played(one, false), await played(one, true));
+      fc.asyncProperty(scenario, async (one) => {
+        assert.deepEqual(await firingTimes(one, false), await firingTimes(one, true));
       }),
       { numRuns: 60 },
     );
   });
 
-  it('rings on the grid of its steps, and not in between', async () => {
-    const done = await played({ dueMs: [0, 1, 500.5], changes: [] }, false);
+  it('fires only on tick boundaries', async () => {
+    const done = await firingTimes({ dueMs: [0, 1, 500.5], changes: [] }, false);
     assert.deepEqual(done, [0, tickMs * 1e6, 510e6]);
   });
 });
 
 describe('a deadline', () => {
-  it('is reached when it was set to last, once, and not when it was cleared', async () => {
+  it('fires once at its latest setting, and never after being cleared', async () => {
     const timeline = new SimTimeline(nodeTurns);
     const reached: number[] = [];
     const deadline = new Deadline(timeline, () => reached.push(timeline.nowNs()));

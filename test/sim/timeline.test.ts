@@ -1,4 +1,4 @@
-/** Virtual time: order, promises, and ends. */
+/** Virtual time: event order, promises and termination. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -6,14 +6,14 @@ import { nodeTurns } from '#src/builtin/sim/node-parts';
 import { EventQueue } from '#src/sim/queue';
 import { SimTimeline } from '#src/sim/timeline';
 
-/** A number: something so much later; null: the next, please. Long enough for the queue to need more room than at first. */
+/** A number pushes an event with that delay, and null pops. Long enough to make the queue grow. */
 const pushesAndPops = fc.array(fc.option(fc.nat({ max: 20 }), { freq: 3 }), {
   maxLength: 500,
   size: 'max',
 });
 
 describe('sim: time', () => {
-  it('the queue gives what comes first, of the same time what was asked for first', () => {
+  it('the queue pops in time order, FIFO among ties', () => {
     fc.assert(
       fc.property(pushesAndPops, (steps) => {
         const queue = new EventQueue();
@@ -37,7 +37,7 @@ describe('sim: time', () => {
     );
   });
 
-  it('everything that promises bring about happens before time goes on', async () => {
+  it('drains microtasks before advancing time', async () => {
     const timeline = new SimTimeline(nodeTurns);
     const seen: string[] = [];
     const never = new AbortController().signal;
@@ -50,8 +50,8 @@ describe('sim: time', () => {
     assert.deepEqual(seen, ['a at 1', 'b at 2', 'c at 2']);
   });
 
-  it('does not wait for promises where a wake-up says that there is nothing to wait for', async () => {
-    for (const [says, goesOnAt] of [
+  it('skips draining microtasks if a callback returns false', async () => {
+    for (const [returned, resumesAt] of [
       [undefined, 1],
       [true, 1],
       [false, 2],
@@ -60,14 +60,14 @@ describe('sim: time', () => {
       const { promise, resolve } = Promise.withResolvers<void>();
       timeline.at(1, () => {
         resolve();
-        return says;
+        return returned;
       });
       timeline.at(2, () => undefined);
-      assert.equal(await timeline.until(promise.then(() => timeline.nowNs())), goesOnAt);
+      assert.equal(await timeline.until(promise.then(() => timeline.nowNs())), resumesAt);
     }
   });
 
-  it('an aborted sleeper wakes at once, and a cancelled wake-up never comes', async () => {
+  it('an aborted sleep resolves immediately, and a cancelled timer never fires', async () => {
     const timeline = new SimTimeline(nodeTurns);
     const abort = new AbortController();
     timeline.at(5e6, () => abort.abort());
@@ -76,7 +76,7 @@ describe('sim: time', () => {
     assert.equal(timeline.nowNs(), 5e6);
   });
 
-  it('tells a flood from what was held for long and comes at once', async () => {
+  it('distinguishes an event flood from a released backlog', async () => {
     const { signal } = new AbortController();
     const ends = async (burst: number): Promise<'flood' | 'calm'> => {
       const timeline = new SimTimeline(nodeTurns);
@@ -91,7 +91,7 @@ describe('sim: time', () => {
     assert.equal(await ends(5000), 'flood');
   });
 
-  it('says when nothing can happen any more, or not in time, and passes on what is thrown', async () => {
+  it('reports deadlock and timeout, and propagates exceptions', async () => {
     const timeline = new SimTimeline(nodeTurns);
     await assert.rejects(
       timeline.until(new Promise(() => undefined)),

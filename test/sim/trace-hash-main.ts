@@ -1,4 +1,4 @@
-/** Prints the trace hash of the test that a seed stands for: `node test/sim/trace-hash-main.ts raft 3`. */
+/** Prints the trace hash of a seed's generated test: `node test/sim/trace-hash-main.ts raft 3`. */
 
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';

@@ -8,7 +8,7 @@ const hashOf = (fill: (hash: TraceHash) => void): string => {
 };
 
 describe('the hash of a run', () => {
-  it('is that of the whole text of its history, which it never holds', () => {
+  it('is the same computed incrementally as over the whole JSON text', () => {
     for (const list of [[], [1], [{ f: 'read', value: 'ü€😀' }, undefined, [null]]]) {
       assert.equal(
         hashOf((hash) => hash.json(list)),

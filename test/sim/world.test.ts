@@ -1,4 +1,4 @@
-/** What faults do to a simulated cluster: each method of its world, seen to take effect, and seen to be undone. */
+/** Each fault method of the simulated `World` takes effect and can be healed. */
 
 import assert from 'node:assert/strict';
 import { Unavailable } from '#nemesis/world/world';
@@ -13,7 +13,7 @@ interface Watched extends Simulated {
   readonly traced: readonly Traced[];
 }
 
-/** A small test of 6 s, with something done at some times, in ms. */
+/** Simulates 6 s, running each action at its time in ms. */
 async function run(
   acts: Readonly<Record<number, Act>>,
   sim: Record<string, unknown> = {},
@@ -58,7 +58,7 @@ const followerOf = async (cluster: SimCluster): Promise<string> => {
 };
 
 describe('sim: processes', () => {
-  it('a killed process keeps what it had written; a loss of power takes what was not synced', async () => {
+  it('a kill keeps unsynced writes, and a power loss drops them', async () => {
     const records: Record<string, number> = {};
     for (const unsynced of ['kept', 'lost'] as const) {
       let node = '';
@@ -82,7 +82,7 @@ describe('sim: processes', () => {
     assert.ok((records['kept'] ?? 0) > (records['lost'] ?? 0), JSON.stringify(records));
   });
 
-  it('a paused leader is replaced, does nothing meanwhile, and goes on afterwards', async () => {
+  it('a paused leader is idle, gets replaced and serves again after resuming', async () => {
     let paused = '';
     const result = await run({
       2000: async (cluster) => {
@@ -100,7 +100,7 @@ describe('sim: processes', () => {
     assert.ok(okOf(result, paused, 4_500, 6_000) > 10);
   });
 
-  it('two owners: a node comes back when the last of them lets go', async () => {
+  it('a node killed by two faults restarts only when both are healed', async () => {
     const result = await run({
       1000: ({ world }) => world.processes.kill('a', 'n2'),
       1200: ({ world }) => world.processes.kill('b', 'n2'),
@@ -114,7 +114,7 @@ describe('sim: processes', () => {
 
 describe('sim: clients', () => {
   for (const style of ['hold', 'drop', 'refuse'] as const) {
-    it(`cut off from a node (${style}) they get nothing done there until it is healed`, async () => {
+    it(`complete no operation on a partitioned node until healed (${style})`, async () => {
       const result = await run({
         2000: ({ world }) => world.clients.cut('c', ['n1'], style),
         4000: ({ world }) => world.clients.heal('c'),
@@ -122,7 +122,8 @@ describe('sim: clients', () => {
       assert.equal(okOf(result, 'n1', 2_050, 4_000), 0);
       assert.ok(okOf(result, 'n2', 2_050, 4_000) > 10);
       assert.ok(okOf(result, 'n1', 4_300, 6_000) > 10);
-      // What cannot have left the client failed; what may have arrived is unknown.
+      // A refused connection is a definite failure; a request that may have arrived is
+      // indeterminate.
       const writes = ended(result, 'n1', 2_050, 4_100).filter(({ f }) => f !== 'read');
       const expected = style === 'refuse' ? 'fail' : 'info';
       assert.ok(writes.some(({ type }) => type === expected));
@@ -131,7 +132,7 @@ describe('sim: clients', () => {
 });
 
 describe('sim: clocks', () => {
-  it('a clock that runs fast makes its node impatient, and is right again when released', async () => {
+  it('a fast clock triggers elections until it is healed', async () => {
     const result = await run({
       1500: async (cluster) => {
         const node = await followerOf(cluster);
@@ -156,7 +157,7 @@ describe('sim: clocks', () => {
 });
 
 describe('sim: disks', () => {
-  it('a node whose disk fails stops at once, which is no finding, and is started when it is healed', async () => {
+  it('a disk error causes an expected exit, and healing restarts the node', async () => {
     for (const code of ['EIO', 'ENOSPC'] as const) {
       const result = await run({
         2000: ({ world }) => world.disks.trouble('d', 'n3', { kind: 'error', code, once: false }),
@@ -171,7 +172,7 @@ describe('sim: disks', () => {
     }
   });
 
-  it('a node that was paused when its disk failed stops when it goes on, and is started though the disk works again', async () => {
+  it('a node paused during a disk error exits on resuming, and restarts although the disk has healed', async () => {
     const result = await run({
       2000: ({ world }) => world.disks.trouble('slow', 'n3', { kind: 'slow', fsyncMs: 100 }),
       2500: async ({ world }) => {
@@ -191,7 +192,7 @@ describe('sim: disks', () => {
     assert.ok(okOf(result, 'n3', 4_000, 6_000) > 10);
   });
 
-  it('a node that stopped for a failing disk and whose log was damaged since is no failure to heal', async () => {
+  it("healing succeeds if a node's log was corrupted after it exited on a disk error", async () => {
     const result = await run({
       1000: ({ world }) =>
         world.disks.trouble('d', 'n1', { kind: 'error', code: 'EIO', once: true }),
@@ -207,7 +208,7 @@ describe('sim: disks', () => {
     );
   });
 
-  it('a damaged log keeps its node down; more than a minority of them is refused', async () => {
+  it('a corrupt log keeps its node down, and corrupting a majority is refused', async () => {
     const result = await run({
       2000: async ({ world }) => {
         await assert.rejects(
@@ -236,8 +237,8 @@ describe('sim: disks', () => {
   });
 });
 
-describe('sim: what a world cannot do', () => {
-  it('is refused with the reason, so that no fault is recorded that had no effect', async () => {
+describe('sim: unsupported faults', () => {
+  it('are refused with a reason instead of being recorded without effect', async () => {
     const links = [{ from: 'n1', to: 'n2' }];
     const refusal = (words: RegExp) => (error: unknown) =>
       error instanceof Unavailable && words.test(error.message);

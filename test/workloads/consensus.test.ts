@@ -9,7 +9,7 @@ const workload = consensus.create(consensus.options.parse({ activeKeys: 2, propo
 });
 
 describe('the consensus workload', () => {
-  it('proposes so often for each key, never the same value twice', () => {
+  it('makes proposalsPerKey proposals per key, with unique values', () => {
     const { invocations } = simulate(limit(60, clients(workload.generator)), { answer: perfect() });
     const perKey = new Map<unknown, number>();
     const values = new Set<unknown>();
@@ -21,14 +21,14 @@ describe('the consensus workload', () => {
     assert.ok([...perKey.values()].every((count) => count === 3));
   });
 
-  it('reports what won, and does not know what became of a proposal without an answer', () => {
+  it('records the decided value, and a timeout as indeterminate', () => {
     const op = { f: 'decide', key: 'd1', value: 5 };
     assert.deepEqual(workload.completion(op, { kind: 'ok', result: 3 }), { type: 'ok', value: 3 });
     assert.equal(workload.completion(op, { kind: 'unknown', error: 'x' }).type, 'info');
     assert.deepEqual(workload.call(op), { f: 'decide', key: 'd1', value: 5 });
   });
 
-  it('asks late for what was decided', () => {
+  it('proposes again in the final phase to learn the decisions', () => {
     const { events } = simulate(limit(60, clients(workload.generator)), { answer: perfect() });
     const history = events.map(({ operation }) => operation);
     const late = workload.finalOperations?.(history) ?? [];

@@ -4,8 +4,8 @@ import { chooseKey, keyDistribution } from '#workloads/key-choice';
 
 const draws = 20_000;
 
-/** How often each of five keys is taken, in thousandths. */
-function shares(name: unknown, keys = 5): number[] {
+/** The frequency of each key, per thousand. */
+function frequencies(name: unknown, keys = 5): number[] {
   const choose = chooseKey(keyDistribution.parse(name));
   const random = stream(7, 'keys');
   const counts = Array.from({ length: keys }, () => 0);
@@ -22,20 +22,21 @@ const near = (found: readonly number[], expected: readonly number[]): void => {
   }
 };
 
-describe('the choice of keys', () => {
-  it('uniform takes all alike', () => near(shares('uniform'), [200, 200, 200, 200, 200]));
+describe('key distributions', () => {
+  it('uniform picks all keys equally often', () =>
+    near(frequencies('uniform'), [200, 200, 200, 200, 200]));
 
-  it('zipf takes the i-th key 1/i as often as the first', () =>
-    near(shares('zipf'), [438, 219, 146, 109, 88]));
+  it('zipf picks the i-th key 1/i as often as the first', () =>
+    near(frequencies('zipf'), [438, 219, 146, 109, 88]));
 
-  it('hot takes the first key nine times out of ten', () =>
-    near(shares('hot'), [900, 25, 25, 25, 25]));
+  it('hot picks the first key 90% of the time', () =>
+    near(frequencies('hot'), [900, 25, 25, 25, 25]));
 
-  it('one key is taken always, whatever the distribution', () => {
-    for (const name of keyDistribution.options) assert.deepEqual(shares(name, 1), [1000]);
+  it('a single key is always picked', () => {
+    for (const name of keyDistribution.options) assert.deepEqual(frequencies(name, 1), [1000]);
   });
 
-  it('there must be a key, and a distribution that is known', () => {
+  it('zero keys and unknown distributions are rejected', () => {
     assert.throws(() => chooseKey('zipf')(stream(1, 'x'), 0), /one of 0 keys/);
     assert.equal(keyDistribution.safeParse('normal').success, false);
   });

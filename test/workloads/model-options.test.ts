@@ -3,7 +3,7 @@ import type { ModelOption } from '#checkers/kind';
 import { checkModels } from '#src/check/models';
 import { workloads } from '#workloads/index';
 
-/** The model of each workload that judges objects. */
+/** The checker model of each workload. */
 const models = {
   register: 'cas-register',
   'multi-register': 'multi-register',
@@ -21,8 +21,9 @@ const models = {
   bank: 'bank',
 };
 
-/** Accounts begin with `initial`, which is a number for all of them. */
-const isOfItsOwn = (name: string, option: string): boolean => name === 'bank' && option === 'init';
+/** The bank workload replaces `init` with `initial`, one balance for all accounts. */
+const isOverridden = (name: string, option: string): boolean =>
+  name === 'bank' && option === 'init';
 
 const values: readonly unknown[] = [null, true, false, 3, 1.5, 'x', [1], {}, { t0: [[0, 'a']] }];
 
@@ -30,12 +31,12 @@ const settings = { concurrency: 2, nodes: ['n1'] };
 
 describe('the options of a model', () => {
   for (const [name, model] of Object.entries(models)) {
-    it(`${name} has those of ${model}, and refuses what they refuse`, () => {
+    it(`${name} accepts and rejects the same values as ${model}`, () => {
       const workload = workloads.get(name);
       const table: Readonly<Record<string, ModelOption>> = checkModels.get(model)?.options ?? {};
       assert.ok(workload !== undefined && Object.keys(table).length > 0);
       for (const [option, { accepts }] of Object.entries(table)) {
-        if (isOfItsOwn(name, option)) continue;
+        if (isOverridden(name, option)) continue;
         for (const value of values) {
           const chosen = workload.options.safeParse({ [option]: value });
           assert.equal(chosen.success, accepts(value), `${option} ${JSON.stringify(value)}`);

@@ -1,4 +1,4 @@
-/** Every shipped workload accepts a correct native client, and its checkers see a wrong one. */
+/** Every shipped workload passes a correct native client and fails a broken one. */
 
 import assert from 'node:assert/strict';
 import { checkNativeClient, nativeWorkloadNamed } from '#src/run/doctor/native-check';
@@ -78,13 +78,14 @@ describe('native workloads', () => {
     it(`${name} passes a correct client, and fails one that forgets its data`, async () => {
       const workload = named(name);
       assert.equal(await check(workload, memoryClient(workload)), undefined);
-      // A read of nothing is no fork, and only a long quiet period shows a lost message: see ack-queue.test.ts.
+      // An empty read is not a long fork, and a lost message shows only after a long quiet period
+      // (see ack-queue.test.ts).
       if (name === 'long-fork' || name === 'ack-queue') return;
       assert.ok(await check(workload, (op) => memoryClient(workload)(op)));
     });
   }
 
-  it('have markers that show a write, and only then', () => {
+  it('have markers that are visible only after their write', () => {
     const marked = [...shippedWorkloads.keys()].map(named).filter(({ marker }) => marker);
     assert.ok(marked.length > 8);
     for (const workload of marked) {

@@ -13,10 +13,10 @@ function workload(name: string, options: unknown = {}): Workload {
   return kind.create(kind.options.parse(options), settings);
 }
 
-/** All operations of a run on a perfect store, the final ones included. */
-function performed(subject: Workload, operations: number): History {
+/** The history of a run on a correct store, including final operations. */
+function runWorkload(subject: Workload, operations: number): History {
   const kv = createKv();
-  const ask = (op: Invocation) => {
+  const execute = (op: Invocation) => {
     const call = subject.call(op);
     const isQuery = call.f === 'read' || call.f === 'read-many';
     const answer = isQuery ? kv.query(call) : kv.apply(call);
@@ -24,7 +24,7 @@ function performed(subject: Workload, operations: number): History {
     return subject.completion(op, { kind: 'ok', result: answer.kind === 'ok' && answer.result });
   };
   const run = simulate(limit(operations, clients(subject.generator)), {
-    answer: (op) => ({ completion: ask(op), afterNs: 1e6 }),
+    answer: (op) => ({ completion: execute(op), afterNs: 1e6 }),
   });
   const history: Operation[] = run.events.map(({ operation }, index) => ({ ...operation, index }));
   const final = [subject.probe, ...(subject.finalOperations?.(history) ?? [])];
@@ -32,7 +32,7 @@ function performed(subject: Workload, operations: number): History {
     const time = history.at(-1)?.time ?? 0;
     const at = { time, process: 1000 } as const;
     history.push({ index: history.length, type: 'invoke', ...at, ...op });
-    history.push({ index: history.length, ...at, ...op, ...ask(op) });
+    history.push({ index: history.length, ...at, ...op, ...execute(op) });
   }
   return history;
 }
@@ -46,7 +46,7 @@ const fsOf = (history: History): Record<string, number> => {
 const names = ['set', 'set-full', 'counter', 'queue', 'total-queue', 'lock', 'unique-ids'];
 
 describe('workloads on objects', () => {
-  it('ask for two objects where a history has the key 0 and the key "0"', () => {
+  it('treat the keys 0 and "0" as different objects', () => {
     for (const name of [
       'register',
       'causal',
@@ -66,9 +66,9 @@ describe('workloads on objects', () => {
   });
 
   for (const name of names) {
-    it(`${name}: every kind of operation succeeds, and a perfect store is found valid`, async () => {
+    it(`${name}: every operation type succeeds, and a correct store passes`, async () => {
       const subject = workload(name);
-      const history = performed(subject, 1200);
+      const history = runWorkload(subject, 1200);
       const counts = fsOf(history);
       for (const [f, count] of Object.entries(counts)) assert.ok(count > 0, `${f}: ${count}`);
       for (const checker of subject.checkers) {
@@ -79,9 +79,9 @@ describe('workloads on objects', () => {
       assert.match(subject.claim, /^[A-Z].*\.$/);
     });
 
-    it(`${name}: what is not an answer is taken neither for a success nor for a refusal`, () => {
+    it(`${name}: a malformed response is treated like a timeout`, () => {
       const subject = workload(name);
-      for (const { type, ...op } of performed(subject, 100)) {
+      for (const { type, ...op } of runWorkload(subject, 100)) {
         if (type !== 'invoke') continue;
         const outcome = subject.completion(op, { kind: 'ok', result: { odd: true } });
         const unknown = subject.completion(op, { kind: 'unknown', error: 'x' });
@@ -94,8 +94,8 @@ describe('workloads on objects', () => {
     });
   }
 
-  it('keys are replaced when they are worn, and only a few are in use at a time', () => {
-    const history = performed(workload('counter', { activeKeys: 2, operationsPerKey: 10 }), 400);
+  it('keys are retired after operationsPerKey, and few are active at once', () => {
+    const history = runWorkload(workload('counter', { activeKeys: 2, operationsPerKey: 10 }), 400);
     const invoked = history.filter(({ type, process }) => type === 'invoke' && process !== 1000);
     const perKey = new Map<unknown, number>();
     for (const { key } of invoked) perKey.set(key, (perKey.get(key) ?? 0) + 1);
@@ -106,14 +106,14 @@ describe('workloads on objects', () => {
     }
   });
 
-  it('a hot key is asked most', () => {
+  it('a hot key gets most requests', () => {
     const options = { activeKeys: 3, operationsPerKey: 100_000, keys: 'hot' };
-    const history = performed(workload('set', options), 500);
+    const history = runWorkload(workload('set', options), 500);
     const hot = history.filter(({ type, key }) => type === 'invoke' && key === 's0').length;
     assert.ok(hot > 400 && hot < 500, `${hot}`);
   });
 
-  it('a lock whose state nobody can know is left alone', () => {
+  it('a lock is retired after an indeterminate operation', () => {
     let asked = 0;
     const subject = workload('lock', { activeKeys: 1 });
     const run = simulate(limit(30, clients(subject.generator)), {
@@ -127,10 +127,10 @@ describe('workloads on objects', () => {
     assert.ok(keys.size >= 8, `${keys.size}`);
   });
 
-  it('the thread that holds a lock gives it back next', () => {
-    const history = performed(workload('lock'), 600);
+  it('the thread that holds a lock releases it next', () => {
+    const history = runWorkload(workload('lock'), 600);
     const held = new Map<unknown, readonly [key: unknown, token: unknown]>();
-    let [granted, givenBack] = [0, 0];
+    let [granted, released] = [0, 0];
     for (const { type, f, process, key, value } of history) {
       if (process === 1000) continue;
       if (type === 'ok' && f === 'acquire') {
@@ -139,26 +139,26 @@ describe('workloads on objects', () => {
       }
       const mine = type === 'invoke' ? held.get(process) : undefined;
       if (mine === undefined) continue;
-      // A worn lock is left as it is.
+      // A retired lock is not released.
       if (key === mine[0]) {
         assert.deepEqual([f, value], ['release', mine[1]]);
-        givenBack += 1;
+        released += 1;
       }
       held.delete(process);
     }
-    assert.ok(granted > 50 && givenBack > granted * 0.8, `${granted} ${givenBack}`);
+    assert.ok(granted > 50 && released > granted * 0.8, `${granted} ${released}`);
   });
 
-  it('now and then somebody shows a token that was given back before, and is refused', () => {
-    const history = performed(workload('lock'), 600);
+  it('some releases use a stale token and are refused', () => {
+    const history = runWorkload(workload('lock'), 600);
     const answers = history.filter(({ type, f }) => type === 'ok' && f === 'release');
     const refused = answers.filter(({ value }) => value === false).length;
     assert.ok(refused > 20, `${refused} of ${answers.length}`);
   });
 
-  it('several values are taken at once, and a queue that gives less than asked is empty', async () => {
+  it('total-queue dequeues in batches, and detects a value dropped from a batch', async () => {
     const subject = workload('total-queue');
-    const history = performed(subject, 1200);
+    const history = runWorkload(subject, 1200);
     const lists = history.filter(({ type, f }) => type === 'ok' && f === 'take');
     assert.ok(lists.some(({ value }) => Array.isArray(value) && value.length === 3));
     const checker = subject.checkers.find(({ name }) => name === 'total-queue');
@@ -171,10 +171,10 @@ describe('workloads on objects', () => {
     assert.equal(found?.valid, false, 'a take that gives one less than it takes');
   });
 
-  it('bank: some transfers look first whether there is enough, others look last', () => {
+  it('bank: transfers check the balance either before or after the updates', () => {
     const subject = workload('bank', { initial: 3 });
     const names = new Set<string>();
-    for (const { type, f, value } of performed(subject, 300)) {
+    for (const { type, f, value } of runWorkload(subject, 300)) {
       if (type !== 'invoke' || f !== 'transfer') continue;
       const call = subject.call({ f, value });
       if (call.f === 'txn') names.add(call.steps.map(([step]) => step).join(' '));

@@ -1,4 +1,7 @@
-/** Data that is long, empty or not ASCII: it reaches the system, comes back as what the checkers know, and shows what plain numbers hide. */
+/**
+ * Long, empty and non-ASCII values are encoded for the system and decoded for the checkers. They
+ * expose bugs that integers do not.
+ */
 
 import assert from 'node:assert/strict';
 import type { Call } from '#packages/core/client/connection';
@@ -11,24 +14,24 @@ import { workloads } from '#workloads/index';
 import { withOddValues } from '#workloads/odd-values';
 import type { Workload } from '#workloads/workload';
 
-function oddly(name: string): Workload {
+function oddWorkload(name: string): Workload {
   const kind = workloads.get(name);
   assert.ok(kind);
   return withOddValues(kind.create(kind.options.parse({}), { concurrency: 2, nodes: ['n1'] }));
 }
 
-/** Writes these values and reads them again, through a store whose text is changed on its way. */
+/** Writes and reads back the values, passing each serialized request through `transport`. */
 function readBack(values: readonly unknown[], transport: (text: string) => string): unknown[] {
-  const workload = oddly('register');
+  const workload = oddWorkload('register');
   const store = createKv();
-  const ask = (call: Call): ClientResponse => {
+  const execute = (call: Call): ClientResponse => {
     const sent = JSON.parse(transport(JSON.stringify(call)));
     return call.f === 'read' ? store.query(sent) : store.apply(sent);
   };
   return values.map((value) => {
-    ask(workload.call({ f: 'write', key: 'k', value }));
+    execute(workload.call({ f: 'write', key: 'k', value }));
     const read = { f: 'read', key: 'k', value: null };
-    const answer = ask(workload.call(read));
+    const answer = execute(workload.call(read));
     assert.equal(answer.kind, 'ok');
     const completion = workload.completion(read, { kind: 'ok', result: answer.result });
     return 'value' in completion ? completion.value : undefined;
@@ -38,7 +41,7 @@ function readBack(values: readonly unknown[], transport: (text: string) => strin
 const numbers = Array.from({ length: 60 }, (_, n) => n);
 
 describe('odd values', () => {
-  it('come back as what was meant', () => {
+  it('round-trip', () => {
     const all = [...numbers, null, 'text', '', true, 1.5];
     assert.deepEqual(
       readBack(all, (text) => text),
@@ -46,16 +49,16 @@ describe('odd values', () => {
     );
   });
 
-  it('leave objects equal whose fields come in another order', () => {
-    const [workload, store] = [oddly('register'), createKv()];
-    const ask = (op: Invocation) => store.apply(JSON.parse(JSON.stringify(workload.call(op))));
-    ask({ f: 'write', key: 'k', value: { n: 1, of: [1, 2] } });
-    const answer = ask({ f: 'cas', key: 'k', value: [{ of: [1, 2], n: 1 }, 2] });
+  it('preserve object equality regardless of field order', () => {
+    const [workload, store] = [oddWorkload('register'), createKv()];
+    const execute = (op: Invocation) => store.apply(JSON.parse(JSON.stringify(workload.call(op))));
+    execute({ f: 'write', key: 'k', value: { n: 1, of: [1, 2] } });
+    const answer = execute({ f: 'cas', key: 'k', value: [{ of: [1, 2], n: 1 }, 2] });
     assert.deepEqual(answer, { kind: 'ok', result: true });
   });
 
-  it('are of all kinds', () => {
-    const workload = oddly('register');
+  it('include Unicode, control characters, long strings and unusual keys', () => {
+    const workload = oddWorkload('register');
     const sent = numbers.map((value) =>
       JSON.stringify(workload.call({ f: 'write', key: `k${value}`, value })),
     );
@@ -67,13 +70,13 @@ describe('odd values', () => {
     }
   });
 
-  it('show a system that keeps only Latin letters, which numbers do not', () => {
+  it('expose a system that supports only Latin-1', () => {
     const latin = (text: string): string => text.replaceAll(/[^\x20-\xff]/g, '?');
     assert.notDeepEqual(readBack(numbers, latin), numbers);
   });
 
   for (const workload of ['register', 'list-append', 'bank', 'set', 'lock', 'store']) {
-    it(`${workload} is judged as ever`, async () => {
+    it(`${workload} still passes on Raft`, async () => {
       const request = {
         system: 'raft',
         workload,

@@ -27,7 +27,7 @@ const operations = (count: number, options: object, answer: Answer, seed = 1) =>
 };
 
 describe('the register workload', () => {
-  it('never writes the same value to a key twice, so that what is read names its writer', () => {
+  it('writes unique values per key, so that each read identifies its write', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 1000 }), (seed) => {
         const written = operations(500, { operationsPerKey: 60 }, imperfect(), seed).flatMap(
@@ -43,7 +43,7 @@ describe('the register workload', () => {
     );
   });
 
-  it('uses so many keys at a time, each for so many operations', () => {
+  it('respects activeKeys and operationsPerKey', () => {
     const perKey = new Map<unknown, number>();
     for (const { key } of operations(2000, { activeKeys: 4, operationsPerKey: 50 }, perfect())) {
       perKey.set(key, (perKey.get(key) ?? 0) + 1);
@@ -54,17 +54,17 @@ describe('the register workload', () => {
     assert.ok(unfinished.length <= 4);
   });
 
-  it('asks a compare-and-set for the newest value that was seen', () => {
+  it('uses recently seen values as the expected value of a cas', () => {
     const seenByKey = new Map<unknown, Set<unknown>>();
-    let fair = 0;
+    let plausible = 0;
     for (const { key, f, value } of operations(1000, { activeKeys: 2 }, perfect())) {
       const seen = seenByKey.get(key) ?? new Set();
-      if (f === 'cas' && seen.has((value as unknown[])[0])) fair += 1;
+      if (f === 'cas' && seen.has((value as unknown[])[0])) plausible += 1;
       if (f === 'write') seen.add(value);
       if (f === 'cas') seen.add((value as unknown[])[1]);
       seenByKey.set(key, seen);
     }
-    assert.ok(fair > 50, `${fair} compare-and-sets had a chance`);
+    assert.ok(plausible > 50, `${plausible} compare-and-sets had a chance`);
   });
 
   it('mixes reads, writes and compare-and-sets', () => {
@@ -75,7 +75,7 @@ describe('the register workload', () => {
     assert.ok((count.get('cas') ?? 0) > 300);
   });
 
-  it('lets a client that is alone do everything, and leaves reads out when asked to', () => {
+  it('gives a single client all operation types, and omits reads with readShare 0', () => {
     const alone = register.create(register.options.parse({}), { ...settings, concurrency: 1 });
     const source = limit(200, clients(alone.generator));
     const { invocations } = simulate(source, { concurrency: 1 });
@@ -88,7 +88,7 @@ describe('the register workload', () => {
   const write: Invocation = { f: 'write', key: 'k0', value: 3 };
   const cas: Invocation = { f: 'cas', key: 'k0', value: [1, 2] };
 
-  it('says what an answer means', () => {
+  it('maps client outcomes to ok, fail and info', () => {
     const { completion } = asFunctions();
     const unknown = { kind: 'unknown', error: 'timeout' } as const;
     assert.deepEqual(completion(read, { kind: 'ok', result: 5 }), { type: 'ok', value: 5 });
@@ -99,12 +99,12 @@ describe('the register workload', () => {
     assert.equal(completion(write, { kind: 'fail', error: 'no-leader' }).type, 'fail');
     assert.equal(completion(cas, { kind: 'ok', result: true }).type, 'ok');
     assert.equal(completion(cas, { kind: 'ok', result: false }).type, 'fail');
-    // An answer that says nothing is no evidence, in either direction.
+    // A response without a result is treated like a timeout.
     assert.equal(completion(read, { kind: 'ok', result: undefined }).type, 'fail');
     assert.equal(completion(cas, { kind: 'ok', result: undefined }).type, 'info');
   });
 
-  it('speaks the vocabulary of connections', () => {
+  it('translates operations into client calls', () => {
     const { call } = asFunctions();
     assert.deepEqual(call(read), { f: 'read', key: 'k0' });
     assert.deepEqual(call(write), { f: 'write', key: 'k0', value: 3 });
@@ -112,7 +112,7 @@ describe('the register workload', () => {
     assert.throws(() => call({ f: 'append', key: 'k0' }), /append/);
   });
 
-  it('reads at the end what was in use at the end', () => {
+  it('reads the last active keys in the final phase', () => {
     const history = operations(400, { activeKeys: 3, operationsPerKey: 30 }, perfect());
     const last = new Set(history.slice(-200).map(({ key }) => key));
     const final = workload({ activeKeys: 3 }).finalOperations?.(history) ?? [];

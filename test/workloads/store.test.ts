@@ -11,10 +11,10 @@ import { storeWorkload } from '#workloads/store';
 const options = storeWorkload.options.parse({});
 const subject = storeWorkload.create(options, { concurrency: 4, nodes: ['n1'] });
 
-/** All operations of a run on a perfect store. */
-function performed(operations: number): History {
+/** The history of a run on a correct store. */
+function runWorkload(operations: number): History {
   const kv = createKv();
-  const ask = (op: Invocation) => {
+  const execute = (op: Invocation) => {
     const call = subject.call(op);
     const isQuery = call.f === 'read' || call.f === 'read-many';
     const answer = isQuery ? kv.query(call) : kv.apply(call);
@@ -23,23 +23,23 @@ function performed(operations: number): History {
       : subject.completion(op, { kind: 'fail', error: `${answer.code}: ${answer.detail}` });
   };
   const run = simulate(limit(operations, clients(subject.generator)), {
-    answer: (op) => ({ completion: ask(op), afterNs: 1e6 }),
+    answer: (op) => ({ completion: execute(op), afterNs: 1e6 }),
   });
   return run.events.map(({ operation }, index) => ({ ...operation, index }));
 }
 
-const judge = async (history: History) => {
+const verdictOf = async (history: History) => {
   const checker = linearizable({ model: 'store' });
   const { valid, reason } = await checker.check({ history, timeLimitMs: 20_000 });
   return valid === 'unknown' ? reason : valid;
 };
 
-const all = performed(3000);
+const all = runWorkload(3000);
 
-const answers = (f: string, history: History = all): Operation[] =>
+const completionsOf = (f: string, history: History = all): Operation[] =>
   history.filter(({ type, value }) => type === 'ok' && (value as StoreCommand).f === f);
 
-const answerOf = ({ value }: Operation): unknown => (value as StoreCommand)['answer'];
+const responseOf = ({ value }: Operation): unknown => (value as StoreCommand)['answer'];
 
 describe('the store workload', () => {
   it('records an oversized request as failed, because the store has not seen it', () => {
@@ -48,26 +48,26 @@ describe('the store workload', () => {
     assert.equal(subject.completion(op, { kind: 'fail', error }).type, 'fail');
   });
 
-  it('agrees with our store on the answer to every command, also to those that say no', async () => {
-    assert.equal(await judge(all), true);
-    const asked = ['read', 'read-many', 'write', 'cas', 'append', 'add', 'insert', 'remove'];
-    for (const f of [...asked, 'dequeue', 'acquire', 'release', 'decide', 'txn']) {
-      assert.ok(answers(f).length > 20, `${f}: ${answers(f).length}`);
+  it('agrees with the built-in store on every command, including rejected ones', async () => {
+    assert.equal(await verdictOf(all), true);
+    const commands = ['read', 'read-many', 'write', 'cas', 'append', 'add', 'insert', 'remove'];
+    for (const f of [...commands, 'dequeue', 'acquire', 'release', 'decide', 'txn']) {
+      assert.ok(completionsOf(f).length > 20, `${f}: ${completionsOf(f).length}`);
     }
-    const told = (f: string): Set<string> =>
-      new Set(answers(f).map((op) => JSON.stringify(answerOf(op))));
+    const responsesTo = (f: string): Set<string> =>
+      new Set(completionsOf(f).map((op) => JSON.stringify(responseOf(op))));
     const no = '{"refused":true}';
     for (const f of ['cas', 'insert', 'remove', 'release']) {
-      assert.ok(told(f).has('true') && told(f).has('false'), f);
+      assert.ok(responsesTo(f).has('true') && responsesTo(f).has('false'), f);
     }
-    assert.ok(told('acquire').has('null') && told('acquire').has('2'), 'acquire');
-    assert.ok(told('txn').has('null') && told('txn').has(no), 'txn');
-    assert.ok(told('append').has(no) && told('add').has(no), 'append, add');
+    assert.ok(responsesTo('acquire').has('null') && responsesTo('acquire').has('2'), 'acquire');
+    assert.ok(responsesTo('txn').has('null') && responsesTo('txn').has(no), 'txn');
+    assert.ok(responsesTo('append').has(no) && responsesTo('add').has(no), 'append, add');
   });
 
-  /** One command after another on one lock; without an answer it is indeterminate. */
+  /** Checks sequential commands on one lock. A row without a response is indeterminate. */
   const onLock = (...rows: readonly (readonly [string, unknown?, unknown?])[]) =>
-    judge(
+    verdictOf(
       rows
         .flatMap(([f, answer, token], process) => {
           const value = { f, name: 'lock', token };
@@ -117,22 +117,22 @@ describe('the store workload', () => {
     assert.equal(await perform(client, { f: 'acquire', key: 'other' }), 41);
   });
 
-  it('leaves histories that can be read again', () => {
+  it('records well-formed histories', () => {
     assert.doesNotThrow(() => validateHistory(all));
   });
 
-  it('finds every answer that is not the right one', async () => {
+  it('detects a wrong response to any command', async () => {
     for (const f of new Set(all.map(({ value }) => (value as StoreCommand).f))) {
-      const [, , , wrong] = answers(f);
+      const [, , , wrong] = completionsOf(f);
       assert.ok(wrong, f);
       const history = all.map((op) =>
         op === wrong ? { ...op, value: { ...(op.value as StoreCommand), answer: 'else' } } : op,
       );
-      assert.equal(await judge(history), false, f);
+      assert.equal(await verdictOf(history), false, f);
     }
   });
 
-  it('an unknown outcome may have happened or not, and of two stores none minds the other', async () => {
+  it('allows either outcome of an indeterminate command, and checks stores independently', async () => {
     const lines = (...rows: readonly (readonly [Operation['type'], string, unknown])[]): History =>
       rows.map(([type, key, value], index) => ({
         index,
@@ -153,19 +153,19 @@ describe('the store workload', () => {
     const unknown = [{ ...lines(['invoke', 'o1', add])[0], process: 9 } as Operation];
     const then = (answer: unknown, key = 'o1') =>
       [...unknown, ...lines(...seen(key, answer))].map((op, index) => ({ ...op, index }));
-    assert.equal(await judge(then(2)), true);
-    assert.equal(await judge(then(null)), true);
-    assert.equal(await judge(then(4)), false);
-    assert.equal(await judge(then(2, 'o2')), false);
+    assert.equal(await verdictOf(then(2)), true);
+    assert.equal(await verdictOf(then(null)), true);
+    assert.equal(await verdictOf(then(4)), false);
+    assert.equal(await verdictOf(then(2, 'o2')), false);
   });
 
-  it('of an answer that is no use it is known that it came, and of a history of another kind nothing', async () => {
+  it("records timeouts as info and errors as fail, and rejects other workloads' histories", async () => {
     const op: Invocation = { f: 'add', key: 'o1', value: { f: 'add', name: 'number', delta: 1 } };
     assert.equal(subject.completion(op, { kind: 'unknown', error: 'late' }).type, 'info');
     assert.equal(subject.completion(op, { kind: 'fail', error: 'overloaded' }).type, 'fail');
     const alien = [
       { index: 0, time: 0, type: 'invoke', process: 1, f: 'write', value: 3 } as const,
     ];
-    await assert.rejects(judge(alien), /operation 0: write 3 is not a store command/);
+    await assert.rejects(verdictOf(alien), /operation 0: write 3 is not a store command/);
   });
 });

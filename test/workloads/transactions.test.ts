@@ -20,7 +20,7 @@ for (const [kind, write] of [
   };
 
   describe(`the ${kind.name} workload`, () => {
-    it('writes each value to a key once, so often to each key', () => {
+    it('writes unique values, writesPerKey to each key', () => {
       const run = simulate(limit(200, clients(workload.generator)), { answer: perfect() });
       const written = new Map<unknown, unknown[]>();
       for (const { operation } of run.invocations) {
@@ -29,12 +29,12 @@ for (const [kind, write] of [
         }
       }
       assert.ok(written.size > 20);
-      const worn = [...written.values()].filter((values) => values.length === 3);
-      assert.ok(worn.length >= written.size - 2);
-      assert.ok(worn.every((values) => values.join() === '1,2,3'));
+      const retired = [...written.values()].filter((values) => values.length === 3);
+      assert.ok(retired.length >= written.size - 2);
+      assert.ok(retired.every((values) => values.join() === '1,2,3'));
     });
 
-    it('takes for known only what an answer says', () => {
+    it('records a missing result as info, or as fail for a read-only transaction', () => {
       const answer = [
         [write, 'k0', 1],
         ['r', 'k1', null],
@@ -50,7 +50,7 @@ for (const [kind, write] of [
       assert.deepEqual(workload.call(op), { f: 'txn', steps: op.value });
     });
 
-    it('reads the keys that were in use last at the end', () => {
+    it('reads the last active keys in the final phase', () => {
       const { events } = simulate(limit(60, clients(workload.generator)), { answer: perfect() });
       const [last] = workload.finalOperations?.(events.map(({ operation }) => operation)) ?? [];
       const steps = last?.value as [string, string, unknown][];

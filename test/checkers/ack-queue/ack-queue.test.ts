@@ -23,7 +23,7 @@ const check = (history) => ackQueue({ quietMs }).check({ history, timeLimitMs: 6
 /** Events are 1 ms apart. */
 const timed = (events) => events.map((event, index) => ({ ...event, index, time: index * 1e6 }));
 
-/** One after the other, each by a process of its own. A string is a phase mark. */
+/** A sequential history with one process per call. A string is a phase marker. */
 const sequence = (...calls) =>
   timed(
     calls.flatMap((call, process) => {

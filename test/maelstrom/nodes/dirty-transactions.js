@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Writes at once what a transaction may still take back: others read it meanwhile. */
+/** Bug: exposes writes before their transaction aborts (G1a). */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { on, Refused } from '../../../examples/maelstrom/node.js';

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Every node counts for itself. */
+/** Bug: IDs come from a per-node counter, so they collide. */
 
 import { on } from '../../../examples/maelstrom/node.js';
 

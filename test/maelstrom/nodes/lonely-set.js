@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Keeps what it is told to itself. */
+/** Bug: never replicates its elements. */
 
 import { on } from '../../../examples/maelstrom/node.js';
 

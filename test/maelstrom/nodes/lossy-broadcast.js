@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Tells every message once: what is sent into a partition is lost. */
+/** Bug: never retransmits, so a partition loses messages. */
 
 import { node, on, send } from '../../../examples/maelstrom/node.js';
 

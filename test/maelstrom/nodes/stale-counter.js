@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Reads a service that may answer with an old value, without writing first. */
+/** Bug: reads seq-kv without writing first, so the value may be stale. */
 
 import { ask, on } from '../../../examples/maelstrom/node.js';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Answers the first requests rightly, then with the echo before, and once with nothing. */
+/** Bug: after five requests, echoes the previous payload, and once omits it. */
 
 import { on } from '../../../examples/maelstrom/node.js';
 
@@ -8,7 +8,7 @@ let count = 0;
 
 on('echo', ({ echo }) => {
   count += 1;
-  const told = count > 5 ? before : echo;
+  const payload = count > 5 ? before : echo;
   before = echo;
-  return count === 8 ? { type: 'echo_ok' } : { type: 'echo_ok', echo: told };
+  return count === 8 ? { type: 'echo_ok' } : { type: 'echo_ok', echo: payload };
 });

@@ -44,8 +44,8 @@ const changes = fc.array(
   { maxLength: 20 },
 );
 
-describe('clocks as lines', () => {
-  it('show what a clock would that is carried forward change by change', () => {
+describe('piecewise linear clocks', () => {
+  it('agree with a reference clock that is advanced step by step', () => {
     fc.assert(
       fc.property(times, changes, (startNs, all) => {
         let [nowNs, line, shown, rate] = [startNs, trueNsLine, startNs, rightRate];
@@ -69,7 +69,7 @@ describe('clocks as lines', () => {
     );
   });
 
-  it('never step where the rate changes, seen from either side of it', () => {
+  it('are continuous at a rate change', () => {
     fc.assert(
       fc.property(lines, times, rates, (line, fromNs, rate) => {
         const changed = atRate(line, fromNs, rate);
@@ -85,7 +85,7 @@ describe('clocks as lines', () => {
     );
   });
 
-  it('never go back as true time goes on', () => {
+  it('are monotonic', () => {
     fc.assert(
       fc.property(lines, times, fc.bigInt({ min: 0n, max: BigInt(day) }), (line, ns, more) => {
         assert.ok(shownAt(line, ns + more) >= shownAt(line, ns));
@@ -93,7 +93,7 @@ describe('clocks as lines', () => {
     );
   });
 
-  it('are the true one again when a jump is taken back, and not after another rate', () => {
+  it('equal real time after a jump is reverted, but not at another rate', () => {
     fc.assert(
       fc.property(offsets, rates, times, (ns, rate, at) => {
         assert.equal(isTrue(jumpedBy(jumpedBy(trueNsLine, ns), -ns)), true);
@@ -103,7 +103,7 @@ describe('clocks as lines', () => {
     );
   });
 
-  it('have the nearest rate that can be had', () => {
+  it('round rates to the nearest fixed-point value', () => {
     fc.assert(
       fc.property(fc.double({ min: 0.01, max: 100, noNaN: true }), (rate) => {
         const line = { ...trueNsLine, rate: fixedRate(rate) };
@@ -116,8 +116,8 @@ describe('clocks as lines', () => {
   });
 });
 
-describe('the state within a process', () => {
-  it('is read as it was written, and the lines that are written next are not those in force', () => {
+describe('the clock state shared with a process', () => {
+  it('round-trips, and an update is invisible until the sequence number changes', () => {
     fc.assert(
       fc.property(lines, lines, lines, fc.nat({ max: 700 }), (wall, monotonic, next, count) => {
         const bytes = encodeState({ wall, monotonic });

@@ -1,4 +1,7 @@
-/** What only the embedded server promises: seeded choices, loopback only, changes that never wait for a peer. */
+/**
+ * Guarantees beyond upstream Toxiproxy: seeded randomness, loopback only, and updates that never
+ * block on a peer.
+ */
 
 import assert from 'node:assert/strict';
 import { stream } from '#packages/core/random/random';
@@ -42,7 +45,7 @@ describe('embedded toxiproxy', function () {
     assert.notDeepEqual(one, other);
   });
 
-  it('takes a toxic away at once though a peer does not read', async () => {
+  it('removes a toxic immediately even if a peer is not reading', async () => {
     const rig = await bench.rig({ echo: false });
     await rig.add('latency', { latency: 10 }, { stream: 'upstream' });
     await rig.add('bandwidth', { rate: 100_000 }, { stream: 'upstream' });
@@ -75,7 +78,7 @@ describe('embedded toxiproxy', function () {
     assert.equal(client.bytes, 1000);
   });
 
-  it('keeps to the order when toxics with bytes in them go in any order', async () => {
+  it('preserves byte order when buffering toxics are removed in any order', async () => {
     const rig = await bench.rig({ echo: false });
     for (const name of ['a', 'b', 'c'])
       await rig.add('latency', { latency: 30_000 }, { name, stream: 'upstream' });
@@ -99,7 +102,7 @@ describe('embedded toxiproxy', function () {
   });
 });
 
-/** Which of 24 connections a toxic with toxicity 0.5 holds, on a server of its own with this seed. */
+/** Which of 24 connections a toxic with toxicity 0.5 blocks, on a new server with this seed. */
 async function affected(seed: number): Promise<readonly boolean[]> {
   const server: EmbeddedServer = await startEmbedded({ host: '127.0.0.1', port: 0, seed });
   const bench = new Bench('embedded', server.url);
@@ -107,7 +110,7 @@ async function affected(seed: number): Promise<readonly boolean[]> {
     const rig = await bench.rig();
     await rig.add('bandwidth', { rate: 0 }, { toxicity: 0.5 });
     const peers: Peer[] = [];
-    // One after the other: the number of a connection is part of what its draw depends on.
+    // Sequentially, because the random choice depends on the connection's number.
     for (let i = 0; i < 24; i += 1) peers.push((await rig.open()).client);
     return await whichHold(peers);
   } finally {
@@ -123,7 +126,7 @@ describe('embedded toxics, without sockets', () => {
     enteredMs: ms,
   });
 
-  it('latency waits from the receipt, with a jitter drawn once per chunk', () => {
+  it('latency counts from receipt, with jitter sampled once per chunk', () => {
     const toxic = latency.create({ latency: 100, jitter: 50 }, stream(1, 'x'));
     const dues = Array.from({ length: 200 }, (_, i) => {
       const head = chunk(1, i);
@@ -160,7 +163,7 @@ describe('embedded toxics, without sockets', () => {
     assert.equal(now, 503);
   });
 
-  it('slicer cuts into slices around the average that add up', () => {
+  it('slicer splits data into slices near the average size', () => {
     const toxic = slicer.create(
       { average_size: 100, size_variation: 30, delay: 0 },
       stream(1, 'x'),

@@ -1,4 +1,7 @@
-/** Runs each command of a JSON list as one simulated process, and prints what became of it as JSON. See `support.ts`. */
+/**
+ * Runs each command of a JSON list as a simulated process, and prints the results as JSON. See
+ * `support.ts`.
+ */
 
 import { environmentSchema } from '#src/sim/options';
 import { installRuntime } from '#src/sim/runtime/install';

@@ -16,7 +16,7 @@ describe('the cache of compiled dependencies', () => {
   const compile = (source: string, options = {}) =>
     transformCached(join(folder, 'node_modules/a/index.js'), source, options).code;
 
-  it('reuses an entry only for the same source and options, and replaces a damaged one', () => {
+  it('reuses an entry only for the same source and options, and replaces a corrupt one', () => {
     assert.equal(compile('a(1 )'), 'a(1);\n');
     const cache = join(folder, 'node_modules/.cache/dissent');
     const entry = join(cache, readdirSync(cache)[0]);
@@ -28,7 +28,7 @@ describe('the cache of compiled dependencies', () => {
     assert.equal(compile('a(1 )'), 'a(1);\n');
   });
 
-  it('compiles without it where it cannot be written', () => {
+  it('is bypassed if it is not writable', () => {
     writeFileSync(join(folder, 'node_modules'), '');
     assert.equal(compile('a(1 )'), 'a(1);\n');
   });

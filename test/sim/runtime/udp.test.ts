@@ -41,7 +41,7 @@ describe('simulated UDP', () => {
     assert.deepEqual(sorted(await received((_, receiver) => receiver.pause())), all);
   });
 
-  it('never delivers what met a partition or packet loss', async () => {
+  it('never retransmits datagrams dropped by a partition or packet loss', async () => {
     for (const cut of ['hold', 'drop', 'refuse']) {
       assert.deepEqual(await received(({ network }) => network.shape('n1', 'n2', cut, {})), []);
     }

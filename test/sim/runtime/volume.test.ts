@@ -1,4 +1,4 @@
-/** What a power loss leaves of a simulated disk. */
+/** What survives a power loss on a simulated disk. */
 
 import assert from 'node:assert/strict';
 import { Directory, File } from '#src/sim/runtime/fs/inodes';
@@ -26,7 +26,7 @@ function disk(key = 1) {
 }
 
 describe('a simulated disk', () => {
-  it('keeps unsynced writes through a kill, and loses them with the power', () => {
+  it('keeps unsynced writes after a kill, but not after a power loss', () => {
     const { volume, append, sync, files } = disk();
     append('log', 'synced');
     sync('log');
@@ -38,7 +38,7 @@ describe('a simulated disk', () => {
     assert.deepEqual(files(), { log: 'synced' });
   });
 
-  it('does not count a write that began during the sync', () => {
+  it('does not make a write durable if it began during the fsync', () => {
     const { volume, append, beginSync, files } = disk();
     append('log', 'before');
     const pending = beginSync('log');
@@ -98,7 +98,7 @@ describe('a simulated disk', () => {
     assert.equal(volume.effects.failed, 3);
   });
 
-  it('damages the largest matching file', () => {
+  it('corrupts the largest matching file', () => {
     const { volume, append, files } = disk();
     append('large.txt', 'x'.repeat(50));
     append('small.wal', 'abcdef');
