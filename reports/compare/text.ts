@@ -10,7 +10,7 @@ import {
 import { type EpisodeMetric, wholeRun } from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { fewestRounds } from '#packages/core/metrics/significance';
-import { downtimesDiffer } from '../kit/availability-text.ts';
+import { downtimesDiffer } from '#packages/core/metrics/waits';
 import { listed, plural, significant } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
 import type { Overview, TitledMetric } from './types.ts';

@@ -1,11 +1,25 @@
 /** Reads and writes in words, wherever their availability differs: a system that still serves reads can hide a write outage. */
 
+import { derivedThresholdsMs, type OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { Availability, Load, Uptime } from '#packages/core/metrics/types';
+import { downtimesDiffer, shortestOutageMs } from '#packages/core/metrics/waits';
 import { duration, percent, significant } from './text.ts';
 
-/** Downtimes always differ a little, because reads and writes are not sent at the same moments. */
-export const downtimesDiffer = (aMs: number, bMs: number): boolean =>
-  Math.abs(aMs - bMs) >= Math.max(100, 0.2 * Math.max(aMs, bMs));
+/** `400 ms, from the fault-free latency`. */
+export function thresholdText({ ms, isSet }: OutageThreshold): string {
+  if (isSet) return `${duration(ms)}, as requested`;
+  if (ms <= shortestOutageMs) return duration(ms);
+  return ms === derivedThresholdsMs.at(-1)
+    ? `${duration(ms)}, the upper limit: responses were slow even without faults (see --outage-threshold)`
+    : `${duration(ms)}, from the fault-free latency`;
+}
+
+export const runThresholdText = ({ windowMs, isWindowSet }: Availability): string =>
+  thresholdText({ ms: windowMs, ...(isWindowSet && { isSet: true }) });
+
+/** A sentence for a report of many runs; none for results of older versions. */
+export const thresholdNote = (threshold: OutageThreshold | undefined): string[] =>
+  threshold === undefined ? [] : [`Outage threshold of all runs: ${thresholdText(threshold)}.`];
 
 /** Empty unless they differ. */
 export function readsAndWrites(

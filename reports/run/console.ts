@@ -6,6 +6,7 @@ import {
   downtimeText,
   loadText,
   readsAndWrites,
+  runThresholdText,
   uptimeInWords,
 } from '../kit/availability-text.ts';
 import { recoveryOf } from '../kit/fault-name.ts';
@@ -139,6 +140,7 @@ export function consoleSummary(results: Results, options: ConsoleOptions = {}): 
     ...readsAndWrites(availability).map(
       ([name, own]) => `  ${name}: available ${uptimeInWords(own)}`,
     ),
+    `  outage threshold ${runThresholdText(availability)}`,
     ...(results.load === undefined ? [] : [`  throughput ${loadText(results.load)}`]),
     ...(results.client === undefined ? [] : [`  client: ${clientInWords(results.client)}`]),
     ...faultsTable(results, paint),

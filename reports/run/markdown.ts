@@ -5,6 +5,7 @@ import {
   downtimeText,
   loadText,
   readsAndWrites,
+  runThresholdText,
   uptimeInWords,
 } from '../kit/availability-text.ts';
 import { hitOf, recoveryOf } from '../kit/fault-name.ts';
@@ -98,6 +99,7 @@ function facts({ results, test, durationMs }: ReportData): string {
     ...readsAndWrites(availability).map(
       ([name, own]) => [`availability of ${name}`, uptimeInWords(own)] as const,
     ),
+    ['outage threshold', runThresholdText(availability)],
     [
       'leaders',
       !hasLeaders(leader)

@@ -7,13 +7,16 @@ import { resultKinds } from '../store/kinds.ts';
 import { folderKind } from '../store/places.ts';
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
-import { jsonOption } from './shared-options.ts';
+import { jsonOption, outageThresholdOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
 async function run(
   { stream }: Shell,
   folder: string,
-  { checkTimeout }: { readonly checkTimeout?: number },
+  {
+    checkTimeout,
+    outageThreshold,
+  }: { readonly checkTimeout?: number; readonly outageThreshold?: number },
 ): Promise<Outcome> {
   const kind = resultKinds[folderKind(folder) ?? 'run'];
   const actions = await kind.load();
@@ -25,6 +28,7 @@ async function run(
   return actions.analyze(folder, {
     stream,
     ...(checkTimeout !== undefined && { checkTimeoutMs: checkTimeout }),
+    ...(outageThreshold !== undefined && { outageThresholdMs: outageThreshold }),
   });
 }
 
@@ -32,5 +36,6 @@ export const analyzeCommand = (): Command =>
   newCommand('analyze', 'dissent analyze store/latest')
     .argument('<folder>', 'a run folder, such as store/latest')
     .option('--check-timeout <ms>', 'time limit of each checker (default: as in the test)', number)
+    .addOption(outageThresholdOption())
     .addOption(jsonOption())
     .action(inShell(run));

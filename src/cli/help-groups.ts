@@ -22,7 +22,7 @@ export const testOptionGroups: HelpGroups = {
   Run: flags('rounds time seed world sim-options'),
   Workload: flags('workload workload-options clients rate closed-loop odd-values op-timeout'),
   Faults: flags('nemesis intensity interval schedule fault require dry-run'),
-  Checking: flags('consistency-model check check-timeout recovery-timeout'),
+  Checking: flags('consistency-model check check-timeout recovery-timeout outage-threshold'),
   Cluster: flags('nodes system-options machine network toxiproxy ports hosts'),
   Output: flags('out name json no-trace help'),
 };

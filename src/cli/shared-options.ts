@@ -1,7 +1,7 @@
 /** The options that several commands share, and what they mean to the library. */
 
 import { resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { maskText } from '#packages/core/credentials';
 import { pickFields } from '#packages/core/fields';
 import { type NetworkKind, networkKinds } from '../cluster/network/network.ts';
@@ -24,6 +24,16 @@ export const systemOptionsOption = (): Option =>
     '--system-options <json>',
     'system options as a JSON object; see docs/options.md',
   ).argParser(jsonObject);
+
+export const outageThresholdOption = (): Option =>
+  new Option(
+    '--outage-threshold <ms>',
+    'shortest wait for a response that counts as downtime (default: derived from the fault-free latency)',
+  ).argParser((text) => {
+    const ms = number(text);
+    if (ms > 0) return ms;
+    throw new InvalidArgumentError('It must be above 0.');
+  });
 
 export const networkOption = (): Option =>
   new Option(

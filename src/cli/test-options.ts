@@ -15,7 +15,12 @@ import { isWorkloadFile, loadWorkloadFile } from '../run/spec/workload-files.ts'
 import { worldKindOf } from '../run/spec/worlds.ts';
 import { grouped, testOptionGroups } from './help-groups.ts';
 import { consistencyModelOption, jsonObject, list, number } from './options.ts';
-import { type RunFlags, seedOption, withRunOptions } from './shared-options.ts';
+import {
+  outageThresholdOption,
+  type RunFlags,
+  seedOption,
+  withRunOptions,
+} from './shared-options.ts';
 import type { Outcome, Shell } from './shell.ts';
 
 /** The flags that a test request has under the same name. */
@@ -46,6 +51,7 @@ export interface TestFlags extends RunFlags, Pick<TestRequest, (typeof passedOn)
   readonly opTimeout?: number;
   readonly recoveryTimeout?: number;
   readonly checkTimeout?: number;
+  readonly outageThreshold?: number;
   readonly seed?: number;
   readonly simOptions?: Record<string, unknown>;
 }
@@ -119,6 +125,7 @@ export const withTestOptions = (command: Command): Command =>
       'time limit of each checker (default: 60000; that per half hour of a longer test)',
       number,
     )
+    .addOption(outageThresholdOption())
     .addOption(seedOption('the workload, schedule and timeouts'))
     .option('--world <world>', 'real (processes) or sim (deterministic simulation) (default: real)')
     .option(
@@ -168,6 +175,7 @@ export async function testRequest(flags: TestFlags): Promise<Omit<TestRequest, '
     opTimeoutMs: flags.opTimeout,
     recoveryTimeoutMs: flags.recoveryTimeout,
     checkTimeoutMs: flags.checkTimeout,
+    outageThresholdMs: flags.outageThreshold,
     sim: flags.simOptions,
     schedule: scheduleOf(flags),
   });

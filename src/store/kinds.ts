@@ -17,6 +17,7 @@ export type Rendered = Readonly<Record<string, string>>;
 
 export interface AnalyzeOptions {
   readonly checkTimeoutMs?: number;
+  readonly outageThresholdMs?: number;
   readonly stream: NodeJS.WriteStream;
 }
 

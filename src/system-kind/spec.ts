@@ -64,6 +64,8 @@ export const specSchema = z.strictObject({
   recoveryTimeoutMs: z.number().positive(),
   /** The time limit of each checker, in ms. */
   checkTimeoutMs: z.number().positive(),
+  /** A wait that ends in a response sooner is not an outage, in ms. If omitted, it is derived from the fault-free latency. */
+  outageThresholdMs: z.number().positive().optional(),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER),
   /**
    * Whether the run's random streams are independent, such as those that choose the targets of two faults. Omitted in older tests, so that

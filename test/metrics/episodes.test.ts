@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import type { History, Operation } from '#packages/core/history/operation';
-import { attemptsOf } from '#packages/core/metrics/attempts';
 import { availability } from '#packages/core/metrics/availability';
 import {
   type Episode,
@@ -13,6 +12,7 @@ import {
   wholeRun,
 } from '#packages/core/metrics/episodes';
 import type { FaultWindow } from '#packages/core/metrics/faults';
+import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 import { anyHistory } from './histories.ts';
 import { naiveAvailability, naiveLongestMs } from './naive-waits.ts';
 
@@ -275,7 +275,7 @@ describe('metrics: episode properties', () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         const [whole] = episodesOf(given);
-        const own = availability(attemptsOf(given.history), given);
+        const own = availability(measuredAttempts(given), given);
         assert.equal(whole?.figures.availability, own.fraction);
         assert.equal(whole?.figures.longestOutageMs, own.longestOutageMs);
       }),

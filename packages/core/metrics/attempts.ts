@@ -5,7 +5,7 @@ import type { History, Operation, Process } from '../history/operation.ts';
 import { isRefusal } from '../history/refusal.ts';
 import { isAnswer, outcomeCodes } from './outcome-codes.ts';
 import { isReadOnly } from './read-only.ts';
-import { Outages, type Requests } from './waits.ts';
+import { Outages, type Requests, shortestOutageMs } from './waits.ts';
 
 export interface Attempt {
   readonly invoke: Operation;
@@ -140,6 +140,7 @@ export class Attempts implements Iterable<Attempt> {
   #successNs: Float64Array | undefined;
   #answerNs: Float64Array | undefined;
   readonly #outages = new Map<Access | 'all', Outages>();
+  #outageThresholdMs = shortestOutageMs;
 
   constructor(history: History, joined: Joining) {
     const { length } = joined;
@@ -174,11 +175,23 @@ export class Attempts implements Iterable<Attempt> {
     return this.#answerNs;
   }
 
+  get outageThresholdMs(): number {
+    return this.#outageThresholdMs;
+  }
+
+  set outageThresholdMs(ms: number) {
+    this.#outageThresholdMs = ms;
+    this.#outages.clear();
+  }
+
   /** The outages of all operations, or of reads or writes alone. */
   outages(access: Access | 'all' = 'all'): Outages {
     const outages =
       this.#outages.get(access) ??
-      new Outages(access === 'all' ? this : this.requests((at) => this.accessOf(at) === access));
+      new Outages(
+        access === 'all' ? this : this.requests((at) => this.accessOf(at) === access),
+        this.#outageThresholdMs,
+      );
     this.#outages.set(access, outages);
     return outages;
   }

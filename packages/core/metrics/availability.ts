@@ -3,7 +3,7 @@
 import { type Attempts, accesses } from './attempts.ts';
 import type { FaultWindow } from './faults.ts';
 import type { Availability, Uptime } from './types.ts';
-import { type Outages, type Span, shortestOutageMs } from './waits.ts';
+import type { Outages, Span } from './waits.ts';
 import { measuredSpan, type Workload } from './warm-up.ts';
 
 /**
@@ -54,19 +54,18 @@ export function availabilityIn(
     const own = uptimeOf(attempts.outages(access), span, workloadEndNs);
     return own === undefined ? [] : [[access, own] as const];
   });
-  return { ...all, windowMs: shortestOutageMs, ...Object.fromEntries(byAccess) };
+  return { ...all, windowMs: attempts.outageThresholdMs, ...Object.fromEntries(byAccess) };
 }
 
 /** Of a whole run. The fraction is 0 if nothing was invoked. */
 export function availability(attempts: Attempts, workload: Workload): Availability {
   const span = measuredSpan(attempts, workload);
-  return (
-    availabilityIn(attempts, span, span.toNs) ?? {
-      // A request that gets its response just after the end did not fail.
-      fraction: span.fromNs < span.toNs ? 1 : 0,
-      longestOutageMs: 0,
-      lostMs: 0,
-      windowMs: shortestOutageMs,
-    }
-  );
+  const measured = availabilityIn(attempts, span, span.toNs) ?? {
+    // A request that gets its response just after the end did not fail.
+    fraction: span.fromNs < span.toNs ? 1 : 0,
+    longestOutageMs: 0,
+    lostMs: 0,
+    windowMs: attempts.outageThresholdMs,
+  };
+  return workload.outageThresholdMs === undefined ? measured : { ...measured, isWindowSet: true };
 }

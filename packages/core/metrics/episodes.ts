@@ -7,7 +7,7 @@
  */
 
 import type { History } from '../history/operation.ts';
-import { type Attempts, attemptsOf } from './attempts.ts';
+import type { Attempts } from './attempts.ts';
 import { availability } from './availability.ts';
 import type { CounterSample } from './cost.ts';
 import { faultFigures } from './faults.ts';
@@ -16,6 +16,7 @@ import { whomItHit } from './hits.ts';
 import { impactsOf } from './impact.ts';
 import { quantiles } from './latency.ts';
 import { leaderChanges } from './leaderships.ts';
+import { measuredAttempts } from './outage-threshold.ts';
 import { outcomeCodes } from './outcome-codes.ts';
 import { throughputIn } from './throughput.ts';
 import type { Availability, FaultImpact, Leadership } from './types.ts';
@@ -113,7 +114,7 @@ const within = (timeNs: number, { fromNs, toNs }: Span): boolean =>
 
 /** One episode for the whole workload, then one per fault that took effect before its end, in chronological order. */
 export function episodesOf(evidence: EpisodeEvidence): Episode[] {
-  const attempts = attemptsOf(evidence.history);
+  const attempts = measuredAttempts(evidence);
   const view = { evidence, attempts };
   const { workloadEndNs: endNs, nodes } = evidence;
   const whole = measuredSpan(attempts, evidence);

@@ -1,13 +1,14 @@
 /** Computes all metrics of a run. */
 
 import type { History } from '../history/operation.ts';
-import { attemptsOf, countOutcomes } from './attempts.ts';
+import { countOutcomes } from './attempts.ts';
 import { availability } from './availability.ts';
 import { type Cost, type CounterSample, costPerOp } from './cost.ts';
 import { type FaultWindow, faultFigures } from './faults.ts';
 import { type CommitLook, impactsOf } from './impact.ts';
 import { correctedLatencyByF, latencyByF, type Pace } from './latency.ts';
 import { campaignsOf, leaderFigures, type RoleEvent } from './leaderships.ts';
+import { measuredAttempts } from './outage-threshold.ts';
 import { killsIn, strikesOf } from './strikes.ts';
 import { throughputIn } from './throughput.ts';
 import type { Availability, FaultFigures, Leadership, Load, Quantiles } from './types.ts';
@@ -49,7 +50,7 @@ function struck(
 
 /** Pure, and linear in the length of the history. */
 export function measure(evidence: Evidence): Measured {
-  const attempts = attemptsOf(evidence.history);
+  const attempts = measuredAttempts(evidence);
   const { counts, refused } = countOutcomes(attempts);
   const endNs = evidence.history.at(-1)?.time ?? 0;
   const span = measuredSpan(attempts, evidence);

@@ -32,8 +32,10 @@ export interface Load {
 }
 
 export interface Availability extends Uptime {
-  /** A response that takes less than this is latency, not an outage. */
+  /** The outage threshold: a wait that ends in a response sooner is latency, not an outage. */
   readonly windowMs: number;
+  /** Of a whole run: the user set the threshold. Otherwise it was derived from the fault-free latency. */
+  readonly isWindowSet?: true;
   /** Of read-only operations alone. Omitted if there were none, and in results of older versions. */
   readonly reads?: Uptime;
   /** Of all other operations alone; omitted likewise. */

@@ -2,7 +2,7 @@
  * The one definition of downtime, computed from timestamps.
  *
  * A *wait* is an interval in which a request is pending and no request gets a response. A wait is an *outage* if it lasts at least
- * 100 ms or ends without a response. *Downtime* is the total length of the outages. Idle time says nothing about a system.
+ * the outage threshold (`outage-threshold.ts`) or ends without a response. *Downtime* is the total length of the outages. Idle time says nothing about a system.
  *
  *     request     |---ok |------fail |---fail              |-ok
  *     response       ^                                       ^
@@ -14,12 +14,16 @@ import type { Attempts } from './attempts.ts';
 import { firstAbove, firstAtLeast, type Gaps, gapsOf } from './gaps.ts';
 import { isAnswer } from './outcome-codes.ts';
 
-/** A response that takes less is latency, not an outage: longer than a healthy operation, shorter than an election. */
+/** The outage threshold of a fast system: longer than a healthy operation, shorter than an election. */
 export const shortestOutageMs = 100;
 const shortestOutageNs = shortestOutageMs * 1e6;
 
 /** Two outages at most this far apart, with no response in between, are one: sparse requests only sample an outage. */
 const samplingGapNs = 1e9;
+
+/** Downtimes always differ a little, because reads and writes are not sent at the same moments. */
+export const downtimesDiffer = (aMs: number, bMs: number): boolean =>
+  Math.abs(aMs - bMs) >= Math.max(shortestOutageMs, 0.2 * Math.max(aMs, bMs));
 
 export interface Span {
   readonly fromNs: number;

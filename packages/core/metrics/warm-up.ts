@@ -14,6 +14,8 @@ export interface Workload {
   readonly workloadEndNs: number;
   /** Clients began before the cluster was ready, as they do in simulation. */
   readonly isColdStart?: boolean;
+  /** If omitted, it is derived from the fault-free latency. */
+  readonly outageThresholdMs?: number | undefined;
 }
 
 /** A longer wait is an outage, also at the start. */

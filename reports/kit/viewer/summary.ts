@@ -1,7 +1,7 @@
 /** The top of the page: verdict, reasons, headline figures, facts. */
 
 import type { Cause, ReportData, VerdictKind } from '../../run/types.ts';
-import { downtimeText, loadText, readsAndWrites } from '../availability-text.ts';
+import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';
 import { hasLeaders } from '../leaders.ts';
 import { outcomeCounts } from '../outcomes.ts';
 import { worldInWords } from '../setup-text.ts';
@@ -124,6 +124,7 @@ function facts({ results, test, durationMs, cause }: ReportData): HTMLElement {
     fact('nodes', `${test.nodes.length} (${test.nodes.join(', ')})`),
     fact('clients', `${grouped(test.clients)}${rate}`),
     ...(results.load === undefined ? [] : [fact('throughput', loadText(results.load))]),
+    fact('outage threshold', runThresholdText(results.availability)),
     fact('duration', duration(durationMs)),
     fact('world', worldInWords(results.world)),
     fact('seed', h('code', {}, String(results.seed))),

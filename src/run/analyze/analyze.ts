@@ -12,7 +12,7 @@ import { consoleSummary } from '#reports/run/console';
 import type { Results } from '#reports/run/results';
 import { systems } from '../../systems/index.ts';
 import { replayCommand, writeWhole } from '../folder/folder.ts';
-import { measureRun, type Recorded, readRecorded } from '../folder/recorded.ts';
+import { measureRun, type Recorded, readRecorded, withThreshold } from '../folder/recorded.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { loadParts, loadPartsIfPresent } from '../spec/parts.ts';
 import { subjectName } from '../spec/subjects.ts';
@@ -25,6 +25,8 @@ import { outcomeOf, type Verdict } from './verdict.ts';
 export interface AnalyzeOptions {
   /** The time limit of each checker, in ms; by default that of the test. */
   readonly checkTimeoutMs?: number;
+  /** The outage threshold, in ms; by default that of the test. */
+  readonly outageThresholdMs?: number;
   /** The output stream for the summary. If omitted, nothing is printed. */
   readonly words?: NodeJS.WriteStream;
 }
@@ -45,7 +47,7 @@ export async function analyze(folder: string, options: AnalyzeOptions = {}): Pro
   const { spec } = recorded;
   await loadParts({ workloadFile: spec.workloadFile });
   await loadPartsIfPresent({ systemFile: spec.systemFile });
-  const measured = await measureRun(recorded);
+  const measured = await measureRun(withThreshold(recorded, options.outageThresholdMs));
   const checked = await checkRun(recorded, {
     faults: measured.faults,
     timeLimitMs: options.checkTimeoutMs,

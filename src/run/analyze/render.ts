@@ -14,6 +14,7 @@ import type { ReportData } from '#reports/run/types';
 import { describeCorner, systems } from '../../systems/index.ts';
 import { readResults, replayCommand, writeWhole } from '../folder/folder.ts';
 import {
+  isPaced,
   measureRun,
   type Recorded,
   readRecorded,
@@ -107,7 +108,7 @@ function factsOf(recorded: Recorded) {
     name: spec.name,
     nodes: nodesIn(recorded),
     clients: spec.clients,
-    rate: spec.rate,
+    ...(isPaced(spec) && { rate: spec.rate }),
     command: replayCommand(folder),
     startedAt: circumstances.startedAt,
     more: {
@@ -121,6 +122,7 @@ function factsOf(recorded: Recorded) {
         ]),
       ),
       ...(circumstances.proxy === undefined ? {} : { Toxiproxy: circumstances.proxy }),
+      ...(spec.closedLoop === true && spec.operations === undefined && { load: 'closed loop' }),
       faults: faultsInWords(spec),
       'operation timeout': `${spec.opTimeoutMs} ms`,
     },

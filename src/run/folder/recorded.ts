@@ -23,6 +23,7 @@ import { phaseStartNs } from '../execute/phase-marks.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { workloadsOf } from '../spec/known.ts';
 import { nodesIn } from '../spec/spares.ts';
+import { parseSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
 import { parseJson, validated } from './document.ts';
 import { type RecordedTest, readTest } from './folder.ts';
@@ -89,6 +90,16 @@ export function workloadOf({ spec }: Pick<RecordedTest, 'spec'>): Workload<unkno
 export const workloadEndNs = (history: History): number =>
   phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
 
+/** Whether the clients follow `rate`. A closed loop and scripted operations ignore it. */
+export const isPaced = ({ closedLoop, operations }: RecordedTest['spec']): boolean =>
+  closedLoop !== true && operations === undefined;
+
+/** The same run, to be measured with another outage threshold, if one is given. */
+export const withThreshold = (recorded: Recorded, outageThresholdMs?: number): Recorded =>
+  outageThresholdMs === undefined
+    ? recorded
+    : { ...recorded, spec: parseSpec({ ...recorded.spec, outageThresholdMs }, 'the test') };
+
 /** The evidence for the metrics, on the clock of the history. */
 async function observed(recorded: Recorded) {
   const { folder, spec, circumstances, history } = recorded;
@@ -98,15 +109,14 @@ async function observed(recorded: Recorded) {
     faults: faultWindowsOf(history),
     workloadEndNs: workloadEndNs(history),
     isColdStart: worldKindOf(spec).isColdStart,
+    outageThresholdMs: spec.outageThresholdMs,
     // Nodes stamp their traces with the machine's monotonic clock; the history counts from the start of the run.
     roleEvents: traced.map((event) => ({
       ...event,
       timeNs: event.timeNs - circumstances.originNs,
     })),
     samples: await readSamples(folder),
-    ...(spec.closedLoop === true || spec.operations !== undefined
-      ? {}
-      : { pace: paceOfStagger(1000 / spec.rate) }),
+    ...(isPaced(spec) && { pace: paceOfStagger(1000 / spec.rate) }),
   };
 }
 

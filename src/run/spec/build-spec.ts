@@ -64,6 +64,8 @@ export interface TestRequest {
   readonly opTimeoutMs?: number;
   readonly recoveryTimeoutMs?: number;
   readonly checkTimeoutMs?: number;
+  /** A wait that ends in a response sooner is not an outage. Default: derived from the fault-free latency. */
+  readonly outageThresholdMs?: number | undefined;
   readonly seed?: number;
   readonly world?: string;
   /** `proxies` or `namespaces`. If omitted, as the system prefers. */
@@ -302,12 +304,14 @@ const extrasOf = ({
   closedLoop = false,
   oddValues = false,
   firstNode = 1,
+  outageThresholdMs,
 }: TestRequest) => ({
   ...(check === undefined ? {} : { check }),
   ...(faultFiles.length > 0 ? { faultFiles: faultFiles.map(faultInTest) } : {}),
   ...(require.length > 0 ? { require } : {}),
   ...(closedLoop ? { closedLoop } : {}),
   ...(oddValues ? { oddValues } : {}),
+  ...(outageThresholdMs === undefined ? {} : { outageThresholdMs }),
   ...(firstNode === 1 ? {} : { firstNode }),
 });
 

@@ -1,6 +1,7 @@
 /** A campaign in the index of a store. */
 
 import { join } from 'node:path';
+import { BadInput } from '#packages/core/errors';
 import { plainLines, plural } from '#reports/kit/text';
 import { campaignFile } from '../../batch/file-names.ts';
 import { type Campaign, campaignSchema } from '../../batch/formats/campaign.ts';
@@ -66,8 +67,14 @@ async function readCampaign(reader: StoreReader, folder: string): Promise<EntryF
 export const campaign: KindActions = {
   read: readCampaign,
   render: (folder) => renderCampaign(folder, storedCampaign(folder).campaign),
-  analyze: async (folder, { stream }) =>
-    concludeCampaign(folder, storedCampaign(folder).campaign, (line) =>
+  async analyze(folder, { stream, outageThresholdMs }) {
+    if (outageThresholdMs !== undefined) {
+      throw new BadInput(
+        'a campaign cannot be measured again with another --outage-threshold.\nnext: analyze one of its runs, or pass the flag to `dissent chaos`',
+      );
+    }
+    return concludeCampaign(folder, storedCampaign(folder).campaign, (line) =>
       stream.write(`${plainLines(line)}\n`),
-    ),
+    );
+  },
 };
