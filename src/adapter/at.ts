@@ -1,4 +1,4 @@
-/** What the functions of an adapter are given for a node. */
+/** Builds `At`, the node context that an adapter's functions receive. */
 
 import { join, resolve } from 'node:path';
 import type { Address } from '#packages/core/address';
@@ -8,10 +8,13 @@ import { listenersOf, relayListener } from './crossings.ts';
 import { serverOf } from './server.ts';
 import type { At, System } from './system.ts';
 
-/** Nobody has these addresses (TEST-NET-2 of RFC 5737): requests for them arrive only through the proxy that a node is given. */
+/**
+ * Unroutable addresses (TEST-NET-2 of RFC 5737), so that a node can reach its peers only through
+ * its HTTP proxy.
+ */
 const proxiedHost = (number: number): string => `198.51.100.${number}`;
 
-/** What depends on the state of the run. */
+/** The parts of `At` that depend on the state of the run. */
 export interface Current
   extends Pick<
     At,
@@ -29,7 +32,7 @@ export interface Current
   readonly written: (path: string) => Promise<void> | undefined;
 }
 
-/** `plans`: of everybody who may take part, in order. */
+/** `plans` lists all members and spares, in order. */
 export function atOf(
   plan: NodePlan,
   plans: ReadonlyMap<string, NodePlan>,

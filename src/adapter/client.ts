@@ -1,10 +1,12 @@
 /**
- * A connection over an adapter's client. How a request ends:
+ * A `Connection` over an adapter's client, with redirects and timeouts. Outcomes of a request:
  *
- *     a result                                     ok
- *     refused(), a node that is down, no connection    not executed: other nodes are tried until the timeout, then fail
- *     aborted()                                    fail, without a retry
- *     any other error, or a timeout                indeterminate: the client is closed, and nothing is sent again
+ * - A result is `ok`.
+ * - After `refused()`, a node that is down or a failure to connect, the request was not executed.
+ *   Other nodes are tried until the timeout, and then it is `fail`.
+ * - `aborted()` is `fail`, without a retry.
+ * - Any other error or a timeout is indeterminate. The client is closed, and the request is never
+ *   resent.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -24,23 +26,23 @@ export interface Dialler<Request> {
   /** Whether its process runs, as far as the harness knows. */
   isUp(node: string): boolean;
   connect(node: string): Promise<Invoker<Request>>;
-  /** Told of an error in the user's own code. */
+  /** Reports a bug in the adapter's code. */
   onMistake(what: string): void;
-  /** The pause after every node has refused a request, if it is not the usual one. */
+  /** Overrides the pause after every node has refused a request. */
   readonly retryPauseMs?: number | undefined;
 }
 
 type Attempt =
   | Outcome
-  /** It had no effect. `next`: whom to ask instead, if that is known. */
+  /** Definitely not executed. `next` is the redirect target, if any. */
   | { readonly kind: 'refused'; readonly error: string; readonly next: string | undefined };
 
 const shortestAttemptMs = 100;
 
 const closedError = 'the connection was closed';
 
-/** Each reason once, and by whom where they differ. */
-function saidByAll(refusals: ReadonlyMap<string, string>): string {
+/** The common reason, or each node's if they differ. */
+function summarizeRefusals(refusals: ReadonlyMap<string, string>): string {
   const reasons = new Set(refusals.values());
   if (reasons.size === 1) return [...reasons].join('');
   return [...refusals].map(([node, error]) => `${node}: ${error}`).join('; ');
@@ -50,15 +52,15 @@ const close = async (client: Invoker<never>): Promise<void> => {
   await client.close?.();
 };
 
-/** Rejects with TimedOut when the time is over, and with the reason of the signal when it is aborted. */
-async function within<T>(work: Promise<T>, ms: number, signal: AbortSignal): Promise<T> {
-  const { promise: late, reject } = Promise.withResolvers<never>();
+/** Rejects with TimedOut after `ms`, or with the signal's reason when it aborts. */
+async function withTimeout<T>(work: Promise<T>, ms: number, signal: AbortSignal): Promise<T> {
+  const { promise: timeout, reject } = Promise.withResolvers<never>();
   const abort = (): void => reject(signal.reason);
   const timer = setTimeout(() => reject(new TimedOut()), Math.max(0, ms));
   if (signal.aborted) abort();
   signal.addEventListener('abort', abort);
   try {
-    return await Promise.race([work, late]);
+    return await Promise.race([work, timeout]);
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', abort);
@@ -80,49 +82,56 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
 
   async call(call: Request, timeoutMs: number): Promise<Outcome> {
     const deadlineMs = performance.now() + timeoutMs;
-    let asked = new Set<string>();
-    /** What each node said last. */
+    let tried = new Set<string>();
+    /** Each node's latest refusal. */
     const refusals = new Map<string, string>();
-    let node = this.#where;
+    let node = this.#preferredNode;
     for (;;) {
       if (this.#closing.signal.aborted) return { kind: 'fail', error: closedError };
       const attempt = await this.#attempt(node, call, deadlineMs - performance.now());
       if (attempt.kind !== 'refused') return node === this.#home ? attempt : { ...attempt, node };
       const { error, next } = attempt;
-      asked.add(node);
+      tried.add(node);
       refusals.set(node, error);
-      const other = this.#other(asked, node, next);
+      const other = this.#nextNode(tried, node, next);
       if (other === undefined) {
-        asked = new Set();
+        tried = new Set();
         const pauseMs = this.#dialler.retryPauseMs ?? retryPauseMs;
         await delay(Math.max(0, Math.min(pauseMs, deadlineMs - performance.now())));
       }
-      node = other ?? this.#where;
+      node = other ?? this.#preferredNode;
       if (deadlineMs - performance.now() < shortestAttemptMs) {
-        return { kind: 'fail', error: saidByAll(refusals) };
+        return { kind: 'fail', error: summarizeRefusals(refusals) };
       }
     }
   }
 
-  /** It stays with its node for as long as that is a member. */
-  get #where(): string {
+  /** The home node, as long as it is a member. */
+  get #preferredNode(): string {
     const { nodes } = this.#dialler;
     return nodes.includes(this.#home) ? this.#home : (nodes[0] ?? this.#home);
   }
 
   close(): void {
     this.#closing.abort();
-    for (const node of this.#clients.keys()) this.#hangUp(node);
+    for (const node of this.#clients.keys()) this.#disconnect(node);
   }
 
-  /** The one that was named, else the next that runs; undefined when all were asked. A client stays with its node while that is down. */
-  #other(asked: ReadonlySet<string>, node: string, named: string | undefined): string | undefined {
+  /**
+   * The redirect target, or else the next running node; undefined once all have been tried. A
+   * client does not fail over while its home node is down.
+   */
+  #nextNode(
+    tried: ReadonlySet<string>,
+    node: string,
+    hint: string | undefined,
+  ): string | undefined {
     const { nodes } = this.#dialler;
-    const isOpen = (one: string): boolean => !asked.has(one) && this.#dialler.isUp(one);
-    if (named !== undefined && nodes.includes(named)) return isOpen(named) ? named : undefined;
-    if (!this.#dialler.isUp(this.#where)) return undefined;
+    const isCandidate = (one: string): boolean => !tried.has(one) && this.#dialler.isUp(one);
+    if (hint !== undefined && nodes.includes(hint)) return isCandidate(hint) ? hint : undefined;
+    if (!this.#dialler.isUp(this.#preferredNode)) return undefined;
     const at = nodes.indexOf(node);
-    return [...nodes.slice(at + 1), ...nodes.slice(0, at)].find(isOpen);
+    return [...nodes.slice(at + 1), ...nodes.slice(0, at)].find(isCandidate);
   }
 
   async #attempt(node: string, call: Request, leftMs: number): Promise<Attempt> {
@@ -135,7 +144,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     try {
       client = this.#clients.get(node) ?? (await this.#open(node, leftMs));
     } catch (error) {
-      if (isMistake(error)) return this.#mistaken('connect', error);
+      if (isMistake(error)) return this.#adapterBug('connect', error);
       return {
         kind: 'refused',
         error: `no connection to ${node}: ${messageOf(error)}`,
@@ -143,15 +152,15 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
       };
     }
     try {
-      const answer = client.invoke(call);
-      const result = await within(answer, leftMs - (performance.now() - startedMs), signal);
+      const response = client.invoke(call);
+      const result = await withTimeout(response, leftMs - (performance.now() - startedMs), signal);
       return { kind: 'ok', result };
     } catch (error) {
-      return this.#failed(node, call, error);
+      return this.#classifyError(node, call, error);
     }
   }
 
-  #failed(node: string, call: Request, error: unknown): Attempt {
+  #classifyError(node: string, call: Request, error: unknown): Attempt {
     if (isRefusal(error)) return { kind: 'refused', error: messageOf(error), next: error.node };
     if (isAborted(error)) return { kind: 'fail', error: `aborted: ${messageOf(error)}` };
     if (error instanceof Inapplicable) return { kind: 'fail', error: error.message };
@@ -159,14 +168,14 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
       this.#dialler.onMistake(error.message);
       return { kind: 'fail', error: error.message };
     }
-    this.#hangUp(node);
+    this.#disconnect(node);
     if (this.#closing.signal.aborted) return { kind: 'unknown', error: closedError };
     if (error instanceof TimedOut) return { kind: 'unknown', error: 'no response in time' };
-    if (isMistake(error)) return this.#mistaken(call.f, error);
+    if (isMistake(error)) return this.#adapterBug(call.f, error);
     return { kind: 'unknown', error: messageOf(error) };
   }
 
-  #mistaken(where: string, error: unknown): Outcome {
+  #adapterBug(where: string, error: unknown): Outcome {
     this.#dialler.onMistake(`${where} threw ${placeOf(error)}`);
     return { kind: 'unknown', error: messageOf(error) };
   }
@@ -174,24 +183,24 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
   async #open(node: string, leftMs: number): Promise<Invoker<Request>> {
     const dialled = this.#dialler.connect(node);
     try {
-      const client = await within(dialled, leftMs, this.#closing.signal);
+      const client = await withTimeout(dialled, leftMs, this.#closing.signal);
       this.#clients.set(node, client);
       return client;
     } catch (error) {
-      // One that comes too late is of no use.
+      // Close the client if it connects after the timeout.
       dialled.then(close).catch(() => undefined);
       throw error instanceof TimedOut ? new Error('no response in time') : error;
     }
   }
 
-  #hangUp(node: string): void {
+  #disconnect(node: string): void {
     const client = this.#clients.get(node);
     this.#clients.delete(node);
     if (client !== undefined) close(client).catch(() => undefined);
   }
 }
 
-/** The connection of a client process that lives beside this node. */
+/** Opens the connection of a client process that is bound to the node `home`. */
 export const connectUser = <Request extends { readonly f: string }>(
   home: string,
   dialler: Dialler<Request>,

@@ -54,7 +54,10 @@ function checked(declared: unknown, source: string): readonly string[] {
   }
 }
 
-/** Throws BadInput for an unknown model: at once for a constant, and for a function when it is asked. */
+/**
+ * Throws BadInput for an unknown model: immediately for a constant, and on each call for a
+ * function.
+ */
 export function guaranteeOf(
   { name, consistencyModel: declared }: System,
   file = name,

@@ -1,6 +1,6 @@
 /**
- * The process of the crossings of a machine. Its argument is `Crossings`, as JSON; it says `ready` once, and ends with its stdin, which is how
- * it notices that the harness is gone.
+ * The relay process of one host (see `crossing.ts`). Its argument is `Crossings` as JSON. It prints
+ * `ready` once, and exits when stdin closes, so it cannot outlive the harness.
  */
 
 import { once } from 'node:events';
@@ -9,9 +9,12 @@ import type { Address } from '#packages/core/address';
 import { arrival, departure, strangerPrefix } from './crossing.ts';
 
 export interface Crossings {
-  /** Of each node there: where its links end, and the ports of its program. */
+  /** Per local node: the address at which its incoming links end, and its program's ports. */
   readonly arrivals: readonly { readonly at: Address; readonly ports: readonly number[] }[];
-  /** Of every node: a port where nodes there think that it is, and the links to it by who dials. */
+  /**
+   * Per destination port: the address that local nodes dial, and the link proxies by source
+   * address.
+   */
   readonly departures: readonly {
     readonly at: Address;
     /** The port of the destination's program. */
@@ -28,7 +31,7 @@ async function listen(server: Server, { host, port }: Address): Promise<void> {
 const reported = new Set<string>();
 
 /** Once for each pair: a node may retry many times a second. */
-function reportStranger(source: string, { host, port }: Address): void {
+function reportUnknownSource(source: string, { host, port }: Address): void {
   const line = `${strangerPrefix}${source} to ${host}:${port}\n`;
   if (!reported.has(line)) process.stdout.write(line);
   reported.add(line);
@@ -38,8 +41,8 @@ const { arrivals, departures } = JSON.parse(process.argv[2] ?? '') as Crossings;
 try {
   for (const { at, ports } of arrivals) await listen(arrival(new Set(ports), at.host), at);
   for (const { at, port, links } of departures) {
-    const onStranger = (source: string) => reportStranger(source, at);
-    await listen(departure(port, new Map(Object.entries(links)), onStranger), at);
+    const onUnknownSource = (source: string) => reportUnknownSource(source, at);
+    await listen(departure(port, new Map(Object.entries(links)), onUnknownSource), at);
   }
 } catch (error) {
   // The harness quotes the end of the output, where a stack trace would hide the cause.

@@ -23,7 +23,10 @@ const isRelayed = (system: Addressing): boolean =>
 /** The listener at which a node reaches this port of another one. No adapter can choose such a name. */
 export const relayListener = (node: string, port: string): string => `${node}:${port}`;
 
-/** What the relays need on every node. They take over the end of its links, so the program gets another `peer` port. */
+/**
+ * The extra listeners that relays need on each node. A relay takes over the port at which the links
+ * end, so the program gets a new `peer` port.
+ */
 export const relayListeners = (system: Addressing, nodes: readonly string[]): readonly string[] => [
   ...(isRelayed(system) ? ['peer'] : []),
   ...nodes.flatMap((node) => relayedPorts(system).map((port) => relayListener(node, port))),
@@ -39,14 +42,14 @@ export const listenersOf = ({ listeners, clientListen, peerListen }: NodePlan) =
 const portsOf = (plan: NodePlan): readonly number[] =>
   Object.values(listenersOf(plan)).map(({ port }) => port);
 
-/** `there`: the nodes of one machine, `plans`: all. */
+/** `localNodes` are the nodes of one host, and `plans` those of the whole cluster. */
 function sharedDepartures(
-  there: readonly NodePlan[],
+  localNodes: readonly NodePlan[],
   plans: readonly NodePlan[],
 ): Crossings['departures'] {
-  // A node may dial itself, which takes no link.
+  // A node may dial itself, which bypasses the proxies.
   const linksTo = (to: NodePlan) =>
-    there.map((from): [string, Address] => [
+    localNodes.map((from): [string, Address] => [
       sourceHost(plans.indexOf(from) + 1),
       from.peers[to.node] ?? to.peerListen,
     ]);
@@ -67,12 +70,13 @@ const departuresOf = (from: NodePlan, plans: readonly NodePlan[]): Crossings['de
     }),
   );
 
-const logOf = (there: readonly NodePlan[]): string => join(there[0]?.folder ?? '', 'links.log');
+const logOf = (localNodes: readonly NodePlan[]): string =>
+  join(localNodes[0]?.folder ?? '', 'links.log');
 
 /** Advice for a cluster that did not form because its nodes dial from addresses that no link belongs to; undefined if none did. */
 export async function strangersAdvice(plans: readonly NodePlan[]): Promise<string | undefined> {
-  for (const [machine, there] of Map.groupBy(plans, (plan) => plan.machine)) {
-    const line = (await machine.lastLines(logOf(there), 20)).find((one) =>
+  for (const [machine, localNodes] of Map.groupBy(plans, (plan) => plan.machine)) {
+    const line = (await machine.lastLines(logOf(localNodes), 20)).find((one) =>
       one.startsWith(strangerPrefix),
     );
     if (line === undefined) continue;
@@ -84,7 +88,10 @@ export async function strangersAdvice(plans: readonly NodePlan[]): Promise<strin
   return undefined;
 }
 
-/** Throws HarnessFailure when one does not start, as where 127.0.1.1 cannot be had. `onDied`: told when one has ended by itself. */
+/**
+ * Throws HarnessFailure if a relay does not start, as when 127.0.1.1 cannot be bound. `onDied` is
+ * called if one crashes.
+ */
 export async function startCrossings(
   system: Addressing,
   plans: readonly NodePlan[],
@@ -93,16 +100,16 @@ export async function startCrossings(
   if (!isRelayed(system)) return undefined;
   const isShared = system.addresses === 'shared';
   await using starting = new AsyncDisposableStack();
-  for (const [machine, there] of Map.groupBy(plans, (plan) => plan.machine)) {
+  for (const [machine, localNodes] of Map.groupBy(plans, (plan) => plan.machine)) {
     const main = await machine.mainFile('#src/adapter/crossing-main');
-    const crossings: Crossings = {
-      arrivals: there.map((plan) => ({ at: plan.peerListen, ports: portsOf(plan) })),
+    const config: Crossings = {
+      arrivals: localNodes.map((plan) => ({ at: plan.peerListen, ports: portsOf(plan) })),
       departures: isShared
-        ? sharedDepartures(there, plans)
-        : there.flatMap((from) => departuresOf(from, plans)),
+        ? sharedDepartures(localNodes, plans)
+        : localNodes.flatMap((from) => departuresOf(from, plans)),
     };
     try {
-      const program = await startBeside(machine, main, crossings, logOf(there));
+      const program = await startBeside(machine, main, config, logOf(localNodes));
       starting.use(program);
       void program.died.then(onDied);
     } catch (error) {

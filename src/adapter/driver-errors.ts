@@ -46,7 +46,7 @@ function listen(event: 'uncaughtException' | 'unhandledRejection'): void {
 
 let isListening = false;
 
-/** The same system, whose uncaught exceptions go to `onDriverError`. */
+/** Wraps the system so that its uncaught exceptions go to `onDriverError`. */
 export function watched(
   system: System,
   { onDriverError, onHarnessFailure }: StartContext<unknown>,

@@ -1,13 +1,13 @@
-/** New lines of the nodes' logs, soon after they were written. */
+/** Tails the nodes' logs. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
-/** How often logs are looked at, ms: a tenth of a short election timeout. */
+/** A tenth of a short election timeout. */
 const pollMs = 25;
 const chunkBytes = 64 * 1024;
 
-/** One log, which may not be there yet. */
+/** The file may not exist yet. */
 class FollowedLog {
   readonly #file: string;
   readonly #onLine: (line: string) => void;
@@ -39,11 +39,11 @@ class FollowedLog {
 }
 
 export interface FollowedLogs extends Disposable {
-  /** Tells of all that was written until now. */
+  /** Delivers all lines written so far. */
   look(): void;
 }
 
-/** `files`: by node. Disposing of it tells of the last lines first. */
+/** `files` maps nodes to their logs. Disposal delivers the remaining lines. */
 export function followLogs(
   files: ReadonlyMap<string, string>,
   onLine: (node: string, line: string) => void,
@@ -51,15 +51,15 @@ export function followLogs(
   const logs = [...files].map(
     ([node, file]) => new FollowedLog(file, (line) => onLine(node, line)),
   );
-  const look = (): void => {
+  const poll = (): void => {
     for (const log of logs) log.look();
   };
-  const timer = setInterval(look, pollMs);
+  const timer = setInterval(poll, pollMs);
   return {
-    look,
+    look: poll,
     [Symbol.dispose]() {
       clearInterval(timer);
-      look();
+      poll();
       for (const log of logs) log.close();
     },
   };

@@ -12,7 +12,7 @@ export interface Layout {
   /** These nodes by group. */
   members(nodes: readonly string[]): Readonly<Record<string, readonly string[]>>;
   roles(nodes: readonly string[]): Roles;
-  /** The first members in start order: each stage is ready before the next begins. */
+  /** The initial members in start order: each stage is ready before the next begins. */
   readonly stages: readonly (readonly string[])[];
   /** The named ports of all groups. */
   readonly ports: readonly string[];
@@ -85,7 +85,7 @@ function assign(name: string, groups: Groups, nodes: readonly string[]): Map<str
   return new Map(nodes.map((node, i) => [node, names[i] as string]));
 }
 
-/** `nodes`: the first members. Throws RangeError if their number does not fit the groups. */
+/** `nodes` are the initial members. Throws RangeError if their number does not fit the groups. */
 export function layoutOf(system: Topology, nodes: readonly string[], options: Options): Layout {
   const groups = groupsOf(system, options);
   const assigned = assign(system.name, groups, nodes);

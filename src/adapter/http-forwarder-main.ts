@@ -1,6 +1,7 @@
 /**
- * The process of the forwarders of a machine, one listener per node, on 127.0.0.1. Its argument is a list of `Forwarder`, as JSON; it says
- * `ready` once, and ends with its stdin, which is how it notices that the harness is gone.
+ * Runs the HTTP forward proxies of one host, one per node, on 127.0.0.1. Its argument is a list of
+ * `Forwarder` as JSON. It prints `ready` once, and exits when stdin closes, so it cannot outlive
+ * the harness.
  */
 
 import { once } from 'node:events';
@@ -9,7 +10,7 @@ import { createForwarder } from './http-forwarding.ts';
 
 export interface Forwarder {
   readonly port: number;
-  /** By host and port, as they stand in URLs. */
+  /** Link proxies by the `host:port` in request URLs. */
   readonly routes: Readonly<Record<string, Address>>;
 }
 

@@ -1,11 +1,11 @@
 /**
- * An HTTP proxy that takes requests for one host to another address: links for programs that tell each other one URL of each node, and
- * obey HTTP_PROXY, as programs in Go do. The URLs name addresses that nobody has (TEST-NET-2 of RFC 5737), so that nothing can pass by;
- * every node has a proxy of its own, and that one knows which listener is the link from this node to that peer.
+ * An HTTP forward proxy, for programs that advertise one URL per node and honour HTTP_PROXY, as Go
+ * programs do. Each node has its own forwarder, which maps a peer's URL to the link to that peer.
+ * The URLs are unroutable (TEST-NET-2 of RFC 5737), so nothing can bypass it.
  *
  *     n1 --GET http://198.51.100.2:7002/raft/stream/...--> forwarder of n1 --> link n1->n2 --> n2
  *
- * What is sent is passed on at once, in both directions; when either side breaks, so does the other.
+ * Bodies are streamed in both directions, and a failure on either side closes the other.
  */
 
 import {
@@ -19,10 +19,10 @@ import {
 import type { Socket } from 'node:net';
 import type { Address } from '#packages/core/address';
 
-/** By host and port, as it stands in URLs: where to take requests for it. */
+/** Link proxies by the `host:port` in request URLs. */
 export type Routes = ReadonlyMap<string, Address>;
 
-/** Where the destination of a request is to be reached; undefined where it has none that is known. */
+/** Undefined for an unknown destination. */
 function routeOf(
   url: string | undefined,
   routes: Routes,
@@ -33,33 +33,32 @@ function routeOf(
   return to === undefined ? undefined : { to, path: `${pathname}${search}` };
 }
 
-/** A connection that is reset on one side is reset on the other, not closed in peace: an answer must not look complete. */
-const breakOff = (socket: Socket | null | undefined): void => {
+/** Propagates a failure as a RST: after a clean close, a truncated response could look complete. */
+const reset = (socket: Socket | null | undefined): void => {
   socket?.resetAndDestroy();
 };
 
-/** These are about one connection, and are not passed on from one to another. */
-const ofOneConnection: ReadonlySet<string> = new Set([
+const hopByHopHeaders: ReadonlySet<string> = new Set([
   'connection',
   'keep-alive',
   'proxy-connection',
 ]);
 
-/** Raw headers (name, value, name, value, ...) that are passed on. */
-const passedOn = (raw: readonly string[]): string[] =>
-  raw.filter((_, i) => !ofOneConnection.has((raw[i - (i % 2)] ?? '').toLowerCase()));
+/** `raw` alternates names and values. */
+const endToEndHeaders = (raw: readonly string[]): string[] =>
+  raw.filter((_, i) => !hopByHopHeaders.has((raw[i - (i % 2)] ?? '').toLowerCase()));
 
-/** `routes` is asked for every request. */
+/** `routes` is called for every request. */
 export function createForwarder(routes: () => Routes): Server {
-  const server = createServer((incoming, answer) => {
+  const server = createServer((incoming, downstream) => {
     const route = routeOf(incoming.url, routes());
     if (route === undefined) {
-      answer.writeHead(502).end('dissent: there is no link to that host\n');
+      downstream.writeHead(502).end('dissent: there is no link to that host\n');
       return;
     }
-    forward(incoming, answer, route);
+    forward(incoming, downstream, route);
   });
-  // Streams between peers are silent for as long as there is nothing to say.
+  // Streams between peers may be idle indefinitely.
   server.requestTimeout = 0;
   server.headersTimeout = 0;
   server.timeout = 0;
@@ -70,7 +69,7 @@ export function createForwarder(routes: () => Routes): Server {
 
 function forward(
   incoming: IncomingMessage,
-  answer: ServerResponse,
+  downstream: ServerResponse,
   { to, path }: { readonly to: Address; readonly path: string },
 ): void {
   const { method, socket } = incoming;
@@ -78,45 +77,46 @@ function forward(
     ...to,
     method,
     path,
-    headers: passedOn(incoming.rawHeaders),
+    headers: endToEndHeaders(incoming.rawHeaders),
     agent: false,
   });
-  let isGone = false;
+  let isClientGone = false;
   outgoing.on('socket', (upstream) => upstream.setNoDelay(true));
-  outgoing.on('error', () => breakOff(socket));
+  outgoing.on('error', () => reset(socket));
   outgoing.once('response', (response) => {
-    response.on('error', () => breakOff(socket));
-    if (isGone) {
+    response.on('error', () => reset(socket));
+    if (isClientGone) {
       response.resume();
       return;
     }
-    answer.writeHead(response.statusCode ?? 502, passedOn(response.rawHeaders));
-    // The peer waits for the head of a stream before there is anything in it.
-    answer.flushHeaders();
-    response.pipe(answer);
+    downstream.writeHead(response.statusCode ?? 502, endToEndHeaders(response.rawHeaders));
+    // The peer waits for a stream's headers before there is any body.
+    downstream.flushHeaders();
+    response.pipe(downstream);
     response.once('close', () => {
-      if (!response.complete) breakOff(socket);
+      if (!response.complete) reset(socket);
     });
-    answer.once('close', () => {
-      response.unpipe(answer);
+    downstream.once('close', () => {
+      response.unpipe(downstream);
       response.resume();
     });
   });
   incoming.pipe(outgoing);
   incoming.on('error', () => undefined);
-  answer.on('error', () => undefined);
-  answer.once('close', () => {
-    if (answer.writableFinished) return;
-    isGone = true;
-    hangUp(outgoing);
+  downstream.on('error', () => undefined);
+  downstream.once('close', () => {
+    if (downstream.writableFinished) return;
+    isClientGone = true;
+    halfClose(outgoing);
   });
 }
 
 /**
- * Says that nothing more will come, and goes on reading: where a link holds bytes back this end comes after them, as on a network, and a
- * real Toxiproxy locks itself out of a proxy whose held bytes nobody reads any more (Shopify/toxiproxy#558).
+ * Sends FIN but keeps reading. On a blocked link the FIN then queues behind the held data, as on a
+ * real network. Also, upstream Toxiproxy deadlocks if held data is never read
+ * (Shopify/toxiproxy#558).
  */
-function hangUp(outgoing: ClientRequest): void {
+function halfClose(outgoing: ClientRequest): void {
   const { socket } = outgoing;
   if (socket === null || socket.connecting) outgoing.destroy();
   else socket.end();

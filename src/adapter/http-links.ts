@@ -1,4 +1,4 @@
-/** The links of nodes that know one URL of each other and obey HTTP_PROXY. */
+/** Starts the forwarders for `addresses: 'http-proxy'` (see `http-forwarding.ts`). */
 
 import { join } from 'node:path';
 import { all } from '#nemesis/world/serial';
@@ -8,11 +8,11 @@ import { startBeside } from '../cluster/side-program.ts';
 import type { Forwarder } from './http-forwarder-main.ts';
 
 export interface HttpLinks extends AsyncDisposable {
-  /** For the program of this node. */
+  /** The proxy variables for this node's program. */
   environment(node: string): Readonly<Record<string, string | undefined>>;
   /**
-   * Until then nodes cannot reach each other. One that is new may ask all others one after the other, and those that are starting too would
-   * keep it waiting.
+   * Starts the forwarders; until then, peers are unreachable. This is deferred because a starting
+   * node may query each peer in turn, and would block on those that are starting too.
    */
   open(): Promise<void>;
 }
@@ -22,7 +22,9 @@ export const httpProxyListener = 'http-proxy';
 
 const portOf = ({ listeners }: NodePlan): number => listeners[httpProxyListener]?.port ?? 0;
 
-/** `hostOf`: the address of each node in the URLs that nodes know. `onDied`: told when a proxy has ended by itself. */
+/**
+ * `hostOf` returns the host in a node's advertised URL. `onDied` is called if a forwarder crashes.
+ */
 export function httpLinks(
   plans: readonly NodePlan[],
   hostOf: (node: string) => string,
@@ -43,7 +45,7 @@ export function httpLinks(
     environment(node) {
       const plan = plans.find((one) => one.node === node);
       const proxy = `http://127.0.0.1:${plan && portOf(plan)}`;
-      // Nothing of the environment that is there already may keep the program from using it.
+      // Unset inherited variables that could disable the proxy.
       const others = ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy', 'REQUEST_METHOD'];
       return {
         ...Object.fromEntries(others.map((name) => [name, undefined])),
@@ -53,10 +55,12 @@ export function httpLinks(
     },
     async open() {
       const started = [...Map.groupBy(plans, ({ machine }) => machine)].map(
-        async ([machine, there]) => {
-          const log = join(there[0]?.folder ?? '', 'links.log');
+        async ([machine, localNodes]) => {
+          const log = join(localNodes[0]?.folder ?? '', 'links.log');
           const main = await machine.mainFile('#src/adapter/http-forwarder-main');
-          const program = owned.use(await startBeside(machine, main, there.map(forwarderOf), log));
+          const program = owned.use(
+            await startBeside(machine, main, localNodes.map(forwarderOf), log),
+          );
           void program.died.then(onDied);
         },
       );

@@ -50,7 +50,9 @@ function sizeOf(system: System): Pick<SystemKind<Options>, 'defaults' | 'default
   };
 }
 
-/** `file`: the one that exports the adapter, relative to the working directory; omitted for a system that ships. */
+/**
+ * `file` is the adapter's path, relative to the working directory; omitted for a shipped system.
+ */
 export const adapterKind = (
   system: System,
   file?: string,
@@ -60,7 +62,7 @@ export const adapterKind = (
   ...simulationOf(system, file, shippedFile),
 });
 
-/** A simulation loads the adapter's file anew. Of the systems that ship, only Go servers name theirs. */
+/** A simulation reloads the adapter's file. Among shipped systems, only Go servers support that. */
 function simulationOf(
   system: System,
   file: string | undefined,

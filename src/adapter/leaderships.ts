@@ -1,4 +1,4 @@
-/** Who led when, for reports: as the nodes log it, or as far as anybody asked. */
+/** Records leadership changes for reports, from the nodes' logs or else from status polls. */
 
 import { openTrace, type TraceWriter } from '#packages/core/trace-writer';
 import type { NodePlan } from '../cluster/plan.ts';
@@ -6,7 +6,7 @@ import type { RoleChange, Status } from './system.ts';
 
 export interface UserView {
   readonly role: 'leader' | 'follower';
-  /** Where nodes do not tell their terms, it counts the leaderships that were seen. */
+  /** If nodes report no terms, this counts the observed leaderships. */
   readonly term: number;
   readonly shard?: string | undefined;
   readonly status: Status;
@@ -24,14 +24,14 @@ export class Leaderships {
   readonly #traces = new Map<string, TraceWriter>();
   readonly #terms = new Map<string, number>();
   readonly #starts = new Map<string, number>();
-  #last = 0;
+  #lastTerm = 0;
 
-  /** `isLogged`: the nodes log their roles, which `changed` is told of. */
+  /** `isLogged`: role changes come from the logs through `changed`, so polls record none. */
   constructor(isLogged: boolean) {
     this.#isLogged = isLogged;
   }
 
-  /** Gives how often the node has been started. */
+  /** Returns the node's incarnation number. */
   started({ node, traceFile }: Pick<NodePlan, 'node' | 'traceFile'>, trace: boolean): number {
     const incarnation = (this.#starts.get(node) ?? 0) + 1;
     this.#starts.set(node, incarnation);
@@ -54,13 +54,17 @@ export class Leaderships {
     const { leads, shard } = status;
     const known = this.#terms.get(node);
     if (leads && (known === undefined || (status.term ?? known) !== known)) {
-      this.#last = status.term ?? this.#last + 1;
-      this.#terms.set(node, this.#last);
-      this.#seen(node, { role: 'leader', term: this.#last, shard }, status.term === undefined);
+      this.#lastTerm = status.term ?? this.#lastTerm + 1;
+      this.#terms.set(node, this.#lastTerm);
+      this.#recordPolled(
+        node,
+        { role: 'leader', term: this.#lastTerm, shard },
+        status.term === undefined,
+      );
     }
     if (!leads && known !== undefined) {
       this.#terms.delete(node);
-      this.#seen(node, { role: 'follower', term: known });
+      this.#recordPolled(node, { role: 'follower', term: known });
     }
     const term = status.term ?? this.#terms.get(node) ?? 0;
     return { role: leads ? 'leader' : 'follower', term, shard, status };
@@ -70,7 +74,7 @@ export class Leaderships {
     for (const trace of this.#traces.values()) trace.close();
   }
 
-  #seen(node: string, change: RoleChange, isCounted = false): void {
+  #recordPolled(node: string, change: RoleChange, isCounted = false): void {
     if (!this.#isLogged) this.changed(node, change, isCounted);
   }
 

@@ -22,7 +22,7 @@ const tries = 5;
 /** During an election all nodes refuse writes at once. */
 const electionMs = 500;
 
-const held: ToxicState = {
+const holdResponses: ToxicState = {
   name: 'answers',
   direction: 'downstream',
   toxicity: 1,
@@ -33,7 +33,7 @@ export type ProxiedCluster = Pick<RealCluster, 'nodes' | 'leaders' | 'clientLine
 
 type Dial<Request> = AdapterSession<Request>['dial'];
 
-const closed = async (client: Invoker<never>): Promise<void> => {
+const closeQuietly = async (client: Invoker<never>): Promise<void> => {
   await Promise.resolve(client.close?.()).catch(() => undefined);
 };
 
@@ -45,14 +45,14 @@ function definiteFailure(error: unknown): string | undefined {
 /** The definite failure, if any, that the client reports for a write whose response it cannot get. */
 async function failureOf(write: () => Promise<unknown>, cluster: ProxiedCluster, node: string) {
   const line = cluster.clientLine(node);
-  await line.setToxic(held);
+  await line.setToxic(holdResponses);
   const failure = write().then(() => undefined, definiteFailure);
   try {
     await Promise.race([failure, delay(heldMs)]);
     await line.setEnabled(false);
     return await Promise.race([failure, delay(brokenMs, undefined)]);
   } finally {
-    await line.removeToxic(held.name);
+    await line.removeToxic(holdResponses.name);
     await line.setEnabled(true);
   }
 }
@@ -67,7 +67,7 @@ async function attempt<Request>(dial: Dial<Request>, node: string, request: Requ
   } catch {
     return undefined;
   } finally {
-    await closed(client);
+    await closeQuietly(client);
   }
 }
 
@@ -95,7 +95,7 @@ export async function refuseWrongRefusals<Request>(
     if (client === undefined) continue;
     const value = 2000 + round;
     const failure = await failureOf(() => client.invoke(marker.write(value)), cluster, node);
-    await closed(client);
+    await closeQuietly(client);
     if (failure === undefined) return true;
     if (!marker.shows((await attempt(dial, node, marker.read))?.result, value)) continue;
     throw wrongAdapter(

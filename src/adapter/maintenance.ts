@@ -19,12 +19,12 @@ export function maintenanceOf(
       const ended = new AbortController();
       const signal = AbortSignal.any([ended.signal, ...(stop ? [stop] : [])]);
       // An operation on a paused node never returns, and need not heed the signal.
-      const late = delay(timeoutMs, undefined, { signal }).then(() => {
+      const timeout = delay(timeoutMs, undefined, { signal }).then(() => {
         throw new Error(`no response within ${timeoutMs} ms`);
       });
       const perform = async () => maintenance[operation]?.(at(node), signal);
       try {
-        const evidence = await Promise.race([perform(), late]);
+        const evidence = await Promise.race([perform(), timeout]);
         return typeof evidence === 'string' && evidence !== ''
           ? { kind: 'confirmed', evidence }
           : { kind: 'unconfirmed', why: 'it returned no evidence of an effect' };

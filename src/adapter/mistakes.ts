@@ -1,9 +1,9 @@
-/** Errors that are the adapter's own, and say nothing about the system. */
+/** Errors in the adapter, as opposed to the system under test. */
 
 import { redact } from '#packages/core/credentials';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 
-/** What a user's file did against the rules of `System`. */
+/** The adapter violated the contract of `System`. */
 export class Mistake extends Error {
   override readonly name = 'Mistake';
 }
@@ -13,21 +13,23 @@ export class Inapplicable extends Error {
   override readonly name = 'Inapplicable';
 }
 
-/** The client has no method for it. */
+/** The client supports no way to execute a command. */
 export class NotServed extends Error {
   override readonly name = 'NotServed';
 }
 
 /**
- * Whether the user's code is wrong, and not the network or the program. `fetch` throws a TypeError as well when a connection fails, but
- * names the cause.
+ * Distinguishes a bug in the adapter from a network or server error. `fetch` also throws a
+ * TypeError when a connection fails, but with a cause.
  */
 export function isMistake(error: unknown): boolean {
   if (error instanceof Mistake || error instanceof ReferenceError) return true;
   return error instanceof TypeError && (error.cause === undefined || isMistake(error.cause));
 }
 
-/** `file`: of a user's, which is bad input when it is wrong; or the name of a system that ships, which then is at fault itself. */
+/**
+ * BadInput if `file` is a user's adapter, and HarnessFailure if it is the name of a shipped system.
+ */
 export const wrongAdapter = (file: string, what: string, cause?: unknown): Error =>
   /\.\w+$/.test(file)
     ? new BadInput(`${file}: ${what}`, { cause })
@@ -36,12 +38,14 @@ export const wrongAdapter = (file: string, what: string, cause?: unknown): Error
 export const messageOf = (error: unknown): string =>
   redact(error instanceof Error ? error.message || error.name : String(error));
 
-/** With the place in the user's file. */
+/** The error's message with the first stack frames in the user's code. */
 export function placeOf(error: unknown): string {
   if (!(error instanceof Error) || error instanceof Mistake) return messageOf(error);
-  const places = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
-  const own = places.filter((line) => !/node:|[\\/]node_modules[\\/]/.test(line)).slice(0, 2);
-  // `fetch` says only in its cause which address did not answer.
+  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
+  const userFrames = frames
+    .filter((line) => !/node:|[\\/]node_modules[\\/]/.test(line))
+    .slice(0, 2);
+  // `fetch` names the unreachable address only in its cause.
   const cause = error.cause instanceof Error ? ` (${messageOf(error.cause)})` : '';
-  return [`${error.name}: ${redact(error.message)}${cause}`, ...own].join('\n');
+  return [`${error.name}: ${redact(error.message)}${cause}`, ...userFrames].join('\n');
 }

@@ -1,6 +1,7 @@
 /**
- * Changes of a cluster through the functions of a user's system. One counts when the nodes say that it holds, whatever the function that
- * asked for it gave: a fault that did not take effect must not pass for one.
+ * Membership changes, leadership transfers and upgrades through an adapter. A change counts only
+ * once the nodes confirm it, whatever the adapter's function returned, so that a fault without
+ * effect is not recorded as injected.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -12,25 +13,24 @@ import { maintenanceOf } from './maintenance.ts';
 import { messageOf } from './mistakes.ts';
 import type { At, Options, System } from './system.ts';
 
-/** Elections, and a newcomer that has to catch up, take their time. */
-const patience = { patienceMs: 10_000, pauseMs: 100 };
-/** To find the moment in which a change is under way. */
-const lookMs = 5;
+/** Long enough for an election, or for a new member to catch up. */
+const defaultTiming = { patienceMs: 10_000, pauseMs: 100 };
+/** Short, so that `changing` catches a membership change in progress. */
+const pollMs = 5;
 
 /** What the operator needs of the program on the nodes. */
 export interface Operated {
   at(node: Node): At;
   /** Before the first start of a node that joins. */
   prepareSpare(node: Node): Promise<void>;
-  /** From now on these are the members. */
   setMembers(members: readonly Node[]): void;
-  /** It is to go: it may end by itself from now on, and what it says of itself does not count. Or it stays after all. */
+  /** A leaving node may exit, and its status is ignored. Cleared if the removal fails. */
   leaves(node: Node, isLeaving: boolean): void;
-  /** From its next start on. Gives what its program is started with then. */
+  /** Sets the options for the node's next start. Resolves with them, as evidence. */
   setOptions(node: Node, options: Options | undefined): Promise<unknown>;
 }
 
-const same = (a: readonly Node[], b: readonly Node[]): boolean =>
+const sameNodes = (a: readonly Node[], b: readonly Node[]): boolean =>
   a.length === b.length && a.every((node) => b.includes(node));
 
 class UserOperator implements Operator {
@@ -39,16 +39,21 @@ class UserOperator implements Operator {
   readonly #nodes: Operated;
   readonly #cluster: ClusterAccess;
   readonly #spares: Node[];
-  /** The first members and all spares. */
+  /** The initial members and all spares. */
   readonly #all: ReadonlySet<Node>;
-  readonly #oneByOne = serial();
+  readonly #serialize = serial();
   readonly #upgraded = new Set<Node>();
-  readonly #patience: typeof patience;
+  readonly #timing: typeof defaultTiming;
   #isChanging = false;
 
-  constructor(system: System, nodes: Operated, cluster: ClusterAccess, untilThen: typeof patience) {
-    this.#patience = untilThen;
-    this.maintenance = maintenanceOf(system, (node) => nodes.at(node), untilThen.patienceMs);
+  constructor(
+    system: System,
+    nodes: Operated,
+    cluster: ClusterAccess,
+    timing: typeof defaultTiming,
+  ) {
+    this.#timing = timing;
+    this.maintenance = maintenanceOf(system, (node) => nodes.at(node), timing.patienceMs);
     this.#system = system;
     this.#nodes = nodes;
     this.#cluster = cluster;
@@ -56,7 +61,10 @@ class UserOperator implements Operator {
     this.#all = new Set([...cluster.members.nodes, ...cluster.spares]);
   }
 
-  /** It is started when it joins: some systems have to know of a node before it runs. */
+  /**
+   * Only provisions the node. It starts when it joins, because some systems must register a node
+   * first.
+   */
   async startSpare(): Promise<Node> {
     const node = this.#spares.shift();
     if (node === undefined) throw new Unavailable('no new node is left that could join');
@@ -65,28 +73,28 @@ class UserOperator implements Operator {
   }
 
   changeMembers(change: Parameters<Operator['changeMembers']>[0]): Promise<Said> {
-    return this.#oneByOne('', async () => {
+    return this.#serialize('', async () => {
       const before = this.#cluster.members.nodes;
       const wanted = change(before);
       if (wanted === undefined) return { kind: 'unconfirmed', why: 'it is so already' };
       for (const node of wanted.filter((one) => !before.includes(one))) {
-        const said = await this.#changed([...this.#cluster.members.nodes, node], () =>
+        const outcome = await this.#changeTo([...this.#cluster.members.nodes, node], () =>
           this.#add(node),
         );
-        if (said.kind === 'unconfirmed') return said;
+        if (outcome.kind === 'unconfirmed') return outcome;
       }
       for (const node of before.filter((one) => !wanted.includes(one))) {
         const rest = this.#cluster.members.nodes.filter((one) => one !== node);
-        const said = await this.#changed(rest, () => this.#remove(node));
+        const outcome = await this.#changeTo(rest, () => this.#remove(node));
         if (this.#cluster.members.nodes.includes(node)) this.#nodes.leaves(node, false);
-        if (said.kind === 'unconfirmed') return said;
+        if (outcome.kind === 'unconfirmed') return outcome;
       }
       return { kind: 'confirmed' };
     });
   }
 
   handOver(to?: Node): ReturnType<Operator['handOver']> {
-    return this.#oneByOne('', async () => {
+    return this.#serialize('', async () => {
       const system = this.#system;
       if (system.transfer === undefined) throw new Unavailable('its adapter has no `transfer`');
       const [from] = await this.#cluster.leaders();
@@ -97,20 +105,22 @@ class UserOperator implements Operator {
           why: from === undefined ? 'there is no leader' : 'no other node is running',
         };
       }
-      const ask = async () => system.transfer?.(this.#nodes.at(target), this.#nodes.at(from));
+      const request = async () => system.transfer?.(this.#nodes.at(target), this.#nodes.at(from));
       let successor: Node | undefined;
-      const said = await this.#untilSo(ask, async () => {
+      const outcome = await this.#requestAndConfirm(request, async () => {
         const [leader] = await this.#cluster.leaders();
         // A system may ignore the suggested successor, for example one that lags behind.
         const isDone = to === undefined ? leader !== undefined && leader !== from : leader === to;
         if (isDone) successor = leader;
         return isDone ? undefined : `${leader ?? 'nobody'} leads`;
       });
-      return successor === undefined ? said : { ...said, successor };
+      return successor === undefined ? outcome : { ...outcome, successor };
     });
   }
 
-  /** A node that was upgraded gets its first options back, unless it is told which. */
+  /**
+   * Without `options`, toggles the node between the adapter's `upgrade` and its initial options.
+   */
   async reconfigure(node: Node, options?: Options): Promise<unknown> {
     const { upgrade } = this.#system;
     if (options === undefined && upgrade === undefined) {
@@ -118,28 +128,28 @@ class UserOperator implements Operator {
         'its adapter has no `upgrade`: name the options that nodes are to have',
       );
     }
-    const isBack = options === undefined && this.#upgraded.delete(node);
-    if (!isBack) this.#upgraded.add(node);
-    return this.#nodes.setOptions(node, isBack ? undefined : (options ?? upgrade));
+    const isRollback = options === undefined && this.#upgraded.delete(node);
+    if (!isRollback) this.#upgraded.add(node);
+    return this.#nodes.setOptions(node, isRollback ? undefined : (options ?? upgrade));
   }
 
   async changing(signal: AbortSignal): Promise<Node | undefined> {
     while (!signal.aborted) {
       if (this.#isChanging) return (await this.#cluster.leaders())[0];
-      await delay(lookMs);
+      await delay(pollMs);
     }
     return undefined;
   }
 
   settled(): Promise<void> {
-    return this.#oneByOne('', () => this.#learn());
+    return this.#serialize('', () => this.#refreshMembers());
   }
 
   #running(): readonly Node[] {
     return this.#cluster.members.nodes.filter((node) => this.#cluster.isUp(node));
   }
 
-  /** Those that run, the leader first. */
+  /** The other running members, leader first. */
   async #others(node: Node): Promise<readonly At[]> {
     const [leader] = await this.#cluster.leaders();
     const running = this.#running().filter((one) => one !== node);
@@ -161,72 +171,75 @@ class UserOperator implements Operator {
     await this.#system.remove(this.#nodes.at(node), await this.#others(node));
   }
 
-  async #changed(wanted: readonly Node[], ask: () => Promise<void>): Promise<Said> {
+  async #changeTo(wanted: readonly Node[], request: () => Promise<void>): Promise<Said> {
     this.#isChanging = true;
     try {
-      const said = await this.#untilSo(ask, async () => {
-        const known = await this.#known(wanted);
-        return known !== undefined && same(known, wanted)
+      const outcome = await this.#requestAndConfirm(request, async () => {
+        const known = await this.#majorityView(wanted);
+        return known !== undefined && sameNodes(known, wanted)
           ? undefined
           : `the nodes name ${known?.join(', ') ?? 'no members that most of them agree on'}`;
       });
-      if (said.kind === 'confirmed') this.#confirm(wanted);
-      else await this.#learn();
-      return said;
+      if (outcome.kind === 'confirmed') this.#confirm(wanted);
+      else await this.#refreshMembers();
+      return outcome;
     } finally {
       this.#isChanging = false;
     }
   }
 
-  /** Asks, again when that fails, until it is so. `missing`: what is seen instead; undefined: it is so. */
-  async #untilSo(
-    ask: () => Promise<unknown>,
-    missing: () => Promise<string | undefined>,
+  /**
+   * Retries `request` until it succeeds, and polls until the change is visible or time runs out.
+   * `mismatch` describes the observed state, or returns undefined once it is the desired one.
+   */
+  async #requestAndConfirm(
+    request: () => Promise<unknown>,
+    mismatch: () => Promise<string | undefined>,
   ): Promise<Said> {
-    const { patienceMs, pauseMs } = this.#patience;
+    const { patienceMs, pauseMs } = this.#timing;
     const deadlineMs = performance.now() + patienceMs;
-    const late = () =>
+    const deadline = () =>
       delay(Math.max(0, deadlineMs - performance.now()), undefined, { ref: false });
-    const tooLate = () => late().then(() => Promise.reject(new Error('no response in time')));
-    let isAsked = false;
+    const timeout = () => deadline().then(() => Promise.reject(new Error('no response in time')));
+    let isAccepted = false;
     for (;;) {
       let why: string | undefined;
       try {
-        if (!isAsked) await Promise.race([ask(), tooLate()]);
-        isAsked = true;
+        if (!isAccepted) await Promise.race([request(), timeout()]);
+        isAccepted = true;
       } catch (error) {
         if (error instanceof Unavailable) throw error;
         why = messageOf(error);
       }
-      const seen = await missing();
+      const seen = await mismatch();
       if (seen === undefined) return { kind: 'confirmed' };
       if (performance.now() > deadlineMs) return { kind: 'unconfirmed', why: why ?? seen };
       await delay(pauseMs);
     }
   }
 
-  /** What most of these nodes say about who the members are. */
-  async #known(nodes: readonly Node[]): Promise<readonly Node[] | undefined> {
-    const asked = nodes
+  /** The membership that a majority of these nodes reports, if any. */
+  async #majorityView(nodes: readonly Node[]): Promise<readonly Node[] | undefined> {
+    const requests = nodes
       .filter((node) => this.#cluster.isUp(node))
       .map(async (node) => {
-        const answer = this.#system.members?.(this.#nodes.at(node));
-        return Promise.race([answer, delay(1000, undefined, { ref: false })]);
+        const response = this.#system.members?.(this.#nodes.at(node));
+        return Promise.race([response, delay(1000, undefined, { ref: false })]);
       });
-    const answers = (await Promise.allSettled(asked)).flatMap((one) =>
+    const responses = (await Promise.allSettled(requests)).flatMap((one) =>
       one.status === 'fulfilled' && one.value !== undefined ? [one.value] : [],
     );
-    return answers.find((one) =>
-      isMajority(answers.filter((other) => same(one, other)).length, nodes.length),
+    return responses.find((one) =>
+      isMajority(responses.filter((other) => sameNodes(one, other)).length, nodes.length),
     );
   }
 
-  /** After a change that nobody confirmed: it may hold all the same. */
-  async #learn(): Promise<void> {
-    const reported = (await this.#known(this.#cluster.members.nodes)) ?? [];
-    // A system may list a member that is no node, such as one that was added and has no name yet.
+  /** Adopts the reported membership, since an unconfirmed change may still have taken effect. */
+  async #refreshMembers(): Promise<void> {
+    const reported = (await this.#majorityView(this.#cluster.members.nodes)) ?? [];
+    // Ignore unknown members, such as one that was added but has no name yet.
     const known = [...this.#all].filter((node) => reported.includes(node));
-    if (known.length > 0 && !same(known, this.#cluster.members.nodes)) this.#confirm(known);
+    if (known.length > 0 && !sameNodes(known, this.#cluster.members.nodes)) this.#confirm(known);
   }
 
   #confirm(members: readonly Node[]): void {
@@ -239,5 +252,5 @@ export const userOperator = (
   system: System,
   nodes: Operated,
   cluster: ClusterAccess,
-  untilThen = patience,
-): Operator => new UserOperator(system, nodes, cluster, untilThen);
+  timing = defaultTiming,
+): Operator => new UserOperator(system, nodes, cluster, timing);

@@ -1,4 +1,4 @@
-/** A status request to a node that many callers repeat. A recovering server must not be flooded by them. */
+/** Coalesces the status requests of many callers, so that they do not flood a recovering server. */
 
 const firstBackoffMs = 25;
 /** A request that takes longer no longer holds back the next one. */
@@ -23,13 +23,13 @@ export class Poll<T> {
   }
 
   async within(timeoutMs: number): Promise<T> {
-    const { promise: late, reject } = Promise.withResolvers<never>();
+    const { promise: timeout, reject } = Promise.withResolvers<never>();
     const timer = setTimeout(
       () => reject(new PollTimeout(`no response in ${timeoutMs} ms`)),
       timeoutMs,
     );
     try {
-      return await Promise.race([this.#current(), late]);
+      return await Promise.race([this.#current(), timeout]);
     } finally {
       clearTimeout(timer);
     }

@@ -1,4 +1,4 @@
-/** From the start of the nodes to a cluster that is worth testing. */
+/** Waits until started nodes have formed a cluster, elected a leader and used their links. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { Unavailable, type World } from '#nemesis/world/world';
@@ -14,29 +14,35 @@ import { wrongAdapter } from './mistakes.ts';
 import { own, type UserProgram } from './program.ts';
 import type { System } from './system.ts';
 
-/** From the start of the nodes until all of them respond, and as long for `form`, ms. */
+/** The timeout for all nodes to respond, and separately for `form`. */
 const formTimeoutOf = ({ startTimeoutMs }: System): number => startTimeoutMs ?? limits.nodeReady;
-/** From then on until all nodes use their links, ms. */
+/** The additional time for all nodes to use their links. */
 const linksTimeoutMs = 5_000;
 const pollMs = 50;
 
-/** What nodes say of whom none leads. Those that mix up their ports answer something else than they are asked for. */
-function nobodyLeads(views: ReadonlyMap<string, UserView>): string {
-  const said = [...views].map(
+/** Quotes each node's response, which reveals mixed-up ports. */
+function noLeaderText(views: ReadonlyMap<string, UserView>): string {
+  const details = [...views].map(
     ([node, { status }]) => `\n  ${node}: ${status.answer ?? '`leads` returned false'}`,
   );
-  return `no node reports that it is the leader:${said.join('')}\n  next: check that nodes listen for clients at \`listen.client\` and for peers at \`listen.peer\` (or declare \`peerPorts\`), and how \`leads\` reads the response`;
+  return `no node reports that it is the leader:${details.join('')}\n  next: check that nodes listen for clients at \`listen.client\` and for peers at \`listen.peer\` (or declare \`peerPorts\`), and how \`leads\` reads the response`;
 }
 
-/** One whose port is in use seems to be up at first: whoever has the port answers. Throws BadInput for a user's system. */
-function refuseEnded(file: string, cluster: RealCluster<UserView>): void {
+/**
+ * A node whose port is taken seems ready at first, because the port's owner responds. Throws
+ * BadInput for a user's system.
+ */
+function throwIfExited(file: string, cluster: RealCluster<UserView>): void {
   const [exit] = cluster.exits;
   if (exit === undefined) return;
   const why = endedEarly(exit, cluster.logFile(exit.node));
   throw wrongAdapter(file, `the cluster did not start: ${why}`);
 }
 
-/** Waits until every node says whether it leads, and one does. Throws BadInput for a user's system. */
+/**
+ * Waits until every node reports its status and one is the leader. Throws BadInput for a user's
+ * system.
+ */
 export async function untilAllAnswer(
   file: string,
   system: System,
@@ -48,15 +54,17 @@ export async function untilAllAnswer(
   const deadlineMs = performance.now() + formTimeoutMs;
   for (;;) {
     signal.throwIfAborted();
-    refuseEnded(file, cluster);
+    throwIfExited(file, cluster);
     const views = await cluster.statuses();
     const hasLeader = [...views.values()].some(({ role }) => role === 'leader');
     if (views.size === cluster.nodes.length && (hasLeader || isLeaderless(system))) return;
     if (performance.now() > deadlineMs) {
       const silent = cluster.nodes.filter((node) => !views.has(node));
-      const said = silent.map((node) => `\n  ${node}: ${program.trouble(node) ?? 'no response'}`);
+      const details = silent.map(
+        (node) => `\n  ${node}: ${program.trouble(node) ?? 'no response'}`,
+      );
       const why =
-        silent.length === 0 ? nobodyLeads(views) : `not all nodes are ready:${said.join('')}`;
+        silent.length === 0 ? noLeaderText(views) : `not all nodes are ready:${details.join('')}`;
       const logs = (silent.length === 0 ? cluster.nodes : silent).map((node) =>
         cluster.logFile(node),
       );
@@ -89,7 +97,7 @@ export async function untilAllJoined(
   }
 }
 
-/** Rejects when a node has ended, or `form` takes too long. */
+/** Rejects when a node exits or `form` times out. */
 async function untilFormFails(
   cluster: RealCluster<UserView>,
   formTimeoutMs: number,
@@ -105,7 +113,10 @@ async function untilFormFails(
   throw new Error('a node exited');
 }
 
-/** Throws BadInput when `form` of a user fails or takes too long, or a node ends meanwhile. */
+/**
+ * Runs the adapter's `form`. Throws BadInput if it fails or times out, or if a node exits
+ * meanwhile.
+ */
 export async function formed(
   system: System,
   file: string,
@@ -119,7 +130,7 @@ export async function formed(
     const all = cluster.nodes.map((node) => program.at(node));
     await own(file, 'form', () => Promise.race([system.form?.(all), failed]));
   } catch (error) {
-    refuseEnded(file, cluster);
+    throwIfExited(file, cluster);
     throw error;
   } finally {
     over.abort();
@@ -127,8 +138,11 @@ export async function formed(
   }
 }
 
-/** Why links cannot be cut for nodes that walk around the proxies; undefined: they can, from now on. */
-async function whyNoPackets(cutPackets: () => Promise<void>): Promise<string | undefined> {
+/**
+ * Switches to packet filters, for nodes that bypass the proxies. Returns the reason if they are
+ * unavailable.
+ */
+async function tryPacketFilters(cutPackets: () => Promise<void>): Promise<string | undefined> {
   try {
     await cutPackets();
     return undefined;
@@ -138,7 +152,10 @@ async function whyNoPackets(cutPackets: () => Promise<void>): Promise<string | u
   }
 }
 
-/** Waits until all nodes use their links, for which something has to happen. Throws Undecided. */
+/**
+ * Sends requests to cause peer traffic until all nodes have used their links. Throws Undecided on
+ * timeout.
+ */
 export async function untilLinksAreUsed(
   file: string,
   cluster: RealCluster<UserView>,
@@ -148,20 +165,21 @@ export async function untilLinksAreUsed(
   const deadlineMs = performance.now() + linksTimeoutMs;
   const connections = cluster.nodes.map(connect);
   const { evidence, cutPackets } = cluster;
-  /** Faults reach the nodes whatever way they take; or why not. */
-  let isAnyWay: boolean | string = false;
+  /** Whether packet filters are in use, or why they are unavailable. */
+  let filtering: boolean | string = false;
   try {
     for (;;) {
       await Promise.all(
         connections.flatMap((one) => requests.slice(0, 1).map((call) => one.call(call, 1000))),
       );
-      const why = await unusedLinks(cluster.nodes, evidence, isAnyWay === true);
+      const why = await unusedLinks(cluster.nodes, evidence, filtering === true);
       if (why === undefined) return;
-      const isAround = cutPackets !== undefined && (await evidence.direct()).length > 0;
-      if (isAround && isAnyWay === false) isAnyWay = (await whyNoPackets(cutPackets)) ?? true;
+      const isBypassed = cutPackets !== undefined && (await evidence.direct()).length > 0;
+      if (isBypassed && filtering === false)
+        filtering = (await tryPacketFilters(cutPackets)) ?? true;
       else if (performance.now() > deadlineMs) {
         const also =
-          typeof isAnyWay === 'string' ? `\nPackets cannot be filtered: ${isAnyWay}.` : '';
+          typeof filtering === 'string' ? `\nPackets cannot be filtered: ${filtering}.` : '';
         throw new Undecided(`${file}: ${why}${also}`);
       }
       await delay(pollMs);

@@ -20,16 +20,18 @@ type Replicas = Pick<Target, 'system' | 'external' | 'nodes' | 'isUp' | 'at'>;
 
 async function digestsNow(target: Replicas, timeoutMs: number): Promise<Digests> {
   const ended = new AbortController();
-  const late = delay(timeoutMs, undefined, { signal: ended.signal }).catch(() => undefined);
-  const ask = async (node: string) => target.system.digest?.(target.at(node));
-  const answers = target
+  const timeout = delay(timeoutMs, undefined, { signal: ended.signal }).catch(() => undefined);
+  const digestOf = async (node: string) => target.system.digest?.(target.at(node));
+  const responses = target
     .nodes()
     .filter((node) => target.isUp(node))
     .map(async (node) => {
-      const { data } = digestSchema.safeParse(await Promise.race([ask(node), late]).catch(String));
+      const { data } = digestSchema.safeParse(
+        await Promise.race([digestOf(node), timeout]).catch(String),
+      );
       return data === undefined ? [] : [[node, data] as const];
     });
-  const digests = Object.fromEntries((await Promise.all(answers)).flat());
+  const digests = Object.fromEntries((await Promise.all(responses)).flat());
   ended.abort();
   return digests;
 }
@@ -43,8 +45,8 @@ async function digestsAtRest(target: Replicas, { timeoutMs, pauseMs }: typeof ti
   let before: Digests = {};
   for (let round = 1; ; round += 1) {
     const now = await digestsNow(target, timeoutMs);
-    const isLevel = new Set(Object.values(now).map(({ position }) => position)).size <= 1;
-    if (isLevel && divergentPeers(now).length === 0) return now;
+    const isCaughtUp = new Set(Object.values(now).map(({ position }) => position)).size <= 1;
+    if (isCaughtUp && divergentPeers(now).length === 0) return now;
     const stable = Object.fromEntries(
       Object.entries(now).filter(([node, digest]) => isDeepStrictEqual(digest, before[node])),
     );

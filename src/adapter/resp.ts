@@ -68,7 +68,7 @@ const encode = (words: readonly (string | number)[]): Buffer =>
     }),
   ]);
 
-interface Waiting {
+interface PendingRequest {
   readonly resolve: (reply: Reply) => void;
   readonly reject: (error: Error) => void;
 }
@@ -76,11 +76,11 @@ interface Waiting {
 export class RespConnection {
   readonly #socket: Socket;
   #bytes: Buffer = Buffer.alloc(0);
-  #waiting: Waiting[] = [];
+  #pending: PendingRequest[] = [];
 
   constructor(socket: Socket) {
     this.#socket = socket;
-    socket.on('data', (data: Buffer) => this.#take(data));
+    socket.on('data', (data: Buffer) => this.#onData(data));
     socket.on('error', (error) => this.#end(error));
     socket.on('close', () => this.#end(new Error('the connection was closed')));
   }
@@ -89,7 +89,7 @@ export class RespConnection {
   send(words: readonly (string | number)[]): Promise<Reply> {
     return new Promise((resolve, reject) => {
       if (this.#socket.destroyed) return reject(new Error('the connection was closed'));
-      this.#waiting.push({ resolve, reject });
+      this.#pending.push({ resolve, reject });
       this.#socket.write(encode(words));
     });
   }
@@ -98,7 +98,7 @@ export class RespConnection {
     this.#socket.destroy();
   }
 
-  #take(data: Buffer): void {
+  #onData(data: Buffer): void {
     this.#bytes = Buffer.concat([this.#bytes, data]);
     try {
       for (
@@ -108,7 +108,7 @@ export class RespConnection {
       ) {
         const [reply, end] = parsed;
         this.#bytes = this.#bytes.subarray(end);
-        const first = this.#waiting.shift();
+        const first = this.#pending.shift();
         if (reply instanceof RespError) first?.reject(reply);
         else first?.resolve(reply);
       }
@@ -118,8 +118,8 @@ export class RespConnection {
   }
 
   #end(error: Error): void {
-    const open = this.#waiting;
-    this.#waiting = [];
+    const open = this.#pending;
+    this.#pending = [];
     for (const { reject } of open) reject(error);
   }
 }

@@ -12,7 +12,9 @@ import { Mistake } from './mistakes.ts';
 export interface Account {
   /** The command that runs this one as the user. */
   wrap(words: readonly string[]): readonly [string, ...string[]];
-  /** Gives the user the file, and the directories above it up to and including `top`. */
+  /**
+   * Makes the user the owner of the file, and of its parent directories up to and including `top`.
+   */
   own(file: string, top: string): Promise<void>;
 }
 
@@ -32,10 +34,10 @@ const isMapped = (uid: number): boolean =>
     .some(([first = 0, , count = 0]) => uid >= first && uid < first + count);
 
 /**
- * A run folder below /root or a private temporary directory is out of another user's reach. Changing the modes of those directories is not
- * our business, so the node keeps the one capability of root that lets it pass through them.
+ * Another user cannot reach a run folder under /root or a private temporary directory. Rather than
+ * change their modes, let the node keep the capability to traverse them.
  */
-function passageTo(folder: string): readonly string[] {
+function traversalFlags(folder: string): readonly string[] {
   const isOpen = [...upwards(dirname(folder))].every((dir) => (statSync(dir).mode & 0o001) !== 0);
   if (isOpen) return [];
   const status = readFileSync('/proc/self/status', 'utf8');
@@ -51,7 +53,10 @@ async function idOf(user: string, which: '-u' | '-g'): Promise<number> {
   return Number(stdout);
 }
 
-/** Undefined if Dissent is not root: then nodes run as its own user. `folder`: what the node has to reach. */
+/**
+ * Undefined unless Dissent is root; nodes then run as the current user. The node must be able to
+ * reach `folder`.
+ */
 export async function accountOf(user: string, folder: string): Promise<Account | undefined> {
   if (process.getuid?.() !== 0) return undefined;
   if (process.platform !== 'linux') {
@@ -64,7 +69,7 @@ export async function accountOf(user: string, folder: string): Promise<Account |
       own: async () => undefined,
     };
   }
-  const flags = [`--reuid=${uid}`, `--regid=${gid}`, '--init-groups', ...passageTo(folder)];
+  const flags = [`--reuid=${uid}`, `--regid=${gid}`, '--init-groups', ...traversalFlags(folder)];
   return {
     wrap: (words) => ['setpriv', ...flags, '--', ...words],
     async own(file, top) {

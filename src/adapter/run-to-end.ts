@@ -7,7 +7,7 @@ import type { NodePlan } from '../cluster/plan.ts';
 import { Mistake } from './mistakes.ts';
 
 /** Creating a database is slower than starting one, so a short start timeout does not shorten this. */
-const leastTimeoutMs = 120_000;
+const minTimeoutMs = 120_000;
 
 /** Throws unless the command exits with 0 in time. `name`: the program, without any launcher around it. */
 export async function runToEnd(
@@ -16,19 +16,19 @@ export async function runToEnd(
   command: NodeCommand,
   startTimeoutMs = 0,
 ): Promise<void> {
-  const timeoutMs = Math.max(startTimeoutMs, leastTimeoutMs);
+  const timeoutMs = Math.max(startTimeoutMs, minTimeoutMs);
   const log = join(folder, 'init.log');
   const running = await machine.launch(node, command, log);
   running.closeStdin();
-  let isLate = false;
+  let hasTimedOut = false;
   const timer = setTimeout(() => {
-    isLate = true;
+    hasTimedOut = true;
     running.signal('SIGKILL');
   }, timeoutMs);
   const { code, signal } = await running.ended;
   clearTimeout(timer);
   if (code === 0) return;
-  const how = isLate
+  const how = hasTimedOut
     ? `did not finish within ${timeoutMs} ms`
     : `exited with ${signal ?? `code ${code}`}`;
   const lines = (await machine.lastLines(log, limits.logTailLines)).map((line) => `\n    ${line}`);

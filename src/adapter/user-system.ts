@@ -1,4 +1,4 @@
-/** A system under test out of what a user's file exports. */
+/** Turns an adapter into a `SystemKind` that runs on a real cluster. */
 
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
@@ -44,8 +44,8 @@ const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
         : context.onNodeExit(exit.node, exit.expected.line, exit.expected.kind),
   });
 
-/** Nodes that do not come up are for the user to look at; says what to do where the program is missing. */
-const notStarted =
+/** Attributes a node's failure to start to the adapter, and adds advice. */
+const explainStartFailure =
   (file: string, { install }: System, { hosts = [], network }: StartContext<unknown>) =>
   (error: unknown): never => {
     if (!(error instanceof HarnessFailure)) throw error;
@@ -85,7 +85,7 @@ async function start(
     userProgram({ ...context, system, file, ...cwd, options, isHere, executable: built?.file }),
   );
   const cluster = starting.use(
-    await startNodes(program, context).catch(notStarted(file, system, context)),
+    await startNodes(program, context).catch(explainStartFailure(file, system, context)),
   );
   await program.openLinks();
   try {
@@ -130,7 +130,7 @@ async function start(
   };
 }
 
-/** What can be set, as the run's description holds it. */
+/** The schema of the system's options, as stored in the test spec. */
 function optionsOf(system: System): z.ZodObject {
   const { options = {} } = system;
   const one = (value: NonNullable<System['options']>[string]): z.ZodType => {
@@ -147,7 +147,7 @@ function optionsOf(system: System): z.ZodObject {
   });
 }
 
-/** The faults that its cluster is asked for. */
+/** The operator faults that the adapter supports. */
 function offersOf(system: System): Pick<SystemKind, 'offers'> {
   const [canAdd, canRemove] = [system.add !== undefined, system.remove !== undefined];
   const offers = [
@@ -156,13 +156,13 @@ function offersOf(system: System): Pick<SystemKind, 'offers'> {
     ...(Object.keys(system.maintenance ?? {}).length === 0 ? [] : ['maintenance']),
     ...(system.upgrade === undefined ? [] : ['upgrade']),
   ];
-  const isAsked = offers.length > 0 || canAdd || canRemove || system.options !== undefined;
-  return isAsked ? { offers } : {};
+  const needsOperator = offers.length > 0 || canAdd || canRemove || system.options !== undefined;
+  return needsOperator ? { offers } : {};
 }
 
-/** What faults can reach of a node, where that is not everything. */
+/** The parts of a node that faults can reach; omitted if all. */
 function partsOf({ engine, clock, disk }: System): Pick<SystemKind, 'parts'> {
-  // The processor, clock and disk of a container are the engine's affair.
+  // The engine controls a container's CPU, clock and disk.
   if (engine !== undefined) return { parts: [] };
   if (clock !== 'none' && disk !== 'none') return {};
   const clocks = clock === 'none' ? [] : (['clock'] as const);
@@ -176,7 +176,9 @@ function networksOf({ network, engine }: System): readonly NetworkKind[] {
   return engine === undefined ? networkKinds : ['proxies'];
 }
 
-/** `file`: the one that exports it, as it is found from the working directory; left out: it ships. */
+/**
+ * `file` is the adapter's path, relative to the working directory; omitted for a shipped system.
+ */
 export const userSystem = (system: System, file?: string): SystemKind<Options> => ({
   name: system.name,
   summary: system.summary ?? `a system of ${file}`,

@@ -1,15 +1,15 @@
-/** A command of the workloads, computed here: for systems that can only compare and set. */
+/** Evaluates key-value commands on the client, for systems that offer only compare-and-set. */
 
 import type { ClientResponse, Command } from '#packages/core/kv/command';
 import { createKv } from '#packages/core/kv/kv';
 
 export interface CarriedOut {
   readonly response: ClientResponse;
-  /** Keys that have another value afterwards, with that value. */
+  /** The changed keys, with their new values. */
   readonly changed: readonly (readonly [key: string, value: unknown])[];
 }
 
-/** What the command makes of these values, by the very code that our own nodes run. */
+/** Applies the command to these values, using the state machine of the built-in nodes. */
 export function carryOut(command: Command, before: ReadonlyMap<string, unknown>): CarriedOut {
   const kv = createKv();
   kv.restore([...before]);
@@ -18,13 +18,13 @@ export function carryOut(command: Command, before: ReadonlyMap<string, unknown>)
   return { response, changed: after.filter(([key, value]) => value !== before.get(key)) };
 }
 
-/** The keys that a command reads or writes, each once. */
+/** The distinct keys that a command reads or writes. */
 export function keysOf(command: Command): readonly string[] {
   if (command.f !== 'txn') return [command.key];
   return [...new Set(command.steps.map(([, key]) => key))];
 }
 
-/** As the answer to a command that was refused says it. */
+/** Formats an error response. */
 export const refusalText = ({
   code,
   detail,

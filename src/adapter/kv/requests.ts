@@ -19,8 +19,8 @@ import { withSortedValues } from './sorted-values.ts';
 const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
 const isNumber = (value: unknown): boolean => typeof value === 'number';
 
-/** What the method of each command has to give; those that are left out may give anything. */
-const answers: Readonly<
+/** The required result of each client method. Unlisted methods may return anything. */
+const resultChecks: Readonly<
   Record<string, readonly [what: string, is: (value: unknown) => boolean] | undefined>
 > = {
   cas: ['whether it was set, true or false', isBoolean],
@@ -76,16 +76,16 @@ function byMethod(client: Client, call: Call): Promise<unknown> | undefined {
 const rolledBack = (): Error => aborted('txn returned null');
 
 async function directly(client: Client, call: Call): Promise<unknown> {
-  const answer = (await byMethod(client, call)) ?? null;
-  const [what, isRight] = answers[call.f] ?? [];
-  if (isRight?.(answer) === false) {
-    throw new Mistake(`${call.f} gave ${JSON.stringify(answer)}; it has to give ${what}`);
+  const result = (await byMethod(client, call)) ?? null;
+  const [what, isValid] = resultChecks[call.f] ?? [];
+  if (isValid?.(result) === false) {
+    throw new Mistake(`${call.f} gave ${JSON.stringify(result)}; it has to give ${what}`);
   }
   // Null means insufficient funds only in a transaction that checks them.
-  if (call.f === 'txn' && answer === null && call.steps.every(([f]) => f !== 'at-least')) {
+  if (call.f === 'txn' && result === null && call.steps.every(([f]) => f !== 'at-least')) {
     throw rolledBack();
   }
-  return call.f === 'write' ? null : answer;
+  return call.f === 'write' ? null : result;
 }
 
 /** Reads and writes as steps of a transaction; undefined for all others. */
@@ -107,7 +107,7 @@ async function byTransaction(client: Client, call: Call, steps: readonly TxnStep
   return call.f === 'read-many' ? values : values.at(-1);
 }
 
-/** Whatever `change` computed last is what happened. */
+/** `update` may retry, so the last evaluation is the one that took effect. */
 async function byUpdating(client: Client, call: Call): Promise<unknown> {
   if (call.f === 'read' || call.f === 'read-many') {
     let seen: readonly unknown[] = [];
@@ -118,18 +118,19 @@ async function byUpdating(client: Client, call: Call): Promise<unknown> {
     return call.f === 'read' ? seen[0] : seen;
   }
   const keys = keysOf(call);
-  let carried: CarriedOut | undefined;
+  let evaluation: CarriedOut | undefined;
   await client.update?.(keys, (values) => {
-    carried = carryOut(call, new Map(keys.map((key, i) => [key, values[i] ?? null])));
-    return carried.changed;
+    evaluation = carryOut(call, new Map(keys.map((key, i) => [key, values[i] ?? null])));
+    return evaluation.changed;
   });
-  if (carried === undefined) throw new Mistake('update did not call `change`');
-  if (carried.response.kind === 'error') throw new Inapplicable(refusalText(carried.response));
-  return carried.response.result;
+  if (evaluation === undefined) throw new Mistake('update did not call `change`');
+  if (evaluation.response.kind === 'error')
+    throw new Inapplicable(refusalText(evaluation.response));
+  return evaluation.response.result;
 }
 
-/** A key that has the same value again is as good as one that never changed. */
-async function byComparing(client: Client, command: Command, key: string): Promise<unknown> {
+/** ABA is harmless here: the result depends only on the current value. */
+async function byCasLoop(client: Client, command: Command, key: string): Promise<unknown> {
   for (;;) {
     const value = (await client.read?.(key)) ?? null;
     const { response, changed } = carryOut(command, new Map([[key, value]]));
@@ -140,15 +141,15 @@ async function byComparing(client: Client, command: Command, key: string): Promi
   }
 }
 
-interface Way {
+interface Strategy {
   /** The methods that emulate the command; omitted if the client has a method for it. */
   readonly by?: string;
   run(): Promise<unknown>;
 }
 
-function wayOf(client: Client, call: Call): Way | undefined {
+function strategyFor(client: Client, call: Call): Strategy | undefined {
   if (has(client, call.f) && !(lockAsValue in call)) return { run: () => directly(client, call) };
-  const inTxn = (steps: readonly TxnStep[]): Way | undefined =>
+  const inTxn = (steps: readonly TxnStep[]): Strategy | undefined =>
     has(client, 'txn') ? { by: 'txn', run: () => byTransaction(client, call, steps) } : undefined;
   const steps = stepsOf(call);
   if (steps !== undefined && has(client, 'txn')) return inTxn(steps);
@@ -157,7 +158,7 @@ function wayOf(client: Client, call: Call): Way | undefined {
   const [key, ...more] = keysOf(call);
   if (key === undefined || more.length > 0) return undefined;
   if (has(client, 'read') && has(client, 'cas')) {
-    return { by: 'read and cas', run: () => byComparing(client, call, key) };
+    return { by: 'read and cas', run: () => byCasLoop(client, call, key) };
   }
   if (call.f !== 'append' && call.f !== 'add') return undefined;
   return inTxn([
@@ -166,19 +167,23 @@ function wayOf(client: Client, call: Call): Way | undefined {
   ]);
 }
 
-export const canServe = (client: Client, call: Call): boolean => wayOf(client, call) !== undefined;
+export const canServe = (client: Client, call: Call): boolean =>
+  strategyFor(client, call) !== undefined;
 
 /** The methods that emulate this command; undefined if it is not emulated. */
 export const emulationOf = (client: Client, call: Call): string | undefined =>
-  wayOf(client, call)?.by;
+  strategyFor(client, call)?.by;
 
-/** Gives what the workloads expect. Throws NotServed, Mistake for an answer of the wrong kind, and what the client throws. */
+/**
+ * Returns the result in the form that workloads expect. Throws NotServed, Mistake for a result of
+ * the wrong type, or the client's own error.
+ */
 export function perform(client: Client, call: Call): Promise<unknown> {
-  const way = wayOf(client, withSortedValues(call));
-  if (way !== undefined) return way.run();
+  const strategy = strategyFor(client, withSortedValues(call));
+  if (strategy !== undefined) return strategy.run();
   const next = call.f === 'cas' ? '\nnext: the workload register does without it' : '';
-  const there = methods.filter((name) => has(client, name)).join(', ') || 'none';
+  const available = methods.filter((name) => has(client, name)).join(', ') || 'none';
   return Promise.reject(
-    new NotServed(`its client has nothing to ${call.f} with; it has: ${there}${next}`),
+    new NotServed(`its client has nothing to ${call.f} with; it has: ${available}${next}`),
   );
 }

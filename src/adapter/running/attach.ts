@@ -23,7 +23,7 @@ const reason =
 const unavailable = (): Promise<never> => Promise.reject(new Unavailable(reason));
 const nothing = async (): Promise<void> => undefined;
 
-const outOfReach: Pick<World, 'links' | 'processes' | 'clocks' | 'disks'> = {
+const unsupportedFaults: Pick<World, 'links' | 'processes' | 'clocks' | 'disks'> = {
   links: { cut: unavailable, degrade: unavailable, reset: unavailable, heal: nothing },
   processes: { kill: unavailable, pause: unavailable, release: nothing },
   clocks: { adjust: unavailable, release: nothing },
@@ -76,8 +76,8 @@ async function requireReachable(file: string, endpoints: readonly Address[]): Pr
 /** Nodes whose `leads` fails or is slow are omitted. */
 function statusesOf(system: System, all: readonly At[], leaderships: Leaderships) {
   const statusOf = async (at: At): Promise<readonly NodeStatus[]> => {
-    const late = delay(statusTimeoutMs, undefined, { ref: false });
-    const seen = await Promise.race([system.leads?.(at), late]);
+    const timeout = delay(statusTimeoutMs, undefined, { ref: false });
+    const seen = await Promise.race([system.leads?.(at), timeout]);
     if (seen === undefined) return [];
     const status = typeof seen === 'boolean' ? { leads: seen } : seen;
     const { role, term } = leaderships.see(at.node, status);
@@ -131,7 +131,7 @@ export async function attach(
   const owned = starting.move();
   return {
     ...session,
-    world: { ...outOfReach, nodes, leaders, clients, nowNs },
+    world: { ...unsupportedFaults, nodes, leaders, clients, nowNs },
     external: true,
     statuses,
     // Other users may write to it all the time, so its replicas need never be equal.

@@ -14,7 +14,7 @@ import { AdapterCluster } from './cluster.ts';
 
 const pollMs = 50;
 
-function refuseUnfit(system: System, file: string, options: Options): void {
+function assertSimulatable(system: System, file: string, options: Options): void {
   const reasons = {
     'runs its nodes in containers': system.engine,
     'runs an installed server': system.go === undefined ? system.server : undefined,
@@ -26,7 +26,9 @@ function refuseUnfit(system: System, file: string, options: Options): void {
   throw new Undecided(`${file} ${reason}, which cannot be simulated.\n${useRealWorld}`);
 }
 
-/** Until every node reports its status, and one leads. Throws an Error that says what is missing. */
+/**
+ * Waits until every node reports its status and one is the leader. Throws on a timeout or crash.
+ */
 async function untilServing(system: System, cluster: AdapterCluster): Promise<void> {
   const { world, program } = cluster;
   const timeoutMs = system.startTimeoutMs ?? limits.nodeReady;
@@ -47,8 +49,10 @@ async function untilServing(system: System, cluster: AdapterCluster): Promise<vo
 async function form(system: System, file: string, cluster: AdapterCluster): Promise<void> {
   const all = cluster.world.nodes.map((node) => cluster.program.at(node));
   const timeoutMs = system.startTimeoutMs ?? limits.nodeReady;
-  const late = delay(timeoutMs).then(() => Promise.reject(new Error('it did not finish in time')));
-  await own(file, 'form', () => Promise.race([system.form?.(all), late]));
+  const timeout = delay(timeoutMs).then(() =>
+    Promise.reject(new Error('it did not finish in time')),
+  );
+  await own(file, 'form', () => Promise.race([system.form?.(all), timeout]));
 }
 
 function startFailure(
@@ -76,7 +80,7 @@ export async function startAdapter(
   context: SimulatedContext,
 ): Promise<SimulatedSystem> {
   const { simulation, workload } = context;
-  refuseUnfit(system, file, context.options as Options);
+  assertSimulatable(system, file, context.options as Options);
   const cluster = new AdapterCluster(system, file, context);
   const { world, program } = cluster;
   try {
