@@ -1,4 +1,4 @@
-/** The operations that are blamed for a violation are the fewest that can be, as trying all of them shows. */
+/** Checks by brute force that the set of operations blamed for a violation is minimal. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -12,7 +12,7 @@ const model = casRegister<unknown>(0) as Parameters<typeof culprits>[0];
 const isLinearizable = (operations: readonly Interval[]): boolean =>
   check(model, operations).verdict === 'ok';
 
-/** How many operations have to go at least; 4 for more than 3. */
+/** The fewest operations whose removal makes the history linearizable, capped at 4. */
 function fewest(operations: readonly Interval[], removed = 0): number {
   if (isLinearizable(operations)) return removed;
   if (removed === 3) return 4;
@@ -53,8 +53,8 @@ const histories = fc
     }),
   );
 
-describe('the operations that are to blame', () => {
-  it('are as few as can be, and the rest is linearizable without them', () => {
+describe('the blamed operations', () => {
+  it('are a minimum set whose removal makes the history linearizable', () => {
     fc.assert(
       fc.property(histories, (operations) => {
         if (isLinearizable(operations)) return;

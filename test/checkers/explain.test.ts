@@ -1,4 +1,4 @@
-/** Operations in words, as explanations have them. */
+/** How explanations describe operations. */
 
 import assert from 'node:assert/strict';
 import { did, span } from '#checkers/linearizable/explain';
@@ -15,8 +15,8 @@ const pair = (f: string, value: unknown, end: End): Pair => {
   };
 };
 
-describe('an operation in words', () => {
-  it('has null where that was written or answered, and not where it says nothing', () => {
+describe('the description of an operation', () => {
+  it('shows null only if it was written or returned', () => {
     const rows: readonly (readonly [f: string, asked: unknown, answer: unknown, words: string])[] =
       [
         ['write', null, null, 'write null'],
@@ -33,7 +33,7 @@ describe('an operation in words', () => {
     }
   });
 
-  it('has an unknown outcome only where nobody knows it', () => {
+  it('says "indeterminate" only for info', () => {
     const from = 'from step 0';
     const refused = { type: 'fail', error: 'precondition: 3 is there' } as const;
     assert.equal(span(pair('cas', [1, 2], refused)), `${from} to step 1, refused`);

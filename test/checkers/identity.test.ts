@@ -6,23 +6,23 @@ import { linearizable } from '#checkers/linearizable/linearizable';
 import { withReduction } from '#checkers/reduce';
 import type { History, Key, OperationType } from '#packages/core/history/operation';
 
-/** Process 0 does all of it, one after the other: `[f, asked, told, key]`. */
+/** A sequential history of process 0, from `[f, argument, result, key]`. */
 const historyOf = (
-  done: readonly (readonly [f: string, asked: unknown, told: unknown, key?: Key])[],
+  done: readonly (readonly [f: string, argument: unknown, result: unknown, key?: Key])[],
 ): History =>
   done
-    .flatMap(([f, asked, told, key]) =>
+    .flatMap(([f, argument, result, key]) =>
       (['invoke', 'ok'] as const).map((type: OperationType) => ({
         type,
         process: 0,
         f,
-        value: type === 'ok' ? told : asked,
+        value: type === 'ok' ? result : argument,
         ...(key === undefined ? {} : { key }),
       })),
     )
     .map((line, index) => ({ ...line, index, time: index * 1000 }));
 
-const judge = async (name: string, history: History) => {
+const verdictOf = async (name: string, history: History) => {
   const checker = checkers.get(name) ?? linearizable({ model: name });
   const { valid, reason } = await withReduction(checker).check({ history, timeLimitMs: 5000 });
   return reason === undefined ? valid : `${valid}: ${reason}`;
@@ -32,7 +32,7 @@ const ab = { a: 1, b: [{ c: 2, d: 3 }] };
 const ba = { b: [{ d: 3, c: 2 }], a: 1 };
 const other = { a: 1, b: [{ c: 2, d: 4 }] };
 
-/** What leaves `written` somewhere and finds `found` there. */
+/** For each model, a history that writes `written` and reads `found`. */
 const roundTrips: Readonly<Record<string, (written: unknown, found: unknown) => History>> = {
   register: (w, r) =>
     historyOf([
@@ -92,21 +92,21 @@ const roundTrips: Readonly<Record<string, (written: unknown, found: unknown) => 
     ]),
 };
 
-describe('equal values', () => {
+describe('value identity', () => {
   for (const [name, history] of Object.entries(roundTrips)) {
-    it(`${name}: objects are told apart by their fields, not by the order of them`, async () => {
-      assert.equal(await judge(name, history(ab, ba)), true);
-      assert.match(String(await judge(name, history(ab, other))), /^false/);
+    it(`${name}: objects are compared regardless of field order`, async () => {
+      assert.equal(await verdictOf(name, history(ab, ba)), true);
+      assert.match(String(await verdictOf(name, history(ab, other))), /^false/);
     });
 
-    it(`${name}: long values are told apart to their end`, async () => {
+    it(`${name}: long values are compared in full`, async () => {
       const long = 'x'.repeat(300);
-      assert.equal(await judge(name, history(`${long}a`, `${long}a`)), true);
-      assert.match(String(await judge(name, history(`${long}a`, `${long}b`))), /^false/);
+      assert.equal(await verdictOf(name, history(`${long}a`, `${long}a`)), true);
+      assert.match(String(await verdictOf(name, history(`${long}a`, `${long}b`))), /^false/);
     });
   }
 
-  it('have one identity, and no others have it', () => {
+  it('is equal exactly for equal JSON values', () => {
     const value = fc.jsonValue({ maxDepth: 2 });
     const plain = (one: unknown): string =>
       JSON.stringify(one, (_, inner: unknown) =>
@@ -196,19 +196,19 @@ describe('the keys 0 and "0"', () => {
   };
   for (const [name, history] of Object.entries(cases)) {
     it(`${name}: are two objects`, async () => {
-      assert.equal(await judge(name, history), true);
+      assert.equal(await verdictOf(name, history), true);
     });
   }
 
-  it('log: are one in lists of steps, since polls are answered with maps, whose keys are texts', async () => {
+  it('log: are one key in micro-operations, because poll results have string keys', async () => {
     const history = historyOf([
       ['txn', [['send', 0, 'a']], [['send', 0, [0, 'a']]]],
       ['txn', [['poll']], [['poll', { '0': [[0, 'a']] }]]],
     ]);
-    assert.equal(await judge('log', history), true);
+    assert.equal(await verdictOf('log', history), true);
   });
 
-  it('have two names, as any two keys have', () => {
+  it('have different display names, like any two keys', () => {
     const key = fc.oneof(
       fc.double(),
       fc.integer(),
@@ -224,7 +224,7 @@ describe('the keys 0 and "0"', () => {
   });
 });
 
-describe('completions that do not repeat the key', () => {
+describe('completions without a key', () => {
   const withoutKeys = (history: History): History =>
     history.map(({ key, ...op }) =>
       op.type === 'invoke' && key !== undefined ? { ...op, key } : op,
@@ -285,9 +285,9 @@ describe('completions that do not repeat the key', () => {
     ],
   };
   for (const [name, [right, wrong]] of Object.entries(cases)) {
-    it(`${name}: are about the key of their invocation`, async () => {
-      assert.equal(await judge(name, withoutKeys(right)), true);
-      assert.match(String(await judge(name, withoutKeys(wrong))), /^false/);
+    it(`${name}: inherit the key of their invocation`, async () => {
+      assert.equal(await verdictOf(name, withoutKeys(right)), true);
+      assert.match(String(await verdictOf(name, withoutKeys(wrong))), /^false/);
     });
   }
 });

@@ -5,7 +5,7 @@ import type { History, Operation } from '#packages/core/history/operation';
 
 type Call = readonly [f: string, asked: unknown, type: 'ok' | 'fail' | 'info', answer?: unknown];
 
-/** One process after the other. */
+/** A sequential history with one process per call. */
 function history(calls: readonly Call[]): History {
   return calls.flatMap(([f, asked, type, answer], process): Operation[] => {
     const index = 2 * process;
@@ -17,20 +17,20 @@ function history(calls: readonly Call[]): History {
   });
 }
 
-async function judge(model: string, calls: readonly Call[], init?: unknown) {
+async function check(model: string, calls: readonly Call[], init?: unknown) {
   const checker = linearizable({ model, ...(init === undefined ? {} : { init }) });
   return checker.check({ history: history(calls), timeLimitMs: 5000 });
 }
 
 const valid = async (model: string, calls: readonly Call[], init?: unknown) =>
-  (await judge(model, calls, init)).valid;
+  (await check(model, calls, init)).valid;
 
 const one: Call = ['enqueue', 1, 'ok', 1];
 const two: Call = ['enqueue', 2, 'ok', 2];
 const takes = (value: unknown): Call => ['dequeue', null, 'ok', value];
 
-describe('linearizable, of collections', () => {
-  it('knows queues, where null is what an empty one answers', async () => {
+describe('linearizability of collections', () => {
+  it('checks queues, where an empty dequeue returns null', async () => {
     assert.equal(await valid('queue', [takes(null), one, two, takes(1), takes(2)]), true);
     assert.equal(await valid('queue', [one, two, takes(undefined)]), false);
     assert.equal(await valid('queue', [one, ['dequeue', null, 'info'], two, takes(2)]), true);
@@ -38,15 +38,15 @@ describe('linearizable, of collections', () => {
     assert.equal(await valid('queue', [takes(7)], [7]), true);
   });
 
-  it('names the few operations of a long history that contradict each other', async () => {
+  it('reports a small witness from a long history', async () => {
     const others = Array.from({ length: 200 }, (_, n): Call => ['enqueue', n + 10, 'ok', n + 10]);
-    const { anomalies = [] } = await judge('queue', [...others, one, two, takes(2)]);
+    const { anomalies = [] } = await check('queue', [...others, one, two, takes(2)]);
     const [anomaly] = anomalies;
     assert.ok(anomaly !== undefined && anomaly.operations.length <= 8);
     assert.match(anomaly.explanation, /dequeue → 2/);
   });
 
-  it('knows stacks', async () => {
+  it('checks stacks', async () => {
     const push = (value: number): Call => ['push', value, 'ok', value];
     const pop = (value: unknown): Call => ['pop', null, 'ok', value];
     assert.equal(await valid('stack', [push(1), push(2), pop(2), pop(1), pop(null)]), true);
@@ -54,7 +54,7 @@ describe('linearizable, of collections', () => {
     assert.equal(await valid('stack', [push(1), ['push', 2, 'info'], pop(2)]), true);
   });
 
-  it('knows sets, that tell a change or not, element by element and read as a whole', async () => {
+  it('checks sets, with optional change flags, contains and full reads', async () => {
     const add: Call = ['add', 1, 'ok', 1];
     assert.equal(await valid('set', [add, ['contains', 1, 'ok', true]]), true);
     assert.equal(await valid('set', [add, ['contains', 1, 'ok', [1, false]]]), false);
@@ -67,7 +67,7 @@ describe('linearizable, of collections', () => {
     assert.equal(await valid('set', [add, ['read', null, 'ok', []]]), false);
   });
 
-  it('knows counters', async () => {
+  it('checks counters', async () => {
     const add = (n: number): Call => ['add', n, 'ok', n];
     assert.equal(await valid('counter', [add(3), add(-1), ['read', null, 'ok', 2]]), true);
     assert.equal(await valid('counter', [add(3), add(-1), ['read', null, 'ok', 3]]), false);
@@ -84,7 +84,7 @@ describe('linearizable, of collections', () => {
     );
   });
 
-  it('knows locks', async () => {
+  it('checks mutexes', async () => {
     const acquire: Call = ['acquire', null, 'ok', null];
     const release: Call = ['release', null, 'ok', null];
     assert.equal(await valid('mutex', [acquire, release, acquire]), true);
@@ -93,7 +93,7 @@ describe('linearizable, of collections', () => {
     assert.equal(await valid('mutex', [acquire], true), false);
   });
 
-  it('refuses what they do not have', async () => {
+  it('rejects invalid operations and initial values', async () => {
     const refused: readonly (readonly [string, Call, RegExp])[] = [
       ['queue', ['enqueue', null, 'ok', null], /operation 0: enqueue without a value .*dequeue/],
       ['stack', ['enqueue', 1, 'ok', 1], /push of a value/],
@@ -102,7 +102,7 @@ describe('linearizable, of collections', () => {
       ['mutex', ['lock', null, 'ok', null], /acquire, release/],
     ];
     for (const [model, call, message] of refused) {
-      await assert.rejects(judge(model, [call]), (error: unknown) => {
+      await assert.rejects(check(model, [call]), (error: unknown) => {
         assert.ok(error instanceof BadInput);
         assert.match(error.message, message);
         return true;

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { linearizable } from '#checkers/linearizable/linearizable';
 import type { Operation } from '#packages/core/history/operation';
 
-/** Keys that are written once and read twice, one after the other; more than are decided together. */
+/** More keys than fit in one batch. Each is written once and read twice. */
 const keys = 17_000;
 
-/** `stale`: a key whose last read finds what was there at first. */
+/** `stale` selects a key whose last read returns the initial value. */
 function history(stale?: number): Operation[] {
   const lines: Operation[] = [];
   const add = (type: 'invoke' | 'ok', f: string, key: string, value: unknown): void => {
@@ -25,13 +25,13 @@ function history(stale?: number): Operation[] {
 const check = (lines: readonly Operation[], timeLimitMs = 60_000) =>
   linearizable({ model: 'register' }).check({ history: lines, timeLimitMs });
 
-describe('linearizable, of more keys than are decided together', () => {
-  it('counts all of them', async () => {
+describe('linearizability across several batches of keys', () => {
+  it('counts every key', async () => {
     const { valid, keys: found, keysDecided, checkedOperations } = await check(history());
     assert.deepEqual([valid, found, keysDecided, checkedOperations], [true, keys, keys, 3 * keys]);
   });
 
-  it('finds and explains what is wrong in the last of them', async () => {
+  it('finds and explains a violation in the last key', async () => {
     const stale = keys - 1;
     const { valid, reason, anomalies } = await check(history(stale));
     assert.deepEqual([valid, reason], [false, `1 of ${keys} keys is not linearizable`]);
@@ -39,7 +39,7 @@ describe('linearizable, of more keys than are decided together', () => {
     assert.equal(anomalies?.[0]?.impossible, 6 * stale + 5);
   });
 
-  it('is unknown when there is no time', async () => {
+  it('is inconclusive at the time limit', async () => {
     assert.equal((await check(history(), 0.001)).valid, 'unknown');
   });
 });

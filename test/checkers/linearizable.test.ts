@@ -11,7 +11,7 @@ import type { Operation } from '#packages/core/history/operation';
 
 type Line = Pick<Operation, 'type' | 'process' | 'f' | 'value'> & { readonly key?: string };
 
-/** Lines as they would be recorded, one ms apart. */
+/** A history with events 1 ms apart. */
 const history = (lines: readonly Line[]): Operation[] =>
   lines.map((line, index) => ({ ...line, index, time: (index + 1) * 1e6 }));
 
@@ -23,7 +23,7 @@ const line = (
   key = 'k3',
 ): Line => ({ process, type, f, value, key });
 
-/** Both lines of an operation that nothing overlaps. */
+/** An invocation immediately followed by its completion. */
 const alone = (process: number, f: string, asked: unknown, answer: unknown = asked): Line[] => [
   line(process, 'invoke', f, asked),
   line(process, 'ok', f, answer),
@@ -37,7 +37,7 @@ function check(lines: readonly Line[], model = 'cas-register', init?: unknown): 
 }
 
 describe('linearizable', () => {
-  it('accepts reads of the latest write, of either of two concurrent ones, and of nothing at first', () => {
+  it('accepts reads of the initial value, the latest write or either concurrent write', () => {
     const result = check([
       ...alone(0, 'read', null, null),
       line(1, 'invoke', 'write', 1),
@@ -87,7 +87,7 @@ describe('linearizable', () => {
 
   it('blames the read that came too early, and not those that it contradicts', () => {
     const seen: LinearizableEvidence[] = [];
-    const checker = linearizable({ model: 'register', onChecked: (told) => seen.push(told) });
+    const checker = linearizable({ model: 'register', onChecked: (checked) => seen.push(checked) });
     const lines = history([
       ...alone(0, 'write', 3),
       line(1, 'invoke', 'write', 7),
@@ -105,12 +105,12 @@ describe('linearizable', () => {
       /^.*read → 7 by process 2.*\nWithout that read, the rest is linearizable\./,
     );
     assert.match(anomaly.explanation, /read → 3 by process .*was invoked after that completed/);
-    // The page draws what the words name.
+    // The visualization highlights the same operation as the explanation.
     const [part] = seen[0]?.result.partitions ?? [];
     assert.equal(part?.verdict === 'illegal' && part.blocked.id, 3);
   });
 
-  it('names several where no single one is to blame', () => {
+  it('blames several operations if no single one explains the violation', () => {
     const result = check([
       ...alone(0, 'write', 1),
       ...alone(1, 'read', null, 8),
@@ -123,15 +123,15 @@ describe('linearizable', () => {
     );
   });
 
-  it('says so when nothing can have written what was read', () => {
+  it('explains a read of a value that was never written', () => {
     const result = check([...alone(0, 'write', 1), ...alone(1, 'read', null, 8)]);
     assert.equal(result.anomalies?.[0]?.operations.length, 2);
-    // The write of 1 was left out, so nothing may be said of what the register held.
+    // The witness omits the write of 1, so the explanation must not state the register's value.
     assert.doesNotMatch(result.anomalies[0].explanation, /held/);
     assert.match(result.anomalies[0].explanation, /No operation invoked before it completed/);
   });
 
-  it('lets an unknown outcome happen late, or never', () => {
+  it('lets an indeterminate write take effect late or never', () => {
     const lost = [line(1, 'invoke', 'write', 1), line(1, 'info', 'write', 1)];
     const reads = (...values: unknown[]) => values.flatMap((v) => alone(0, 'read', null, v));
     assert.equal(check([...lost, ...reads(null, null)]).valid, true);
@@ -140,7 +140,7 @@ describe('linearizable', () => {
     assert.equal(check([...lost, ...reads(1, null)]).valid, false);
   });
 
-  it('leaves out what failed, and reads that learnt nothing', () => {
+  it('ignores failed operations and reads without a value', () => {
     const result = check([
       line(1, 'invoke', 'write', 1),
       line(1, 'fail', 'write', 1),
@@ -162,7 +162,7 @@ describe('linearizable', () => {
     assert.equal(seen.valid, false, 'a failed write was read');
   });
 
-  it('takes nil for an answer only where the object starts as nil', () => {
+  it('treats a nil read as a value only if the initial value is nil', () => {
     const lines = [...alone(0, 'write', 1), ...alone(0, 'read', null, null)];
     assert.equal(check(lines).valid, false);
     assert.equal(check(lines, 'cas-register', 0).valid, 'unknown');
@@ -170,7 +170,7 @@ describe('linearizable', () => {
     assert.equal(check(alone(0, 'read', null, 1), 'cas-register', 0).valid, false);
   });
 
-  it('judges every key by itself and counts them', () => {
+  it('checks keys independently and counts them', () => {
     const result = check([
       line(0, 'invoke', 'write', 1, 'a'),
       line(0, 'ok', 'write', 1, 'a'),
@@ -184,7 +184,7 @@ describe('linearizable', () => {
     assert.match(result.anomalies?.[0]?.explanation ?? '', /^key "a" is not linearizable/);
   });
 
-  it('knows transactions over several registers', () => {
+  it('checks multi-register transactions', () => {
     const txn = (process: number, asked: unknown, answer: unknown = asked) =>
       alone(process, 'txn', asked, answer);
     const init = { x: 0, y: 0 };
@@ -211,7 +211,7 @@ describe('linearizable', () => {
     assert.equal(check([...write, ...read(1, 0)], 'multi-register', init).valid, false);
   });
 
-  it('knows stores of texts', () => {
+  it('checks string key-value stores', () => {
     const lines = [
       ...alone(0, 'put', 'a'),
       ...alone(0, 'append', 'b'),
@@ -222,8 +222,8 @@ describe('linearizable', () => {
     assert.equal(check([...lines, ...alone(0, 'get', null, 'ab')], 'kv').valid, false);
   });
 
-  it('gives unknown, with how far it got, when time is up', () => {
-    // Reads of many concurrent writes in an order that no search of this length finds wrong at once.
+  it('is inconclusive at the time limit, and reports its progress', () => {
+    // Thousands of concurrent writes make the search slow to refute this history.
     const writes = Array.from({ length: 4000 }, (_, i) => line(i, 'invoke', 'write', i % 7));
     const reads = Array.from({ length: 300 }, (_, i) => alone(5000, 'read', null, (i * i) % 7));
     const never = alone(5000, 'read', null, 'nothing wrote this');
@@ -240,7 +240,7 @@ describe('linearizable', () => {
     if (result.valid === 'unknown') assert.match(result.reason ?? '', /0 of 1 keys checked/);
   });
 
-  it('refuses models, initial values and operations that there are not', () => {
+  it('rejects unknown models, invalid initial values and unsupported operations', () => {
     assert.throws(() => linearizable({ model: 'deque' }), BadInput);
     assert.throws(() => linearizable({ model: 'multi-register', init: 3 }), BadInput);
     assert.throws(() => linearizable({ model: 'kv', init: 3 }), BadInput);
@@ -254,7 +254,7 @@ describe('linearizable', () => {
   });
 });
 
-/** A history that a real register produced, with clients that overlap; some outcomes are lost. */
+/** A concurrent history of a correct register, with some indeterminate outcomes. */
 const recorded = fc
   .array(fc.record({ process: fc.nat(3), dice: fc.nat(5), value: fc.nat(3), from: fc.nat(3) }), {
     minLength: 8,
@@ -293,8 +293,8 @@ const recorded = fc
     return lines;
   });
 
-describe('linearizable, of what a real register did', () => {
-  it('always accepts it', () => {
+describe('linearizability of simulated register histories', () => {
+  it('accepts every correct history', () => {
     fc.assert(
       fc.property(recorded, (lines) => {
         const { valid, provesNothing } = check(unique(lines));
@@ -306,7 +306,7 @@ describe('linearizable, of what a real register did', () => {
     );
   });
 
-  it('keeps its verdict and its evidence under what cannot matter', () => {
+  it('is invariant under irrelevant changes, and its witness is itself a violation', () => {
     const changed = fc.tuple(recorded, fc.nat(), fc.nat(3)).map(([lines, at, value]) => {
       const reads = lines.filter((one) => one.f === 'read' && one.type === 'ok');
       const wrong = reads[at % Math.max(1, reads.length)];
@@ -320,7 +320,7 @@ describe('linearizable, of what a real register did', () => {
       if (result.valid !== false) return;
       violations += 1;
       const named = new Set(result.anomalies?.[0]?.operations.map((op) => op.index));
-      // A linearizable history stays linearizable when reads go; so must the evidence be illegal by itself.
+      // The witness must be non-linearizable on its own.
       const evidence = lines.filter((_, index) => named.has(index));
       assert.equal(check(evidence).valid, false, 'the evidence alone');
     });
@@ -329,7 +329,7 @@ describe('linearizable, of what a real register did', () => {
   });
 });
 
-/** Every operation of a process after a lost one under a number of its own. */
+/** Gives a process a new ID after each indeterminate operation. */
 function unique(lines: readonly Line[]): Line[] {
   const current = new Map<number, number>();
   let next = 1000;

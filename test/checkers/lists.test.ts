@@ -3,8 +3,8 @@ import { brief, difference, parting } from '#checkers/lists';
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, i) => i);
 
-describe('long lists in a few words', () => {
-  it('tell the position at which they part, and the two elements there', () => {
+describe('summaries of long lists', () => {
+  it('show where two lists diverge', () => {
     const other = upTo(10_000).with(41, 7);
     assert.equal(
       parting(upTo(10_000), other, ['T1', 'T2']),
@@ -14,7 +14,7 @@ describe('long lists in a few words', () => {
     assert.match(parting([1], [2], ['T1', 'T2']), /^they differ from the start: T1 has 1/);
   });
 
-  it('tell what one lacks and what it has besides, whatever the order', () => {
+  it('show missing and extra elements, ignoring order', () => {
     const held = upTo(2000);
     assert.equal(difference(held.toReversed(), held), undefined);
     assert.equal(
@@ -24,7 +24,7 @@ describe('long lists in a few words', () => {
     assert.match(difference([], held) ?? '', /^it lacks 0, 1, 2, 3, 4 and 1995 more$/);
   });
 
-  it('tell their beginning, their end and their length, within other values too', () => {
+  it('abbreviate to both ends and the length, including in nested values', () => {
     assert.equal(brief([['r', 'x', upTo(60)]]), '[["r","x",[0, 1, ... 59] (60 elements)]]');
     assert.equal(brief([['r', 'x', [1, null]]]), '[["r","x",[1,null]]]');
     assert.ok(brief('a'.repeat(1000)).length < 200);

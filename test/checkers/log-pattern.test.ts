@@ -19,7 +19,7 @@ describe('log-pattern', () => {
   const check = (checker = logPattern(), timeLimitMs = 60_000) =>
     checker.check({ history: [], folder, timeLimitMs });
 
-  it('finds lines in the logs of all nodes, with file and number', async () => {
+  it('reports matches from all nodes, with file and line', async () => {
     log('n2', 'ready\nuncaught Error: boom\nready');
     log('n1', 'ready\nready\nready\npanic: term went back');
     const found = await check();
@@ -44,53 +44,53 @@ describe('log-pattern', () => {
     assert.equal((await check()).valid, true);
   });
 
-  it('finds the last line of a node that gave up', async () => {
+  it('detects a FATAL line', async () => {
     log('n1', 'ready\nFATAL the log is corrupt at byte 4096\n');
     assert.equal((await check()).valid, false);
     log('n1', 'ready\nlost the connection to n2: not fatal\n');
     assert.equal((await check()).valid, true);
   });
 
-  it('excuses what a process wrote that a fault made end, where nobody knows which of its lines says why', async () => {
+  it('ignores the line range logged by a process that a fault terminated', async () => {
     const error =
       'its files are damaged, and it ended with exit code 2: +0x1ea (lines 3 to 5 of its log)';
     const ended = (node: string) =>
       [
         { index: 0, time: 1, type: 'info', process: 'nemesis', f: 'node-lost', node, error },
       ] as const;
-    const judged = async (node: string) =>
+    const verdictFor = async (node: string) =>
       (await logPattern().check({ history: ended(node), folder, timeLimitMs: 60_000 })).valid;
     log('n1', 'ready\nready\nstarted\nfatal error: fault\npanic: page 7\n');
-    assert.equal(await judged('n1'), true);
-    assert.equal(await judged('n2'), false);
+    assert.equal(await verdictFor('n1'), true);
+    assert.equal(await verdictFor('n2'), false);
     log('n1', 'ready\npanic: too early\nstarted\nfatal error: fault\nend\n');
-    assert.equal(await judged('n1'), false);
+    assert.equal(await verdictFor('n1'), false);
     log('n1', 'ready\nready\nstarted\nfatal error: fault\nend\npanic: too late\n');
-    assert.equal(await judged('n1'), false);
+    assert.equal(await verdictFor('n1'), false);
   });
 
-  it('excuses the line with which a fault made this node end, and no other', async () => {
+  it("ignores only the line of that node's fault-induced exit", async () => {
     const line = 'FATAL disk: /data/wal: EIO: i/o error, write (injected)';
     const ended = (f: string, node: string) =>
       ({ index: 0, time: 1, type: 'info', process: 'nemesis', f, node, error: line }) as const;
-    const judged = async (f: string, node: string) =>
+    const verdictFor = async (f: string, node: string) =>
       (await logPattern().check({ history: [ended(f, node)], folder, timeLimitMs: 60_000 })).valid;
     log('n1', `ready\n${line}\nInjectedError: EIO\n`);
-    assert.equal(await judged('node-stopped', 'n1'), true);
-    assert.equal(await judged('node-lost', 'n1'), true);
-    assert.equal(await judged('node-exit', 'n1'), false);
-    assert.equal(await judged('node-stopped', 'n2'), false);
+    assert.equal(await verdictFor('node-stopped', 'n1'), true);
+    assert.equal(await verdictFor('node-lost', 'n1'), true);
+    assert.equal(await verdictFor('node-exit', 'n1'), false);
+    assert.equal(await verdictFor('node-stopped', 'n2'), false);
     log('n1', `${line}\nready\nFATAL invariant: two leaders in term 3\n`);
-    assert.equal(await judged('node-stopped', 'n1'), false);
+    assert.equal(await verdictFor('node-stopped', 'n1'), false);
   });
 
-  it('passes quiet logs, and says how many it read', async () => {
+  it('passes clean logs and counts them', async () => {
     log('n1', 'leader in term 3 (was candidate)\n');
     log('n2', '');
     assert.deepEqual(await check(), { valid: true, files: 2, matchCount: 0, matches: [] });
   });
 
-  it('is content without a run folder, without logs in it, and with other files beside them', async () => {
+  it('passes without a run folder or logs, and ignores other files', async () => {
     const without = await logPattern().check({ history: [], timeLimitMs: 1000 });
     assert.deepEqual(without, { valid: true, files: 0, matchCount: 0, matches: [] });
     assert.equal((await check())['files'], 0);
@@ -106,22 +106,22 @@ describe('log-pattern', () => {
     assert.match(found.reason ?? '', /is a directory/);
   });
 
-  it('does not pass when there was no time to read everything', async () => {
+  it('is inconclusive at the time limit', async () => {
     log('n1', 'quiet\n'.repeat(5000));
     const found = await check(logPattern(), -1);
     assert.equal(found.valid, 'unknown');
     assert.match(found.reason ?? '', /out of time .* after 0 of 1 logs/);
   });
 
-  it('takes any pattern, global ones too, and reports the first of very many matches', async () => {
+  it('accepts custom and global patterns, and reports at most 100 matches', async () => {
     log('n1', 'oops\n'.repeat(1000));
     const found = await check(logPattern({ pattern: /o+ps/g, name: 'oops' }));
     assert.equal(found['matchCount'], 1000);
     assert.equal(found.anomalies?.length, 100);
   });
 
-  it('knows trouble from daily life', () => {
-    const trouble = [
+  it('distinguishes crashes from routine log lines', () => {
+    const crashes = [
       'thread main panicked at src/x.rs',
       'panic: runtime error',
       'invariant election-safety is violated: two leaders',
@@ -130,7 +130,7 @@ describe('log-pattern', () => {
       'AssertionError [ERR_ASSERTION]: 1 !== 2',
       'FATAL ERROR: Reached heap limit - JavaScript heap out of memory',
     ];
-    const daily = [
+    const routine = [
       'ready',
       'ERROR closed a connection to the peer port: bad frame',
       'cut off a torn tail of 12 bytes at offset 900 of log: checksum',
@@ -138,8 +138,8 @@ describe('log-pattern', () => {
       'companicable',
     ];
     assert.deepEqual(
-      [...trouble, ...daily].filter((line) => troublePattern.test(line)),
-      trouble,
+      [...crashes, ...routine].filter((line) => troublePattern.test(line)),
+      crashes,
     );
   });
 });

@@ -1,4 +1,4 @@
-/** Time and memory grow no faster than a history in which one thing happens again and again. */
+/** Checking time and memory must scale linearly on highly repetitive histories. */
 
 import assert from 'node:assert/strict';
 import type { Operation } from '#packages/core/history/operation';
@@ -13,7 +13,7 @@ const history = (steps: readonly Step[]): Operation[] =>
     index,
     time: index,
     type,
-    // The first is never answered.
+    // The first operation never completes.
     process: index === 0 ? 1 : 0,
     f,
     value,
@@ -23,13 +23,13 @@ const history = (steps: readonly Step[]): Operation[] =>
 const repeated = (step: (i: number) => readonly Step[]): readonly Step[] =>
   Array.from({ length: many }, (_, i) => step(i)).flat();
 
-const asked = (f: string, question: unknown, answer: unknown) =>
+const repeatedCall = (f: string, argument: unknown, answer: unknown) =>
   repeated(() => [
-    ['invoke', f, question],
+    ['invoke', f, argument],
     ['ok', f, answer],
   ]);
 
-const unanswered = (f: string, value: unknown, key?: string): Step =>
+const pending = (f: string, value: unknown, key?: string): Step =>
   key === undefined ? ['invoke', f, value] : ['invoke', f, value, key];
 
 const cases: readonly (readonly [
@@ -42,7 +42,7 @@ const cases: readonly (readonly [
     'reads of what an unanswered write left',
     'register',
     true,
-    [unanswered('write', 1), ...asked('read', null, 1)],
+    [pending('write', 1), ...repeatedCall('read', null, 1)],
   ],
   ...[many, many - 1].map(
     (length) =>
@@ -51,7 +51,7 @@ const cases: readonly (readonly [
         'kv',
         length === many,
         [
-          unanswered('get', null, 'other'),
+          pending('get', null, 'other'),
           ...repeated(() => [
             ['invoke', 'append', 'x', 'k'],
             ['ok', 'append', null, 'k'],
@@ -66,10 +66,10 @@ const cases: readonly (readonly [
     'lock',
     false,
     [
-      unanswered('acquire', null),
+      pending('acquire', null),
       ['invoke', 'acquire', null],
       ['ok', 'acquire', 1],
-      ...asked('release', 1, false),
+      ...repeatedCall('release', 1, false),
     ],
   ],
   [
@@ -77,7 +77,7 @@ const cases: readonly (readonly [
     'monotonic',
     true,
     [
-      unanswered('read', null, 'k'),
+      pending('read', null, 'k'),
       ...repeated((i) => [
         ['invoke', 'inc', null, `k${i}`],
         ['ok', 'inc', 1, `k${i}`],
@@ -86,10 +86,10 @@ const cases: readonly (readonly [
   ],
 ];
 
-describe('a history of very many', function () {
+describe('a very long, repetitive history', function () {
   this.timeout(60_000);
   for (const [name, model, valid, steps] of cases) {
-    it(`${name} is judged`, async () => {
+    it(`is checked in time: ${name}`, async () => {
       const context = { history: history(steps), timeLimitMs: 60_000 };
       const result = await checkerFor({ model }).check(context);
       assert.equal(result.valid, valid, result.reason);

@@ -1,10 +1,13 @@
-/** A history in which no answer could have been wrong is never valid: one row for every model that `dissent check` has. */
+/**
+ * A vacuous history, in which no response could have been wrong, must be inconclusive. There is one
+ * row per model of `dissent check`.
+ */
 
 import assert from 'node:assert/strict';
 import type { Operation } from '#packages/core/history/operation';
 import { checkerFor, checkModels } from '#src/check/models';
 
-/** What was asked, and what came of it: `{ ok: answer }`, or an outcome without an answer. */
+/** An invocation and its outcome: `{ ok: result }`, 'fail' or 'info'. */
 type Call = readonly [
   f: string,
   value: unknown,
@@ -13,9 +16,9 @@ type Call = readonly [
 
 interface Row {
   readonly key?: string;
-  /** No answer of these could have been wrong. */
+  /** Calls that form a vacuous history. */
   readonly nothing: readonly Call[];
-  /** What these need besides to be judged. */
+  /** Additional calls that make it checkable. */
   readonly something: readonly Call[];
 }
 
@@ -221,7 +224,7 @@ const rows: Readonly<Record<string, Row>> = {
 
 const fault: Omit<Operation, 'index' | 'time'> = { process: 'nemesis', type: 'info', f: 'kill' };
 
-/** One after the other, each by a process of its own, with a fault before them. */
+/** A fault, then the calls in sequence with one process each. */
 function historyOf(calls: readonly Call[], key: string | undefined): Operation[] {
   const about = key === undefined ? {} : { key };
   const lines = calls.flatMap(([f, value, outcome], process) => {
@@ -236,27 +239,27 @@ function historyOf(calls: readonly Call[], key: string | undefined): Operation[]
   return [fault, ...lines].map((line, index) => ({ ...line, index, time: index }));
 }
 
-const judge = (model: string, calls: readonly Call[], key?: string) =>
+const check = (model: string, calls: readonly Call[], key?: string) =>
   checkerFor({ model }).check({ history: historyOf(calls, key), timeLimitMs: 5000 });
 
-describe('a history in which nothing could have been wrong', () => {
+describe('a vacuous history', () => {
   for (const model of checkModels.keys()) {
-    it(`is unknown as ${model}, and valid with one answer that could`, async () => {
+    it(`is inconclusive for ${model}, and valid once a checkable response is added`, async () => {
       const row = rows[model];
       assert.ok(row !== undefined, `add a row for the model ${model}`);
       const { nothing, something, key } = row;
       for (const calls of [[], nothing]) {
-        const { valid, reason, provesNothing } = await judge(model, calls, key);
+        const { valid, reason, provesNothing } = await check(model, calls, key);
         assert.deepEqual({ valid, provesNothing }, { valid: 'unknown', provesNothing: true });
         assert.match(reason ?? '', /^nothing was (?:checked|read)/);
       }
-      const { valid, reason } = await judge(model, [...nothing, ...something], key);
+      const { valid, reason } = await check(model, [...nothing, ...something], key);
       assert.equal(valid, true, reason);
     });
   }
 
   it('says what the history lacks and what it has instead', async () => {
-    const { reason } = await judge('register', register.nothing);
+    const { reason } = await check('register', register.nothing);
     assert.match(reason ?? '', /successful read.*Of 4 operations 1 succeeded \(write\), 2 failed/);
   });
 });

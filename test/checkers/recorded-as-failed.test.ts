@@ -1,4 +1,7 @@
-/** An anomaly names the operation that is recorded as failed although its effect was seen, whatever the model. */
+/**
+ * For every model, an anomaly names an operation that was recorded as failed but whose effect was
+ * observed.
+ */
 
 import assert from 'node:assert/strict';
 import { withReduction } from '#checkers/reduce';
@@ -17,13 +20,13 @@ const read = (answer: unknown): Step => ['read', null, 'ok', answer];
 const write12: Step = ['write', 12, 'fail'];
 const writeOf12 = /The only write of 12, by process \d, is recorded as failed/;
 
-/** Models of which a failure cannot be mistaken that way. */
+/** Models to which this does not apply, with the reason. */
 const others: Readonly<Record<string, string>> = {
-  refusals: 'judges the failures themselves',
-  'unique-ids': 'an id that was not given out is in no answer',
+  refusals: 'checks the failures themselves',
+  'unique-ids': 'a failed request returns no ID',
   echo: 'a request has no effect',
-  agreement: 'what failed was proposed all the same',
-  monotonic: 'what others left is not compared with increments',
+  agreement: 'a failed proposal still counts as proposed',
+  monotonic: 'observed values are not matched to increments',
 };
 
 const rows: Readonly<Record<string, Row>> = {
@@ -159,7 +162,7 @@ const rows: Readonly<Record<string, Row>> = {
   },
 };
 
-/** One after the other, each by a process of its own. */
+/** A sequential history with one process per call. */
 const historyOf = ({ steps, key }: Row): Operation[] =>
   steps
     .flatMap(([f, value, type, answer = value], process) => {
@@ -173,7 +176,7 @@ const historyOf = ({ steps, key }: Row): Operation[] =>
 
 const bankInit = { init: { a: 10, b: 10 } };
 
-describe('operations that are recorded as failed although their effect was seen', () => {
+describe('failed operations with observed effects', () => {
   for (const model of checkModels.keys()) {
     if (model in others) continue;
     it(`are named for ${model}`, async () => {
@@ -189,7 +192,7 @@ describe('operations that are recorded as failed although their effect was seen'
     });
   }
 
-  it('are not blamed for what they do not explain', async () => {
+  it('are not blamed for an unrelated anomaly', async () => {
     const history = historyOf({ steps: [write12, read(13)], names: writeOf12 });
     const checker = withReduction(checkerFor({ model: 'register' }));
     const { valid, anomalies } = await checker.check({ history, timeLimitMs: 20_000 });

@@ -3,7 +3,7 @@ import type { CheckResult } from '#checkers/checker';
 import { linearizable } from '#checkers/linearizable/linearizable';
 import type { Operation } from '#packages/core/history/operation';
 
-/** Every look at the clock takes a millisecond. */
+/** Advances `performance.now()` by 1 ms per call. */
 function withSlowClock<T>(use: () => T): T {
   const now = performance.now.bind(performance);
   let nowMs = 0;
@@ -16,7 +16,7 @@ function withSlowClock<T>(use: () => T): T {
 }
 
 describe('explaining a violation', () => {
-  it('ends whenever its time is up, and the verdict stays', () => {
+  it('can time out at any point without turning the violation into a pass', () => {
     const one = (process: number, f: string, value: unknown, answer: unknown): Operation[] =>
       (['invoke', 'ok'] as const).map((type, i) => ({
         index: 2 * process + i,

@@ -18,7 +18,7 @@ async function reduced(workload: string, history: History): Promise<CheckResult>
   return withReduction(checker).check({ history, timeLimitMs: 60_000 });
 }
 
-/** What is left shows the same by itself, and is a part of the history. */
+/** Asserts that the witness is a small sub-history that shows the same anomaly on its own. */
 async function assertReduced(
   workload: string,
   history: History,
@@ -27,20 +27,20 @@ async function assertReduced(
   const result = await reduced(workload, history);
   assert.equal(result.valid, false);
   const [first] = result.anomalies ?? [];
-  const few = first?.operations ?? [];
-  // What a transaction read may be left out of its answer.
+  const witness = first?.operations ?? [];
+  // The witness may omit a transaction's read results.
   const isPart = (op: Operation): boolean => {
     const line = history[op.index] as Operation;
     const { value: _, ...unread } = line;
     return op === line || (line.f === 'txn' && line.type === 'ok' && isDeepStrictEqual(op, unread));
   };
-  assert.ok(few.every(isPart));
+  assert.ok(witness.every(isPart));
   assert.ok(
-    pairs(few).length <= most,
-    `${first?.name}: ${pairs(few).length}\n${first?.explanation}`,
+    pairs(witness).length <= most,
+    `${first?.name}: ${pairs(witness).length}\n${first?.explanation}`,
   );
   const again = await workloadNamed(workload).checkers[0]?.check({
-    history: few,
+    history: witness,
     timeLimitMs: 60_000,
   });
   assert.ok(again?.anomalies?.some(({ name }) => name === first?.name));
@@ -51,11 +51,11 @@ async function assertReduced(
   return result;
 }
 
-describe('explanation by reduction', function () {
+describe('witness minimization', function () {
   this.timeout(0);
 
   for (const workload of ['long-fork', 'monotonic', 'causal', 'log']) {
-    it(`leaves of a history of ${workload} what shows the violation`, async () => {
+    it(`shrinks a ${workload} history to the injected anomaly`, async () => {
       const random = stream(5, workload);
       const base = validHistory(workload, random, {
         operations: 400,
@@ -72,7 +72,7 @@ describe('explanation by reduction', function () {
     ['list-append', 'list', listPlants],
     ['rw-register', 'register', registerPlants],
   ] as const) {
-    it(`leaves of a history of ${workload} what shows the violation`, async () => {
+    it(`shrinks a ${workload} history to the injected anomaly`, async () => {
       const random = stream(6, workload);
       const base = simulate(random, { ...simulation, kind, transactions: 200 });
       for (const [number, { transactions }] of all.entries()) {
@@ -82,7 +82,7 @@ describe('explanation by reduction', function () {
     });
   }
 
-  it('leaves of a long history of transactions no more than who wrote what was seen', async () => {
+  it('shrinks a long list-append history to the reader and the writers of its key', async () => {
     const random = stream(8, 'spoilt');
     const base = simulate(random, { ...simulation, kind: 'list', transactions: 5000 });
     type Step = readonly [f: string, key: string, value: readonly unknown[]];
@@ -108,24 +108,24 @@ describe('explanation by reduction', function () {
     }
   });
 
-  it('leaves a single read where a total is wrong, and all transfers up to then where a balance is', async () => {
+  it('keeps the offending read of a bank violation', async () => {
     const random = stream(7, 'bank');
     const base = validHistory('bank', random, { operations: 100, concurrency: 4, troubleOneIn: 0 });
     const read = pick(
       random,
       base.filter((op) => op.f === 'read' && op.type === 'ok'),
     );
-    const spoil = (by: object): History =>
+    const mutate = (by: object): History =>
       base.map(
         (op): Operation => (op === read ? { ...op, value: { ...Object(op.value), ...by } } : op),
       );
-    const { anomalies } = await reduced('bank', spoil({ a0: 1e6 }));
+    const { anomalies } = await reduced('bank', mutate({ a0: 1e6 }));
     assert.equal(anomalies?.[0]?.operations.at(-1)?.index, read.index);
-    const said = await reduced('bank', spoil({ a0: -5 }));
-    assert.ok((said.anomalies?.[0]?.operations.length ?? 0) > 1);
+    const negative = await reduced('bank', mutate({ a0: -5 }));
+    assert.ok((negative.anomalies?.[0]?.operations.length ?? 0) > 1);
   });
 
-  it('leaves of small histories of transactions what cannot be, as all possible executions show', async () => {
+  it('produces witnesses that the brute-force oracle also rejects', async () => {
     let seen = 0;
     for (let seed = 0; seed < 150; seed += 1) {
       const random = stream(seed, 'reduce');

@@ -16,7 +16,7 @@ const history = (lines: readonly Line[], key?: string): History =>
     ...(type === 'fail' ? { error: 'precondition: no' } : {}),
   }));
 
-async function judged(lines: readonly Line[]) {
+async function verdictOf(lines: readonly Line[]) {
   const result = await refusals().check({ history: history(lines), timeLimitMs: 1000 });
   return [result.valid, ...(result.anomalies ?? []).map(({ name }) => name)];
 }
@@ -31,92 +31,95 @@ const refused = (process: number, f: string, value: unknown): Line[] => [
   [process, 'fail', f, value],
 ];
 
-describe('the verdict on refusals', () => {
-  it('a compare-and-set that expects what was there for certain must not be refused', async () => {
+describe('the checker of failed preconditions', () => {
+  it('a cas must not fail if the register certainly held the expected value', async () => {
     const swap = refused(2, 'cas', [3, 4]);
-    assert.deepEqual(await judged([...done(1, 'write', 3), ...swap]), [false, 'refused-swap']);
-    assert.deepEqual(await judged([...done(1, 'write', 5), ...swap]), [true]);
-    assert.deepEqual(await judged([...done(1, 'cas', [1, 3]), ...swap, ...done(1, 'write', 5)]), [
-      false,
-      'refused-swap',
-    ]);
-    // Nothing is known of what was there first.
-    assert.deepEqual(await judged(swap), [true]);
+    assert.deepEqual(await verdictOf([...done(1, 'write', 3), ...swap]), [false, 'refused-swap']);
+    assert.deepEqual(await verdictOf([...done(1, 'write', 5), ...swap]), [true]);
+    assert.deepEqual(
+      await verdictOf([...done(1, 'cas', [1, 3]), ...swap, ...done(1, 'write', 5)]),
+      [false, 'refused-swap'],
+    );
+    // The initial value is unknown.
+    assert.deepEqual(await verdictOf(swap), [true]);
   });
 
-  it('what is there at first must not be refused either, unless somebody may have written by then', async () => {
-    const judge = async (lines: readonly Line[]) => {
+  it('a cas on the initial value must not fail unless a write may precede it', async () => {
+    const check = async (lines: readonly Line[]) => {
       const checker = refusals({ initial: null });
       return (await checker.check({ history: history(lines), timeLimitMs: 1000 })).valid;
     };
     const swap = refused(2, 'cas', [null, 4]);
-    assert.equal(await judge(swap), false);
-    assert.equal(await judge([...refused(1, 'read', null), ...swap]), false);
-    assert.equal(await judge(refused(2, 'cas', [0, 4])), true);
-    assert.equal(await judge([[1, 'invoke', 'write', 5], ...swap]), true);
-    assert.equal(await judge([...done(1, 'write', 5), ...swap]), true);
+    assert.equal(await check(swap), false);
+    assert.equal(await check([...refused(1, 'read', null), ...swap]), false);
+    assert.equal(await check(refused(2, 'cas', [0, 4])), true);
+    assert.equal(await check([[1, 'invoke', 'write', 5], ...swap]), true);
+    assert.equal(await check([...done(1, 'write', 5), ...swap]), true);
   });
 
-  it('a value of 0 is not nothing', async () => {
-    assert.deepEqual(await judged([...done(1, 'write', 0), ...refused(2, 'cas', [0, 1])]), [
+  it('0 is distinct from null', async () => {
+    assert.deepEqual(await verdictOf([...done(1, 'write', 0), ...refused(2, 'cas', [0, 1])]), [
       false,
       'refused-swap',
     ]);
-    assert.deepEqual(await judged([...done(1, 'write', 0), ...refused(2, 'cas', [null, 1])]), [
+    assert.deepEqual(await verdictOf([...done(1, 'write', 0), ...refused(2, 'cas', [null, 1])]), [
       true,
     ]);
   });
 
-  it('a compare-and-set may be refused where somebody else may have written', async () => {
-    const [ask, answer] = refused(2, 'cas', [3, 4]) as [Line, Line];
+  it('a cas may fail if another write may have intervened', async () => {
+    const [invocation, answer] = refused(2, 'cas', [3, 4]) as [Line, Line];
     const first = done(1, 'write', 3);
     const rows: readonly (readonly Line[])[] = [
-      // Before it, at the same time as the write that it relies on.
-      [[5, 'invoke', 'write', 7], ...first, [5, 'ok', 'write', 7], ask, answer],
-      // Nobody knows whether and when.
-      [[5, 'invoke', 'write', 7], ...first, [5, 'info', 'write', 7], ask, answer],
-      [[5, 'invoke', 'write', 7], ...first, ask, answer],
-      // Meanwhile.
-      [...first, ask, [5, 'invoke', 'write', 7], answer, [5, 'ok', 'write', 7]],
-      // The write was not over when it was asked.
-      [[1, 'invoke', 'write', 3], ask, [1, 'ok', 'write', 3], answer],
+      // Another write is concurrent with the expected one.
+      [[5, 'invoke', 'write', 7], ...first, [5, 'ok', 'write', 7], invocation, answer],
+      // Another write is indeterminate or pending.
+      [[5, 'invoke', 'write', 7], ...first, [5, 'info', 'write', 7], invocation, answer],
+      [[5, 'invoke', 'write', 7], ...first, invocation, answer],
+      // Another write is concurrent with the cas.
+      [...first, invocation, [5, 'invoke', 'write', 7], answer, [5, 'ok', 'write', 7]],
+      // The expected write had not completed when the cas was invoked.
+      [[1, 'invoke', 'write', 3], invocation, [1, 'ok', 'write', 3], answer],
     ];
-    for (const row of rows) assert.deepEqual(await judged(row), [true], JSON.stringify(row));
-    // One that failed did not write, nor did one that was over before.
+    for (const row of rows) assert.deepEqual(await verdictOf(row), [true], JSON.stringify(row));
+    // Neither an earlier write nor a failed one explains the failure.
     const harmless: readonly (readonly Line[])[] = [
-      [...done(5, 'write', 7), ...first, ask, answer],
-      [...first, ...refused(5, 'cas', [9, 7]), ask, answer],
+      [...done(5, 'write', 7), ...first, invocation, answer],
+      [...first, ...refused(5, 'cas', [9, 7]), invocation, answer],
     ];
-    for (const row of harmless) assert.equal((await judged(row))[0], false, JSON.stringify(row));
+    for (const row of harmless) assert.equal((await verdictOf(row))[0], false, JSON.stringify(row));
   });
 
-  it('an acquire must not be refused where nobody can have the lock', async () => {
-    const [ask, answer] = refused(2, 'acquire', null) as [Line, Line];
-    const taken = done(1, 'acquire', null, 1 as never);
-    const back = done(1, 'release', 1, true as never);
-    assert.deepEqual(await judged([ask, answer]), [false, 'refused-acquire']);
-    assert.deepEqual(await judged([...taken, ...back, ask, answer]), [false, 'refused-acquire']);
+  it('an acquire must not fail if the lock is certainly free', async () => {
+    const [invocation, answer] = refused(2, 'acquire', null) as [Line, Line];
+    const acquired = done(1, 'acquire', null, 1 as never);
+    const released = done(1, 'release', 1, true as never);
+    assert.deepEqual(await verdictOf([invocation, answer]), [false, 'refused-acquire']);
+    assert.deepEqual(await verdictOf([...acquired, ...released, invocation, answer]), [
+      false,
+      'refused-acquire',
+    ]);
     const rows: readonly (readonly Line[])[] = [
-      [...taken, ask, answer],
-      [...taken, ask, ...back, answer],
-      // It was told that it is not held so.
-      [...taken, ...done(1, 'release', 1, false as never), ask, answer],
-      [...taken, [1, 'invoke', 'release', 1], [1, 'info', 'release', 1], ask, answer],
-      // Somebody else may have got it.
-      [...taken, ...back, [5, 'invoke', 'acquire', null], ask, answer],
+      [...acquired, invocation, answer],
+      [...acquired, invocation, ...released, answer],
+      // The release was rejected.
+      [...acquired, ...done(1, 'release', 1, false as never), invocation, answer],
+      [...acquired, [1, 'invoke', 'release', 1], [1, 'info', 'release', 1], invocation, answer],
+      // Another process may hold the lock.
+      [...acquired, ...released, [5, 'invoke', 'acquire', null], invocation, answer],
       [
         [5, 'invoke', 'acquire', null],
         [5, 'info', 'acquire', null],
-        ...taken,
-        ...back,
-        ask,
+        ...acquired,
+        ...released,
+        invocation,
         answer,
       ],
     ];
-    for (const row of rows) assert.deepEqual(await judged(row), [true], JSON.stringify(row));
+    for (const row of rows) assert.deepEqual(await verdictOf(row), [true], JSON.stringify(row));
   });
 
-  it('any other failure says nothing', async () => {
+  it('other errors are ignored', async () => {
     const lines = history([...done(1, 'write', 3), ...refused(2, 'cas', [3, 4])]).map((op) =>
       op.type === 'fail' ? { ...op, error: 'no-leader' } : op,
     );

@@ -6,7 +6,7 @@ const read = { f: 'read' } as const;
 const write = { f: 'write', process: 1 } as const;
 
 describe('stats', () => {
-  it('counts outcomes overall and by function; what is open counts as unknown', () => {
+  it('counts outcomes overall and per function, with pending operations as info', () => {
     const found = summarize(
       history(
         { ...read, type: 'invoke' },

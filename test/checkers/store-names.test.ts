@@ -1,4 +1,7 @@
-/** A store taken apart into its names, compared with the definition of linearizability on small random histories. */
+/**
+ * Compares per-name decomposition of a store with brute-force linearizability, on small random
+ * histories.
+ */
 
 import assert from 'node:assert/strict';
 import type { Model } from 'porcupine-ts';
@@ -19,14 +22,14 @@ const seed = Number(process.env['DISSENT_SEED'] ?? 1);
 
 const names = ['a', 'b'];
 
-/** Steps of transactions, by what they are mostly about. */
+/** Micro-operation mixes, by data type. */
 const steps = {
   lists: ['r', 'append', 'append', 'add'],
   values: ['r', 'w', 'w', 'append'],
   numbers: ['add', 'add', 'at-least', 'r'],
 } as const;
 
-/** What the commands of a history are about. */
+/** Command mixes, one per test. */
 const kinds: readonly (readonly string[])[] = [
   ['read', 'append', 'lists', 'read-many', 'add'],
   ['read', 'append', 'dequeue', 'read'],
@@ -85,7 +88,7 @@ const subject = (some: readonly string[]): Subject<string, string, StoreCommand,
   whole: specification(model),
   input: (dice, n) => draw(dice, n, some),
   answer,
-  // What it would say after something else.
+  // The command's result in a random other state.
   anyAnswer(dice, command) {
     let state = model.init();
     for (let left = dice.below(4); left > 0; left -= 1) {
@@ -96,14 +99,15 @@ const subject = (some: readonly string[]): Subject<string, string, StoreCommand,
   },
 });
 
-describe('a store taken apart into its names', function () {
-  // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
+describe('a store decomposed by name', function () {
+  // The tests are synchronous, so a timeout could not interrupt them and would only fail slow
+  // machines.
   this.timeout(0);
 
   for (const some of kinds) {
-    it(`is judged as the definition says: ${some.join(', ')}`, () => {
+    it(`agrees with brute force: ${some.join(', ')}`, () => {
       const about = subject(some);
-      const judge = (
+      const compare = (
         history: Parameters<typeof knownAgainstDefinition<string, string, StoreCommand, Answer>>[1],
       ) => knownAgainstDefinition(about, history);
       const counts = { ok: 0, illegal: 0, unsuited: 0 };
@@ -111,9 +115,9 @@ describe('a store taken apart into its names', function () {
         const dice = random(seedOf(seed, n));
         const history = generate(about, dice, troubled(dice));
         try {
-          for (const verdict of judge(history)) counts[verdict] += 1;
+          for (const verdict of compare(history)) counts[verdict] += 1;
         } catch (error) {
-          const smallest = JSON.stringify(shrunk(judge, history));
+          const smallest = JSON.stringify(shrunk(compare, history));
           throw new Error(`seed ${seed}, history ${n}: ${smallest}`, { cause: error });
         }
       }

@@ -10,7 +10,7 @@ import { pick, type Random, stream } from '#packages/core/random/random';
 import { anyOrder, isCausal, isLinearizable, onlyGrows, realtime, sameProcess } from './oracle.ts';
 import { renumbered, validHistory, workloadNamed } from './valid.ts';
 
-/** DISSENT_FUZZ multiplies the number of histories: 100 makes over a hundred thousand of each kind. */
+/** DISSENT_FUZZ multiplies the number of histories. */
 const runs = Math.ceil(1000 * Number(process.env['DISSENT_FUZZ'] ?? 1));
 
 interface Tally {
@@ -18,20 +18,19 @@ interface Tally {
   wrong: number;
 }
 
-/** The seed is what fast-check prints when a history is judged wrongly. */
+/** Runs `compareOne` on many seeds. fast-check prints the seed of a disagreement. */
 function compare(compareOne: (random: Random, tally: Tally) => void): void {
   const tally = { right: 0, wrong: 0 };
   fc.assert(
     fc.property(fc.integer(), (seed) => compareOne(stream(seed, 'agreement'), tally)),
     { numRuns: runs, endOnFailure: true },
   );
-  // A comparison in which one side never comes up shows nothing.
-  // The rarest comes about twenty times in a thousand.
+  // Both verdicts must occur, or the comparison is vacuous. The rarest has a frequency of about 2%.
   assert.ok(tally.right > runs / 500 && tally.wrong > runs / 500, JSON.stringify(tally));
   if (runs > 1000) console.log(`      ${JSON.stringify(tally)}`);
 }
 
-/** Whether there is nothing wrong with it, which of a history without answers the checkers do not call valid. */
+/** Whether the checker finds no anomaly, counting vacuous histories as valid. */
 function validOf(checker: Checker, history: History): boolean {
   const { valid, provesNothing } = checker.check({ history, timeLimitMs: 60_000 }) as CheckResult;
   return valid === true || provesNothing === true;
@@ -72,7 +71,7 @@ function overlapping(
   return renumbered(lines);
 }
 
-describe('claims: the checkers and all possible orders of small histories', function () {
+describe('workload checkers against brute-force oracles', function () {
   this.timeout(0);
 
   for (const [order, precedes] of [
@@ -80,7 +79,7 @@ describe('claims: the checkers and all possible orders of small histories', func
     ['process', sameProcess],
     ['realtime', realtime],
   ] as const) {
-    it(`monotonic says what an oracle says, with the order ${order}`, () => {
+    it(`monotonic agrees with its oracle for order ${order}`, () => {
       compare((random, tally) => {
         const history = overlapping(random, 2 + random.below(5), 1 + random.below(4), () => {
           if (random.below(4) === 0) {
@@ -103,7 +102,7 @@ describe('claims: the checkers and all possible orders of small histories', func
     });
   }
 
-  it('long-fork says what an oracle says', () => {
+  it('long-fork agrees with its oracle', () => {
     compare((random, tally) => {
       const keys = ['x', 'y', 'z'];
       const reads = 2 + random.below(3);
@@ -130,7 +129,7 @@ describe('claims: the checkers and all possible orders of small histories', func
     });
   });
 
-  it('causal says what an oracle says', () => {
+  it('causal agrees with its oracle', () => {
     compare((random, tally) => {
       const count = 2 + random.below(5);
       const history = overlapping(random, count, 1 + random.below(3), (n) => {
@@ -173,9 +172,9 @@ describe('claims: the checkers and all possible orders of small histories', func
   });
 
   for (const name of ['bank', 'log', 'monotonic', 'causal', 'long-fork']) {
-    it(`${name} refuses nothing that one store can have answered`, () => {
+    it(`${name} accepts every linearizable history`, () => {
       compare((random, tally) => {
-        const history = spoilt(name, random);
+        const history = mutatedHistory(name, random);
         const workload = workloadNamed(name, small[name]);
         const isPossible = isLinearizable(history, workload);
         tally[isPossible ? 'right' : 'wrong'] += 1;
@@ -186,7 +185,7 @@ describe('claims: the checkers and all possible orders of small histories', func
   }
 });
 
-/** What an operation saw, as numbers that never fall; an increment is just before what it left. */
+/** The counter values that an operation observed. An increment is placed just below its result. */
 function seenBy({ invoke, completion }: Pair): Record<string, number> {
   const value = completion?.value;
   if (invoke.f === 'inc') return { [String(invoke.key)]: Number(value) - 0.5 };
@@ -203,19 +202,19 @@ const small: Readonly<Record<string, object>> = {
   'long-fork': { activeGroups: 1 },
 };
 
-/** A valid history with, perhaps, the answer of one operation given to another, or two lines swapped. */
-function spoilt(name: string, random: Random): History {
+/** A valid history in which one operation's result may be replaced by another's. */
+function mutatedHistory(name: string, random: Random): History {
   const history = validHistory(name, random, {
     operations: 2 + random.below(5),
     concurrency: 1 + random.below(3),
     troubleOneIn: pick(random, [0, 3]),
     options: small[name] ?? {},
   });
-  const answers = history.filter(
+  const completions = history.filter(
     ({ type, f }) => type === 'ok' && f !== 'transfer' && f !== 'write',
   );
-  if (answers.length < 2) return history;
-  const [to, from] = [pick(random, answers), pick(random, answers)];
+  if (completions.length < 2) return history;
+  const [to, from] = [pick(random, completions), pick(random, completions)];
   if (to.f !== from.f || to.key !== from.key) return history;
   return history.map((op) => (op === to ? { ...op, value: from.value } : op));
 }

@@ -18,7 +18,7 @@ type Line = readonly [
   key?: string,
 ];
 
-const judged = (checker: Checker, lines: readonly Line[]): CheckResult =>
+const check = (checker: Checker, lines: readonly Line[]): CheckResult =>
   checker.check({
     history: lines.map(([type, process, f, value, key], index) => ({
       index,
@@ -32,8 +32,8 @@ const judged = (checker: Checker, lines: readonly Line[]): CheckResult =>
     timeLimitMs: 60_000,
   }) as CheckResult;
 
-describe('corners of what workloads claim', () => {
-  it('where nothing was read, nothing is called valid', () => {
+describe('edge cases of the workload checkers', () => {
+  it('a history without successful reads is inconclusive', () => {
     const unread: readonly (readonly [Checker, ...Line[]])[] = [
       [bank(), ['invoke', 0, 'read', null], ['info', 0, 'read', null]],
       [log(), ['invoke', 0, 'send', 'a', 'x'], ['ok', 0, 'send', [0, 'a'], 'x']],
@@ -42,12 +42,12 @@ describe('corners of what workloads claim', () => {
       [causal(), ['invoke', 0, 'write', 1, 'x'], ['ok', 0, 'write', 1, 'x']],
     ];
     for (const [checker, ...lines] of unread) {
-      const { valid, provesNothing } = judged(checker, lines);
+      const { valid, provesNothing } = check(checker, lines);
       assert.deepEqual([checker.name, valid, provesNothing], [checker.name, 'unknown', true]);
     }
   });
 
-  it('times are told as times from the first line on, and as positions where there are none', () => {
+  it('times are formatted in ms, or as steps if the history has no timestamps', () => {
     const line = (index: number, time: number): Operation => ({
       index,
       time,
@@ -60,22 +60,22 @@ describe('corners of what workloads claim', () => {
     assert.deepEqual([when(line(0, 0), line(3, 3)), when(line(3, 3))], ['step 0', 'step 3']);
   });
 
-  it('a read that learnt nothing shows nothing of a bank', () => {
+  it('bank ignores a read without a value', () => {
     const read = (value: unknown): Line[] => [
       ['invoke', 0, 'read', null],
       ['ok', 0, 'read', value],
     ];
     const initial = { a: 1, b: 2 };
     for (const checker of [bank(), bank({ initial })]) {
-      const right = judged(checker, [...read(null), ...read(undefined), ...read(initial)]);
+      const right = check(checker, [...read(null), ...read(undefined), ...read(initial)]);
       assert.deepEqual([right.valid, right['reads'], right['total']], [true, 1, 3]);
       const wrong = [...read(null), ...read(initial), ...read({ a: 1, b: 3 })];
-      assert.equal(judged(checker, wrong).valid, false);
-      assert.equal(judged(checker, read(null)).valid, 'unknown');
+      assert.equal(check(checker, wrong).valid, false);
+      assert.equal(check(checker, read(null)).valid, 'unknown');
     }
   });
 
-  it('balances beyond the safe integers add up in any order', () => {
+  it('bank tolerates summation order for balances beyond 2^53', () => {
     const big = 2 ** 53;
     const reads = (second: object): Line[] => [
       ['invoke', 0, 'read', null],
@@ -83,11 +83,11 @@ describe('corners of what workloads claim', () => {
       ['invoke', 0, 'read', null],
       ['ok', 0, 'read', second],
     ];
-    assert.equal(judged(bank(), reads({ b: 1, c: 1, a: big })).valid, true);
-    assert.equal(judged(bank(), reads({ b: 1, c: 1, a: big * 2 })).valid, false);
+    assert.equal(check(bank(), reads({ b: 1, c: 1, a: big })).valid, true);
+    assert.equal(check(bank(), reads({ b: 1, c: 1, a: big * 2 })).valid, false);
   });
 
-  it('causality and logs keep to their budgets, too, and do not call valid what they did not look at', () => {
+  it('causal and log are inconclusive at the time limit', () => {
     for (const [name, checker] of [
       ['causal', causal()],
       ['log', log()],
@@ -104,18 +104,18 @@ describe('corners of what workloads claim', () => {
     }
   });
 
-  it('counters that only grow are whole numbers', () => {
-    const told = (value: number): Line[] => [
+  it('monotonic requires safe integers', () => {
+    const increment = (value: number): Line[] => [
       ['invoke', 0, 'inc', null, 'a'],
       ['ok', 0, 'inc', value, 'a'],
     ];
-    assert.equal(judged(monotonic(), told(3)).valid, true);
-    assert.throws(() => judged(monotonic(), told(1.25)), /an integer/);
-    assert.throws(() => judged(monotonic(), told(2 ** 60)), /an integer/);
+    assert.equal(check(monotonic(), increment(3)).valid, true);
+    assert.throws(() => check(monotonic(), increment(1.25)), /an integer/);
+    assert.throws(() => check(monotonic(), increment(2 ** 60)), /an integer/);
   });
 
-  it('an increment that was not told its result lost nothing', () => {
-    const result = judged(monotonic(), [
+  it('monotonic accepts increments without a result', () => {
+    const result = check(monotonic(), [
       ['invoke', 0, 'inc', null, 'a'],
       ['ok', 0, 'inc', null, 'a'],
       ['invoke', 1, 'inc', null, 'a'],
@@ -126,8 +126,8 @@ describe('corners of what workloads claim', () => {
     assert.equal(result.valid, true, result.reason);
   });
 
-  it('nobody polls what is sent only later', () => {
-    const result = judged(log(), [
+  it('log rejects a poll of a message sent later', () => {
+    const result = check(log(), [
       ['invoke', 0, 'poll', 0, 'x'],
       ['ok', 0, 'poll', [[0, 'a']], 'x'],
       ['invoke', 1, 'send', 'a', 'x'],
@@ -140,8 +140,8 @@ describe('corners of what workloads claim', () => {
     );
   });
 
-  it('nobody reads what is written only later', () => {
-    const result = judged(longFork(), [
+  it('long-fork rejects a read of a later write', () => {
+    const result = check(longFork(), [
       ['invoke', 0, 'read', [['r', 'x', null]]],
       ['ok', 0, 'read', [['r', 'x', 1]]],
       ['invoke', 1, 'write', [['w', 'x', 1]]],
@@ -151,7 +151,7 @@ describe('corners of what workloads claim', () => {
     assert.match(result.anomalies?.[0]?.explanation ?? '', /before any write of it was invoked/);
   });
 
-  it('fractions of money do not add up to the last digit, and a cent that is lost shows', () => {
+  it('bank tolerates floating-point rounding but detects a lost cent', () => {
     const moved = (b: number): readonly Line[] => [
       ['invoke', 0, 'read', null],
       ['ok', 0, 'read', { a: 0.1, b: 0.2 }],
@@ -160,13 +160,13 @@ describe('corners of what workloads claim', () => {
       ['invoke', 0, 'read', null],
       ['ok', 0, 'read', { a: 0, b }],
     ];
-    // Whoever keeps the books adds in one order or in another.
+    // The system may round the sum either way.
     for (const b of [0.3, 0.1 + 0.2]) {
       for (const initial of [undefined, { a: 0.1, b: 0.2 }]) {
-        const result = judged(bank(initial === undefined ? {} : { initial }), moved(b));
+        const result = check(bank(initial === undefined ? {} : { initial }), moved(b));
         assert.equal(result.valid, true, result.reason);
       }
     }
-    assert.equal(judged(bank(), moved(0.29)).valid, false);
+    assert.equal(check(bank(), moved(0.29)).valid, false);
   });
 });

@@ -1,4 +1,4 @@
-/** What the claims mean, taken literally: try all orders of the operations of a tiny history. Knows nothing of graphs. */
+/** Brute-force oracles that try every order of a tiny history. They use no dependency graphs. */
 
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
@@ -14,7 +14,7 @@ export const sameProcess: Precedes = (a, b) =>
   a.invoke.process === b.invoke.process && a.invoke.index < b.invoke.index;
 export const anyOrder: Precedes = () => false;
 
-/** Whether some order of all of them, with the optional ones where it suits or never, makes every prefix acceptable. */
+/** Whether some order has only acceptable prefixes. Indeterminate operations may be omitted. */
 function someOrder(
   all: readonly Pair[],
   precedes: Precedes,
@@ -33,12 +33,14 @@ function someOrder(
   return extend([]);
 }
 
-const mayHaveHappened = (history: History): readonly Pair[] =>
+const notFailed = (history: History): readonly Pair[] =>
   pairs(history).filter(({ completion }) => completion?.type !== 'fail');
 
-/** Whether one store, asked one operation at a time in an order that respects real time, answers all of this. */
+/**
+ * Whether executing the operations on one store, in some real-time order, returns these results.
+ */
 export function isLinearizable(history: History, workload: Workload): boolean {
-  const all = mayHaveHappened(history);
+  const all = notFailed(history);
   return someOrder(all, realtime, (order) => {
     const kv = createKv();
     for (const [i, { invoke, completion }] of order.entries()) {
@@ -46,8 +48,11 @@ export function isLinearizable(history: History, workload: Workload): boolean {
       const answer = call.f === 'read' || call.f === 'read-many' ? kv.query(call) : kv.apply(call);
       if (i < order.length - 1 || completion?.type !== 'ok') continue;
       if (answer.kind !== 'ok') return false;
-      const told = workload.completion(invoke, { kind: 'ok', result: answer.result });
-      if (told.type !== 'ok' || JSON.stringify(told.value) !== JSON.stringify(completion.value)) {
+      const expected = workload.completion(invoke, { kind: 'ok', result: answer.result });
+      if (
+        expected.type !== 'ok' ||
+        JSON.stringify(expected.value) !== JSON.stringify(completion.value)
+      ) {
         return false;
       }
     }
@@ -55,7 +60,7 @@ export function isLinearizable(history: History, workload: Workload): boolean {
   });
 }
 
-/** Whether what operations saw of things that only grow fits some order. `seen`: key to a number that never falls. */
+/** Whether some order makes the observed value of every key non-decreasing. */
 export function onlyGrows(
   observed: readonly { readonly pair: Pair; readonly seen: Readonly<Record<string, number>> }[],
   precedes: Precedes,
@@ -75,7 +80,7 @@ export function onlyGrows(
   });
 }
 
-/** One access of a register: what it found and what it left, by key. */
+/** A register access: the value it read (`finds`) and the value it wrote (`leaves`). */
 export interface OracleAccess {
   readonly process: unknown;
   readonly key: string;
@@ -84,8 +89,8 @@ export interface OracleAccess {
 }
 
 /**
- * Causal convergence, by its definition: there is one order of everything that respects causality, such that each read finds what
- * the last write before it left, of those in its causal past.
+ * Causal convergence: in some total order that respects causality, each read returns the last write
+ * in its causal past.
  */
 export function isCausal(accesses: readonly OracleAccess[]): boolean {
   const writerOf = (a: OracleAccess) =>

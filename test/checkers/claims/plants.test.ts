@@ -21,9 +21,9 @@ for (const name of names) {
   describe(`the checker of the workload ${name}`, function () {
     this.timeout(0);
 
-    it('raises no alarm over valid histories', async () => {
+    it('accepts valid histories', async () => {
       const histories = fuzz === undefined ? 40 : 10_000;
-      let withoutAnswers = 0;
+      let vacuous = 0;
       for (let seed = 0; seed < histories; seed += 1) {
         const random = stream(seed, name);
         const history = validHistory(name, random, {
@@ -32,18 +32,19 @@ for (const name of names) {
           troubleOneIn: random.below(12),
         });
         const result = await check(name, history);
-        // Among so much trouble a short history can be without any answer.
-        if (result.provesNothing === true) withoutAnswers += 1;
+        // At high failure rates, a short history may have no successful operation.
+        if (result.provesNothing === true) vacuous += 1;
         else assert.equal(result.valid, true, `seed ${seed}: ${JSON.stringify(result)}`);
       }
-      assert.ok(withoutAnswers < histories / 5, `${withoutAnswers} histories without answers`);
+      assert.ok(vacuous < histories / 5, `${vacuous} vacuous histories`);
     });
 
     const lengths = fuzz === undefined ? [1000] : [1000, 10_000, 100_000];
     for (const operations of plants[name] === undefined ? [] : lengths) {
-      it(`finds each violation by its name among ${operations} operations`, async () => {
+      it(`detects and names each injected anomaly among ${operations} operations`, async () => {
         const random = stream(operations, name);
-        // Every unknown outcome ends a process, and causality takes operations times processes.
+        // Each indeterminate outcome adds a process, and the causal checker is O(operations ×
+        // processes).
         const troubleOneIn = operations > 10_000 && name === 'causal' ? 500 : shape.troubleOneIn;
         const base = validHistory(name, random, { ...shape, operations, troubleOneIn });
         assert.equal((await check(name, base)).valid, true);
@@ -69,7 +70,7 @@ describe('the checker of the workload bank', function () {
   this.timeout(0);
   const initial = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`a${i}`, 10]));
   type Balances = Record<string, number | undefined>;
-  const spoil: Readonly<Record<string, (balances: Balances) => Balances>> = {
+  const mutations: Readonly<Record<string, (balances: Balances) => Balances>> = {
     'wrong-total': (b) => ({ ...b, a0: (b['a0'] ?? 0) + 1 }),
     'unexpected-account': (b) => ({ ...b, stranger: 1 }),
     'missing-balance': (b) =>
@@ -79,39 +80,39 @@ describe('the checker of the workload bank', function () {
   };
 
   for (const operations of fuzz === undefined ? [1000] : [1000, 10_000, 100_000]) {
-    it(`finds each violation by its name among ${operations} operations`, () => {
+    it(`detects and names each injected anomaly among ${operations} operations`, () => {
       const random = stream(operations, 'bank');
       const base = validHistory('bank', random, { ...shape, operations });
-      for (const [name, change] of Object.entries(spoil)) {
+      for (const [name, change] of Object.entries(mutations)) {
         const reads = base.filter((op) => op.f === 'read' && op.type === 'ok');
         const read = pick(random, reads);
-        const spoilt = base.map(
+        const mutated = base.map(
           (op): Operation => (op === read ? { ...op, value: change(op.value as Balances) } : op),
         );
         const negativeBalances = name === 'impossible-balance';
         const checker = bank({ initial, negativeBalances });
-        const result = checker.check({ history: spoilt, timeLimitMs: 60_000 }) as CheckResult;
+        const result = checker.check({ history: mutated, timeLimitMs: 60_000 }) as CheckResult;
         assert.equal(result.valid, false);
         assert.ok(name in (result['anomalyCounts'] as object), name);
         assert.ok(
           result.anomalies?.every(({ operations: all }) =>
-            all.includes(spoilt[read.index] as Operation),
+            all.includes(mutated[read.index] as Operation),
           ),
         );
       }
     });
   }
 
-  it('needs to be told nothing to see totals differ, and knows a loan when it is allowed', () => {
+  it('infers the total by default, and accepts negative balances only if allowed', () => {
     const history = validHistory('bank', stream(1, 'loan'), {
       ...shape,
       options: { negativeBalances: true },
     });
-    const judge = (options: object) =>
+    const verdictWith = (options: object) =>
       (bank(options).check({ history, timeLimitMs: 60_000 }) as CheckResult).valid;
-    assert.equal(judge({ negativeBalances: true }), true);
-    assert.equal(judge({ negativeBalances: true, initial }), true);
-    assert.equal(judge({}), false);
-    assert.equal(judge({ negativeBalances: true, total: 81 }), false);
+    assert.equal(verdictWith({ negativeBalances: true }), true);
+    assert.equal(verdictWith({ negativeBalances: true, initial }), true);
+    assert.equal(verdictWith({}), false);
+    assert.equal(verdictWith({ negativeBalances: true, total: 81 }), false);
   });
 });

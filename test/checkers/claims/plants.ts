@@ -1,4 +1,6 @@
-/** Violations of every name, as lines to be put into a valid history. Keys and processes are their own. */
+/**
+ * An example of each anomaly, to inject into a valid history. Each uses fresh keys and processes.
+ */
 
 import type { History, Operation, OperationType } from '#packages/core/history/operation';
 import type { Random } from '#packages/core/random/random';
@@ -18,17 +20,17 @@ export interface Plant {
   readonly lines: readonly Line[];
 }
 
-/** An operation that nobody overlaps with. */
+/** An invocation immediately followed by its completion. */
 const alone = (
   process: string,
   f: string,
   key: string,
-  asked: unknown,
-  told: unknown,
+  argument: unknown,
+  result: unknown,
   type: OperationType = 'ok',
 ): Line[] => [
-  [process, 'invoke', f, key, asked],
-  [process, type, f, key, told],
+  [process, 'invoke', f, key, argument],
+  [process, type, f, key, result],
 ];
 
 const wr = (p: string, key: string, value: unknown): Line[] => alone(p, 'write', key, value, value);
@@ -37,8 +39,8 @@ const inc = (p: string, key: string, value: number): Line[] => alone(p, 'inc', k
 const sees = (p: string, value: object): Line[] => alone(p, 'read', '', null, value);
 const send = (p: string, value: string, offset: number): Line[] =>
   alone(p, 'send', 'z', value, [offset, value]);
-const poll = (p: string, from: number | null, ...told: readonly (readonly [number, string])[]) =>
-  alone(p, 'poll', 'z', from, told);
+const poll = (p: string, from: number | null, ...result: readonly (readonly [number, string])[]) =>
+  alone(p, 'poll', 'z', from, result);
 const forkRead = (p: string, x: unknown, y: unknown): Line[] =>
   alone(
     p,
@@ -162,7 +164,10 @@ export const plants: Readonly<Record<string, readonly Plant[]>> = {
   ],
 };
 
-/** The history with the lines of a plant at places drawn at random, in their order. `number` keeps plants apart. */
+/**
+ * Inserts the anomaly's events at random positions, in order. `number` makes its keys and processes
+ * unique.
+ */
 export function planted(
   history: History,
   { lines }: Plant,
@@ -181,7 +186,7 @@ export function planted(
     return {
       ...op,
       ...(key === '' ? {} : { key: `${key}~${number}` }),
-      value: apart(value, number),
+      value: suffixKeys(value, number),
     };
   });
   const places = own.map(() => random.below(history.length + 1)).sort((a, b) => a - b);
@@ -195,8 +200,8 @@ export function planted(
   return renumbered(merged);
 }
 
-/** Keys inside values get the number, too. */
-function apart(value: unknown, number: number): unknown {
+/** Appends `number` to the keys inside a value. */
+function suffixKeys(value: unknown, number: number): unknown {
   if (Array.isArray(value)) {
     return value.map((step: unknown) =>
       Array.isArray(step) && (step[0] === 'r' || step[0] === 'w')

@@ -1,4 +1,4 @@
-/** Valid histories of any workload: its own generator and its own words, over the store that the nodes replicate. */
+/** Generates valid histories by running any workload against the built-in state machine. */
 
 import type { Call, Outcome } from '#packages/core/client/connection';
 import { clients, limit } from '#packages/core/generator/index';
@@ -15,10 +15,10 @@ import { Feed } from '../watch/feed.ts';
 export interface Shape {
   readonly operations: number;
   readonly concurrency: number;
-  /** One in so many operations fails, and as many have an unknown outcome; 0: none. */
+  /** One in this many operations fails, and as many are indeterminate; 0 for none. */
   readonly troubleOneIn: number;
   readonly options?: object;
-  /** What the workload `watch` runs on. Default: a correct one. */
+  /** The change feed for the `watch` workload. Default: a correct one. */
   readonly feed?: Feed;
 }
 
@@ -28,7 +28,7 @@ export function workloadNamed(name: string, options: object = {}): Workload {
   return kind.create(kind.options.parse(options), { concurrency: 5, nodes: ['n1'] });
 }
 
-/** The store, asked as a connection is. */
+/** The state machine behind a connection's interface. */
 function store() {
   const kv = createKv();
   return (call: Call): Outcome => {
@@ -39,7 +39,10 @@ function store() {
   };
 }
 
-/** Takes effect where it is asked; the lines are moved afterwards. Operations of unknown outcome take effect now, late, or never. */
+/**
+ * Operations take effect at invocation, and their intervals are widened afterwards. Indeterminate
+ * ones take effect immediately, later or never.
+ */
 export function validHistory(name: string, random: Random, shape: Shape): History {
   const workload = workloadNamed(name, shape.options);
   const native = {
@@ -47,7 +50,7 @@ export function validHistory(name: string, random: Random, shape: Shape): Histor
     predicate: new Table(),
     'ack-queue': new Broker(),
   }[name];
-  const ask = native
+  const execute = native
     ? (call: Call): Outcome => ({ kind: 'ok', result: native.invoke(call) })
     : store();
   const late: Call[] = [];
@@ -59,7 +62,7 @@ export function validHistory(name: string, random: Random, shape: Shape): Histor
       const afterNs = 1 + random.below(10_000_000);
       const fate = shape.troubleOneIn === 0 ? 9 : random.below(2 * shape.troubleOneIn);
       const ghost = random.below(10) === 0 ? late.shift() : undefined;
-      if (ghost !== undefined) ask(ghost);
+      if (ghost !== undefined) execute(ghost);
       const call = workload.call(op);
       if (fate === 0) {
         const outcome = { kind: 'fail', error: 'refused' } as const;
@@ -67,12 +70,12 @@ export function validHistory(name: string, random: Random, shape: Shape): Histor
       }
       if (fate === 1) {
         const when = random.below(3);
-        if (when === 0) ask(call);
+        if (when === 0) execute(call);
         if (when === 1) late.push(call);
         const outcome = { kind: 'unknown', error: 'timeout' } as const;
         return { afterNs, completion: workload.completion(op, outcome) };
       }
-      return { afterNs, completion: workload.completion(op, ask(call)) };
+      return { afterNs, completion: workload.completion(op, execute(call)) };
     },
   });
   return widened(
@@ -81,7 +84,10 @@ export function validHistory(name: string, random: Random, shape: Shape): Histor
   );
 }
 
-/** Invocations moved up, past lines of other processes: every moment of an operation is still one of it. */
+/**
+ * Moves invocations earlier, past other processes' events. Each interval keeps its linearization
+ * point.
+ */
 function widened(history: History, random: Random): History {
   const lines = [...history];
   for (let i = 1; i < lines.length; i += 1) {

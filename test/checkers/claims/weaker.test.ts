@@ -11,7 +11,7 @@ import { renumbered } from './valid.ts';
 
 const runs = Math.ceil(1000 * Number(process.env['DISSENT_FUZZ'] ?? 1));
 
-/** Operations one after the other: real time matters to none of these models. */
+/** A history without overlap, since these models ignore real time. */
 function draw(random: Random): History {
   const count = 2 + random.below(5);
   return renumbered(
@@ -20,9 +20,9 @@ function draw(random: Random): History {
       const found = pick(random, [null, ...Array.from({ length: count }, (__, i) => i + 1)]);
       const kind = random.below(5);
       const base = { index: 0, time: 0, process: random.below(3), key };
-      const one = (f: string, asked: unknown, told: unknown): Operation[] => [
+      const one = (f: string, asked: unknown, check: unknown): Operation[] => [
         { ...base, type: 'invoke', f, value: asked },
-        { ...base, type: 'ok', f, value: told },
+        { ...base, type: 'ok', f, value: check },
       ];
       if (kind < 2) return one('write', n + 1, n + 1);
       return kind === 2 ? one('cas', [found, n + 1], [found, n + 1]) : one('read', null, found);
@@ -58,7 +58,9 @@ function isSequential(all: readonly Done[]): boolean {
   return extend([]);
 }
 
-/** Some order of all versions, the first one (-1) first, in which nobody sees what is older than is due. */
+/**
+ * Oracle: whether some version order satisfies the session guarantee. The initial version is -1.
+ */
 function holds(all: readonly Done[], guarantee: string): boolean {
   const writes = all.flatMap(({ writes: isWrite }, i) => (isWrite ? [i] : []));
   return permutations(writes).some((order) => {
@@ -77,10 +79,10 @@ function holds(all: readonly Done[], guarantee: string): boolean {
   });
 }
 
-describe('what is weaker than linearizable', function () {
+describe('models weaker than linearizability', function () {
   this.timeout(0);
 
-  it('is what all possible orders of small histories say', () => {
+  it('agree with brute force on small histories', () => {
     const tally: Record<string, number> = {};
     fc.assert(
       fc.property(fc.integer(), (seed) => {
@@ -118,7 +120,7 @@ describe('what is weaker than linearizable', function () {
     if (runs > 1000) console.log(`      ${JSON.stringify(tally)}`);
   });
 
-  const told = (history: History, init?: unknown): CheckResult =>
+  const check = (history: History, init?: unknown): CheckResult =>
     linearizable({ model: 'cas-register', ...(init === undefined ? {} : { init }) }).check({
       history,
       timeLimitMs: 10_000,
@@ -141,8 +143,8 @@ describe('what is weaker than linearizable', function () {
       ]),
     );
 
-  it('is told with the verdict, in one sentence', () => {
-    const stale = told(lines([0, 'write', 1], [0, 'write', 2], [1, 'read', 1]));
+  it('are summarized in the explanation of a violation', () => {
+    const stale = check(lines([0, 'write', 1], [0, 'write', 2], [1, 'read', 1]));
     assert.equal(stale.valid, false);
     assert.deepEqual(stale['ruledOut'], []);
     assert.ok((stale['stillHolds'] as string[]).includes('sequential'));
@@ -150,19 +152,19 @@ describe('what is weaker than linearizable', function () {
       stale.anomalies?.[0]?.explanation ?? '',
       /these models still hold: sequential consistency, causal/,
     );
-    const back = told(lines([0, 'write', 1], [0, 'write', 2], [1, 'read', 2], [1, 'read', 1]));
+    const back = check(lines([0, 'write', 1], [0, 'write', 2], [1, 'read', 2], [1, 'read', 1]));
     assert.deepEqual(back['ruledOut'], ['sequential', 'causal']);
-    const own = told(lines([0, 'write', 1], [0, 'read', null]));
+    const own = check(lines([0, 'write', 1], [0, 'read', null]));
     assert.ok((own['ruledOut'] as string[]).includes('read-your-writes'));
-    const air = told(lines([0, 'write', 1], [1, 'read', 9]));
+    const air = check(lines([0, 'write', 1], [1, 'read', 9]));
     assert.deepEqual(air['stillHolds'], []);
   });
 
-  it('is not known where values are written twice, and nil is no value where it was not there', () => {
-    const twice = told(lines([0, 'write', 1], [0, 'write', 2], [0, 'write', 1], [1, 'read', 2]));
+  it('are inconclusive with duplicate writes, and ignore nil reads unless the initial value is nil', () => {
+    const twice = check(lines([0, 'write', 1], [0, 'write', 2], [0, 'write', 1], [1, 'read', 2]));
     assert.equal(twice.valid, false);
     assert.equal((twice['undecided'] as string[]).length, 6);
-    const silent = told(
+    const silent = check(
       lines([0, 'write', 1], [0, 'write', 2], [1, 'read', null], [1, 'read', 1]),
       0,
     );
@@ -183,7 +185,7 @@ describe('the sequential checker', function () {
     );
   }
 
-  it('agrees with trying all orders', async () => {
+  it('agrees with brute force', async () => {
     const verdicts = new Set();
     await fc.assert(
       fc.asyncProperty(fc.integer(), async (seed) => {

@@ -146,13 +146,13 @@ class Broker {
 export interface Shape {
   readonly operations: number;
   readonly concurrency: number;
-  /** One in so many operations fails, and as many are indeterminate; 0: none. */
+  /** One in this many operations fails, and as many are indeterminate; 0 for none. */
   readonly troubleOneIn: number;
   readonly options: object;
   readonly bug?: Bug;
 }
 
-/** Who invokes what, and how it ends. */
+/** The invocations and their outcomes, without results. */
 function skeleton(random: Random, shape: Shape): readonly Operation[] {
   const { operations, concurrency, troubleOneIn, options } = shape;
   const { generator } = workloadNamed('log', options);
@@ -214,7 +214,7 @@ export function consumerHistory(random: Random, shape: Shape): History {
     add({ type, process, f, value });
   }
   add({ type: 'info', process: 'nemesis', f: 'phase', value: 'final' });
-  // The first round may be what shows that a transaction committed.
+  // Two rounds, because the first may be the only evidence that a transaction committed.
   for (const key of [...broker.logs.keys(), ...broker.logs.keys()]) {
     add({ type: 'invoke', process: 1e9, f: 'poll', key, value: 0 });
     add({ type: 'ok', process: 1e9, f: 'poll', key, value: broker.read(key, 0) });

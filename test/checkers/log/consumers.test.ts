@@ -67,7 +67,7 @@ describe('log: consumers and transactions', () => {
     assert.match(check(history).reason, /no consumer received a message/);
   });
 
-  it('needs a system with a client for them', () => {
+  it('requires a system with a consumer client', () => {
     const build = (system, workloadOptions) =>
       buildSpec({ system, workload: 'log', workloadOptions }, 1);
     assert.equal(build('kafka', { transactions: true }).workloadOptions.transactions, true);
@@ -76,7 +76,7 @@ describe('log: consumers and transactions', () => {
     assert.throws(() => build('kafka', { consumers: 'assign', valueSize: 64 }), /valueSize/);
   });
 
-  it('is generated for hunts of such systems only', () => {
+  it('is generated only in hunts of systems with a consumer client', () => {
     const drawn = (clients) =>
       new Set(
         Array.from({ length: 50 }, (_, seed) =>

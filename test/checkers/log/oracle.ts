@@ -37,7 +37,10 @@ function holdsCommitted(key, log, committed): boolean {
   );
 }
 
-/** Each batch is a run of the log that earlier operations sent, and continues its consumer's position or leaves no gap in the group's. */
+/**
+ * Each batch is a contiguous range of already sent messages. It continues its consumer's position,
+ * or leaves no gap in the group's.
+ */
 function pollsAreValid(key, log, calls): boolean {
   const consumers = new Map();
   const sent = new Set();

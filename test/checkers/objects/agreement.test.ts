@@ -23,7 +23,7 @@ import {
 } from './oracles.ts';
 import { simulated, small } from './simulate.ts';
 
-/** DISSENT_FUZZ multiplies the number of histories: 150 makes over a hundred thousand of each kind. */
+/** DISSENT_FUZZ multiplies the number of histories. */
 const runs = Math.ceil(700 * Number(process.env['DISSENT_FUZZ'] ?? 1));
 
 const verdictOf = ({ checker }: Subject, history: History): CheckResult => {
@@ -32,7 +32,7 @@ const verdictOf = ({ checker }: Subject, history: History): CheckResult => {
   return result;
 };
 
-const told = (history: History): string =>
+const formatHistory = (history: History): string =>
   history
     .map(({ type, process, f, value }) => `${type} ${process} ${f} ${JSON.stringify(value)}`)
     .join('\n');
@@ -46,7 +46,11 @@ function agree(subject: Subject, oracle: Oracle): void {
       const isPossible = oracle(history);
       if (!isPossible) impossible += 1;
       const { valid, anomalies } = verdictOf(subject, history);
-      assert.equal(valid === false, !isPossible, `${valid}, not ${isPossible}:\n${told(history)}`);
+      assert.equal(
+        valid === false,
+        !isPossible,
+        `${valid}, not ${isPossible}:\n${formatHistory(history)}`,
+      );
       assert.equal((anomalies ?? []).length > 0, !isPossible);
       for (const { name, operations, explanation } of anomalies ?? []) {
         const alone = verdictOf(subject, operations).anomalies?.map((one) => one.name) ?? [];
@@ -58,11 +62,11 @@ function agree(subject: Subject, oracle: Oracle): void {
     }),
     { numRuns: runs, endOnFailure: true },
   );
-  // Both answers have to be asked for often.
+  // Both verdicts must be well represented.
   assert.ok(impossible > runs / 10 && impossible < (runs * 9) / 10, `${impossible} of ${runs}`);
 }
 
-describe('objects: the checkers and all possibilities of small histories', () => {
+describe('object checkers against brute-force oracles', () => {
   for (const [subject, oracle] of [
     [setFullSubject, setFullOracle],
     [counterSubject, counterOracle],
@@ -70,14 +74,14 @@ describe('objects: the checkers and all possibilities of small histories', () =>
     [lockSubject, lockOracle],
     [uniqueIdsSubject, uniqueIdsOracle],
   ] as const) {
-    it(`${subject.name} says no exactly when it cannot be`, function () {
+    it(`${subject.name} agrees with its oracle`, function () {
       this.timeout(0);
       agree(subject, oracle);
     });
   }
 });
 
-describe('objects: histories of a perfect store', () => {
+describe('object checkers on histories of a correct store', () => {
   for (const subject of subjects) {
     it(`${subject.name} never raises a false alarm`, function () {
       this.timeout(0);
@@ -92,7 +96,7 @@ describe('objects: histories of a perfect store', () => {
             operationsPerKey: 10 + random.below(100),
           });
           const { valid, reason } = verdictOf(subject, history);
-          assert.notEqual(valid, false, `${reason}\n${told(history)}`);
+          assert.notEqual(valid, false, `${reason}\n${formatHistory(history)}`);
         }),
         { numRuns: Math.ceil(runs / 10), endOnFailure: true },
       );

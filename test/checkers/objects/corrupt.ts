@@ -1,16 +1,16 @@
-/** Random damage to a history: answers that may be wrong. */
+/** Random mutations that may make a history invalid. */
 
 import type { History, Operation } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
 
-/** A few lines of the history changed: another answer, another outcome, or two answers exchanged. */
+/** Applies up to three mutations: change a result, change an outcome, or swap two results. */
 export function corrupted(random: Random, history: History): History {
   let lines = [...history];
   const times = random.below(4);
   for (let i = 0; i < times; i += 1) {
-    const answers = lines.filter(({ type }) => type === 'ok');
-    if (answers.length === 0) return lines;
-    const line = pick(random, answers);
+    const completions = lines.filter(({ type }) => type === 'ok');
+    if (completions.length === 0) return lines;
+    const line = pick(random, completions);
     const at = line.index;
     lines =
       random.below(4) === 0 ? exchanged(random, lines, at) : lines.with(at, changed(random, line));
@@ -41,7 +41,7 @@ function changed(random: Random, line: Operation): Operation {
     case 'read':
       return { ...line, value: Number(value) + random.below(11) - 5 };
     default:
-      // What was asked cannot be changed here; that it had failed can.
+      // The completion must repeat the argument, so only the outcome can change.
       return random.below(2) === 0 ? { ...line, type: 'fail' } : line;
   }
 }

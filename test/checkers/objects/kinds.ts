@@ -1,4 +1,4 @@
-/** The objects under test: what clients do with each, and who judges it. */
+/** The object types under test, each with its operation generator and checker. */
 
 import type { Checker } from '#checkers/checker';
 import { counter } from '#checkers/counter';

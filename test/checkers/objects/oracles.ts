@@ -1,4 +1,4 @@
-/** Slow and plain second opinions on small histories of one object: can it be at all? */
+/** Brute-force oracles for small single-object histories. */
 
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
@@ -9,22 +9,22 @@ const isOk = ({ completion }: Pair): boolean => completion?.type === 'ok';
 const mayHappen = ({ completion }: Pair): boolean => completion?.type !== 'fail';
 const start = ({ invoke }: Pair): number => invoke.index;
 const end = (pair: Pair): number => (isOk(pair) ? (pair.completion?.index ?? 0) : Infinity);
-const answer = ({ completion }: Pair): unknown => completion?.value;
+const resultOf = ({ completion }: Pair): unknown => completion?.value;
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-/** Of each element: is there a moment from which on it is there? */
+/** Each element must become visible at a single instant, and stay visible. */
 export const setFullOracle: Oracle = (history) => {
   const all = pairs(history);
   const adds = all.filter(({ invoke }) => invoke.f === 'add');
   const reads = all.filter((pair) => pair.invoke.f === 'read' && isOk(pair));
   const values = new Set([
     ...adds.map(({ invoke }) => invoke.value),
-    ...reads.flatMap((read) => listOf(answer(read))),
+    ...reads.flatMap((read) => listOf(resultOf(read))),
   ]);
   const moments = Array.from({ length: history.length + 1 }, (_, i) => i - 0.5).concat(Infinity);
   return [...values].every((value) => {
     const own = adds.filter((add) => add.invoke.value === value && mayHappen(add));
-    const times = reads.map((read) => listOf(answer(read)).filter((one) => one === value).length);
+    const times = reads.map((read) => listOf(resultOf(read)).filter((one) => one === value).length);
     if (times.some((count) => count > 1)) return false;
     return moments.some(
       (moment) =>
@@ -35,7 +35,7 @@ export const setFullOracle: Oracle = (history) => {
   });
 };
 
-/** Of each read: is it between the least and the most that any choice of the adds makes? */
+/** Each read must lie between the smallest and largest possible sum of the adds. */
 export const counterOracle: Oracle = (history) => {
   const all = pairs(history);
   const adds = all.filter((pair) => pair.invoke.f === 'add' && mayHappen(pair));
@@ -51,18 +51,21 @@ export const counterOracle: Oracle = (history) => {
         });
         if (isPossible) sums.push(chosen.reduce((sum, add) => sum + Number(add.invoke.value), 0));
       }
-      const told = Number(answer(read));
-      return told >= Math.min(...sums) && told <= Math.max(...sums);
+      const observed = Number(resultOf(read));
+      return observed >= Math.min(...sums) && observed <= Math.max(...sums);
     });
 };
 
-/** Can each delivery be matched with a put, and each value that must be gone with a delivery or a take that nobody knows of? */
+/**
+ * Each delivery must match an enqueue. Each value missing from an empty queue must match a delivery
+ * or an indeterminate dequeue.
+ */
 export const totalQueueOracle: Oracle = (history) => {
   const all = pairs(history);
   const puts = all.filter((pair) => pair.invoke.f === 'enqueue' && mayHappen(pair));
   const takes = all.filter(({ invoke }) => invoke.f !== 'enqueue');
   const valuesOf = (take: Pair): readonly unknown[] => {
-    const value = answer(take);
+    const value = resultOf(take);
     return take.invoke.f === 'drain' ? listOf(value) : value === null ? [] : [value];
   };
   const deliveries = takes
@@ -72,7 +75,7 @@ export const totalQueueOracle: Oracle = (history) => {
     (take) => isOk(take) && (take.invoke.f === 'drain' || valuesOf(take).length === 0),
   );
   const unknown = takes.filter((take) => mayHappen(take) && !isOk(take));
-  /** Positions before which a put's value must have been taken. */
+  /** The history indices by which an enqueued value must have been dequeued. */
   const limits = (put: Pair): number[] =>
     isOk(put) ? emptyings.filter((one) => start(one) > end(put)).map(end) : [];
   const explain = (left: readonly Pair[], free: readonly Pair[]): boolean => {
@@ -109,24 +112,26 @@ interface LockState {
   readonly isHeld: boolean;
 }
 
-/** States that an operation can lead to; none: it cannot happen here. */
+/** The possible next states; empty if the operation is illegal in this state. */
 function lockSteps(pair: Pair, { newest, isHeld }: LockState, fresh: readonly number[]) {
   const { f, value } = pair.invoke;
   if (f === 'acquire') {
-    const tokens = isOk(pair) ? [Number(answer(pair))] : fresh;
+    const tokens = isOk(pair) ? [Number(resultOf(pair))] : fresh;
     if (isHeld) return [];
     return tokens.filter((t) => t > newest).map((t) => ({ newest: t, isHeld: true }));
   }
   const fits = isHeld && newest === value;
-  if (isOk(pair) && answer(pair) === false) return fits ? [] : [{ newest, isHeld }];
+  if (isOk(pair) && resultOf(pair) === false) return fits ? [] : [{ newest, isHeld }];
   return fits ? [{ newest, isHeld: false }] : [];
 }
 
-/** Is there an order of all that happened, and of some that may have, that a lock can go through? */
+/**
+ * Searches for a legal order of the successful operations and any subset of the indeterminate ones.
+ */
 export const lockOracle: Oracle = (history) => {
   const all = pairs(history).filter((pair) => mayHappen(pair) && pair.invoke.f !== 'look');
-  const named = all.flatMap((pair) => [Number(pair.invoke.value), Number(answer(pair))]);
-  // Tokens that nobody was told: those that are named, and ones between and beyond.
+  const named = all.flatMap((pair) => [Number(pair.invoke.value), Number(resultOf(pair))]);
+  // Candidate tokens for indeterminate acquires: those in the history, and values around them.
   const fresh = [...new Set(named)].flatMap((token) => [token, token + 0.5]).concat(0.5);
   const search = (left: readonly Pair[], state: LockState): boolean => {
     if (!left.some(isOk)) return true;
@@ -141,6 +146,6 @@ export const lockOracle: Oracle = (history) => {
 };
 
 export const uniqueIdsOracle: Oracle = (history) => {
-  const ids = pairs(history).filter(isOk).map(answer);
+  const ids = pairs(history).filter(isOk).map(resultOf);
   return ids.every((id, i) => ids.indexOf(id) === i);
 };

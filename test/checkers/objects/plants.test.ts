@@ -6,7 +6,7 @@ import { type Subject, subjects } from './kinds.ts';
 import { plants } from './plants.ts';
 import { large, simulated } from './simulate.ts';
 
-/** DISSENT_FUZZ=100 looks at 100 000 operations, too. */
+/** DISSENT_FUZZ=100 adds histories of 100 000 operations. */
 const factor = Number(process.env['DISSENT_FUZZ'] ?? 1);
 const lengths = [
   1000,
@@ -15,30 +15,30 @@ const lengths = [
   ...(factor >= 100 ? [100_000] : []),
 ];
 
-const judge = async ({ checker }: Subject, history: History) =>
+const check = async ({ checker }: Subject, history: History) =>
   await checker.check({ history, timeLimitMs: 60_000 });
 
-describe('objects: anomalies that were planted', () => {
+describe('object checkers on injected anomalies', () => {
   for (const subject of subjects) {
     for (const [name, plant] of Object.entries(plants[subject.name] ?? {})) {
-      it(`${subject.name}: ${name} is found, named and told with its operations`, async function () {
+      it(`${subject.name}: detects ${name}, with an explanation and a witness`, async function () {
         this.timeout(0);
         for (const operations of lengths) {
           const random = stream(operations, name);
           let planted: History | undefined;
           for (let tries = 0; planted === undefined && tries < 20; tries += 1) {
             const valid = simulated(random, subject, large(operations));
-            if (tries === 0) assert.equal((await judge(subject, valid)).valid, true);
+            if (tries === 0) assert.equal((await check(subject, valid)).valid, true);
             planted = plant(valid, random);
           }
           assert.ok(planted, `no place for ${name} in ${operations} operations`);
           validateHistory(planted);
-          const { valid, anomalies = [] } = await judge(subject, planted);
+          const { valid, anomalies = [] } = await check(subject, planted);
           assert.equal(valid, false);
           const anomaly = anomalies.find((one) => one.name === name);
           assert.ok(anomaly, `${name} in ${anomalies.map((one) => one.name).join()}`);
           assert.ok(anomaly.explanation.length > 40 && anomaly.operations.length >= 2);
-          // The planted one, and what follows from it, is all that is found.
+          // Only the injected anomaly and its consequences are reported.
           assert.ok(anomalies.length <= 8, `${anomalies.length} anomalies`);
         }
       });

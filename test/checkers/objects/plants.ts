@@ -1,13 +1,12 @@
-/** Anomalies of every named kind, put into a valid history in one place. */
+/** Mutations that inject one anomaly of each kind into a valid history. */
 
 import type { History, Operation } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { pick, type Random } from '#packages/core/random/random';
 
-/** Undefined: there is no place for it in this history. */
+/** Returns undefined if the history has no suitable operation. */
 export type Plant = (history: History, random: Random) => History | undefined;
 
-/** The history with other values or outcomes of some lines. */
 const edited = (
   history: History,
   edits: readonly (readonly [Operation, Partial<Operation>])[],
@@ -17,7 +16,7 @@ const edited = (
   return lines;
 };
 
-/** Further operations after the end, by processes of their own. */
+/** Appends operations on fresh processes. */
 function appended(
   history: History,
   operations: readonly Pick<Operation, 'f' | 'key' | 'value'>[],
@@ -34,16 +33,19 @@ function appended(
   return lines;
 }
 
-const answered = (history: History, f: string): Pair[] =>
+const successful = (history: History, f: string): Pair[] =>
   pairs(history).filter(({ invoke, completion }) => invoke.f === f && completion?.type === 'ok');
 
 const ok = ({ completion }: Pair): Operation => completion as Operation;
 const listOf = (pair: Pair): readonly unknown[] => ok(pair).value as readonly unknown[];
 
-/** One acknowledged element, with the reads that must have it: at least two, so that there is one before the last. */
-function watched(history: History, random: Random) {
-  const reads = answered(history, 'read');
-  const adds = answered(history, 'add');
+/**
+ * Picks an acknowledged add and the later reads that must contain it. There are at least two, so
+ * one is not the last.
+ */
+function addWithLaterReads(history: History, random: Random) {
+  const reads = successful(history, 'read');
+  const adds = successful(history, 'add');
   for (let tries = 0; tries < 1000; tries += 1) {
     const add = pick(random, adds);
     const due = reads.filter(
@@ -60,7 +62,7 @@ const without = (read: Pair, { invoke }: Pair): Partial<Operation> => ({
 
 const setFull: Readonly<Record<string, Plant>> = {
   lost(history, random) {
-    const found = watched(history, random);
+    const found = addWithLaterReads(history, random);
     if (found === undefined) return undefined;
     const { add, due } = found;
     return edited(
@@ -69,19 +71,19 @@ const setFull: Readonly<Record<string, Plant>> = {
     );
   },
   stale(history, random) {
-    const found = watched(history, random);
+    const found = addWithLaterReads(history, random);
     if (found === undefined) return undefined;
     const read = found.due[random.below(found.due.length - 1)] as Pair;
     return edited(history, [[ok(read), without(read, found.add)]]);
   },
   duplicated(history, random) {
-    const found = watched(history, random);
+    const found = addWithLaterReads(history, random);
     if (found === undefined) return undefined;
     const read = pick(random, found.due);
     return edited(history, [[ok(read), { value: [...listOf(read), found.add.invoke.value] }]]);
   },
   unexpected(history, random) {
-    const read = pick(random, answered(history, 'read'));
+    const read = pick(random, successful(history, 'read'));
     return edited(history, [[ok(read), { value: [...listOf(read), -1] }]]);
   },
 };
@@ -89,15 +91,15 @@ const setFull: Readonly<Record<string, Plant>> = {
 const byRead =
   (amount: number): Plant =>
   (history, random) => {
-    const read = pick(random, answered(history, 'read'));
+    const read = pick(random, successful(history, 'read'));
     return edited(history, [[ok(read), { value: Number(ok(read).value) + amount }]]);
   };
 
 const taken = (history: History): Pair[] =>
-  answered(history, 'dequeue').filter((pair) => ok(pair).value !== null);
+  successful(history, 'dequeue').filter((pair) => ok(pair).value !== null);
 
 const totalQueue: Readonly<Record<string, Plant>> = {
-  /** As many of one queue as cannot have gone with takes that nobody knows of. */
+  /** Loses more values from one queue than its indeterminate dequeues can explain. */
   lost(history, random) {
     const { key } = pick(random, taken(history)).invoke;
     const unknown = pairs(history).filter(
@@ -108,7 +110,7 @@ const totalQueue: Readonly<Record<string, Plant>> = {
         completion?.type !== 'fail',
     );
     const accepted = new Set(
-      answered(history, 'enqueue')
+      successful(history, 'enqueue')
         .filter(({ invoke }) => invoke.key === key)
         .map(({ invoke }) => invoke.value),
     );
@@ -131,9 +133,9 @@ const totalQueue: Readonly<Record<string, Plant>> = {
   },
 };
 
-/** Grants of a lock that nobody's unknown outcome touches, in the order of their tokens. */
+/** The successful acquires of a random lock, ordered by token. */
 function grantsOf(history: History, random: Random): Pair[] {
-  const grants = answered(history, 'acquire');
+  const grants = successful(history, 'acquire');
   const { key } = pick(random, grants).invoke;
   return grants
     .filter(({ invoke }) => invoke.key === key)
@@ -141,7 +143,7 @@ function grantsOf(history: History, random: Random): Pair[] {
 }
 
 const releaseOf = (history: History, grant: Pair): Pair | undefined =>
-  answered(history, 'release').find(
+  successful(history, 'release').find(
     ({ invoke }) => invoke.key === grant.invoke.key && invoke.value === ok(grant).value,
   );
 
@@ -163,7 +165,7 @@ const lock: Readonly<Record<string, Plant>> = {
     if (releaseOf(history, first) === undefined || releaseOf(history, second) === undefined) {
       return undefined;
     }
-    // Grants that overlap may have come in either order: then two held it, and no token went back.
+    // Concurrent acquires could be reordered, which would be two-holders instead of token-order.
     if (second.invoke.index < ok(first).index) return undefined;
     return edited(history, [
       ...renamed(history, first, ok(second).value),
@@ -177,18 +179,18 @@ const lock: Readonly<Record<string, Plant>> = {
     return edited(history, [[ok(release), { type: 'fail' }]]);
   },
   'double-release'(history, random) {
-    const release = pick(random, answered(history, 'release'));
+    const release = pick(random, successful(history, 'release'));
     return appended(history, [release.invoke]);
   },
   'release-without-hold': (history) =>
     appended(history, [{ f: 'release', key: 'never', value: 5 }]),
   'refused-release'(history, random) {
-    const release = pick(random, answered(history, 'release'));
+    const release = pick(random, successful(history, 'release'));
     return edited(history, [[ok(release), { value: false }]]);
   },
 };
 
-/** By the name of the subject, by the name of the anomaly. */
+/** By subject, then by anomaly. */
 export const plants: Readonly<Record<string, Readonly<Record<string, Plant>>>> = {
   'set-full': setFull,
   counter: { 'counter-too-low': byRead(-1e9), 'counter-too-high': byRead(1e9) },
@@ -196,7 +198,7 @@ export const plants: Readonly<Record<string, Readonly<Record<string, Plant>>>> =
   lock,
   'unique-ids': {
     'duplicate-id'(history, random) {
-      const ids = answered(history, 'generate');
+      const ids = successful(history, 'generate');
       const [one, other] = [pick(random, ids), pick(random, ids)];
       return one === other ? undefined : edited(history, [[ok(one), { value: ok(other).value }]]);
     },

@@ -1,4 +1,7 @@
-/** Histories of a perfect store with imperfect clients: valid by construction, with failures, unknown outcomes and late effects. */
+/**
+ * Histories of a correct store, valid by construction, with failures, indeterminate outcomes and
+ * late effects.
+ */
 
 import type { Completion, Invocation, Operation } from '#packages/core/history/operation';
 import { createKv } from '#packages/core/kv/kv';
@@ -8,18 +11,18 @@ import type { Workload } from '#workloads/workload';
 export interface Simulation {
   readonly operations: number;
   readonly clients: number;
-  /** One operation in so many fails, or its outcome gets lost; 0: none. */
+  /** One in this many operations fails or is indeterminate; 0 for none. */
   readonly troubleOneIn: number;
   readonly activeKeys: number;
   readonly operationsPerKey: number;
 }
 
-/** What clients do. */
+/** The operations of one object type. */
 export interface Kind {
   readonly workload: Pick<Workload, 'call' | 'completion'>;
   /** `key` is the object to use; `next` counts up. */
   draw(random: Random, key: string, next: () => number, held: Held | undefined): Invocation;
-  /** What is asked of each key at the end. */
+  /** The final operation on each key. */
   readonly final?: Invocation;
 }
 
@@ -36,7 +39,7 @@ interface Running {
   isDone: boolean;
 }
 
-/** One history. Time passes by up to 1 ms per line. */
+/** Generates one history, with up to 1 ms between events. */
 export class Simulator {
   readonly #random: Random;
   readonly #kind: Kind;
@@ -46,12 +49,12 @@ export class Simulator {
   readonly #running: (Running | undefined)[];
   readonly #processes: number[];
   readonly #held: (Held | undefined)[];
-  /** Of retired processes: what may still happen. */
+  /** Indeterminate operations that may still take effect. */
   readonly #late: Running[] = [];
   readonly #keys = new Set<string>();
   #timeNs = 0;
   #counted = 0;
-  #asked = 0;
+  #invoked = 0;
 
   constructor(random: Random, kind: Kind, simulation: Simulation) {
     this.#random = random;
@@ -64,15 +67,15 @@ export class Simulator {
 
   run(): readonly Operation[] {
     const { operations, clients } = this.#simulation;
-    while (this.#asked < operations) this.#step(this.#random.below(clients), true);
-    // A few are never answered.
+    while (this.#invoked < operations) this.#step(this.#random.below(clients), true);
+    // A few operations stay pending.
     for (let i = 0; i < 4 * clients; i += 1) this.#step(this.#random.below(clients), false);
     const { final } = this.#kind;
-    if (final !== undefined) this.#ask(final);
+    if (final !== undefined) this.#runFinal(final);
     return this.#history;
   }
 
-  #ask(final: Invocation): void {
+  #runFinal(final: Invocation): void {
     const process = Math.max(...this.#processes) + this.#simulation.clients;
     for (const key of this.#keys) {
       const op = { ...final, key };
@@ -82,11 +85,11 @@ export class Simulator {
     }
   }
 
-  /** Something happens to one client: it asks, what it asked takes effect, or it is answered. */
-  #step(client: number, mayAsk: boolean): void {
+  /** Advances one client: invoke, take effect or complete. */
+  #step(client: number, mayInvoke: boolean): void {
     const running = this.#running[client];
     if (running === undefined) {
-      if (mayAsk) this.#begin(client);
+      if (mayInvoke) this.#begin(client);
     } else if (running.isDone || running.fate === 'fail') this.#end(client, running);
     else if (running.fate === 'info' && this.#random.below(2) === 0) this.#end(client, running);
     else this.#take(running);
@@ -98,9 +101,9 @@ export class Simulator {
 
   #begin(client: number): void {
     const { activeKeys, operationsPerKey, troubleOneIn } = this.#simulation;
-    const generation = Math.floor(this.#asked / (activeKeys * operationsPerKey));
+    const generation = Math.floor(this.#invoked / (activeKeys * operationsPerKey));
     const key = `k${generation * activeKeys + this.#random.below(activeKeys)}`;
-    this.#asked += 1;
+    this.#invoked += 1;
     const next = (): number => {
       this.#counted += 1;
       return this.#counted;
@@ -178,7 +181,7 @@ export class Simulator {
 export const simulated = (random: Random, kind: Kind, simulation: Simulation) =>
   new Simulator(random, kind, simulation).run();
 
-/** A dozen operations on one object. */
+/** Up to nine operations on one object. */
 export const small = (random: Random): Simulation => ({
   operations: 2 + random.below(8),
   clients: 1 + random.below(4),

@@ -11,7 +11,10 @@ import { checkerFor } from '#src/check/models';
 import { subjects } from './kinds.ts';
 import { large, simulated } from './simulate.ts';
 
-/** Lines such as `0 add 3`, `0 ok`, `1 ok [3]`: process, then what it asks, or how that ended. A line per millisecond. */
+/**
+ * Parses lines such as `0 add 3` or `1 ok [3]`: process, function or outcome, value. Events are 1
+ * ms apart.
+ */
 function historyOf(text: string): History {
   const open = new Map<number, string>();
   return text
@@ -34,8 +37,8 @@ async function check(checker: Checker, text: string) {
   return { valid, reason, names: anomalies.map(({ name }) => name), anomalies, details };
 }
 
-describe('the verdict on sets', () => {
-  it('counts when elements were visible, and for how long they were not', async () => {
+describe('the set-full checker', () => {
+  it('reports element counts and visibility latency', async () => {
     const { valid, names, details } = await check(
       setFull(),
       '0 add 1\n0 ok 1\n1 read\n1 ok []\n1 read\n1 ok [1]\n0 add 2\n0 info 2\n1 read\n1 ok [1,2]\n2 add 3\n2 ok 3',
@@ -64,7 +67,7 @@ describe('the verdict on sets', () => {
     );
   });
 
-  it('says what is lost in words, with the operations', async () => {
+  it('explains a lost element with its operations', async () => {
     const { anomalies, details } = await check(
       setFull(),
       '0 add 7\n0 ok 7\n1 read\n1 ok [7]\n1 read\n1 ok []\n0 read\n0 ok []',
@@ -96,38 +99,41 @@ describe('the verdict on sets', () => {
     assert.deepEqual([allowed.valid, allowed.details['stale']], [true, 1]);
   });
 
-  it('an add that failed must not be seen, an add that nobody knows of may be', async () => {
+  it('rejects a read of a failed add, but not of an indeterminate one', async () => {
     const { names } = await check(setFull(), '0 add 1\n0 fail 1\n1 read\n1 ok [1]');
     assert.deepEqual(names, ['unexpected']);
     assert.equal((await check(setFull(), '0 add 1\n0 info 1\n1 read\n1 ok [1]')).valid, true);
   });
 
-  it('a set that nobody read proves nothing', async () => {
+  it('is inconclusive without reads', async () => {
     const { valid, reason } = await check(setFull(), '0 add 1\n0 ok 1');
     assert.equal(valid, 'unknown');
     assert.match(reason ?? '', /no successful read began after/);
   });
 });
 
-describe('the verdict on counters', () => {
-  it('beyond the safe integers takes no rounding for a violation, and no large error for rounding', async () => {
+describe('the counter checker', () => {
+  it('tolerates rounding beyond 2^53, but not large errors', async () => {
     const big = 2 ** 53;
-    const sum = (told: number) =>
-      check(counter(), `0 add ${big}\n1 add 1\n1 ok\n1 add 1\n1 ok\n0 ok\n1 read\n1 ok ${told}`);
+    const sum = (observed: number) =>
+      check(
+        counter(),
+        `0 add ${big}\n1 add 1\n1 ok\n1 add 1\n1 ok\n0 ok\n1 read\n1 ok ${observed}`,
+      );
     assert.equal((await sum(big + 2)).valid, true);
     assert.equal((await sum(big * 2)).valid, false);
   });
 
-  it('failed adds never count, unknown ones may, negative ones lower what is possible', async () => {
+  it('excludes failed adds, and widens the bounds for indeterminate ones', async () => {
     const text = '0 add 5\n0 ok 5\n1 add -2\n1 info -2\n2 add 9\n2 fail 9\n3 read\n3 ok ';
-    for (const [told, valid] of [
+    for (const [observed, valid] of [
       [5, true],
       [3, true],
       [2, false],
       [6, false],
       [12, false],
     ] as const) {
-      assert.equal((await check(counter(), text + told)).valid, valid, `${told}`);
+      assert.equal((await check(counter(), text + observed)).valid, valid, `${observed}`);
     }
   });
 
@@ -143,8 +149,8 @@ describe('the verdict on counters', () => {
   });
 });
 
-describe('the verdict on queues', () => {
-  it('a value that a take with an unknown outcome may have taken is not lost', async () => {
+describe('the total-queue checker', () => {
+  it('an indeterminate dequeue accounts for one missing value', async () => {
     const text = '0 enqueue 1\n0 ok 1\n0 enqueue 2\n0 ok 2\n1 dequeue\n1 info\n2 drain\n2 ok ';
     const one = await check(totalQueue(), `${text}[2]`);
     assert.deepEqual([one.valid, one.details['unaccounted']], [true, 1]);
@@ -152,7 +158,7 @@ describe('the verdict on queues', () => {
     assert.deepEqual([two.valid, two.details['lost'], two.names], [false, 1, ['lost']]);
   });
 
-  it('a take gives a list, and one that gives less than it was asked for leaves nothing', async () => {
+  it('a short batch implies that the queue is empty', async () => {
     const put = '0 enqueue 1\n0 ok 1\n0 enqueue 2\n0 ok 2\n0 enqueue 3\n0 ok 3\n';
     const all = await check(totalQueue(), `${put}1 take 2\n1 ok [1,2]\n1 take 2\n1 ok [3]`);
     assert.deepEqual([all.valid, all.details['dequeued']], [true, 3]);
@@ -162,19 +168,19 @@ describe('the verdict on queues', () => {
     assert.deepEqual(less.names, ['lost']);
     const twice = await check(totalQueue(), `${put}1 take 2\n1 ok [1,2]\n2 drain\n2 ok [2,3]`);
     assert.deepEqual(twice.names, ['duplicated']);
-    // A take of two whose outcome nobody knows explains two values, not three.
+    // An indeterminate take of two accounts for at most two values.
     const unknown = `${put}1 take 2\n1 info\n2 drain\n2 ok `;
     assert.equal((await check(totalQueue(), `${unknown}[3]`)).valid, true);
     assert.equal((await check(totalQueue(), `${unknown}[]`)).valid, false);
   });
 
-  it('without a drain nobody knows what is left', async () => {
+  it('is inconclusive without a drain', async () => {
     const { valid, reason } = await check(totalQueue(), '0 enqueue 1\n0 ok 1');
     assert.equal(valid, 'unknown');
     assert.match(reason ?? '', /1 values were enqueued but never dequeued/);
   });
 
-  it('a value comes out as often as it was put in', async () => {
+  it('a value may be dequeued as often as it was enqueued', async () => {
     const twice =
       '0 enqueue 1\n0 ok 1\n0 enqueue 1\n0 ok 1\n0 dequeue\n0 ok 1\n0 dequeue\n0 ok 1\n';
     assert.equal((await check(totalQueue(), twice)).valid, true);
@@ -182,7 +188,7 @@ describe('the verdict on queues', () => {
     assert.deepEqual(thrice.names, ['duplicated']);
   });
 
-  it('a value must not come out before it is put in', async () => {
+  it('a value must not be dequeued before its enqueue', async () => {
     const { names } = await check(
       totalQueue(),
       '0 dequeue\n0 ok 1\n1 enqueue 1\n1 ok 1\n1 drain\n1 ok []',
@@ -191,7 +197,7 @@ describe('the verdict on queues', () => {
   });
 });
 
-describe('the verdict on locks', () => {
+describe('the lock checker', () => {
   const rows: readonly (readonly [string, boolean, readonly string[]])[] = [
     ['0 acquire\n0 ok 1\n0 release 1\n0 ok true\n1 acquire\n1 ok 2', true, []],
     // The release may have happened before the second grant.
@@ -204,28 +210,28 @@ describe('the verdict on locks', () => {
       false,
       ['token-order'],
     ],
-    // The higher token was given back before the lower one was asked for, so nobody held it together.
+    // The higher token was released before the second acquire, so the holds do not overlap.
     ['0 acquire\n0 ok 2\n0 release 2\n0 ok true\n1 acquire\n1 ok 1', false, ['token-order']],
-    // Only its release tells that process 1 got token 1.
+    // Only the release reveals that process 1 got token 1.
     ['0 acquire\n0 ok 2\n1 acquire\n1 info\n0 release 1\n0 ok true', false, ['token-order']],
-    // Here too: token 2 is known by its release only, and process 0 never gave token 1 back.
+    // Only the release reveals token 2, and process 0 never released token 1.
     ['0 acquire\n0 ok 1\n1 acquire\n1 info\n2 release 2\n2 ok true', false, ['two-holders']],
     ['0 acquire\n0 ok 1\n0 release 1\n0 ok false', false, ['refused-release']],
     ['0 release 4\n0 ok true', false, ['release-without-hold']],
     ['0 acquire\n0 info\n0 release 4\n0 ok true', true, []],
-    // Process 2 released it last, so process 1 did not do so before.
+    // Process 2's release succeeds, so process 1's cannot have taken effect earlier.
     [
       '0 acquire\n0 ok 1\n1 release 1\n1 info\n0 release 1\n0 ok false\n2 release 1\n2 ok true',
       false,
       ['refused-release'],
     ],
-    // Token 3 came before token 4, whose release was over before the second acquire.
+    // Token 3 precedes token 4, whose release completed before the second acquire.
     [
       '0 acquire\n0 info\n1 release 4\n2 release 3\n1 ok true\n3 acquire\n3 info\n2 ok true',
       false,
       ['release-without-hold'],
     ],
-    // One acquire got one token at most.
+    // An acquire yields at most one token.
     [
       '0 acquire\n0 info\n1 release 4\n1 ok true\n1 release 5\n1 ok true',
       false,
@@ -238,10 +244,10 @@ describe('the verdict on locks', () => {
     ],
   ];
 
-  it('one holds it at a time, and tokens rise', async () => {
+  it('enforces mutual exclusion and increasing fencing tokens', async () => {
     for (const [text, isValid, names] of rows) {
       const { valid, names: found, anomalies } = await check(lock(), text);
-      // What nobody was granted proves nothing.
+      // A history without a successful acquire is inconclusive.
       assert.deepEqual([valid !== false, found], [isValid, names], text);
       for (const { name, operations } of anomalies) {
         const alone = await lock().check({ history: operations, timeLimitMs: 10_000 });
@@ -255,8 +261,8 @@ describe('the verdict on locks', () => {
   });
 });
 
-describe('the verdict on ids', () => {
-  it('ids that look alike are told apart', async () => {
+describe('the unique-ids checker', () => {
+  it('distinguishes IDs by type and ignores field order', async () => {
     const { valid, details } = await check(
       uniqueIds(),
       '0 generate\n0 ok 1\n0 generate\n0 ok "1"\n0 generate\n0 ok [1]\n0 generate\n0 info',
@@ -266,7 +272,7 @@ describe('the verdict on ids', () => {
     assert.deepEqual((await check(uniqueIds(), again)).names, ['duplicate-id']);
   });
 
-  it('an answer without a value tells no id, so that two of them are none twice', async () => {
+  it('does not count responses without a value as duplicates', async () => {
     const history = historyOf('0 generate\n0 ok 1\n0 generate\n0 ok\n0 generate\n0 ok').map(
       ({ value, ...op }) => (value === null ? op : { ...op, value }),
     );
@@ -275,11 +281,11 @@ describe('the verdict on ids', () => {
   });
 });
 
-describe('the verdict on what is too much, or something else', () => {
+describe('limits and input validation of object checkers', () => {
   for (const subject of subjects) {
     const history = simulated(stream(1, 'budget'), subject, large(2000));
 
-    it(`${subject.name}: without time or memory the answer is unknown, and says how far it got`, async () => {
+    it(`${subject.name}: is inconclusive at the time or memory limit, and reports its progress`, async () => {
       const late = await subject.checker.check({ history, timeLimitMs: 1e-9 });
       assert.equal(late.valid, 'unknown');
       assert.match(late.reason ?? '', /0 of \d+ objects were checked, with 0 of \d+ operations/);
@@ -296,7 +302,7 @@ describe('the verdict on what is too much, or something else', () => {
       assert.match(tight.reason ?? '', /memory limit.*--max-old-space-size/);
     });
 
-    it(`${subject.name}: an operation that it does not have is the history's fault`, async () => {
+    it(`${subject.name}: rejects an unsupported operation`, async () => {
       await assert.rejects(
         async () => subject.checker.check({ history: historyOf('0 jump 1'), timeLimitMs: 1000 }),
         /operation 0: jump.*Allowed: /,
@@ -304,7 +310,7 @@ describe('the verdict on what is too much, or something else', () => {
     });
   }
 
-  it('the models have their names, and refuse a beginning that they cannot have', () => {
+  it('models are found by name and reject invalid initial values', () => {
     for (const model of ['set-full', 'total-queue', 'lock', 'unique-ids', 'counter-bounds']) {
       assert.equal(checkerFor({ model }).name, model);
     }

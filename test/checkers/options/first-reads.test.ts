@@ -22,22 +22,21 @@ const runs = Math.ceil(400 * Number(process.env['DISSENT_FUZZ'] ?? 1));
 interface Kind {
   readonly model: string;
   readonly draw: (random: Random) => Drawn;
-  /** Whether any beginning makes it possible. */
+  /** Oracle: whether some initial state makes the history linearizable. */
   readonly isPossible: (history: History) => boolean;
   readonly options: object;
 }
 
 const below = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
-const asked = (f: string, value: unknown, answer: unknown): Drawn => ({ op: { f, value }, answer });
+const call = (f: string, value: unknown, answer: unknown): Drawn => ({ op: { f, value }, answer });
 
-/** All lists of some of these. */
 const subsets = (all: readonly number[]): number[][] =>
   below(2 ** all.length).map((choice) => all.filter((_, i) => (choice >> i) % 2 === 1));
 
 const asRead = { initFromFirstRead: true };
 const values = [null, 0, 1, 2];
-/** All texts of up to three of these, and another. */
-const beginnings = below(3).reduce<string[]>(
+/** All strings of up to three letters a and b, and one unrelated string. */
+const initialStrings = below(3).reduce<string[]>(
   (all) => [...new Set(all.flatMap((text) => [text, `${text}a`, `${text}b`]))],
   ['', 'none'],
 );
@@ -49,8 +48,8 @@ const kinds: readonly Kind[] = [
     options: asRead,
     draw: (random) =>
       random.below(2) === 0
-        ? asked('read', null, pick(random, values))
-        : asked('write', pick(random, [0, 1]), null),
+        ? call('read', null, pick(random, values))
+        : call('write', pick(random, [0, 1]), null),
     isPossible: (history) => [...values, 9].some((first) => canBe(history, first, registerStep)),
   },
   {
@@ -58,9 +57,9 @@ const kinds: readonly Kind[] = [
     options: asRead,
     draw: (random) => {
       const value = pick(random, [0, 1, 2]);
-      if (random.below(3) === 0) return asked('write', value, null);
-      if (random.below(2) === 0) return asked('read', null, pick(random, values));
-      return asked('cas', [pick(random, [0, 1, 2]), value], null);
+      if (random.below(3) === 0) return call('write', value, null);
+      if (random.below(2) === 0) return call('read', null, pick(random, values));
+      return call('cas', [pick(random, [0, 1, 2]), value], null);
     },
     isPossible: (history) => [...values, 9].some((first) => canBe(history, first, registerStep)),
   },
@@ -69,11 +68,11 @@ const kinds: readonly Kind[] = [
     options: asRead,
     draw: (random) => {
       const f = pick(random, ['get', 'get', 'get', 'put', 'append', 'append', 'cas']);
-      if (f === 'get') return asked(f, null, pick(random, [null, ...texts]));
-      if (f === 'cas') return asked(f, [pick(random, texts), 'a'], null);
-      return asked(f, pick(random, ['a', 'b']), null);
+      if (f === 'get') return call(f, null, pick(random, [null, ...texts]));
+      if (f === 'cas') return call(f, [pick(random, texts), 'a'], null);
+      return call(f, pick(random, ['a', 'b']), null);
     },
-    isPossible: (history) => beginnings.some((first) => canBe(history, first, textStep)),
+    isPossible: (history) => initialStrings.some((first) => canBe(history, first, textStep)),
   },
   {
     model: 'multi-register',
@@ -85,7 +84,7 @@ const kinds: readonly Kind[] = [
         pick(random, [0, 1, 2]),
       ]);
       const empty = steps.map(([f, name, value]) => [f, name, f === 'w' ? value : null]);
-      return asked('txn', empty, steps);
+      return call('txn', empty, steps);
     },
     isPossible: (history) =>
       [0, 1, 2, 9].some((x) => [0, 1, 2, 9].some((y) => canBe(history, { x, y }, registersStep))),
@@ -95,8 +94,8 @@ const kinds: readonly Kind[] = [
     options: asRead,
     draw: (random) =>
       random.below(2) === 0
-        ? asked('read', null, random.below(6))
-        : asked('add', pick(random, [-1, 1, 2, 3]), null),
+        ? call('read', null, random.below(6))
+        : call('add', pick(random, [-1, 1, 2, 3]), null),
     isPossible: (history) => below(60).some((first) => canBe(history, first - 30, counterStep)),
   },
   {
@@ -105,16 +104,16 @@ const kinds: readonly Kind[] = [
     draw(random) {
       const element = random.below(2);
       const f = pick(random, ['add', 'add', 'remove', 'contains', 'read', 'read', 'read']);
-      if (f === 'read') return asked(f, null, pick(random, subsets([0, 1])));
-      if (f === 'contains') return asked(f, element, random.below(2) === 0);
-      return asked(f, element, pick(random, [element, element, true, false]));
+      if (f === 'read') return call(f, null, pick(random, subsets([0, 1])));
+      if (f === 'contains') return call(f, element, random.below(2) === 0);
+      return call(f, element, pick(random, [element, element, true, false]));
     },
     isPossible: (history) => subsets([0, 1]).some((first) => canBe(history, first, setStep)),
   },
   {
     model: 'mutex',
     options: asRead,
-    draw: (random) => asked(pick(random, ['acquire', 'release']), null, null),
+    draw: (random) => call(pick(random, ['acquire', 'release']), null, null),
     isPossible: (history) => [false, true].some((first) => canBe(history, first, mutexStep)),
   },
   ...(['queue', 'stack'] as const).flatMap((model) =>
@@ -126,18 +125,18 @@ const kinds: readonly Kind[] = [
         options: { init, mayRepeat: true },
         draw: (random) =>
           random.below(5) < 2
-            ? asked(put, pick(random, [1, 2, 3, 4]), null)
-            : asked(take, null, pick(random, [null, 1, 1, 2, 2, 3])),
+            ? call(put, pick(random, [1, 2, 3, 4]), null)
+            : call(take, null, pick(random, [null, 1, 1, 2, 2, 3])),
         isPossible: (history) => canBe(history, { values: init, out: [] }, step),
       };
     }),
   ),
 ];
 
-describe('linearizable, where nobody knows what was there at first, and where deliveries repeat', function () {
+describe('linearizability with an unknown initial state or repeated deliveries', function () {
   this.timeout(0);
   for (const { model, draw, isPossible, options } of kinds) {
-    it(`${model} with ${JSON.stringify(options)} says what all beginnings and orders say`, () => {
+    it(`${model} with ${JSON.stringify(options)} agrees with brute force`, () => {
       const tally = { right: 0, wrong: 0 };
       fc.assert(
         fc.property(fc.integer(), (seed) => {
@@ -156,7 +155,7 @@ describe('linearizable, where nobody knows what was there at first, and where de
           tally[expected ? 'right' : 'wrong'] += 1;
           const checker = linearizable({ model, ...options });
           const { valid } = checker.check({ history, timeLimitMs: 60_000 }) as CheckResult;
-          // Where no answer could have been wrong, nothing was checked.
+          // A vacuous history is inconclusive.
           if (valid === 'unknown') assert.ok(expected);
           else assert.equal(valid, expected, `\n${told(history)}`);
         }),

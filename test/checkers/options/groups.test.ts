@@ -14,15 +14,18 @@ type Polled = Readonly<Record<string, readonly Message[]>>;
 
 const topics = ['t0', 't1'];
 
-/** A broker with two logs, a group whose logs change hands at any time, and consumers that assign themselves logs. */
+/**
+ * A broker with two logs, a consumer group that can rebalance at any time, and manually assigned
+ * consumers.
+ */
 class Broker {
   readonly #random: Random;
   readonly logs = new Map<string, Message[]>(topics.map((topic) => [topic, []]));
-  /** Where the group goes on after a rebalance. */
+  /** The offsets from which the group resumes after a rebalance. */
   readonly #committed = new Map<string, number>();
   readonly #owners = new Map<string, number>();
-  /** Of each consumer and log, the next offset. */
-  readonly #places = new Map<string, number>();
+  /** The next offset, per consumer and log. */
+  readonly #positions = new Map<string, number>();
   readonly #assigned = new Map<number, readonly string[]>();
   readonly #members = new Set<number>();
   #sent = 0;
@@ -38,7 +41,7 @@ class Broker {
 
   append(topic: string, value: string): number {
     const all = this.logs.get(topic) ?? [];
-    // Brokers keep records of their own between the messages.
+    // Control records leave gaps in the offsets.
     const offset = (all.at(-1)?.[0] ?? -1) + 1 + (this.#random.below(5) === 0 ? 1 : 0);
     all.push([offset, value]);
     return offset;
@@ -48,7 +51,7 @@ class Broker {
     const kept = this.#assigned.get(consumer) ?? [];
     for (const topic of topics) {
       if (!chosen.includes(topic) || !kept.includes(topic))
-        this.#places.delete(`${consumer} ${topic}`);
+        this.#positions.delete(`${consumer} ${topic}`);
     }
     this.#members.delete(consumer);
     this.#assigned.set(consumer, chosen);
@@ -73,25 +76,25 @@ class Broker {
     for (const topic of topics) {
       const owner = pick(this.#random, [...this.#members]);
       this.#owners.set(topic, owner);
-      this.#places.set(`${owner} ${topic}`, this.#committed.get(topic) ?? 0);
+      this.#positions.set(`${owner} ${topic}`, this.#committed.get(topic) ?? 0);
     }
   }
 
   #take(consumer: number, topic: string): readonly Message[] {
     const place = `${consumer} ${topic}`;
-    const from = this.#places.get(place) ?? 0;
+    const from = this.#positions.get(place) ?? 0;
     const found = (this.logs.get(topic) ?? [])
       .filter(([offset]) => offset >= from)
       .slice(0, 1 + this.#random.below(3));
     const next = (found.at(-1)?.[0] ?? from - 1) + 1;
-    this.#places.set(place, next);
-    // Not every commit gets through: then others see the same again.
+    this.#positions.set(place, next);
+    // Some commits are lost, which causes redelivery.
     if (this.#members.has(consumer) && this.#random.below(3) > 0) this.#committed.set(topic, next);
     return found;
   }
 }
 
-/** Operations one after the other; sends may time out and take effect all the same. */
+/** A sequential history. A send may time out and still take effect. */
 function recorded(random: Random, broker: Broker): History {
   const lines: Operation[] = [];
   const write = (type: Operation['type'], process: number, f: string, value: unknown): void => {
@@ -108,7 +111,7 @@ function recorded(random: Random, broker: Broker): History {
     write('ok', consumer, f, isMember ? topics : chosen);
   }
   let producer = 10;
-  /** Producers send again what timed out. */
+  /** Producers retry sends that timed out. */
   const timedOut: [string, string][] = [];
   for (let i = 0; i < 8 + random.below(40); i += 1) {
     const consumer = pick(random, consumers);
@@ -142,7 +145,7 @@ function recorded(random: Random, broker: Broker): History {
 const polledIn = ({ f, type, value }: Operation): Polled =>
   f === 'poll' && type === 'ok' ? ((value as [string, Polled][])[0]?.[1] ?? {}) : {};
 
-/** The history as it is when one message never reaches a consumer. */
+/** Removes one message from every poll. */
 const without = (history: History, lost: string): History =>
   history.map((op) => {
     if (op.f !== 'poll' || op.type !== 'ok') return op;
@@ -156,10 +159,10 @@ const without = (history: History, lost: string): History =>
 const verdictOf = (history: History, options = {}): CheckResult =>
   log(options).check({ history, timeLimitMs: 60_000 }) as CheckResult;
 
-describe('logs with consumers that share them and consumers that do not', function () {
+describe('logs with consumer groups and assigned consumers', function () {
   this.timeout(0);
 
-  it('accepts what a broker does, and finds what no consumer got', () => {
+  it('accepts a correct broker, and detects a message that no consumer received', () => {
     let lost = 0;
     fc.assert(
       fc.property(fc.integer(), (seed) => {
@@ -184,7 +187,7 @@ describe('logs with consumers that share them and consumers that do not', functi
     assert.ok(lost > runs / 10, `${lost} of ${runs}`);
   });
 
-  it('takes what lies below all that was sent for what was there at first, if it is told so', () => {
+  it('accepts pre-existing messages with init or initFromFirstRead', () => {
     let found = 0;
     fc.assert(
       fc.property(fc.integer(), (seed) => {

@@ -23,9 +23,9 @@ const isOk = ({ completion }: Pair): boolean => completion?.type === 'ok';
 const mayHappen = ({ completion }: Pair): boolean => completion?.type !== 'fail';
 const start = ({ invoke }: Pair): number => invoke.index;
 const end = (pair: Pair): number => (isOk(pair) ? (pair.completion?.index ?? 0) : Infinity);
-const answer = ({ completion }: Pair): unknown => completion?.value;
+const resultOf = ({ completion }: Pair): unknown => completion?.value;
 const below = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
-const asked = (f: string, value: unknown, told: unknown = value): Drawn => ({
+const call = (f: string, value: unknown, told: unknown = value): Drawn => ({
   op: { f, value },
   answer: told,
 });
@@ -51,22 +51,22 @@ interface Case {
   readonly isQuiet?: true;
 }
 
-/** Sets: `first` is what was there at first; reads may be stale or not. */
-function setCan(history: History, first: readonly number[], mayBeStale: boolean): boolean {
+/** Set oracle. `first` holds the initial elements. */
+function setOracle(history: History, first: readonly number[], mayBeStale: boolean): boolean {
   const all = pairs(history);
   const reads = all.filter((pair) => pair.invoke.f === 'read' && isOk(pair));
-  const has = (read: Pair, value: number): boolean => (answer(read) as number[]).includes(value);
+  const has = (read: Pair, value: number): boolean => (resultOf(read) as number[]).includes(value);
   const fits = (value: number, last: Pair | undefined): boolean => {
     const adds = all.filter((one) => one.invoke.f === 'add' && one.invoke.value === value);
     const may = adds.filter(mayHappen);
     const present = reads.filter((read) => has(read, value));
-    const isThere = first.includes(value);
-    if (!isThere && present.some((read) => !may.some((add) => start(add) < end(read))))
+    const isInitial = first.includes(value);
+    if (!isInitial && present.some((read) => !may.some((add) => start(add) < end(read))))
       return false;
-    const known = isThere ? -1 : Math.min(...may.map(end), ...present.map(end));
-    if (isThere && !mayBeStale) return reads.length === present.length;
+    const known = isInitial ? -1 : Math.min(...may.map(end), ...present.map(end));
+    if (isInitial && !mayBeStale) return reads.length === present.length;
     if (!mayBeStale) {
-      // From one moment on it is in every read, and before that in none.
+      // The element must become visible at a single instant.
       return (
         below(2 * history.length + 3).some((half) => {
           const moment = half / 2 - 0.75;
@@ -79,7 +79,7 @@ function setCan(history: History, first: readonly number[], mayBeStale: boolean)
         (known === Infinity && present.length === 0)
       );
     }
-    // The last of the reads has it, or may have come before it was there.
+    // The last read must contain it, unless every read began before it was known to exist.
     return last === undefined || has(last, value) || reads.every((read) => start(read) < known);
   };
   // One read is the last for all elements.
@@ -90,11 +90,14 @@ function setCan(history: History, first: readonly number[], mayBeStale: boolean)
 
 const drawSet = (random: Random): Drawn =>
   random.below(2) === 0
-    ? asked('add', random.below(3))
-    : asked('read', null, pick(random, subsets([0, 1, 2])));
+    ? call('add', random.below(3))
+    : call('read', null, pick(random, subsets([0, 1, 2])));
 
-/** Queues: each delivery has a put of its own, or repeats one; what must be gone was delivered, or went with a take nobody knows of. */
-function queueCan(history: History, first: readonly number[], mayRepeat: boolean): boolean {
+/**
+ * Queue oracle. Each delivery matches a distinct enqueue or repeats one. Each missing value was
+ * delivered, or taken by an indeterminate dequeue.
+ */
+function queueOracle(history: History, first: readonly number[], mayRepeat: boolean): boolean {
   const all = pairs(history);
   interface Put {
     readonly value: unknown;
@@ -109,7 +112,7 @@ function queueCan(history: History, first: readonly number[], mayRepeat: boolean
   ];
   const takes = all.filter(({ invoke }) => invoke.f !== 'enqueue');
   const valuesOf = (take: Pair): readonly unknown[] =>
-    take.invoke.f === 'drain' ? (answer(take) as unknown[]) : [answer(take) ?? []].flat();
+    take.invoke.f === 'drain' ? (resultOf(take) as unknown[]) : [resultOf(take) ?? []].flat();
   const deliveries = takes
     .filter(isOk)
     .flatMap((take) => valuesOf(take).map((value) => ({ take, value })));
@@ -153,12 +156,12 @@ function queueCan(history: History, first: readonly number[], mayRepeat: boolean
 const drawQueue = (random: Random): Drawn => {
   const value = 1 + random.below(2);
   const f = pick(random, ['enqueue', 'enqueue', 'dequeue', 'dequeue', 'drain']);
-  if (f === 'enqueue') return asked(f, value);
-  if (f === 'dequeue') return asked(f, null, pick(random, [null, 1, 2]));
-  return asked(f, null, pick(random, [[], [], [1], [2], [1, 1]]));
+  if (f === 'enqueue') return call(f, value);
+  if (f === 'dequeue') return call(f, null, pick(random, [null, 1, 2]));
+  return call(f, null, pick(random, [[], [], [1], [2], [1, 1]]));
 };
 
-/** Sums that some choice of the adds around a read makes. */
+/** The sums that a read could observe. */
 function sumsFor(read: Pair, adds: readonly (readonly [pair: Pair, amount: number])[]): number[] {
   const possible = adds.filter(([add]) => mayHappen(add) && start(add) < end(read));
   const sure = possible.filter(([add]) => end(add) < start(read));
@@ -178,16 +181,19 @@ function counterCan(history: History): boolean {
     .map((pair) => [pair, Number(pair.invoke.value)] as const);
   const reads = all.filter((pair) => pair.invoke.f === 'read' && isOk(pair));
   return below(81).some((first) =>
-    reads.every((read) => isBetween(Number(answer(read)) - (first - 40), sumsFor(read, adds))),
+    reads.every((read) => isBetween(Number(resultOf(read)) - (first - 40), sumsFor(read, adds))),
   );
 }
 
-/** Banks: the total stays, and each account can have begun with one amount that fits all reads. */
-function bankCan(history: History, negativeBalances: boolean): boolean {
+/**
+ * Bank oracle. The total is constant, and each account has an initial balance consistent with all
+ * reads.
+ */
+function bankOracle(history: History, negativeBalances: boolean): boolean {
   const all = pairs(history);
   const reads = all.filter((pair) => pair.invoke.f === 'read' && isOk(pair));
   const shown = (read: Pair, name: string): number =>
-    (answer(read) as Record<string, number>)[name] ?? 0;
+    (resultOf(read) as Record<string, number>)[name] ?? 0;
   const names = ['a', 'b', 'c'];
   const totals = new Set(reads.map((read) => names.reduce((sum, n) => sum + shown(read, n), 0)));
   if (totals.size > 1) return false;
@@ -202,8 +208,8 @@ function bankCan(history: History, negativeBalances: boolean): boolean {
           (to === name ? Number(amount) : 0) - (from === name ? Number(amount) : 0),
         ] as const;
       });
-    const firsts = below(41).map((first) => (negativeBalances ? first - 20 : first));
-    return firsts.some((first) =>
+    const initialStates = below(41).map((first) => (negativeBalances ? first - 20 : first));
+    return initialStates.some((first) =>
       reads.every((read) => isBetween(shown(read, name) - first, sumsFor(read, moved))),
     );
   });
@@ -217,7 +223,7 @@ const drawBank = (random: Random): Drawn => {
       ['b', 'c'],
       ['c', 'a'],
     ]);
-    return asked('transfer', { from, to, amount: 1 + random.below(2) });
+    return call('transfer', { from, to, amount: 1 + random.below(2) });
   }
   const balances = pick(random, [
     { a: 3 },
@@ -228,16 +234,16 @@ const drawBank = (random: Random): Drawn => {
     { a: 4, b: -1 },
     { a: 2, c: 1 },
   ]);
-  return asked('read', null, balances);
+  return call('read', null, balances);
 };
 
 const drawLock = (random: Random): Drawn =>
   random.below(2) === 0
-    ? asked('acquire', null, 1 + random.below(4))
-    : asked('release', 1 + random.below(4), random.below(5) > 0);
+    ? call('acquire', null, 1 + random.below(4))
+    : call('release', 1 + random.below(4), random.below(5) > 0);
 
-/** The history with an acquire before it that was answered with this token. */
-const heldAtFirst = (history: History, value: number): History => {
+/** Prepends an acquire that returned this token. */
+const initiallyHeld = (history: History, value: number): History => {
   const line = { time: 0, process: 99, f: 'acquire' };
   return [
     { ...line, index: 0, type: 'invoke' as const, value: null },
@@ -246,19 +252,20 @@ const heldAtFirst = (history: History, value: number): History => {
   ];
 };
 
-type Firsts = Readonly<Record<string, unknown>>;
+type InitialState = Readonly<Record<string, unknown>>;
 
-/** Each of two keys with each of these. */
-const firstsOf = (values: readonly unknown[]): Firsts[] =>
+/** Every assignment of these initial values to the keys x and y. */
+const initialStatesOf = (values: readonly unknown[]): InitialState[] =>
   values.flatMap((x) => values.map((y) => ({ x, y })));
 
-/** Counters that only grow from what they were at first, which is also what nil says. */
-function countersCan(history: History, firsts: readonly Firsts[]): boolean {
+/** Monotonic oracle. Counters never decrease, and nil stands for the initial value. */
+function monotonicOracle(history: History, initialStates: readonly InitialState[]): boolean {
   const all = pairs(history).filter(isOk);
-  return firsts.some((first) => {
+  return initialStates.some((first) => {
     const observed = all.map((pair) => {
       const { f, key = '' } = pair.invoke;
-      const counts: Firsts = f === 'inc' ? { [key]: answer(pair) } : (answer(pair) as Firsts);
+      const counts: InitialState =
+        f === 'inc' ? { [key]: resultOf(pair) } : (resultOf(pair) as InitialState);
       const seen = Object.entries(counts).map(([name, count]): [string, number] => [
         name,
         Number(count ?? first[name]) - (f === 'inc' ? 0.5 : 0),
@@ -286,28 +293,31 @@ const drawCounters = (random: Random): Drawn => {
     };
   }
   const count = (): number | null => pick(random, [null, 0, 1, 2]);
-  return asked('read', null, pick(random, [{ x: count() }, { x: count(), y: count() }]));
+  return call('read', null, pick(random, [{ x: count() }, { x: count(), y: count() }]));
 };
 
-/** Keys that are written once, with 1: whoever reads it came later than who reads what was there at first. */
-function forksCan(history: History, firsts: readonly Firsts[]): boolean {
+/**
+ * Long-fork oracle. Each key is written once with 1, so reads of 1 follow reads of the initial
+ * value.
+ */
+function longForkOracle(history: History, initialStates: readonly InitialState[]): boolean {
   const all = pairs(history);
   const writes = all.filter(({ invoke }) => invoke.f === 'write');
   const keyOf = ({ invoke }: Pair): unknown => (invoke.value as unknown[][])[0]?.[1];
-  // What is written twice proves nothing.
+  // Keys with duplicate writes are ignored.
   const isOnce = (name: string): boolean => writes.filter((one) => keyOf(one) === name).length < 2;
   const isWritten = (name: string, read: Pair): boolean =>
     writes.some((write) => mayHappen(write) && start(write) < end(read) && keyOf(write) === name);
   const reads = all.filter((pair) => pair.invoke.f === 'read' && isOk(pair));
-  return firsts.some((first) => {
+  return initialStates.some((first) => {
     let isRight = true;
     const observed = reads.map((pair) => {
       const seen: Record<string, number> = {};
-      for (const [, name, value] of answer(pair) as [string, string, unknown][]) {
+      for (const [, name, value] of resultOf(pair) as [string, string, unknown][]) {
         if (!isOnce(name)) continue;
         const isNew = value === 1 && isWritten(name, pair);
         if (!isNew && value !== first[name]) isRight = false;
-        // Where 1 was there already, reading it says nothing.
+        // If the initial value is also 1, the read implies no order.
         if (first[name] !== 1) seen[name] = isNew ? 1 : 0;
       }
       return { pair, seen };
@@ -317,20 +327,20 @@ function forksCan(history: History, firsts: readonly Firsts[]): boolean {
 }
 
 const drawForks = (random: Random): Drawn => {
-  if (random.below(3) === 0) return asked('write', [['w', pick(random, ['x', 'y']), 1]]);
+  if (random.below(3) === 0) return call('write', [['w', pick(random, ['x', 'y']), 1]]);
   const read = (name: string): unknown[] => ['r', name, pick(random, [null, 5, 1, 1])];
-  return asked('read', [['r', 'x', null]], pick(random, [[read('x')], [read('x'), read('y')]]));
+  return call('read', [['r', 'x', null]], pick(random, [[read('x')], [read('x'), read('y')]]));
 };
 
-/** Registers whose written values are distinct: what was there at first is none of them. */
-function registersCan(history: History, firsts: readonly Firsts[]): boolean {
+/** Causal oracle. Written values are unique and differ from the initial ones. */
+function causalOracle(history: History, initialStates: readonly InitialState[]): boolean {
   const all = pairs(history).filter(mayHappen);
-  return firsts.some((first) =>
+  return initialStates.some((first) =>
     isCausal(
       all.filter(isOk).map((pair): OracleAccess => {
         const { f, key = '', process, value } = pair.invoke;
         if (f === 'write') return { process, key: String(key), leaves: value };
-        const found = answer(pair);
+        const found = resultOf(pair);
         const finds = found === first[key] ? null : (found ?? 'nil, which no process wrote');
         return { process, key: String(key), finds };
       }),
@@ -356,19 +366,19 @@ const cases: readonly Case[] = [
     name: `monotonic from ${init}`,
     checker: monotonic({ init }),
     draw: drawCounters,
-    isPossible: (history: History) => countersCan(history, [{ x: init ?? 0, y: init ?? 0 }]),
+    isPossible: (history: History) => monotonicOracle(history, [{ x: init ?? 0, y: init ?? 0 }]),
   })),
   {
     name: 'monotonic from its first reads',
     checker: monotonic({ initFromFirstRead: true }),
     draw: drawCounters,
-    isPossible: (history) => countersCan(history, firstsOf([-1, 0, 1, 2, 3])),
+    isPossible: (history) => monotonicOracle(history, initialStatesOf([-1, 0, 1, 2, 3])),
   },
   {
     name: 'long-fork from its first reads',
     checker: longFork({ initFromFirstRead: true }),
     draw: drawForks,
-    isPossible: (history) => forksCan(history, firstsOf([null, 5, 1])),
+    isPossible: (history) => longForkOracle(history, initialStatesOf([null, 5, 1])),
   },
   {
     name: 'causal from its first reads',
@@ -379,10 +389,10 @@ const cases: readonly Case[] = [
       const of = (f: string, key?: string): ReadonlySet<unknown> =>
         new Set(history.filter((op) => op.f === f && op.key === key).map(({ value }) => value));
       const read = [...new Set(history.filter(({ f }) => f === 'read').map(({ value }) => value))];
-      const firsts = firstsOf(['other', ...read]).filter(({ x, y }) => {
+      const initialStates = initialStatesOf(['other', ...read]).filter(({ x, y }) => {
         return !of('write', 'x').has(x) && !of('write', 'y').has(y);
       });
-      return registersCan(history, firsts);
+      return causalOracle(history, initialStates);
     },
   },
   ...[[], [0], [1, 2]].flatMap((init) =>
@@ -390,7 +400,7 @@ const cases: readonly Case[] = [
       name: `set-full from ${JSON.stringify(init)}${mayBeStale ? ', maybe stale' : ''}`,
       checker: setFull({ init, mayBeStale }),
       draw: drawSet,
-      isPossible: (history: History) => setCan(history, init, mayBeStale),
+      isPossible: (history: History) => setOracle(history, init, mayBeStale),
     })),
   ),
   ...[false, true].map((mayBeStale) => ({
@@ -398,14 +408,14 @@ const cases: readonly Case[] = [
     checker: setFull({ initFromFirstRead: true, mayBeStale }),
     draw: drawSet,
     isPossible: (history: History) =>
-      subsets([0, 1, 2]).some((first) => setCan(history, first, mayBeStale)),
+      subsets([0, 1, 2]).some((first) => setOracle(history, first, mayBeStale)),
   })),
   ...[[], [1], [1, 1, 2]].flatMap((init) =>
     [false, true].map((mayRepeat) => ({
       name: `total-queue from ${JSON.stringify(init)}${mayRepeat ? ', delivering at least once' : ''}`,
       checker: totalQueue({ init, mayRepeat }),
       draw: drawQueue,
-      isPossible: (history: History) => queueCan(history, init, mayRepeat),
+      isPossible: (history: History) => queueOracle(history, init, mayRepeat),
     })),
   ),
   {
@@ -413,25 +423,25 @@ const cases: readonly Case[] = [
     checker: counter({ initFromFirstRead: true }),
     draw: (random) =>
       random.below(2) === 0
-        ? asked('add', pick(random, [-2, -1, 1, 2]))
-        : asked('read', null, random.below(4)),
+        ? call('add', pick(random, [-2, -1, 1, 2]))
+        : call('read', null, random.below(4)),
     isPossible: counterCan,
   },
   ...[false, true].map((negativeBalances) => ({
     name: `bank${negativeBalances ? ' with loans' : ''}`,
     checker: bank({ negativeBalances }),
     draw: drawBank,
-    isPossible: (history: History) => bankCan(history, negativeBalances),
+    isPossible: (history: History) => bankOracle(history, negativeBalances),
   })),
   {
     name: 'lock that is held at first',
     checker: lock({ init: 2 }),
     draw: drawLock,
-    isPossible: (history) => lockOracle(heldAtFirst(history, 2)),
+    isPossible: (history) => lockOracle(initiallyHeld(history, 2)),
   },
 ];
 
-describe('options of objects: the checkers and all possibilities of small histories', function () {
+describe('checker options against brute-force oracles', function () {
   this.timeout(0);
   for (const { name, checker, draw, isPossible, isQuiet } of cases) {
     it(name, () => {
@@ -455,11 +465,11 @@ describe('options of objects: the checkers and all possibilities of small histor
             history,
             timeLimitMs: 60_000,
           }) as CheckResult;
-          // Inconclusive is right only for a history in which nothing could have been wrong.
+          // Only a vacuous history may be inconclusive.
           const isVacuous = provesNothing ?? /written more than once/.test(reason);
           assert.equal(isVacuous || valid, expected, `\n${told(history)}`);
           if (valid !== 'unknown') tally[valid ? 'right' : 'wrong'] += 1;
-          // What was there at first is no line of the history.
+          // A witness must not contain synthetic operations for the initial state.
           for (const { operations } of anomalies ?? []) {
             assert.ok(operations.every((op) => history[op.index]?.index === op.index));
           }

@@ -1,9 +1,12 @@
-/** Objects as lists of states, and the search through all orders of a small history: slow, plain, and without any cleverness. */
+/** Sequential specifications, and a brute-force linearizability search for small histories. */
 
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 
-/** The states that an operation can lead to; none: it cannot have answered so. `answer` is undefined when it is not known. */
+/**
+ * Returns the possible next states; empty if the result is illegal. `answer` is undefined for an
+ * indeterminate operation.
+ */
 export type Step<State> = (
   state: State,
   f: string,
@@ -14,7 +17,10 @@ export type Step<State> = (
 const isOk = ({ completion }: Pair): boolean => completion?.type === 'ok';
 const end = (pair: Pair): number => (isOk(pair) ? (pair.completion?.index ?? 0) : Infinity);
 
-/** Whether there is an order in real time of all that happened, and of some that may have, that leads from `first` to the end. */
+/**
+ * Whether the history is linearizable from the state `first`. Indeterminate operations may be
+ * omitted.
+ */
 export function canBe<State>(history: History, first: State, step: Step<State>): boolean {
   const search = (left: readonly Pair[], state: State): boolean => {
     if (!left.some(isOk)) return true;
@@ -35,9 +41,9 @@ export function canBe<State>(history: History, first: State, step: Step<State>):
 
 type Texts = Readonly<Record<string, unknown>>;
 
-/** Legal where the answer is not known or as it should be. */
-const legal = <State>(state: State, answer: unknown, right: unknown): readonly State[] =>
-  answer === undefined || JSON.stringify(answer) === JSON.stringify(right) ? [state] : [];
+/** Keeps the state if the result is unknown or as expected. */
+const legal = <State>(state: State, answer: unknown, expected: unknown): readonly State[] =>
+  answer === undefined || JSON.stringify(answer) === JSON.stringify(expected) ? [state] : [];
 
 export const registerStep: Step<unknown> = (state, f, value, answer) => {
   if (f === 'read') return legal(state, answer, state);
@@ -56,10 +62,10 @@ export const textStep: Step<string> = (state, f, value, answer) => {
 
 export const registersStep: Step<Texts> = (state, _f, value, answer) => {
   let now = state;
-  const told = answer as readonly (readonly [string, string, unknown])[] | undefined;
+  const results = answer as readonly (readonly [string, string, unknown])[] | undefined;
   for (const [i, [f, name, written]] of (value as [string, string, unknown][]).entries()) {
     if (f === 'w') now = { ...now, [name]: written };
-    else if (told !== undefined && told[i]?.[2] !== (now[name] ?? null)) return [];
+    else if (results !== undefined && results[i]?.[2] !== (now[name] ?? null)) return [];
   }
   return [now];
 };
@@ -67,18 +73,18 @@ export const registersStep: Step<Texts> = (state, _f, value, answer) => {
 export const counterStep: Step<number> = (state, f, value, answer) =>
   f === 'add' ? [state + Number(value)] : legal(state, answer, state);
 
-/** Elements in order. `changed` is what adds and removes may answer. */
+/** The state is a sorted list. Adds and removes may return whether they changed it. */
 export const setStep: Step<readonly number[]> = (state, f, value, answer) => {
   if (f === 'read') {
     return legal(state, answer && (answer as number[]).toSorted((a, b) => a - b), state);
   }
   const element = Number(value);
-  const isThere = state.includes(element);
-  if (f === 'contains') return legal(state, answer, isThere);
+  const isPresent = state.includes(element);
+  if (f === 'contains') return legal(state, answer, isPresent);
   const others = state.filter((one) => one !== element);
   const after = f === 'add' ? [...others, element].sort((a, b) => a - b) : others;
-  const isTold = typeof answer === 'boolean';
-  return !isTold || answer === (isThere !== (f === 'add')) ? [after] : [];
+  const reportsChange = typeof answer === 'boolean';
+  return !reportsChange || answer === (isPresent !== (f === 'add')) ? [after] : [];
 };
 
 export const mutexStep: Step<boolean> = (state, f) => (state === (f === 'acquire') ? [] : [!state]);
@@ -88,7 +94,7 @@ interface Buffer {
   readonly out: readonly unknown[];
 }
 
-/** Delivers at least once: what has come out may come out again. */
+/** A queue or stack. With `mayRepeat`, delivery is at least once. */
 export const bufferStep =
   (take: 'shift' | 'pop', mayRepeat: boolean): Step<Buffer> =>
   ({ values, out }, f, value, answer) => {

@@ -1,15 +1,15 @@
-/** Small random histories, right or wrong: operations of a few processes that overlap at random, each with an answer drawn at random. */
+/** Small concurrent histories with random results, which may or may not be valid. */
 
 import type { Completion, History, Invocation, Operation } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
 
-/** What is asked, and what an `ok` would answer. */
+/** An invocation, and its result if it succeeds. */
 export interface Drawn {
   readonly op: Invocation;
   readonly answer: unknown;
 }
 
-/** One in `troubleOneIn` operations fails, and as many have an unknown outcome; a few are never answered. */
+/** One in `troubleOneIn` operations fails, is indeterminate or stays pending. */
 export function smallHistory(
   random: Random,
   {
@@ -49,7 +49,7 @@ export function smallHistory(
       random.below(troubleOneIn) > 0 ? 'ok' : pick(random, ['fail', 'info', 'never'] as const);
     if (fate !== 'never')
       write(fate, process, drawn.op, fate === 'ok' ? drawn.answer : drawn.op.value);
-    // Whoever does not know what happened goes on under another number.
+    // After an indeterminate outcome, the client continues under a new process ID.
     if (fate === 'info' || fate === 'never') names[at] = process + processes;
   }
   return lines;

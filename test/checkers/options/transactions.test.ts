@@ -17,8 +17,8 @@ const verdictOf = async (checker: Checker, history: History): Promise<unknown> =
 
 const isRead = ([f]: Step): boolean => f === 'r';
 
-/** The same history of keys that held something before it. */
-const begun = (history: History, begin: (value: unknown) => unknown): History =>
+/** Rewrites the reads as if the keys had an initial value. */
+const withInitial = (history: History, begin: (value: unknown) => unknown): History =>
   history.map((op) =>
     op.type === 'ok'
       ? {
@@ -30,7 +30,10 @@ const begun = (history: History, begin: (value: unknown) => unknown): History =>
       : op,
   );
 
-/** Transactions of one or two steps; `read` is what a read may show of a key to which this was written. */
+/**
+ * Generates transactions of one or two micro-operations. `read` picks a result from the values
+ * written to a key.
+ */
 function transactions(
   random: Random,
   write: string,
@@ -57,7 +60,7 @@ const shape = (random: Random) => ({
   troubleOneIn: pick(random, [4, 1000]),
 });
 
-/** What began with something is judged as if it had begun with nothing. */
+/** Asserts that adding an initial value does not change the verdict. */
 function agree(
   draw: (random: Random) => () => Drawn,
   check: (options: object) => Checker,
@@ -68,7 +71,7 @@ function agree(
     fc.asyncProperty(fc.integer(), async (seed) => {
       const random = stream(seed, 'begun');
       const history = smallHistory(random, shape(random), draw(random));
-      const later = begun(history, begin);
+      const later = withInitial(history, begin);
       const expected = await verdictOf(check({}), history);
       assert.equal(await verdictOf(check({ init }), later), expected, told(later));
       const asRead = await verdictOf(check({ initFromFirstRead: true }), later);
@@ -78,10 +81,10 @@ function agree(
   );
 }
 
-describe('transactions on keys that held something before', function () {
+describe('transactions with initial values', function () {
   this.timeout(0);
 
-  it('lists', () =>
+  it('list-append gives the same verdict as without them', () =>
     agree(
       (random) =>
         transactions(random, 'append', (written) => written.filter(() => random.below(3) > 0)),
@@ -90,7 +93,7 @@ describe('transactions on keys that held something before', function () {
       (list) => [-1, -2, ...(list as number[])],
     ));
 
-  it('registers', () =>
+  it('rw-register gives the same verdict as without them', () =>
     agree(
       (random) =>
         transactions(random, 'w', (written) =>
@@ -101,7 +104,7 @@ describe('transactions on keys that held something before', function () {
       (value) => value ?? 0,
     ));
 
-  it('a read that lacks what was there at first is wrong, and a value that is written was not there', async () => {
+  it('a read must include the initial elements, and an initial value must never be written', async () => {
     const read = (value: unknown): Drawn => ({
       op: { f: 'txn', value: [['r', 'x', null]] },
       answer: [['r', 'x', value]],

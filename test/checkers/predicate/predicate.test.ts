@@ -109,7 +109,7 @@ describe('the predicate checker', () => {
     assert.ok(seen.true > 50 && seen.false > 50, JSON.stringify(seen));
   });
 
-  it('finds a serial order without the translation', () => {
+  it('finds a serial order directly for each group of rows', () => {
     const groups = [...groupsOf(run('serial', 1, 300))];
     assert.ok(groups.length > 10 && groups.every((group) => provesSerializable(group, true)));
   });
