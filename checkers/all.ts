@@ -5,6 +5,7 @@ export { agreement, agreementKind } from './agreement.ts';
 export { bank, bankKind } from './bank/bank.ts';
 export { causal, causalKind } from './causal/causal.ts';
 export { counter, counterKind } from './counter.ts';
+export { eventual, eventualKind } from './eventual/eventual.ts';
 export { linearizable, linearizableKind } from './linearizable/linearizable.ts';
 export { listAppend, listAppendKind } from './list-append.ts';
 export { lock, lockKind } from './lock.ts';

@@ -1,6 +1,6 @@
 /**
  * The names that a test accepts for a system's guarantee. There are two scopes: models of single-object operations (linearizable,
- * sequential, causal) and models of transactions (`transactions/models.ts`). A guarantee may name one of each.
+ * sequential, causal, eventual) and models of transactions (`transactions/models.ts`). A guarantee may name one of each.
  */
 
 import { BadInput } from '#packages/core/errors';
@@ -13,6 +13,8 @@ const objectModels: ReadonlyMap<string, string> = new Map([
   ['linearizable', 'strict-serializable'],
   ['sequential', 'strong-session-serializable'],
   ['causal', 'strong-session-causal'],
+  // It has no equal. This only ranks it below the others.
+  ['eventual', 'read-uncommitted'],
 ]);
 
 /** The weakest transactional model that implies each of them. Snapshot isolation serializes transactions of one operation. */
@@ -39,6 +41,10 @@ export function canonicalModel(name: string): string {
   }
 }
 
+/** Such a guarantee says nothing about transactions, or about the atomicity of a compare-and-set. */
+export const isOnlyEventual = (models: readonly string[] | undefined): boolean =>
+  models?.length === 1 && models[0] === 'eventual';
+
 /**
  * What a guarantee says about one scope: its models of that scope or, if it has none, what its other models imply. A transactional model
  * without session order implies no single-object model and is returned as it is.
@@ -47,6 +53,7 @@ export function modelsIn(scope: Scope, guarantee: readonly string[]): readonly s
   const names = [...new Set(guarantee.map(canonicalModel))];
   const own = names.filter((name) => objectModels.has(name) === (scope === 'objects'));
   if (own.length > 0) return own;
+  if (isOnlyEventual(names)) return names;
   if (scope === 'transactions') return names.map((name) => transactional(name).name);
   const implied = [...impliedBy].find(([, needed]) => implies(names, needed));
   return implied === undefined ? names : [implied[0]];

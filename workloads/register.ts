@@ -4,7 +4,8 @@ import { z } from 'zod';
 import { notAnAnswer } from '#checkers/answers';
 import { causal } from '#checkers/causal/causal';
 import type { Checker } from '#checkers/checker';
-import { implies } from '#checkers/consistency';
+import { implies, isOnlyEventual } from '#checkers/consistency';
+import { eventual, unconvergedKeys } from '#checkers/eventual/eventual';
 import { keyName } from '#checkers/identity';
 import { linearizable, linearizableModel } from '#checkers/linearizable/linearizable';
 import { refusals } from '#checkers/refusals';
@@ -25,7 +26,7 @@ import {
 } from './keyed.ts';
 import { modelOptionSchemas, pickModelOptions } from './model-options.ts';
 import { valueSizeOption } from './value-size.ts';
-import type { Workload, WorkloadKind } from './workload.ts';
+import type { Workload, WorkloadKind, WorkloadSettings } from './workload.ts';
 
 interface RegisterOptions {
   readonly init?: unknown;
@@ -152,6 +153,36 @@ function guaranteeOf(
       };
 }
 
+/** Under eventual consistency, every fourth key takes this many updates, so that they conflict. */
+const contendedUpdates = 12;
+
+/** Only final values can show a loss, and an overwrite would hide it. So most keys are retired at their first acknowledged update. */
+function eventualParts(
+  options: Options,
+  { concurrency, nodes }: WorkloadSettings,
+): Required<Pick<Workload, 'claim' | 'generator' | 'finalReads' | 'checkers'>> {
+  const modelOptions = pickModelOptions<RegisterOptions>('register', model.options, options);
+  const plan = planOf(options, concurrency);
+  const learn: typeof plan.learn = (state, event, thread) => {
+    const updates =
+      Number(String(event.key).slice(plan.prefix.length)) % 4 === 3 ? contendedUpdates : 1;
+    if (event.type === 'ok' && !isRead(event.f) && state.nextValue >= updates) return 'retired';
+    return plan.learn?.(state, event, thread) ?? state;
+  };
+  const test = { nodes: nodes.length, clients: concurrency };
+  return {
+    claim:
+      'The registers are eventually consistent: no acknowledged write is lost, no value is invented, and the replicas converge.',
+    generator: keyedGenerator({ ...plan, learn }, options),
+    finalReads: {
+      read: readOfKey,
+      missing: (history) => unconvergedKeys(history, modelOptions),
+      mayBeStale: true,
+    },
+    checkers: [eventual({ ...modelOptions, anyWriteOrder: true, test })],
+  };
+}
+
 export const register: WorkloadKind<Options> = {
   name: 'register',
   summary: 'reads, writes and compare-and-sets on many keys; each key is one linearizable register',
@@ -182,8 +213,9 @@ export const register: WorkloadKind<Options> = {
       ? { cas: false }
       : {},
   sharpness: 2,
-  consistency: { scope: 'objects', needs: 'causal' },
-  create(options, { concurrency, consistencyModels }): Workload {
+  consistency: { scope: 'objects', needs: 'eventual' },
+  create(options, settings): Workload {
+    const { concurrency, consistencyModels } = settings;
     const { claim, checkers } = guaranteeOf(options, consistencyModels);
     const { init } = options;
     const durable = durability(readOfKey, { kind: 'register', init, consistencyModels });
@@ -198,6 +230,7 @@ export const register: WorkloadKind<Options> = {
       call: registerCall,
       completion: registerCompletion,
       checkers: [...checkers, durable.checker],
+      ...(isOnlyEventual(consistencyModels) && eventualParts(options, settings)),
     };
   },
 };

@@ -34,6 +34,7 @@ import {
   translate,
 } from './batches.ts';
 import { collectionKinds } from './collections.ts';
+import { customKind, type SequentialSpecification } from './custom.ts';
 import { kvKind } from './kv.ts';
 import { registerKinds } from './registers.ts';
 import { judgeRepeats } from './repeats.ts';
@@ -291,8 +292,15 @@ class Judge {
       initials(this.#init),
       limitMs,
     );
-    const sentence = weakerSentence({ stillHolds, ruledOut, undecided });
     const [first, ...others] = anomalies;
+    const mayBeEventual = first?.pattern === 'stale-read' && !ruledOut.includes('eventual');
+    const advice = `If the system allows stale reads, use ${this.#isSingle ? '--model' : '--consistency-model'} eventual, which checks for lost writes and divergent replicas.`;
+    const sentence = [
+      mayBeEventual ? advice : '',
+      weakerSentence({ stillHolds, ruledOut, undecided }),
+    ]
+      .join('\n')
+      .trim();
     if (first === undefined || sentence === '')
       return { anomalies, stillHolds, ruledOut, undecided };
     const explained = { ...first, explanation: `${first.explanation}\n${sentence}` };
@@ -301,15 +309,26 @@ class Judge {
 }
 
 /**
- * Checks linearizability against one model.
+ * Checks linearizability against a shipped model, or against a specification of `init` and `step`.
  *
  * Throws BadInput for an unknown model or an initial value that it cannot have; `check` throws BadInput for operations that the model does
  * not have.
  */
-export function linearizable(options: LinearizableOptions): Checker {
-  const { model, onChecked, isSingle: _, ...asked } = options;
-  const kind = linearizableModel(model);
-  checkedOptions(model, kind.options, asked);
+export function linearizable<State>(
+  options:
+    | LinearizableOptions
+    | SequentialSpecification<State>
+    | { readonly model: SequentialSpecification<State> },
+): Checker {
+  if (!('model' in options)) return checkerOf(customKind(options), {});
+  const { model, onChecked: _, isSingle: __, ...asked } = options as LinearizableOptions;
+  const kind = typeof model === 'string' ? linearizableModel(model) : customKind(model);
+  checkedOptions(kind.name, kind.options, asked);
+  return checkerOf(kind, options as LinearizableOptions);
+}
+
+function checkerOf(kind: SubjectKind, options: Omit<LinearizableOptions, 'model'>): Checker {
+  const { onChecked } = options;
   const subject = kind.create(options.init);
   return {
     name: 'linearizable',

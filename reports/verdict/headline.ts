@@ -21,6 +21,7 @@ const objectModels: ReadonlyMap<string, string> = new Map([
   ['linearizable', 'linearizable'],
   ['sequential', 'sequentially consistent'],
   ['causal', 'causally consistent'],
+  ['eventual', 'eventually consistent'],
 ]);
 
 const capitalized = (text: string): string => text.replace(/^./, (first) => first.toUpperCase());

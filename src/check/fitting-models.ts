@@ -19,7 +19,7 @@ const nonsense: History = (['invoke', 'ok'] as const).map((type, index) => ({
 }));
 
 /** They allow stale reads, so they are not suggested when a linearizable model fits. */
-const weakRegisters = ['sequential', 'causal'];
+const weakRegisters = ['sequential', 'causal', 'eventual'];
 const registers = ['register', 'cas-register', ...weakRegisters];
 
 async function accepts(model: string, history: History): Promise<boolean> {

@@ -24,6 +24,10 @@ export interface ModelOptions {
   readonly mayBeStale?: boolean;
   /** Delivery is at least once. */
   readonly mayRepeat?: boolean;
+  /** For `eventual`: a write may be ordered before an earlier one that its process had not seen. */
+  readonly anyWriteOrder?: boolean;
+  /** For `ack-queue`: how long the queue must stay empty before the drain counts as complete. */
+  readonly quietMs?: number;
 }
 
 export interface CheckModelOptions extends ModelOptions, Alone {
@@ -50,13 +54,10 @@ export const modelOptions: readonly {
   readonly name: string;
   readonly flag: string;
   readonly about: string;
-}[] = [
-  ...new Map(
-    [...checkModels.values()].flatMap(({ options }) =>
-      Object.entries(options).map(([name, { about }]) => [name, about] as const),
-    ),
-  ),
-].map(([name, about]) => ({ name, flag: flagOf(name), about }));
+  readonly isFlag: boolean;
+}[] = [...new Map([...checkModels.values()].flatMap(({ options }) => Object.entries(options)))].map(
+  ([name, { about, isFlag = false }]) => ({ name, flag: flagOf(name), about, isFlag }),
+);
 
 /** Throws BadInput for an unknown model, an option that the model lacks, or an invalid value. */
 export function checkerFor({ model, onChecked, ...given }: CheckModelOptions): Checker {

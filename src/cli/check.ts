@@ -69,7 +69,7 @@ function verdictInWords(valid: true | false | 'unknown'): string {
   return valid ? 'valid' : 'VIOLATION';
 }
 
-/** Flags that take a value, and how it is read. */
+/** The flags whose help or syntax differs from the default: their model's line of help, and JSON or text. */
 const values: Readonly<Record<string, readonly [about: string, read: (text: string) => unknown]>> =
   {
     init: ['the initial value, in the terms of the model (default: nil)', jsonOrText],
@@ -81,10 +81,11 @@ const values: Readonly<Record<string, readonly [about: string, read: (text: stri
 
 /** The flags of all models. The help lists them by model, and a model refuses the others. */
 function withModelOptions(command: Command): Command {
-  for (const { name, flag, about } of modelOptions) {
-    const value = values[name];
-    if (value === undefined) command.option(flag, about);
-    else command.option(`${flag} <${name === 'init' ? 'value' : 'models'}>`, ...value);
+  for (const { name, flag, about, isFlag } of modelOptions) {
+    const [help, read] = values[name] ?? [about, jsonOrText];
+    const argument = name === 'consistencyModels' ? 'models' : name.endsWith('Ms') ? 'ms' : 'value';
+    if (isFlag) command.option(flag, about);
+    else command.option(`${flag} <${argument}>`, help, read);
   }
   return command;
 }

@@ -54,7 +54,7 @@ export function portRange(text: string): { from: number; to: number } {
 /** Of commands that test an algorithm. */
 export const consistencyModelOption = [
   '--consistency-model <models>',
-  'the guarantee to check, such as sequential, causal, snapshot-isolation or serializable (default: what the system declares, else linearizable and strict-serializable)',
+  'the guarantee to check, such as sequential, eventual, snapshot-isolation or serializable (default: what the system declares, else linearizable and strict-serializable)',
   list,
 ] as const;
 

@@ -210,6 +210,7 @@ const rows: Readonly<Record<string, Row>> = {
     something: [['poll', { from: 2 }, { ok: { batches: [[[2, 'x', 1]]] } }]],
   },
   causal: register,
+  eventual: register,
   sequential: register,
   'g-counter': bounds,
   'pn-counter': bounds,

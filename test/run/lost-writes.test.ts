@@ -227,3 +227,33 @@ describe('lost writes', () => {
     assert.equal((await run(strict, lagging(2000))).results.bank.valid, false);
   });
 });
+
+describe('a run under eventual consistency', () => {
+  const request = {
+    workload: 'register',
+    workloadOptions: { cas: false },
+    consistencyModels: ['eventual'],
+  };
+
+  it('passes a replica that lags by seconds', async () => {
+    const { results, endMs } = await run(
+      request,
+      (node, { atMs }, nowMs) => node === 'n1' || nowMs > atMs + 4000,
+    );
+    assert.partialDeepStrictEqual(results.eventual, { valid: true, nodes: 2 });
+    assert.ok(endMs > 6000 && endMs < 12_000, `${endMs}`);
+  });
+
+  it('catches writes that are lost long before the end', async () => {
+    const { results } = await run(
+      request,
+      (_node, { atMs }, nowMs) => nowMs < 900 || atMs < 500 || atMs > 900,
+    );
+    assert.deepEqual(Object.keys(results.eventual.anomalyCounts), ['lost-write']);
+  });
+
+  it('catches a replica that never catches up', async () => {
+    const { results } = await run(request, (node, { atMs }) => node === 'n1' || atMs < 2000);
+    assert.deepEqual(Object.keys(results.eventual.anomalyCounts), ['divergent-replicas']);
+  });
+});

@@ -1,6 +1,6 @@
 /** The consistency models that a test checks: those that the user asked for, or else those that the system declares for its options. */
 
-import { implies, modelsIn } from '#checkers/consistency';
+import { implies, isOnlyEventual, modelsIn } from '#checkers/consistency';
 import { BadInput } from '#packages/core/errors';
 import { shippedWorkloads } from '#workloads/index';
 import type { WorkloadKind } from '#workloads/workload';
@@ -16,10 +16,22 @@ const consistencyOf = (workload: AnyWorkload): WorkloadKind['consistency'] =>
   (shippedWorkloads.get(workload.name) === workload ? linearizableOnly : undefined);
 
 /** Whether the workload's checkers accept every history that the guarantee allows. */
-export function canCheck(workload: AnyWorkload, guarantee: readonly string[] | undefined): boolean {
+export function canCheck(
+  workload: AnyWorkload,
+  guarantee: readonly string[] | undefined,
+  system: SystemKind,
+): boolean {
   const consistency = consistencyOf(workload);
-  if (guarantee === undefined || consistency?.needs === undefined) return true;
-  return implies(modelsIn(consistency.scope, guarantee), consistency.needs);
+  if (guarantee === undefined || consistency === undefined) return true;
+  const models = modelsIn(consistency.scope, guarantee);
+  if (consistency.needs !== undefined) return implies(models, consistency.needs);
+  if (!isOnlyEventual(models)) return true;
+  // On a key-value client, sets and logs are emulated with compare-and-sets, which must be atomic.
+  const isEmulated =
+    shippedWorkloads.get(workload.name) === workload &&
+    system.algorithm === undefined &&
+    system.nativeWorkloads?.includes(workload.name) !== true;
+  return consistency.scope === 'objects' && !isEmulated;
 }
 
 /** Whether the system has a client for the workload. An adapter's key-value client may still lack requests that it needs. */
@@ -49,13 +61,14 @@ export function modelsToCheck(
   const consistency = consistencyOf(workload);
   if (consistency === undefined) return guarantee;
   const models = modelsIn(consistency.scope, guarantee);
-  if (canCheck(workload, guarantee)) return models;
+  if (canCheck(workload, guarantee, system)) return models;
   const others = [...shippedWorkloads.values()]
-    .filter((one) => canCheck(one, guarantee) && accepts(system, one))
+    .filter((one) => canCheck(one, guarantee, system) && accepts(system, one))
     .map(({ name }) => name);
+  const { needs = 'causal' } = consistency;
   const source = asked === undefined ? `${system.name} guarantees` : '--consistency-model is';
   throw new BadInput(
-    `the workload ${workload.name} needs a system that is at least ${consistency.needs}, but ${source} ${models.join(', ')}.\n` +
-      `next: ${others.length === 0 ? '' : `choose another --workload (${others.join(', ')}), or `}test the stronger model with --consistency-model ${consistency.needs}`,
+    `the workload ${workload.name} needs a system that is at least ${needs}, but ${source} ${models.join(', ')}.\n` +
+      `next: ${others.length === 0 ? '' : `choose another --workload (${others.join(', ')}), or `}test the stronger model with --consistency-model ${needs}`,
   );
 }

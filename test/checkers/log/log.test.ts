@@ -57,7 +57,7 @@ describe('log: stale polls and final polls', () => {
     assert.deepEqual(outcome(history, { consistencyModels: ['linearizable'] }), {
       'stale-poll': 1,
     });
-    assert.throws(() => log({ consistencyModels: ['eventual'] }), /unknown consistency model/);
+    assert.throws(() => log({ consistencyModels: ['hopeful'] }), /unknown consistency model/);
   });
 
   it('counts messages that were polled and then vanished as lost, not as stale polls', () => {

@@ -17,7 +17,7 @@ const singleNode = ['etcd', 'kafka', 'mongodb', 'redis', 'zookeeper'];
 const accepted = (system: SystemKind): readonly string[] =>
   [...shippedWorkloads.values()]
     .filter((workload) => accepts(system, workload))
-    .filter((workload) => canCheck(workload, declaredBy(system, {})))
+    .filter((workload) => canCheck(workload, declaredBy(system, {}), system))
     .map(({ name }) => name);
 
 const requestOf = (system: string, workload: string): TestRequest => ({

@@ -42,7 +42,7 @@ export function drawWorkload(
   const guarantee = consistencyModels ?? declaredBy(kind, systemOptions);
   const fitting = served.filter((one) => {
     const known = registered.get(one);
-    return known === undefined || canCheck(known, guarantee);
+    return known === undefined || canCheck(known, guarantee, kind);
   });
   // If none fits, building the test says why.
   const choices = fitting.length > 0 ? fitting : served;

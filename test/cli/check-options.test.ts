@@ -1,0 +1,35 @@
+/** Every option of every model of `dissent check`, from the command line to the checker. */
+
+import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { flagOf } from '#checkers/kind';
+import { checkModels } from '#src/check/models';
+import { checkCommand } from '#src/cli/check';
+
+const samples = [100, 'text', [1], { x: 1 }, { x: [[0, 'a']] }, true];
+
+describe('dissent check: model options', () => {
+  afterEach(() => mock.restoreAll());
+
+  for (const kind of checkModels.values()) {
+    for (const [name, { isFlag, accepts }] of Object.entries(kind.options)) {
+      it(`passes ${flagOf(name)} to ${kind.name}`, async () => {
+        const isModels = name === 'consistencyModels';
+        const value = isFlag ?? (isModels ? ['serializable'] : samples.find(accepts));
+        const words = isFlag ? [] : isModels ? value : [JSON.stringify(value)];
+        const create = mock.method(kind, 'create');
+        const stderr = mock.method(process.stderr, 'write', () => true);
+        const args = ['absent.jsonl', '--model', kind.name, flagOf(name), ...words];
+        const { exitCode } = process;
+        const error = await checkCommand()
+          .exitOverride()
+          .parseAsync(args, { from: 'user' })
+          .catch(String);
+        process.exitCode = exitCode;
+        // The checker is created before the file is opened.
+        assert.match(`${error}${stderr.mock.calls[0]?.arguments[0]}`, /absent\.jsonl/);
+        assert.deepEqual(create.mock.calls[0]?.arguments[0], { [name]: value });
+      });
+    }
+  }
+});
