@@ -14,8 +14,8 @@ describe('a comparison', () => {
   const store = mkdtempSync(join(tmpdir(), 'dissent-compare-'));
   after(() => rmSync(store, { recursive: true }));
 
-  it('keeps the rounds before one that the harness could not do, says so, and can be concluded again', async () => {
-    // The third round finds a file where its folder is to be.
+  it('keeps the rounds completed before a harness failure, and can be reanalyzed', async () => {
+    // A file in place of its folder makes the third round fail.
     const words = new PassThrough().setEncoding('utf8');
     words.on('data', (text: string) => {
       if (!text.startsWith('round 2 of 3: paxos')) return;
@@ -39,7 +39,7 @@ describe('a comparison', () => {
     assert.equal(schedules.length, 2);
     assert.ok(readFileSync(join(folder, 'report.html'), 'utf8').length > 10_000);
 
-    // As a kill of the harness leaves it.
+    // The state after the harness is killed.
     rmSync(join(folder, 'results.json'));
     rmSync(join(folder, 'report.html'));
     const again = await concludeAgain(folder, { checks: false });
@@ -50,7 +50,7 @@ describe('a comparison', () => {
 
   const small = { nodes: 3, clients: 3, rate: 20, time: 3, seed: 1, world: 'sim' } as const;
 
-  it('of settings runs the same system with other options, and can be concluded again', async () => {
+  it('runs one system with different options, and can be reanalyzed', async () => {
     const systems = ['raft', 'raft:preVote=false,electionTimeoutMs=400'];
     const { folder, result: comparison } = await compare(
       { ...small, systems, rounds: 1 },
@@ -68,7 +68,7 @@ describe('a comparison', () => {
     assert.match(readFileSync(join(folder, 'summary.md'), 'utf8'), /^# raft vs raft:/);
   });
 
-  it('hits a minority with the leader, or without, in all systems alike', async () => {
+  it('applies withLeader consistently across systems', async () => {
     const entry = { for: 1000, fault: { kind: 'kill' }, target: 'minority' };
     const schedule = [
       { ...entry, at: 1500, withLeader: true },
@@ -92,7 +92,7 @@ describe('a comparison', () => {
     );
   });
 
-  it('takes systems without a leader, which lose another node where the others lose theirs', async () => {
+  it('substitutes an ordinary node for the leader in leaderless systems', async () => {
     const entry = { at: 1500, for: 1000, fault: { kind: 'kill' } };
     const schedule = [
       { ...entry, target: 'leader' },
@@ -111,7 +111,7 @@ describe('a comparison', () => {
     );
   });
 
-  it('is refused for what is no option, and for a system against itself', async () => {
+  it('rejects invalid options and identical systems', async () => {
     const refused = (...systems: readonly string[]) =>
       compare({ ...small, systems, rounds: 1 }, { store }).then(
         () => 'accepted',
@@ -122,7 +122,7 @@ describe('a comparison', () => {
     assert.match(await refused('raft', 'raft:preVote=true'), /^BadInput: .*two or more different/);
   });
 
-  it('of stored runs leaves them as they are, and finds them by path, name and as the latest', async () => {
+  it('finds stored runs by path, name or "latest"', async () => {
     const made = async (system: string, name: string) =>
       (await runTest(buildSpec({ ...small, system, name }, 1), { store })).folder;
     const [first, second] = [await made('raft', 'before'), await made('raft', 'after')];
@@ -136,7 +136,7 @@ describe('a comparison', () => {
     assert.deepEqual(comparison.runs, runs);
     const again = await concludeAgain(folder, { checks: false });
     assert.deepEqual(again.result, comparison);
-    // `latest` is the comparison by now.
+    // `latest` now points to the comparison.
     const command = `npx dissent compare ${first} ${second}`;
     assert.ok(readFileSync(join(folder, 'summary.md'), 'utf8').includes(command));
     await assert.rejects(compareStored(['before', first], { store }), /two or more different runs/);
@@ -151,7 +151,7 @@ describe('a comparison', () => {
     return (await runTest(spec, { store: into })).folder;
   };
 
-  it('of stored runs finds them in a store that is a link to a folder elsewhere', async () => {
+  it('finds stored runs in a symlinked store', async () => {
     const link = join(store, 'linked');
     mkdirSync(join(store, 'deep', 'er'), { recursive: true });
     symlinkSync(join(store, 'deep', 'er'), link);
@@ -160,7 +160,7 @@ describe('a comparison', () => {
     assert.deepEqual([comparison.valid, comparison.systems], [true, ['one', 'two']]);
   });
 
-  it('of stored runs refuses different lengths, and takes no fault of one schedule for that of another', async () => {
+  it('rejects stored runs of different lengths, and does not pair faults of different schedules', async () => {
     const killed = (at: number) => ({
       schedule: [{ at, for: 500, fault: { kind: 'kill' }, target: 'n1' }],
     });

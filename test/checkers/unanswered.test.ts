@@ -1,4 +1,4 @@
-/** Histories in which many requests timed out: what they may have done makes no history undecidable. */
+/** The linearizability checker must reach a verdict despite many timed-out requests. */
 
 import assert from 'node:assert/strict';
 import { linearizable } from '#checkers/linearizable/linearizable';
@@ -11,32 +11,32 @@ import { spoiltStore } from './unanswered/spoil-store.ts';
 
 const size = { operations: 1000, unanswered: 100, clients: 10 };
 
-async function judge(model: string, history: History): Promise<unknown> {
+async function verdictOf(model: string, history: History): Promise<unknown> {
   const result = await linearizable({ model }).check({ history, timeLimitMs: 60_000 });
   return result.valid === 'unknown' ? result.reason : result.valid;
 }
 
-describe('a history with many unanswered requests', () => {
+describe('a history with many indeterminate operations', () => {
   for (const together of [1, 3]) {
-    it(`of transactions on up to ${together} of five registers is decided`, async () => {
+    it(`gets a verdict for transactions on up to ${together} of five registers`, async () => {
       const plan = registers({ names: 5, together });
       const valid = simulated(stream(together, 'unanswered'), plan, size);
-      assert.equal(await judge('multi-register', valid), true);
-      assert.equal(await judge('multi-register', spoilt(valid, false)), false);
-      if (together > 1) assert.equal(await judge('multi-register', spoilt(valid, true)), false);
+      assert.equal(await verdictOf('multi-register', valid), true);
+      assert.equal(await verdictOf('multi-register', spoilt(valid, false)), false);
+      if (together > 1) assert.equal(await verdictOf('multi-register', spoilt(valid, true)), false);
     });
   }
 
-  it('of transactions that write the same values again and again is decided', async () => {
+  it('gets a verdict for transactions with repeated values', async () => {
     const plan = registers({ names: 5, together: 3, values: 5 });
     const valid = simulated(stream(1, 'unanswered'), plan, { ...size, unanswered: 200 });
-    assert.equal(await judge('multi-register', valid), true);
-    assert.equal(await judge('multi-register', spoilt(valid, false)), false);
+    assert.equal(await verdictOf('multi-register', valid), true);
+    assert.equal(await verdictOf('multi-register', spoilt(valid, false)), false);
   });
 
-  it('of everything that a store does is decided', async () => {
+  it('gets a verdict for the store workload', async () => {
     const valid = simulated(stream(1, 'unanswered'), store(2), size);
-    assert.equal(await judge('store', valid), true);
-    assert.equal(await judge('store', spoiltStore(valid)), false);
+    assert.equal(await verdictOf('store', valid), true);
+    assert.equal(await verdictOf('store', spoiltStore(valid)), false);
   });
 });

@@ -1,4 +1,4 @@
-/** What the clients of a user's system can do decides what is asked of them. */
+/** Workloads adapt to the operations that an adapter's client supports. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -34,16 +34,16 @@ describe('clients that only read and write', function () {
     serves: ({ f }: { readonly f: string }) => f === 'read' || f === 'write',
   };
 
-  it('serve the workloads that do with that, and are not asked to compare and set', () => {
+  it('get only compatible workloads, with cas disabled', () => {
     assert.deepEqual(workloadsFor(readsAndWrites.serves), ['register', 'causal']);
     const spec = buildSpec({ system: 'plain', nodes: 3 }, 1);
     assert.equal(fittedTest(spec, readsAndWrites).workloadOptions['cas'], false);
     assert.deepEqual(fittedTest(spec, {}), spec);
-    const told = buildSpec({ system: 'plain', workloadOptions: { cas: true } }, 1);
-    assert.deepEqual(fittedTest(told, readsAndWrites), told, 'unless somebody insists');
+    const explicit = buildSpec({ system: 'plain', workloadOptions: { cas: true } }, 1);
+    assert.deepEqual(fittedTest(explicit, readsAndWrites), explicit, 'an explicit option wins');
   });
 
-  it('are found out by starting the system once, for hunts and for all systems of a comparison', async () => {
+  it('are detected by starting the system once, for hunts and comparisons', async () => {
     const workloads = await servedBy('plain', {});
     assert.deepEqual(workloads, ['register', 'causal']);
     assert.equal(await servedBy('raft', {}), undefined);
@@ -65,7 +65,7 @@ describe('clients that only read and write', function () {
 });
 
 describe('the command of a comparison', () => {
-  it('names the file of a machine, which the algorithms replicate', async () => {
+  it("includes the custom state machine's file", async () => {
     const file = 'examples/machines/bank.ts';
     const names = [await loadMachineFile(file, 'raft'), await loadMachineFile(file, 'paxos')];
     const systems = [`${names[0]}:preVote=false`, ...names.slice(1)];

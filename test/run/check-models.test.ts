@@ -4,13 +4,13 @@ import { flagOf } from '#checkers/kind';
 import { checkerFor, checkModels } from '#src/check/models';
 
 describe('the models of `dissent check`', () => {
-  it('stand in the manual', () => {
+  it('are all documented', () => {
     const manual = readFileSync(new URL('../../docs/check.md', import.meta.url), 'utf8');
     const rows = [...manual.matchAll(/^\| (`[^|]*`) \|/gm)].map(([, first = '']) => first).join();
     for (const name of checkModels.keys()) assert.ok(rows.includes(`\`${name}\``), name);
   });
 
-  it('refuse what they do not have, and take an option that is off for one that was not given', () => {
+  it('reject unsupported options, unless set to false', () => {
     const everything = new Set(
       [...checkModels.values()].flatMap(({ options }) => Object.keys(options)),
     );
@@ -29,7 +29,7 @@ describe('the models of `dissent check`', () => {
     }
   });
 
-  it('take one beginning', () => {
+  it('reject init together with initFromFirstRead', () => {
     const both = { model: 'register', init: 1, initFromFirstRead: true };
     assert.throws(() => checkerFor(both), /Allowed: one of them/);
   });

@@ -13,7 +13,7 @@ const workload = {
       : { type: 'fail', value: op.value, error: outcome.error },
 };
 
-const answering = (outcome: Outcome): Required<Connection> => ({
+const respondingWith = (outcome: Outcome): Required<Connection> => ({
   call: () => Promise.resolve(outcome),
   start: (_call, _timeoutMs, settle) => settle(outcome),
   close: () => undefined,
@@ -22,42 +22,42 @@ const answering = (outcome: Outcome): Required<Connection> => ({
 describe('the client of a process', () => {
   const op = { f: 'read', key: 'k' };
 
-  it('says the same with promises and without', async () => {
+  it('returns the same completion through the promise and callback APIs', async () => {
     for (const outcome of [
       { kind: 'ok', result: 3 },
       { kind: 'fail', error: 'refused' },
     ] as const) {
-      const client = processClient(workload, answering(outcome), 100);
+      const client = processClient(workload, respondingWith(outcome), 100);
       const promised = await client.invoke(op);
       const started = await new Promise((ended, failed) => client.start?.(op, ended, failed));
       assert.deepEqual(started, promised);
     }
   });
 
-  it('has only promises over a connection that has nothing else', () => {
-    const { start, ...slow } = answering({ kind: 'fail', error: 'refused' });
+  it('has no callback API if its connection has none', () => {
+    const { start, ...slow } = respondingWith({ kind: 'fail', error: 'refused' });
     assert.ok(start);
     assert.equal(processClient(workload, slow, 100).start === undefined, true);
   });
 
-  it('a workload that cannot read an answer fails the operation, not whoever brought the answer', async () => {
+  it("reports a workload's parsing error to the caller instead of throwing into the connection", async () => {
     const broken = {
       ...workload,
       completion: (): Completion => {
         throw new Error('no such field');
       },
     };
-    const client = processClient(broken, answering({ kind: 'ok', result: 3 }), 100);
+    const client = processClient(broken, respondingWith({ kind: 'ok', result: 3 }), 100);
     await assert.rejects(client.invoke(op), /no such field/);
     const started = new Promise((ended, failed) => client.start?.(op, ended, failed));
     await assert.rejects(started, /no such field/);
   });
 });
 
-describe('interpreter, of clients without promises', () => {
-  const never = (): never => assert.fail('it has a way without promises');
+describe('the interpreter with callback clients', () => {
+  const never = (): never => assert.fail('the callback API must be used');
 
-  it('records an answer that comes at once after its operation', async () => {
+  it('records a synchronous completion after its invocation', async () => {
     const client: Client = {
       invoke: never,
       start: (op, ended) => ended({ type: 'ok', value: op.value }),
@@ -86,7 +86,7 @@ describe('interpreter, of clients without promises', () => {
     );
   });
 
-  it('one that throws is indeterminate, sooner or later', async () => {
+  it('records info if the client throws or reports an error', async () => {
     const throwing: readonly Required<Client>['start'][] = [
       (_op, _ended, failed) => failed(new Error('socket hang up')),
       () => {

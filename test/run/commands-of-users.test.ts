@@ -1,4 +1,4 @@
-/** Faults and checks that are commands, and what programs assert of themselves. */
+/** Shell commands as faults and checkers, and assertions inside the program under test. */
 
 import assert from 'node:assert/strict';
 import {
@@ -29,7 +29,7 @@ import { loadFaultFiles } from '#src/run/spec/fault-files';
 const folder = mkdtempSync(join(tmpdir(), 'dissent-commands-'));
 after(() => rmSync(folder, { recursive: true }));
 
-describe('a fault that is a command', () => {
+describe('a command fault', () => {
   const log = join(folder, 'log');
   after(() => removeFault('wall'));
   const firing = {
@@ -40,7 +40,7 @@ describe('a fault that is a command', () => {
     others: [],
   };
 
-  it('is run with start and stop, and the nodes', async () => {
+  it('is called with start or stop and the target nodes', async () => {
     assert.deepEqual(await loadFaultFiles([`wall=echo "$@" $DISSENT_NODES >> ${log}`]), ['wall']);
     const wall = faults.get('wall');
     assert.ok(wall);
@@ -51,7 +51,7 @@ describe('a fault that is a command', () => {
     assert.equal(readFileSync(log, 'utf8'), 'start n1 n3 n1 n3\nstop n1 n3 n1 n3\n');
   });
 
-  it('is given them as arguments where it is a plain program', async () => {
+  it('appends these arguments to a plain command', async () => {
     const program = join(folder, 'wall.sh');
     writeFileSync(program, `echo "$@" > ${log}\n`);
     await loadFaultFiles([`wall=sh ${program} --hard`]);
@@ -59,7 +59,7 @@ describe('a fault that is a command', () => {
     assert.equal(readFileSync(log, 'utf8'), '--hard start n1 n3\n');
   });
 
-  it('that fails took no effect, and says why', async () => {
+  it("fails with the command's output on a non-zero exit", async () => {
     await loadFaultFiles(['wall=echo no rights; exit 3']);
     await assert.rejects(
       async () => faults.get('wall')?.inject({ kind: 'wall' }, firing),
@@ -68,7 +68,7 @@ describe('a fault that is a command', () => {
   });
 });
 
-describe('a check that is a command', () => {
+describe('a command checker', () => {
   it('reads the history, and its exit code is a verdict', async () => {
     const cases: readonly (readonly [command: string, valid: unknown, reason: RegExp])[] = [
       ['grep -q final', true, /^$/],
@@ -107,7 +107,7 @@ describe('assertions of the program under test', () => {
   const check = (run: string) =>
     assertions().check({ history: [], folder: run, timeLimitMs: 1000 });
 
-  it('hold when none is broken; what was not reached is listed', async () => {
+  it('pass if none fails, and unreached ones are listed', async () => {
     const text = [
       '{"antithesis_sdk":{}}\n',
       line('always', true, true, true, 'one leader'),
@@ -124,10 +124,10 @@ describe('assertions of the program under test', () => {
     assert.deepEqual((await check(run))['notReached'], []);
   });
 
-  it('are dated by when their files had grown, also what each node came to first', async () => {
+  it("are timestamped from file growth, including each node's first hit", async () => {
     const holds = line('always', true, true, true, 'one leader');
     const fails = line('always', true, true, false, 'one leader');
-    const hoped = line('sometimes', true, true, true, 'log truncated');
+    const sometimes = line('sometimes', true, true, true, 'log truncated');
     const never = line('reachability', true, false, false, 'snapshot sent');
     const run = write('dated', 'n1', 'assertions-1.jsonl', holds);
     let ms = 0;
@@ -137,8 +137,8 @@ describe('assertions of the program under test', () => {
       (lines) => appendFileSync(join(run, 'assertions.jsonl'), lines),
     );
     ms = 2500;
-    write('dated', 'n2', 'assertions-1.jsonl', hoped);
-    write('dated', 'n1', 'assertions-1.jsonl', `${holds}${never}${fails}${hoped}`);
+    write('dated', 'n2', 'assertions-1.jsonl', sometimes);
+    write('dated', 'n1', 'assertions-1.jsonl', `${holds}${never}${fails}${sometimes}`);
     end();
     write('dated', 'n3', 'assertions-1.jsonl', fails);
     const result = await check(run);
@@ -158,7 +158,7 @@ describe('assertions of the program under test', () => {
     });
   });
 
-  it('are violated by one line of one node', async () => {
+  it('fail on a single violation on any node', async () => {
     write('bad', 'n1', 'assertions-1.jsonl', line('always', true, true, true, 'one leader'));
     const run = write(
       'bad',

@@ -30,7 +30,7 @@ describe('execute', () => {
     }
   });
 
-  it('waits for a real cluster that does not recover only once', async () => {
+  it('spends only one recovery timeout on a real cluster that does not recover', async () => {
     const request = {
       system: 'raft',
       nodes: 1,

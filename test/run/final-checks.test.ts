@@ -60,7 +60,7 @@ const tampering = (tamper) => ({
 });
 
 describe('measuring state', () => {
-  it('sees private fields, captured variables and nested collections, but nothing outside', () => {
+  it('includes private fields, closures and nested collections, except excluded objects', () => {
     class Cache {
       #seen = new Set([1, 2, 3]);
       has = (key) => this.#seen.has(key);
@@ -183,7 +183,7 @@ describe('the final checks of a simulated test', () => {
     );
   });
 
-  it('count only as reached if they could have failed', async () => {
+  it('count as covered only if they could have failed', async () => {
     const small = specOf('raft', allChecks, wholeSeed);
     const counters = async (spec) => {
       const { coverage } = await runSimulated(spec);
@@ -213,7 +213,7 @@ describe('the final checks of a simulated test', () => {
     assert.match(verdict.explanation, /^first\.command\.value of n1 still holds an overwritten/);
   });
 
-  it('report a leadership transfer that waits for a moment without writes', async () => {
+  it('report a leadership transfer that starves under continuous writes', async () => {
     const onCluster = (cluster) => {
       let writtenNs = 0;
       tampering((_, { kind }) => {

@@ -41,7 +41,7 @@ const recorded = (lines: readonly Line[]): Recorded => ({
   warnings: [],
 });
 
-const whole = [
+const complete = [
   phase(0, 'main'),
   phase(10, 'heal'),
   phase(20, 'final'),
@@ -65,26 +65,26 @@ const kinds = (lines: readonly Line[], ...faults: FaultFigures[]) =>
   findings(recorded(lines), measured(...faults)).map(({ kind, valid }) => [kind, valid]);
 
 describe('findings', () => {
-  it('has nothing to say of a run that went as planned', () => {
-    assert.deepEqual(kinds(whole, fault({ kind: 'installed' })), []);
+  it('are empty for a run that went as planned', () => {
+    assert.deepEqual(kinds(complete, fault({ kind: 'installed' })), []);
   });
 
-  it('refuses a pass when a planned fault never took effect', () => {
-    assert.deepEqual(kinds(whole), [['fault-missing', 'unknown']]);
+  it('are inconclusive if a planned fault never took effect', () => {
+    assert.deepEqual(kinds(complete), [['fault-missing', 'unknown']]);
     const skipped = fault({ kind: 'skipped', reason: 'nobody leads' });
-    assert.deepEqual(kinds(whole, skipped), [['fault-missing', 'unknown']]);
-    assert.deepEqual(kinds(whole, fault({ kind: 'failed', error: 'EPERM' })), [
+    assert.deepEqual(kinds(complete, skipped), [['fault-missing', 'unknown']]);
+    assert.deepEqual(kinds(complete, fault({ kind: 'failed', error: 'EPERM' })), [
       ['fault-missing', 'unknown'],
     ]);
   });
 
-  it('forgives a skipped firing when another of its kind took effect', () => {
+  it('tolerate a skipped fault if another of its kind took effect', () => {
     const skipped = fault({ kind: 'skipped', reason: 'nobody leads' });
-    assert.deepEqual(kinds(whole, skipped, fault({ kind: 'installed' })), []);
+    assert.deepEqual(kinds(complete, skipped, fault({ kind: 'installed' })), []);
   });
 
-  it('refuses a pass when what was required never happened, and nothing else', () => {
-    const about = recorded(whole);
+  it('list exactly the required faults that never took effect', () => {
+    const about = recorded(complete);
     const killed = { ...fault({ kind: 'installed' }), leader: 'n1' };
     const reasons = (...require: readonly string[]) =>
       findings({ ...about, spec: { ...about.spec, require: [...require] } }, measured(killed)).map(
@@ -97,12 +97,12 @@ describe('findings', () => {
     ]);
   });
 
-  it('does not pass a run that was cut short', () => {
-    assert.deepEqual(kinds(whole.slice(0, 2)), [['interrupted', 'unknown']]);
+  it('are inconclusive for an interrupted run', () => {
+    assert.deepEqual(kinds(complete.slice(0, 2)), [['interrupted', 'unknown']]);
   });
 
-  it('does not blame the system for a proxy between its nodes that did not undo a fault', () => {
-    const dark = whole.filter((line) => line.node !== 'n2');
+  it('do not blame the system if a proxy failed to heal a fault', () => {
+    const unserved = complete.filter((line) => line.node !== 'n2');
     const healing = (error: string): Line => ({
       ...phase(15, 'x'),
       f: 'heal-partition',
@@ -111,31 +111,31 @@ describe('findings', () => {
     });
     const about = (error: string) =>
       findings(
-        recorded([...dark.slice(0, 2), healing(error), ...dark.slice(2)]),
+        recorded([...unserved.slice(0, 2), healing(error), ...unserved.slice(2)]),
         measured(fault({ kind: 'installed' })),
       ).find(({ reason }) => reason.includes('did not serve'));
     const proxy = about('Toxiproxy did not answer DELETE http://127.0.0.1:1/proxies/a: no answer');
     assert.deepEqual([proxy?.kind, proxy?.valid], ['fault-not-healed', 'unknown']);
     assert.match(proxy?.reason ?? '', /n2 did not serve .* not all faults were healed: Toxiproxy/);
-    // A killed node that does not come back is what the system is asked for.
+    // A killed node that fails to restart is the system's fault.
     const node = about('n2 did not come up within 15 s');
     assert.deepEqual([node?.kind, node?.valid], ['not-recovered', false]);
   });
 
-  it('names the nodes that serve nobody after everything was healed', () => {
-    const dark = whole.filter((line) => line.node !== 'n2');
-    const [finding] = findings(recorded(dark), measured(fault({ kind: 'installed' })));
+  it('name the nodes that serve no client after healing', () => {
+    const unserved = complete.filter((line) => line.node !== 'n2');
+    const [finding] = findings(recorded(unserved), measured(fault({ kind: 'installed' })));
     assert.equal(finding?.kind, 'not-recovered');
     assert.match(finding.reason, /n2/);
     assert.doesNotMatch(finding.reason, /n1/);
   });
 
-  it('does not blame a system for a stall under a clock mechanism that may break timed waits', () => {
-    const dark = whole.filter((line) => line.node !== 'n2');
+  it('do not blame the system for a stall if the clock mechanism may break timed waits', () => {
+    const unserved = complete.filter((line) => line.node !== 'n2');
     const stallAfter = (reading: object) => {
       const value = { detail: { measured: { n2: { offsetMs: 500, rate: 1, ...reading } } } };
       const skew: Line = { time: 1, type: 'info', process: 'nemesis', f: 'clock', value };
-      return findings(recorded([skew, ...dark]), measured(fault({ kind: 'installed' })))[0];
+      return findings(recorded([skew, ...unserved]), measured(fault({ kind: 'installed' })))[0];
     };
     assert.equal(stallAfter({})?.valid, false);
     const excused = stallAfter({ caveat: 'waits may stall' });
@@ -143,7 +143,7 @@ describe('findings', () => {
     assert.match(excused.reason, /n2 did not serve .* may be the cause: waits may stall/);
   });
 
-  it('does not blame nodes that left or joined after everything was healed', () => {
+  it('do not blame nodes that left or joined after healing', () => {
     const marked = (members: readonly string[]) => {
       const mark: Line = {
         time: 35,
@@ -159,37 +159,39 @@ describe('findings', () => {
     assert.deepEqual(marked(['n1', 'n3']), []);
   });
 
-  it('blames the system for a node that ended by itself', () => {
+  it('blame the system for a node crash', () => {
     const exit: Line = { time: 5, type: 'info', process: 'nemesis', f: 'node-exit', node: 'n1' };
-    assert.deepEqual(kinds([...whole, exit], fault({ kind: 'installed' })), [['node-exit', false]]);
+    assert.deepEqual(kinds([...complete, exit], fault({ kind: 'installed' })), [
+      ['node-exit', false],
+    ]);
     const crash = { ...exit, error: 'it ended by SIGSEGV; last words' };
-    assert.deepEqual(kinds([...whole, crash], fault({ kind: 'installed' })), [
+    assert.deepEqual(kinds([...complete, crash], fault({ kind: 'installed' })), [
       ['node-exit', false],
     ]);
   });
 
-  it('does not blame the system for what somebody else did to a node, but does not pass either', () => {
+  it('are inconclusive if a node was killed externally or ran out of disk', () => {
     const exit: Line = { time: 5, type: 'info', process: 'nemesis', f: 'node-exit', node: 'n1' };
     for (const error of [
       'it ended by SIGKILL; ready',
       'it ended with exit code 70; FATAL cannot write: ENOSPC: no space left on device',
     ]) {
-      assert.deepEqual(kinds([...whole, { ...exit, error }], fault({ kind: 'installed' })), [
+      assert.deepEqual(kinds([...complete, { ...exit, error }], fault({ kind: 'installed' })), [
         ['node-exit', 'unknown'],
       ]);
     }
   });
 
-  it('does not ask a cluster for progress that lost a node from outside meanwhile', () => {
+  it('excuse a stall during which a node was lost to an external cause', () => {
     const stall: Line = {
       ...phase(90, 'x'),
       f: 'stall',
       value: { rule: 'healed-cluster-serves', fromNs: 40 },
       error: 'there was no response to write at n2',
     };
-    const judged = (f: string, time: number, error: string) => {
+    const findingsWith = (f: string, time: number, error: string) => {
       const exit: Line = { time, type: 'info', process: 'nemesis', f, node: 'n2', error };
-      const lines = [...whole, stall, exit].toSorted((a, b) => a.time - b.time);
+      const lines = [...complete, stall, exit].toSorted((a, b) => a.time - b.time);
       return kinds(lines, fault({ kind: 'installed' }));
     };
     const killed = 'it ended by SIGKILL; ready';
@@ -197,15 +199,15 @@ describe('findings', () => {
       ['not-recovered', false],
       ['not-recovered', 'unknown'],
     ];
-    assert.deepEqual(judged('node-exit', 50, killed), [['node-exit', 'unknown'], excused]);
-    assert.deepEqual(judged('node-lost', 50, 'its log is damaged'), [excused]);
-    // Before the nodes were chosen, after they had stalled, and by itself.
-    assert.deepEqual(judged('node-exit', 15, killed), [['node-exit', 'unknown'], stalled]);
-    assert.deepEqual(judged('node-exit', 95, killed), [['node-exit', 'unknown'], stalled]);
-    assert.deepEqual(judged('node-exit', 50, 'panic'), [['node-exit', false], stalled]);
+    assert.deepEqual(findingsWith('node-exit', 50, killed), [['node-exit', 'unknown'], excused]);
+    assert.deepEqual(findingsWith('node-lost', 50, 'its log is damaged'), [excused]);
+    // Not excused: an exit before the liveness check, an exit after the stall, and a crash.
+    assert.deepEqual(findingsWith('node-exit', 15, killed), [['node-exit', 'unknown'], stalled]);
+    assert.deepEqual(findingsWith('node-exit', 95, killed), [['node-exit', 'unknown'], stalled]);
+    assert.deepEqual(findingsWith('node-exit', 50, 'panic'), [['node-exit', false], stalled]);
   });
 
-  it('does not expect service of what was ended from outside', () => {
+  it('do not require service after an external kill', () => {
     const exit: Line = {
       time: 5,
       type: 'info',
@@ -214,20 +216,20 @@ describe('findings', () => {
       node: 'n2',
       error: 'it ended by SIGKILL; ready',
     };
-    const dark = whole.filter((line) => line.type !== 'ok');
-    assert.deepEqual(kinds([...dark, exit], fault({ kind: 'installed' })), [
+    const unserved = complete.filter((line) => line.type !== 'ok');
+    assert.deepEqual(kinds([...unserved, exit], fault({ kind: 'installed' })), [
       ['node-exit', 'unknown'],
     ]);
   });
 
-  it('does not pass on reads that say nothing', () => {
+  it('are inconclusive if reads return no value', () => {
     const { value: _, ...silent } = ok(32, 'n1');
-    assert.deepEqual(kinds([...whole, silent], fault({ kind: 'installed' })), [
+    assert.deepEqual(kinds([...complete, silent], fault({ kind: 'installed' })), [
       ['no-value', 'unknown'],
     ]);
   });
 
-  it('does not pass when a fault could not be undone, even where no client would notice', () => {
+  it('are inconclusive if healing failed, even without visible effect', () => {
     const healing: Line = {
       time: 9,
       type: 'info',
@@ -235,23 +237,23 @@ describe('findings', () => {
       f: 'heal-kill',
       value: { index: 0, target: 'one', resolved: ['n2'] },
     };
-    assert.deepEqual(kinds([...whole, healing], fault({ kind: 'installed' })), []);
+    assert.deepEqual(kinds([...complete, healing], fault({ kind: 'installed' })), []);
     const failed = { ...healing, error: 'node n2 did not answer within 15000 ms' };
-    assert.deepEqual(kinds([...whole, failed], fault({ kind: 'installed' })), [
+    assert.deepEqual(kinds([...complete, failed], fault({ kind: 'installed' })), [
       ['fault-not-healed', 'unknown'],
     ]);
   });
 
-  describe('a majority that is whole', () => {
+  describe('a healthy majority', () => {
     const second = 1e9;
-    /** Every 100 ms a client of each node asks, and is served unless `dark`. */
-    const asking = (dark: (node: string, s: number) => boolean): Line[] =>
+    /** One request per node every 100 ms, which succeeds unless `isDown`. */
+    const requests = (isDown: (node: string, s: number) => boolean): Line[] =>
       Array.from({ length: 200 }, (_, i) => i / 10).flatMap((s) =>
         ['n1', 'n2', 'n3'].flatMap((node, process): Line[] => [
           { time: s * second, type: 'invoke', process, f: 'read', node },
           {
             time: (s + 0.05) * second,
-            type: dark(node, s) ? 'fail' : 'ok',
+            type: isDown(node, s) ? 'fail' : 'ok',
             process,
             f: 'read',
             node,
@@ -279,16 +281,16 @@ describe('findings', () => {
         line(untilS + 0.01, `heal-${kind}`, 'info'),
       ];
     };
-    const stood = (faults: readonly Line[], dark: (node: string, s: number) => boolean) => {
-      const lines = [phase(0, 'main'), ...faults, ...asking(dark), phase(20 * second, 'heal')];
+    const stallsIn = (faults: readonly Line[], isDown: (node: string, s: number) => boolean) => {
+      const lines = [phase(0, 'main'), ...faults, ...requests(isDown), phase(20 * second, 'heal')];
       const about = recorded(lines.toSorted((a, b) => a.time - b.time));
       const spec = { ...about.spec, nodes: 3, clients: 3, schedule: [] };
       const found = findings({ ...about, spec }, measured());
       return found.filter(({ kind }) => kind === 'standstill');
     };
 
-    it('has to serve within nine seconds of calm, which is 30 election timeouts', () => {
-      const found = stood(cut(2, 4, ['n1']), (_, s) => s >= 2 && s < 14);
+    it('must serve within 30 election timeouts (9 s) of healing', () => {
+      const found = stallsIn(cut(2, 4, ['n1']), (_, s) => s >= 2 && s < 14);
       assert.equal(found.length, 1);
       assert.equal(found[0]?.valid, false);
       assert.match(
@@ -296,34 +298,34 @@ describe('findings', () => {
         /^n1, n2, n3 were healthy and connected from 4\.0 to 13\.0 s/,
       );
       assert.deepEqual(
-        stood(cut(2, 4, ['n1']), (_, s) => s >= 2 && s < 12.5),
+        stallsIn(cut(2, 4, ['n1']), (_, s) => s >= 2 && s < 12.5),
         [],
       );
     });
 
-    it('has to serve while any fault keeps the others stopped that says so', () => {
+    it('must serve during a custom fault only if that declares stopsNodes', () => {
       const schema = z.strictObject({ kind: z.literal('freeze') });
       const plans = () => [{ parameters: { kind: 'freeze' }, target: 'one', weight: 1 }];
-      const judged = (about: object): number => {
+      const findingsWith = (about: object): number => {
         const heal = async () => undefined;
         addFault({ kind: 'freeze', summary: 'x', schema, plans, inject: heal, heal, ...about });
         try {
-          return stood(cut(2, 19, ['n1'], 'freeze'), (_, s) => s >= 2 && s < 19).length;
+          return stallsIn(cut(2, 19, ['n1'], 'freeze'), (_, s) => s >= 2 && s < 19).length;
         } finally {
           removeFault('freeze');
         }
       };
-      assert.equal(judged({ stopsNodes: true }), 1);
-      assert.equal(judged({}), 0);
+      assert.equal(findingsWith({ stopsNodes: true }), 1);
+      assert.equal(findingsWith({}), 0);
     });
 
-    it('is not there while a fault has the majority, and of a minority nothing is asked', () => {
+    it('is the only group of nodes that must make progress', () => {
       assert.deepEqual(
-        stood(cut(2, 19, ['n1', 'n2']), (_, s) => s >= 2 && s < 19),
+        stallsIn(cut(2, 19, ['n1', 'n2']), (_, s) => s >= 2 && s < 19),
         [],
       );
       assert.deepEqual(
-        stood(cut(2, 19, ['n1']), (node, s) => node === 'n1' && s >= 2 && s < 19),
+        stallsIn(cut(2, 19, ['n1']), (node, s) => node === 'n1' && s >= 2 && s < 19),
         [],
       );
     });

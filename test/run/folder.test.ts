@@ -17,14 +17,14 @@ describe('run folder', () => {
     rmSync(store, { recursive: true });
   });
 
-  it('stays inside the store: names that lead out of it, or into the newest run, are refused', () => {
+  it('rejects names that would escape the store or collide with "latest"', () => {
     for (const name of ['..', '.', '.hidden', 'latest', '-x', 'a/b', '']) {
       assert.throws(() => buildSpec({ system: 'raft', name }, 1), BadInput, name);
     }
     assert.equal(buildSpec({ system: 'raft', name: 'latest-1.5_b' }, 1).name, 'latest-1.5_b');
   });
 
-  it('says so when it cannot be made', () => {
+  it('reports a failure to create it', () => {
     const file = join(store, 'file');
     writeFileSync(file, '');
     assert.throws(() => createRunFolder(file, 'raft', new Date()), {
@@ -33,7 +33,7 @@ describe('run folder', () => {
     });
   });
 
-  it('leaves nothing half-written when it cannot be written into', () => {
+  it('leaves no partial file after a failed write', () => {
     mkdirSync(join(store, runFiles.results));
     assert.throws(() => writeWhole(store, runFiles.results, '{}'), {
       name: HarnessFailure.name,
@@ -42,7 +42,7 @@ describe('run folder', () => {
     assert.deepEqual(readdirSync(store), [runFiles.results]);
   });
 
-  it('takes nothing else for results', () => {
+  it('rejects a malformed results file', () => {
     writeFileSync(join(store, runFiles.results), '{"valid":true}');
     assert.throws(() => readResults(store), { name: BadInput.name, message: /faults.*analyze/s });
     assert.equal(readResults(join(store, 'nothing')), undefined);
@@ -71,12 +71,12 @@ describe('run folder', () => {
     return measureRun(await readRecorded(store));
   };
 
-  it('is measured without the sample that a kill of the harness tore', async () => {
+  it('ignores a last sample truncated by a harness kill', async () => {
     const { cost } = await samplesOf(`${JSON.stringify(sample)}\n{"timeNs":2,"sta`);
     assert.equal(cost.messagesPerOp, 6);
   });
 
-  it('names the line of a sample that was damaged', async () => {
+  it('reports the line number of a corrupt sample', async () => {
     const whole = JSON.stringify(sample);
     await assert.rejects(samplesOf(`${whole}\n\0\0garbage\n`), {
       name: BadInput.name,
@@ -92,7 +92,7 @@ describe('run folder', () => {
 describe('a schedule of a test', () => {
   const at = (ms: number) => [{ at: ms, for: 10, fault: { kind: 'kill' }, target: 'one' }];
 
-  it('is refused when it goes on after the workload', () => {
+  it('is rejected if a fault starts after the workload ends', () => {
     assert.throws(() => buildSpec({ system: 'raft', time: 2, schedule: at(2000) }, 1), {
       name: BadInput.name,
       message: /\[0\]\.at 2000.*below 2000.*--time/s,

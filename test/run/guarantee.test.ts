@@ -24,7 +24,7 @@ describe('--consistency-model', () => {
     assert.equal('consistencyModels' in specOf('register', undefined), false);
   });
 
-  it('gives each workload the models of its scope, or what the others imply', () => {
+  it('gives each workload the models of its scope, or those implied by the other scope', () => {
     const both = ['linearizable', 'PL-2'];
     assert.deepEqual(modelsIn('objects', both), ['linearizable']);
     assert.deepEqual(modelsIn('transactions', both), ['read-committed']);
@@ -46,7 +46,7 @@ describe('--consistency-model', () => {
     );
   });
 
-  it('makes a hunt draw only workloads that can check it', () => {
+  it('restricts a hunt to workloads that can check it', () => {
     const subject = { system: 'raft', consistencyModels: ['read-committed'] };
     const drawn = Array.from({ length: 20 }, (_, seed) => drawTest(subject, seed));
     const names = new Set(drawn.map(({ workload }) => workload));
@@ -66,7 +66,7 @@ describe('the guarantee that an adapter declares', () => {
   const checked = (system, chosen, asked) =>
     modelsToCheck(asked, system, chosen, workloads.get('register'));
 
-  it('is a function of the options in TypeScript, and yields to the flag', () => {
+  it('is a function of the options in TypeScript, and the flag overrides it', () => {
     const consistencyModel = ({ reads }) => (reads === 'local' ? 'sequential' : 'linearizable');
     const system = adapterKind({
       name: 'kv',

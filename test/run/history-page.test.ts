@@ -33,7 +33,7 @@ const stale: readonly Operation[] = [
   nemesis(7, 'info', 'heal-kill', { index: 0, target: 'leader', resolved: ['n1'] }),
 ];
 
-describe('page of a history', () => {
+describe('the HTML view of a history', () => {
   let folder = '';
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-page-'));
@@ -47,14 +47,14 @@ describe('page of a history', () => {
     return checkFile({ file, model: 'register', timeLimitMs: 10_000, visualize });
   };
 
-  it('faults are stretches from injection to healing, other lines of the nemesis are moments', () => {
+  it('shows faults as intervals, and other nemesis events as instants', () => {
     assert.deepEqual(annotationsOf(stale), [
       { row: 'nemesis', text: 'phase "main"', start: 0 },
       { row: 'faults', text: 'kill leader (n1)', start: 4, end: 7 },
     ]);
   });
 
-  it('a fault that was never healed goes on, and one that was skipped is a moment', () => {
+  it('shows an unhealed fault as open-ended, and a skipped one as an instant', () => {
     const skipped = { index: 1, target: 'n2', outcome: { kind: 'skipped', reason: 'down' } };
     const history = [nemesis(0, 'info', 'pause', { index: 0, target: 'n3' })];
     assert.deepEqual(annotationsOf([...history, nemesis(1, 'info', 'kill', skipped)]), [
@@ -63,7 +63,7 @@ describe('page of a history', () => {
     ]);
   });
 
-  it('check writes it beside the verdict', async () => {
+  it('is written by check', async () => {
     const out = join(folder, 'out.html');
     const { valid } = await check(out);
     assert.equal(valid, false);
@@ -75,7 +75,7 @@ describe('page of a history', () => {
     assert.ok(!page.includes('no key'));
   });
 
-  it('check writes one for models that are not of linearizability as well', async () => {
+  it('is also written for models other than linearizability', async () => {
     const out = join(folder, 'set.html');
     const file = join(folder, 'set.jsonl');
     const lines = [
@@ -93,7 +93,7 @@ describe('page of a history', () => {
     assert.match(readFileSync(out, 'utf8'), /<title>Violation: set\.jsonl<\/title>/);
   });
 
-  it('a page that cannot be written is bad input that names the file', async () => {
+  it('reports an unwritable path as bad input', async () => {
     const out = join(folder, 'missing', 'out.html');
     await assert.rejects(check(out), (error: unknown) => {
       assert.ok(error instanceof BadInput);
@@ -101,12 +101,12 @@ describe('page of a history', () => {
     });
   });
 
-  it('a folder is refused before the history is read', async () => {
+  it('rejects a directory as its path before reading the history', async () => {
     const asked = { file: join(folder, 'none.jsonl'), model: 'register', timeLimitMs: 1000 };
     await assert.rejects(checkFile({ ...asked, visualize: folder }), /it is a folder/);
   });
 
-  it('a violation is told even if the disk is full', async function () {
+  it('does not lose the verdict if the disk is full', async function () {
     if (!existsSync('/dev/full')) skip(this, 'needs /dev/full');
     const { valid, page, warnings } = await check('/dev/full');
     assert.deepEqual([valid, page], [false, undefined]);

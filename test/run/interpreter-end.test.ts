@@ -26,7 +26,7 @@ const forever = (f: string) => () => ({ f });
 const never = Number.POSITIVE_INFINITY;
 
 describe('the end of a run', () => {
-  it('waits for what is at work', async () => {
+  it('waits for in-flight operations', async () => {
     const { history, outcome } = await run(limit(3, forever('w')), okAfter(4000));
     assert.equal(outcome.ended, 'exhausted');
     assert.deepEqual(outcome.progress, {
@@ -41,7 +41,7 @@ describe('the end of a run', () => {
     assertSound(history, 3);
   });
 
-  it('gives up after the grace period, records info, closes clients and ignores late answers', async () => {
+  it('records info after the grace period, closes clients and ignores late responses', async () => {
     const { history, system, outcome } = await run(
       limit(3, forever('w')),
       (_op, process) => ({ afterMs: process === 1 ? 10 : 1500, completion: { type: 'ok' } }),
@@ -58,14 +58,14 @@ describe('the end of a run', () => {
     );
     assert.deepEqual(system.closed.toSorted(), [0, 1, 2]);
     assert.equal(outcome.progress.info, 2);
-    // Half a second later the answers arrive.
+    // The responses arrive half a second later.
     await system.timeline.runUntil(
       new Promise<void>((resolve) => void system.timeline.at(3e9, resolve)),
     );
     assert.equal(history.length, 6);
   });
 
-  it('comes although every client is stuck for ever', async () => {
+  it('is reached even if every client hangs', async () => {
     const { history, outcome } = await run(timeLimit(100, forever('w')), okAfter(never), {
       graceMs: 50,
     });
@@ -81,7 +81,7 @@ describe('the end of a run', () => {
     );
   });
 
-  it('aborting ends a run at once, with the answers that come within the grace period', async () => {
+  it('aborting stops new operations, and records responses within the grace period', async () => {
     const aborting = new AbortController();
     const { history, outcome } = await run(
       stagger(1, forever('w')),
@@ -101,7 +101,7 @@ describe('the end of a run', () => {
     assert.ok(!history.some((op) => Number(op.process) > 12));
   });
 
-  it('aborting ends sleeps, and before the start nothing begins', async () => {
+  it('aborting interrupts sleeps, and an already aborted run invokes nothing', async () => {
     const aborting = new AbortController();
     const system = imagine(okAfter(1));
     system.timeline.at(5e6, () => aborting.abort());
@@ -138,7 +138,7 @@ describe('the end of a run', () => {
       ['invoke', 'fail'],
     );
     assert.match(history[1]?.error ?? '', /^no client: still opening/);
-    // Opened after all, it is closed and never used.
+    // A client that opens late is closed without being used.
     late.resolve({
       invoke: () => assert.fail('used after it was given up'),
       close: () => {
@@ -150,12 +150,12 @@ describe('the end of a run', () => {
     assert.equal(closed, 1);
   });
 
-  it('a client that does not close, or cannot, holds up nobody', async () => {
-    const said: string[] = [];
+  it('a client that hangs or fails on close does not block the run', async () => {
+    const logged: string[] = [];
     const { outcome } = await run(limit(2, forever('w')), okAfter(1), {
       concurrency: 2,
       graceMs: 100,
-      onLog: (message) => said.push(message),
+      onLog: (message) => logged.push(message),
       open: (process) => ({
         invoke: async (): Promise<Completion> => ({ type: 'ok' }),
         close: () =>
@@ -163,15 +163,15 @@ describe('the end of a run', () => {
       }),
     });
     assert.equal(outcome.progress.ok, 2);
-    assert.deepEqual(said, [
+    assert.deepEqual(logged, [
       'closing the client of process 1: gone',
       '1 clients did not close within 100 ms',
     ]);
   });
 });
 
-describe('what goes wrong', () => {
-  const answering = (next: (context: Context) => unknown): Generator => {
+describe('interpreter errors', () => {
+  const generatorOf = (next: (context: Context) => unknown): Generator => {
     const self: Generator = {
       next: (context) => next(context) as Next,
       update: () => self,
@@ -179,14 +179,14 @@ describe('what goes wrong', () => {
     return self;
   };
 
-  it('a generator that breaks its contract is told every break at once', async () => {
+  it('all contract violations of a generator are reported at once', async () => {
     const planned = {
       kind: 'invoke',
       timeNs: Number.NaN,
       thread: 9,
       op: { f: '', key: {}, value: 1n },
     };
-    const broken = answering(() => ({ kind: 'op', planned, ['th' + 'en']: undefined }));
+    const broken = generatorOf(() => ({ kind: 'op', planned, ['th' + 'en']: undefined }));
     await assert.rejects(run(broken, okAfter(1)), (error: unknown) => {
       assert.ok(error instanceof BadInput);
       for (const part of [
@@ -204,7 +204,7 @@ describe('what goes wrong', () => {
     });
   });
 
-  it('nonsense answers are named', async () => {
+  it('an invalid result of next() is quoted', async () => {
     for (const [answer, message] of [
       [undefined, /next\(\) returned undefined/],
       [{ kind: 'wait' }, /next\(\) returned kind "wait"; allowed: op, pending, done/],
@@ -212,7 +212,7 @@ describe('what goes wrong', () => {
     ] as const) {
       await assert.rejects(
         run(
-          answering(() => answer),
+          generatorOf(() => answer),
           okAfter(1),
         ),
         message,
@@ -220,10 +220,10 @@ describe('what goes wrong', () => {
     }
   });
 
-  it('a busy thread cannot be used; what was at work is recorded and the clients are closed', async () => {
+  it('using a busy thread throws, completes in-flight operations and closes the clients', async () => {
     const recorder = memoryRecorder();
     const closed: number[] = [];
-    const self: Generator = answering((context) => {
+    const self: Generator = generatorOf((context) => {
       const planned = {
         kind: 'invoke' as const,
         timeNs: context.timeNs,
@@ -246,7 +246,7 @@ describe('what goes wrong', () => {
     assert.deepEqual(closed, [0]);
   });
 
-  it('a generator that throws is bad input with its cause, and what was at work is recorded', async () => {
+  it('a generator exception becomes bad input, and in-flight operations are recorded', async () => {
     const recorder = memoryRecorder();
     let n = 0;
     const generator = () => {
@@ -273,7 +273,7 @@ describe('what goes wrong', () => {
     );
   });
 
-  it('a generator that waits for nothing is found out', async () => {
+  it('a generator that stays pending with nothing in flight is reported', async () => {
     const stuck: Generator = { next: () => pending(stuck), update: () => stuck };
     await assert.rejects(
       run(stuck, okAfter(1)),
@@ -281,12 +281,12 @@ describe('what goes wrong', () => {
     );
   });
 
-  it('one that waits for something outside is asked again', async () => {
-    let asked = 0;
+  it('a generator that waits for an external event is polled again', async () => {
+    let polls = 0;
     const gate: Generator = {
       next: () => {
-        asked += 1;
-        return asked > 20 ? { kind: 'done' } : pending(gate);
+        polls += 1;
+        return polls > 20 ? { kind: 'done' } : pending(gate);
       },
       update: () => gate,
     };
@@ -323,7 +323,7 @@ describe('what goes wrong', () => {
 });
 
 describe('the interpreter in real time', () => {
-  it('lets the event loop run, whatever the generator does', async () => {
+  it('never starves the event loop', async () => {
     using timeline = new RealTimeline();
     const aborting = new AbortController();
     setTimeout(() => aborting.abort(), 5);
@@ -341,7 +341,7 @@ describe('the interpreter in real time', () => {
     }
   });
 
-  it('begins nothing before its time', async () => {
+  it('invokes no operation early', async () => {
     using timeline = new RealTimeline();
     const recorder = memoryRecorder();
     const client: Client = { invoke: async () => ({ type: 'ok' }), close: () => undefined };

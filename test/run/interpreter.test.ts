@@ -33,7 +33,7 @@ const forever = (f: string) => () => ({ f });
 const writes = numbered((n) => ({ f: 'write', value: n }));
 
 describe('interpreter', () => {
-  it('records an operation before its client gets it, and the end after the client has answered', async () => {
+  it('records the invocation before calling the client, and the completion afterwards', async () => {
     const recorder = memoryRecorder();
     const last = (): Operation | undefined => recorder.operations.at(-1);
     let before: Operation | undefined;
@@ -52,7 +52,7 @@ describe('interpreter', () => {
     assert.equal(last()?.type, 'ok');
   });
 
-  it('leaves a sound history, whatever clients answer and whenever', async () => {
+  it('records a well-formed history for any outcomes and latencies', async () => {
     const outcome = fc.constantFrom<Completion | Error>(
       { type: 'ok' },
       { type: 'ok', value: 7 },
@@ -92,7 +92,7 @@ describe('interpreter', () => {
     );
   });
 
-  it('does in virtual time what the simulation says', async () => {
+  it('matches the generator simulator in virtual time', async () => {
     const sources: Record<string, Source> = {
       staggered: limit(200, stagger(3, mix(writes, forever('read')))),
       reserved: limit(100, reserve([[2, delay(5, forever('a'))]], forever('b'))),
@@ -103,7 +103,7 @@ describe('interpreter', () => {
       }),
       phased: phases(limit(10, forever('a')), sleep(7), timeLimit(50, delay(4, forever('b')))),
     };
-    // The interpreter may ask more often, so the draws must not depend on how many there were before.
+    // The interpreter may poll more often, so the random source must be stateless.
     const random = { below: (bound: number) => bound >> 1 };
     for (const [name, source] of Object.entries(sources)) {
       const simulated = simulate(source, { concurrency: 6, random });
@@ -116,8 +116,8 @@ describe('interpreter', () => {
     }
   });
 
-  it('an operation that has ended is never concurrent with one that begins (no false concurrency)', async () => {
-    // Both answers arrive at the same moment: both ends come before the next beginnings.
+  it('records simultaneous completions before new invocations (no false concurrency)', async () => {
+    // Both responses arrive at the same instant.
     const waiting: ((completion: Completion) => void)[] = [];
     const timeline = new VirtualTimeline();
     const recorder = memoryRecorder();
@@ -149,7 +149,7 @@ describe('interpreter', () => {
     );
   });
 
-  it('the argument stays when a client answers without a value', async () => {
+  it("keeps the invocation's value if the completion has none", async () => {
     const { history } = await run([{ f: 'write', key: 'k', value: [1, 2] }], () => ({
       afterMs: 1,
       completion: { type: 'ok' },
@@ -165,7 +165,7 @@ describe('interpreter', () => {
     });
   });
 
-  it('keeps times and sleeps, passes log lines on', async () => {
+  it('honours sleeps and forwards log lines', async () => {
     const logged: string[] = [];
     const { history } = await run(
       phases({ f: 'a' }, log('now b'), sleep(25), { f: 'b' }),
@@ -216,7 +216,7 @@ describe('interpreter', () => {
     assert.deepEqual(calls, ['kill', 'broken', 'start', 'closed']);
   });
 
-  it('shows how far it has got', async () => {
+  it('reports progress', async () => {
     const seen: Progress[] = [];
     const { outcome } = await run(timeLimit(1000, stagger(10, forever('read'))), okAfter(1), {
       onProgress: (progress) => seen.push(progress),
@@ -229,7 +229,7 @@ describe('interpreter', () => {
     assert.ok(seen.every((progress, i) => progress.invoked >= (seen[i - 1]?.invoked ?? 0)));
   });
 
-  it('lets others record at their time, and keeps the order', async () => {
+  it('interleaves externally recorded events in time order', async () => {
     const recorder = memoryRecorder();
     const system = imagine(okAfter(10));
     system.timeline.at(35e6, () => {
@@ -255,7 +255,7 @@ describe('interpreter', () => {
 });
 
 describe('processes', () => {
-  it('an info retires the process: the next number, a new client, the old one closed', async () => {
+  it('info retires the process and replaces its client', async () => {
     let n = 0;
     const { history, system } = await run(
       limit(4, forever('w')),
@@ -289,7 +289,7 @@ describe('processes', () => {
     assert.deepEqual(system.closed, [0, 1]);
   });
 
-  it('numbers go up by the concurrency', async () => {
+  it('IDs increase by the concurrency', async () => {
     const { history } = await run(
       limit(12, forever('w')),
       () => ({ afterMs: 1, completion: { type: 'info' } }),
@@ -302,7 +302,7 @@ describe('processes', () => {
     );
   });
 
-  it('a client that throws is indeterminate, sooner or later', async () => {
+  it('a client that throws or rejects is indeterminate', async () => {
     for (const invoke of [
       () => Promise.reject(new Error('socket hang up')),
       () => {
@@ -318,7 +318,7 @@ describe('processes', () => {
     }
   });
 
-  it('a client that answers nonsense is indeterminate', async () => {
+  it('an invalid completion type is indeterminate', async () => {
     const { history } = await run([{ f: 'a' }], () => ({
       afterMs: 1,
       completion: { type: 'okay' } as never,
@@ -347,7 +347,7 @@ describe('processes', () => {
     await recorder.close().catch(() => undefined);
   });
 
-  it('a client that cannot be opened: the operation fails, the process goes on, the next tries again', async () => {
+  it('a failure to open a client fails the operation, and the next operation retries', async () => {
     let tries = 0;
     const { history } = await run(limit(4, delay(1, forever('w'))), okAfter(1), {
       concurrency: 1,
@@ -373,7 +373,7 @@ describe('processes', () => {
     assert.equal(tries, 3);
   });
 
-  it('generators hear of the process that comes after', async () => {
+  it('generators receive the events of the replacement process', async () => {
     let n = 0;
     const { history } = await run(
       untilOk(forever('probe')),

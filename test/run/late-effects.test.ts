@@ -1,4 +1,4 @@
-/** A valid verdict says which requests without a known outcome took effect. */
+/** A valid verdict lists the indeterminate operations that took effect. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { checkFile } from '#src/check/check-file';
 
 type Step = readonly [f: string, value: unknown, type: 'ok' | 'fail' | 'info', answer?: unknown];
 
-/** Of two requests that timed out, the second was seen. */
+/** In each history two requests time out, and the second is observed. */
 const rows: Readonly<Record<string, readonly Step[]>> = {
   register: [
     ['write', 1, 'info'],
@@ -38,11 +38,11 @@ const rows: Readonly<Record<string, readonly Step[]>> = {
   ],
 };
 
-describe('requests without a known outcome', () => {
+describe('indeterminate operations', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-late-'));
   after(() => rmSync(folder, { recursive: true }));
 
-  async function told(model: string, steps: readonly Step[]) {
+  async function lateEffectsOf(model: string, steps: readonly Step[]) {
     const file = join(folder, `${model}.jsonl`);
     const lines = steps.flatMap(([f, value, type, answer = value], process) => [
       { process, type: 'invoke', f, value },
@@ -55,19 +55,26 @@ describe('requests without a known outcome', () => {
   }
 
   for (const [model, steps] of Object.entries(rows)) {
-    it(`are told where they took effect, for ${model}`, async () => {
-      const late = await told(model, steps);
+    it(`are reported if they took effect, for ${model}`, async () => {
+      const late = await lateEffectsOf(model, steps);
       assert.deepEqual([late?.count, late?.unknown, late?.first], [1, 2, [2]]);
     });
   }
 
-  it('are not seen by a cas that failed or timed out, unless that was seen itself', async () => {
+  it('are not observed by a failed or timed-out cas, unless that cas was itself observed', async () => {
     const write: Step = ['write', 1, 'info'];
     const seesNothing: Step = ['read', null, 'ok', null];
     for (const type of ['fail', 'info'] as const) {
-      assert.equal(await told('causal', [write, ['cas', [1, 2], type], seesNothing]), undefined);
+      assert.equal(
+        await lateEffectsOf('causal', [write, ['cas', [1, 2], type], seesNothing]),
+        undefined,
+      );
     }
-    const late = await told('causal', [write, ['cas', [1, 2], 'info'], ['read', null, 'ok', 2]]);
+    const late = await lateEffectsOf('causal', [
+      write,
+      ['cas', [1, 2], 'info'],
+      ['read', null, 'ok', 2],
+    ]);
     assert.deepEqual([late?.count, late?.unknown, late?.first], [2, 2, [0, 2]]);
   });
 });

@@ -7,12 +7,12 @@ describe('a test of many hours', () => {
     return [spec.systemOptions['compactBytes'], spec.checkTimeoutMs];
   };
 
-  it('keeps the logs that restarts replay short, and gives the checkers more time', () => {
+  it('compacts logs earlier to keep restarts fast, and gives the checkers more time', () => {
     assert.deepEqual(limitsOf({ time: 1800 }), [4 * 1024 * 1024, 60_000]);
     assert.deepEqual(limitsOf({ time: 43_200 }), [16 * 1024, 24 * 60_000]);
   });
 
-  it('keeps what the user has set', () => {
+  it('respects explicit settings', () => {
     const set = { systemOptions: { compactBytes: 7 }, checkTimeoutMs: 9 };
     assert.deepEqual(limitsOf({ time: 43_200, ...set }), [7, 9]);
   });

@@ -1,4 +1,7 @@
-/** Whole runs against a model of a primary with asynchronous replicas, in virtual time: what is lost, and what is only stale. */
+/**
+ * Distinguishes lost writes from stale reads, in virtual-time runs against a model of a primary
+ * with asynchronous replicas.
+ */
 
 import assert from 'node:assert/strict';
 import { createKv } from '#packages/core/kv/kv';
@@ -80,7 +83,7 @@ const keysIn = ({ key, value }) => (key === undefined ? value.map((step) => step
 
 describe('final reads', () => {
   for (const workload of ['register', 'list-append', 'rw-register', 'set-full']) {
-    it(`${workload}: every key is read on every node, and a sound system passes without a wait`, async () => {
+    it(`${workload}: every key is read on every node, and a correct system passes without waiting`, async () => {
       const { history, results, endMs } = await run({ workload });
       const final = history.findIndex(({ value }) => value === 'final');
       const invoked = (ops) => ops.filter(({ type }) => type === 'invoke');
@@ -104,7 +107,7 @@ describe('final reads', () => {
     assert.ok(results['set-full'].recovered > 0 && endMs > 5000);
   });
 
-  it('asks again after a final read failed', async () => {
+  it('retries a failed final read', async () => {
     let failures = 0;
     const fails = ({ key }, nowMs) => nowMs > 3000 && key === 'k1' && ++failures <= 5;
     const { lost } = await run({ workload: 'register' }, undefined, fails);
@@ -150,7 +153,7 @@ describe('lost writes', () => {
     assert.equal((await run(request, crash)).lost.anomalies[0].name, 'lost-write');
   });
 
-  it('is the only finding where the model allows the final reads to be old', async () => {
+  it('are the only anomaly if the model allows stale final reads', async () => {
     const tail = (_node, { atMs }, nowMs) => nowMs < 3000 || atMs < 2500;
     const request = { workload: 'list-append', consistencyModels: ['serializable'] };
     const { results } = await run(request, tail);

@@ -8,7 +8,9 @@ import { run } from './support.ts';
 
 const read = () => ({ f: 'read', value: null });
 
-/** So many reads at 100 a second by one client; answers take 1 ms, that of the `slow`th 1000 ms. */
+/**
+ * One client issues `count` reads at 100/s. Each takes 1 ms, except the `slow`-th, which takes 1 s.
+ */
 async function reads(count: number, slow: number) {
   const recorder = memoryRecorder();
   let asked = 0;
@@ -23,32 +25,33 @@ async function reads(count: number, slow: number) {
   return recorder.operations;
 }
 
-describe('operations that come at a rate', () => {
-  it('say when they were due, where all clients were busy then', async () => {
+describe('coordinated omission', () => {
+  it('delayed operations record their intended start time', async () => {
     const history = await reads(300, 50);
     const late = history.filter(({ due }) => due !== undefined);
     assert.ok(late.every(({ type, time, due = 0 }) => type === 'invoke' && time - due >= 1e6));
     const latest = Math.max(...late.map(({ time, due = 0 }) => (time - due) / 1e6));
-    // It was due between 0 and 20 ms after the slow one had been asked.
+    // The next operation was due 0 to 20 ms after the slow one began.
     assert.ok(latest >= 980 && latest <= 1000, `${latest} ms`);
     const lines = serializeHistory(history);
     assert.deepEqual(parseHistory(lines, { file: 'h', format: 'jsonl' }).history, history);
   });
 
-  it('show the waiting of those that were never asked', async () => {
+  it('corrected latency includes the requests that a stall prevented', async () => {
     const attempts = attemptsOf(await reads(300, 50));
     const pace = paceOfStagger(10);
     const { read: asked } = latencyByF(attempts);
     const { read: due } = correctedLatencyByF(attempts, pace);
     assert.ok(asked && due);
-    // One answer of 300 was slow; but of the 400 or so that were due, a quarter fell into that second.
+    // Only 1 of 300 responses was slow, but a quarter of the roughly 400 intended requests fell
+    // into that second.
     assert.equal(asked.p99, 1);
     assert.ok(due.p99 > 900 && due.p99 <= 1001, `${due.p99}`);
     assert.ok(due.p90 > 500 && due.p90 < 800, `${due.p90}`);
     assert.ok(due.p50 < 30, `${due.p50}`);
   });
 
-  it('make no difference while clients keep up', async () => {
+  it('the correction changes nothing while clients keep up', async () => {
     const history = await reads(300, -1);
     const attempts = attemptsOf(history);
     const late = history.filter(({ due }) => due !== undefined).length;

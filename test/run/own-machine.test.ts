@@ -1,4 +1,4 @@
-/** docs/state-machine.md, followed: its machine is taken out of the page and tested, hunted and replayed. */
+/** Extracts the example from docs/state-machine.md, then tests and hunts it. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ const [machine = '', laws = ''] = [
   ...readFileSync('docs/state-machine.md', 'utf8').matchAll(/```ts\n([\s\S]*?)```/g),
 ].map(([, code]) => code);
 
-describe('a machine of a user', function () {
+describe('a custom state machine', function () {
   this.timeout(60_000);
   let folder = '';
   const write = (name: string, text: string): string => {
@@ -24,13 +24,13 @@ describe('a machine of a user', function () {
   };
 
   before(() => {
-    // Below the package, so that `dissent/state-machine` means this one; a user has it as a dependency.
+    // Inside the package, so that `dissent/state-machine` resolves by self-reference.
     mkdirSync('store', { recursive: true });
     folder = mkdtempSync(join('store', '.own-machine-'));
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('as the page shows it is tested in the simulated world, and the run can be analyzed again', async () => {
+  it('passes in simulation, and the run can be reanalyzed', async () => {
     const file = write('tickets.ts', machine);
     const system = await loadMachineFile(file, 'paxos');
     assert.equal(system, 'paxos-tickets');
@@ -43,7 +43,7 @@ describe('a machine of a user', function () {
     assert.equal((await analyze(run)).results.valid, true);
   });
 
-  it('stays right when members change: the invariants count those of the beginning', async () => {
+  it('passes the invariants across a membership change', async () => {
     for (const algorithm of ['paxos', 'raft']) {
       const system = await loadMachineFile(write('tickets.ts', machine), algorithm);
       const schedule = [{ at: 500, for: 1000, fault: { kind: 'membership' }, target: 'n1' }];
@@ -54,12 +54,12 @@ describe('a machine of a user', function () {
     }
   });
 
-  it('and its laws are tested as the page says', async () => {
+  it('loads with the documented property checks', async () => {
     const file = write('laws.ts', `${laws}\n${machine}`);
     assert.equal(await loadSystemFile(file), 'raft-tickets');
   });
 
-  it('whose snapshot is wrong is hunted down in worker threads, and the repro names the file', async () => {
+  it('is caught by a hunt if its snapshot is wrong, and the repro names its file', async () => {
     const forgetful = machine
       .replace('snapshot: () => last', 'snapshot: () => 0')
       .replace("name: 'tickets'", "name: 'forgetful'");

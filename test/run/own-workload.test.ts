@@ -1,4 +1,4 @@
-/** docs/write-a-workload.md, followed: its file is taken out of the page, loaded, and run in the simulated world. */
+/** Extracts the example from docs/write-a-workload.md and runs it in simulation. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,13 +14,13 @@ function fileFromPage(): string {
   return /```ts\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
 }
 
-describe('a workload of a user', function () {
+describe('a custom workload', function () {
   this.timeout(60_000);
   let folder = '';
   let file = '';
 
   before(() => {
-    // Below the package, so that `dissent/workloads` means this one; a user has it as a dependency.
+    // Inside the package, so that `dissent/workloads` resolves by self-reference.
     mkdirSync('store', { recursive: true });
     folder = mkdtempSync(join('store', '.own-workload-'));
     file = join(folder, 'tickets.ts');
@@ -33,7 +33,7 @@ describe('a workload of a user', function () {
     assert.ok(workloads.has('register'));
   });
 
-  it('as the page shows it runs in the simulated world, and is judged by its own checker', async () => {
+  it('runs in simulation with its own checker', async () => {
     assert.equal(await loadWorkloadFile(file), 'tickets');
     const request = {
       system: 'raft',
@@ -52,7 +52,7 @@ describe('a workload of a user', function () {
     assert.equal((await analyze(run)).results.valid, true);
   });
 
-  it('judges: a number that is given twice is found', async () => {
+  it('detects a duplicate ticket number', async () => {
     await loadWorkloadFile(file);
     const kind = workloads.get('tickets');
     const made = kind?.create(kind.options.parse({}), { concurrency: 2, nodes: ['n1'] });
@@ -76,7 +76,7 @@ describe('a workload of a user', function () {
     assert.match(result?.anomalies?.[0]?.explanation ?? '', /drew 5 from m0, after 5/);
   });
 
-  it('that is none is refused with everything that is wrong', async () => {
+  it('is rejected with all its errors if invalid', async () => {
     const wrong = { name: 'Not good', create: 3 };
     assert.throws(
       () => addWorkload(wrong, 'it'),

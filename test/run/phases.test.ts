@@ -58,11 +58,11 @@ describe('the phases of a run', () => {
     assert.equal(simulate(allLost, { concurrency: 2, answer }).invocations.length, 0);
   });
 
-  it('a gate holds back what comes after it until it opens', () => {
-    let asked = 0;
+  it('a gate blocks later phases until it opens', () => {
+    let polls = 0;
     const isOpen = (): boolean => {
-      asked += 1;
-      return asked > 20;
+      polls += 1;
+      return polls > 20;
     };
     const run = simulate(phases(gate(isOpen), { f: 'read' }), {
       concurrency: 2,
@@ -71,7 +71,7 @@ describe('the phases of a run', () => {
     assert.ok((run.invocations[0]?.operation.time ?? 0) >= 19 * 5e6);
   });
 
-  it('a lazy generator is made once, when it is first asked', () => {
+  it('a lazy generator is created once, on first use', () => {
     let made = 0;
     const lazy = lazily(() => {
       made += 1;

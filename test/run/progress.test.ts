@@ -1,4 +1,4 @@
-/** The rule of progress on nodes that are told how to behave, and on whole simulated clusters with planted trouble. */
+/** The liveness check, on scripted nodes and on simulated clusters with injected bugs. */
 
 import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
@@ -24,22 +24,22 @@ const request = {
 } as const;
 
 interface Behaviour {
-  /** After how long it answers, ms; Infinity: never. */
-  readonly answers?: (node: string, f: string) => number;
+  /** Response latency in ms; Infinity for no response. */
+  readonly latencyMs?: (node: string, f: string) => number;
   readonly commitIndex?: (node: string, ms: number) => number;
-  /** Whether it says anything of itself. */
-  readonly tells?: (node: string, ms: number) => boolean;
+  /** Whether the node reports its status. */
+  readonly reportsStatus?: (node: string, ms: number) => boolean;
   readonly owing?: readonly string[];
   readonly leader?: (ms: number) => string;
-  /** Left the members, which shows when somebody asks. */
+  /** A node that turns out to have left the configuration. */
   readonly left?: string;
 }
 
-/** What is found out about three such nodes, and when, ms. */
-async function watched({
-  answers = () => 5,
+/** Runs the liveness check on three scripted nodes. Returns any stall and the end time. */
+async function checkLiveness({
+  latencyMs = () => 5,
   commitIndex = () => 7,
-  tells = () => true,
+  reportsStatus = () => true,
   owing = [],
   leader = () => 'n1',
   left,
@@ -67,14 +67,14 @@ async function watched({
     },
     connect: (node) => ({
       call: async ({ f }) => {
-        const ms = answers(node, f);
+        const ms = latencyMs(node, f);
         if (ms === Number.POSITIVE_INFINITY) return new Promise(() => undefined);
         await timeline.sleepUntil(timeline.nowNs() + ms * 1e6, signal);
         return { kind: 'ok', result: null };
       },
       close: () => undefined,
     }),
-    statuses: async () => nodes.filter((node) => tells(node, nowMs())).map(statusOf),
+    statuses: async () => nodes.filter((node) => reportsStatus(node, nowMs())).map(statusOf),
     owing: () => owing,
     clock: timeline,
     signal,
@@ -83,117 +83,126 @@ async function watched({
   return { stall, endMs: nowMs() };
 }
 
-describe('progress', () => {
-  it('is there where every node answers, ends like the others, and goes on to follow the same leader', async () => {
-    const { stall, endMs } = await watched({});
+describe('the liveness check', () => {
+  it('passes if all nodes respond, converge and keep their leader', async () => {
+    const { stall, endMs } = await checkLiveness({});
     assert.equal(stall, undefined);
     assert.ok(endMs < 25 * electionTimeoutMs);
   });
 
-  it('takes an answer to every kind of request at every node, within 30 election timeouts', async () => {
+  it('requires a response to every request type on every node within 30 election timeouts', async () => {
     const late = (ms: number) => (node: string, f: string) =>
       node === 'n3' && f === 'write' ? ms : 5;
-    const { stall, endMs } = await watched({ answers: late(Number.POSITIVE_INFINITY) });
+    const { stall, endMs } = await checkLiveness({ latencyMs: late(Number.POSITIVE_INFINITY) });
     assert.equal(stall?.rule, 'healed-cluster-serves');
     assert.match(stall.explanation, / write at n3$/);
     assert.ok(endMs >= 3000 && endMs < 3100, String(endMs));
   });
 
-  it('may take longer while nodes learn of new entries, but not for ever, and not the second time', async () => {
-    let asked = 0;
-    const answers = (late: number) => (): number => {
-      asked += 1;
-      return asked <= 6 ? late : 5;
+  it('extends the deadline while commit indexes advance, up to a cap and only in the first round', async () => {
+    let requestCount = 0;
+    const latencyMs = (late: number) => (): number => {
+      requestCount += 1;
+      return requestCount <= 6 ? late : 5;
     };
     const commitIndex = (_: string, ms: number): number => Math.floor(ms / 1000);
-    assert.equal((await watched({ answers: answers(9000), commitIndex })).stall, undefined);
-    asked = 0;
-    assert.equal((await watched({ answers: answers(9000) })).stall?.rule, 'healed-cluster-serves');
-    asked = 0;
-    const never = await watched({ answers: answers(Number.POSITIVE_INFINITY), commitIndex });
+    assert.equal(
+      (await checkLiveness({ latencyMs: latencyMs(9000), commitIndex })).stall,
+      undefined,
+    );
+    requestCount = 0;
+    assert.equal(
+      (await checkLiveness({ latencyMs: latencyMs(9000) })).stall?.rule,
+      'healed-cluster-serves',
+    );
+    requestCount = 0;
+    const never = await checkLiveness({
+      latencyMs: latencyMs(Number.POSITIVE_INFINITY),
+      commitIndex,
+    });
     assert.equal(never.stall?.rule, 'healed-cluster-serves');
     assert.ok(never.endMs >= 60_000 && never.endMs < 60_100, String(never.endMs));
-    asked = 0;
-    const soonThenLate = (): number => 2005 - answers(2000)();
-    const again = await watched({ answers: soonThenLate });
+    requestCount = 0;
+    const soonThenLate = (): number => 2005 - latencyMs(2000)();
+    const again = await checkLiveness({ latencyMs: soonThenLate });
     assert.equal(again.stall?.rule, 'healed-cluster-serves');
     assert.ok(again.endMs < 1200, String(again.endMs));
   });
 
-  it('may take longer while nodes get their answers in turns', async () => {
+  it('extends the deadline while nodes respond one after another', async () => {
     const inTurns = (node: string): number => 2500 * Number(node.slice(1));
-    let asked = 0;
-    const answers = (node: string): number => {
-      asked += 1;
-      return asked <= 6 ? inTurns(node) : 5;
+    let requestCount = 0;
+    const latencyMs = (node: string): number => {
+      requestCount += 1;
+      return requestCount <= 6 ? inTurns(node) : 5;
     };
-    const { stall, endMs } = await watched({ answers });
+    const { stall, endMs } = await checkLiveness({ latencyMs });
     assert.equal(stall, undefined);
     assert.ok(endMs > 7500, String(endMs));
   });
 
-  it('is not asked of a node that left the members meanwhile', async () => {
-    const answers = (node: string): number => (node === 'n3' ? Number.POSITIVE_INFINITY : 5);
-    assert.match((await watched({ answers })).stall?.explanation ?? '', /at n3/);
-    assert.equal((await watched({ answers, left: 'n3' })).stall, undefined);
+  it('ignores a node that left the configuration', async () => {
+    const latencyMs = (node: string): number => (node === 'n3' ? Number.POSITIVE_INFINITY : 5);
+    assert.match((await checkLiveness({ latencyMs })).stall?.explanation ?? '', /at n3/);
+    assert.equal((await checkLiveness({ latencyMs, left: 'n3' })).stall, undefined);
     const commitIndex = (node: string): number => (node === 'n3' ? 6 : 7);
-    assert.equal((await watched({ commitIndex, left: 'n3' })).stall, undefined);
+    assert.equal((await checkLiveness({ commitIndex, left: 'n3' })).stall, undefined);
   });
 
-  it('leaves no node behind, and no request without an answer', async () => {
-    const behind = await watched({ commitIndex: (node) => (node === 'n2' ? 6 : 7) });
+  it('detects a lagging replica and a request without a response', async () => {
+    const behind = await checkLiveness({ commitIndex: (node) => (node === 'n2' ? 6 : 7) });
     assert.equal(behind.stall?.rule, 'nodes-end-alike');
     assert.match(behind.stall.explanation, /^n2 /);
     const catchingUp = (node: string, ms: number): number =>
       node === 'n2' ? Math.min(7, Math.floor(ms / 2000)) : 7;
-    assert.equal((await watched({ commitIndex: catchingUp })).stall, undefined);
-    const { stall } = await watched({ owing: ['n3'] });
+    assert.equal((await checkLiveness({ commitIndex: catchingUp })).stall, undefined);
+    const { stall } = await checkLiveness({ owing: ['n3'] });
     assert.equal(stall?.rule, 'requests-are-answered');
     assert.match(stall.explanation, /^n3 /);
   });
 
-  it('is missing where a node does not tell how far it is, and there as soon as it does', async () => {
-    const silent = await watched({ tells: (node) => node !== 'n3' });
+  it('fails if a node never reports its status, but tolerates a late report', async () => {
+    const silent = await checkLiveness({ reportsStatus: (node) => node !== 'n3' });
     assert.equal(silent.stall?.rule, 'nodes-end-alike');
     assert.match(silent.stall.explanation, /^n3 did not/);
-    const none = await watched({ tells: () => false });
+    const none = await checkLiveness({ reportsStatus: () => false });
     assert.match(none.stall?.explanation ?? '', /^n1, n2, n3 did not/);
-    assert.equal((await watched({ tells: (_, ms) => ms > 2000 })).stall, undefined);
+    assert.equal((await checkLiveness({ reportsStatus: (_, ms) => ms > 2000 })).stall, undefined);
   });
 
-  it('is no progress of the core when only those go on that tell of it', async () => {
-    const { stall, endMs } = await watched({
-      answers: () => Number.POSITIVE_INFINITY,
-      tells: (node) => node !== 'n3',
+  it('does not extend the deadline while some node reports no status', async () => {
+    const { stall, endMs } = await checkLiveness({
+      latencyMs: () => Number.POSITIVE_INFINITY,
+      reportsStatus: (node) => node !== 'n3',
       commitIndex: (_, ms) => ms,
     });
     assert.equal(stall?.rule, 'healed-cluster-serves');
     assert.ok(endMs >= 3000 && endMs < 3100, String(endMs));
   });
 
-  it('needs no other leader while nothing happens', async () => {
+  it('detects repeated leader changes without faults', async () => {
     const leader = (ms: number): string => (ms < 1500 ? 'n1' : ms < 3000 ? 'n2' : 'n1');
-    const { stall } = await watched({ leader });
+    const { stall } = await checkLiveness({ leader });
     assert.equal(stall?.rule, 'calm-leader-stays');
     assert.match(stall.explanation, /from n2 in term 2 to n1 in term 1$/);
   });
 
-  it('lets a leader go that was on its way out, once', async () => {
-    const leaves = await watched({ leader: (ms) => (ms < 500 ? 'n9' : 'n2') });
+  it('tolerates one change away from a departing leader', async () => {
+    const leaves = await checkLiveness({ leader: (ms) => (ms < 500 ? 'n9' : 'n2') });
     assert.equal(leaves.stall, undefined);
-    const changes = await watched({
+    const changes = await checkLiveness({
       leader: (ms) => (ms < 500 ? 'n9' : ms < 3000 ? 'n2' : 'n3'),
     });
     assert.equal(changes.stall?.rule, 'calm-leader-stays');
   });
 });
 
-describe('progress of a simulated cluster', () => {
+describe('the liveness check in simulation', () => {
   const lossy = { network: { transport: 'datagram', loss: 0.2, reordered: 0.1 } };
   const spec = (seed: number) =>
     buildSpec({ system: 'raft', nodes: 5, clients: 5, time: 3, world: 'sim', sim: lossy }, seed);
 
-  it('is asked of all nodes that run, or of a random majority in half of the tests', async () => {
+  it('covers all running nodes, or a random majority in half of the tests', async () => {
     const sizes = new Set<number>();
     for (let seed = 1; seed <= 12; seed += 1) {
       const { down, history } = await simulate(spec(seed), { core: 'some' });
@@ -208,7 +217,7 @@ describe('progress of a simulated cluster', () => {
     assert.deepEqual([...sizes].toSorted(), [3, 4, 5]);
   });
 
-  it('is not asked of a minority', async () => {
+  it('is skipped if only a minority is running', async () => {
     const onCluster = (cluster: SimCluster): void => {
       cluster.timeline.at(2e9, () => {
         for (const node of ['n1', 'n2', 'n3']) cluster.node(node).kill('kept');
@@ -222,7 +231,7 @@ describe('progress of a simulated cluster', () => {
     );
   });
 
-  it('is not asked of nodes that are down when the others settle', async () => {
+  it('does not require crashed nodes to converge', async () => {
     const onCluster = (cluster: SimCluster): void => {
       cluster.timeline.at(2e9, () => cluster.node('n5').kill('kept'));
     };
@@ -230,7 +239,7 @@ describe('progress of a simulated cluster', () => {
     assert.deepEqual([down, behind], [['n5'], []]);
   });
 
-  it('is missing where messages multiply without end, and the run ends all the same', async () => {
+  it('reports unbounded message traffic and aborts the run', async () => {
     const onCluster = (cluster: SimCluster): void => {
       const { timeline } = cluster;
       const echo = (): void => {
@@ -245,7 +254,7 @@ describe('progress of a simulated cluster', () => {
     assert.match(JSON.stringify(stall?.value), /traffic-is-bounded/);
   });
 
-  it('is given up after 30 election timeouts in which nothing was learnt, not at the end of the recovery', async () => {
+  it('gives up after 30 election timeouts without progress, before the recovery timeout', async () => {
     const onCluster = (cluster: SimCluster): void => {
       cluster.timeline.at(1e9, () => {
         for (const node of cluster.world.nodes) cluster.node(node).client = () => undefined;
@@ -259,11 +268,11 @@ describe('progress of a simulated cluster', () => {
       assert.deepEqual(found, ['healed-cluster-serves']);
       return Math.round((at('end') - at('final')) / 1e9);
     };
-    // The last attempts begin within the recovery, and take a second.
+    // The last attempts start within the recovery timeout and take 1 s.
     assert.deepEqual([await phases('some'), await phases('all')], [9, 101]);
   });
 
-  it('is judged last: a healthy cluster passes', async () => {
+  it('passes a healthy cluster', async () => {
     assert.deepEqual((await runSimulated(spec(3))).verdict, { kind: 'passed' });
   });
 });

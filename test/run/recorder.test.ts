@@ -50,8 +50,8 @@ const anyOperation: fc.Arbitrary<Operation> = fc.record(
   { requiredKeys: ['index', 'time', 'type', 'process', 'f'] },
 );
 
-describe('lines as bytes', () => {
-  it('are those of the serializer, for everything that JSON can and cannot say', () => {
+describe('the line encoder', () => {
+  it('matches the reference serializer for any value', () => {
     fc.assert(
       fc.property(fc.array(anyOperation, { minLength: 1, maxLength: 20 }), (operations) => {
         const encoder = new LineEncoder(64);
@@ -65,7 +65,7 @@ describe('lines as bytes', () => {
     );
   });
 
-  it('a line that cannot be written leaves nothing behind', () => {
+  it('leaves no partial output for an unserializable value', () => {
     const encoder = new LineEncoder(1024);
     const good: Operation = { index: 0, time: 1, type: 'invoke', process: 0, f: 'read' };
     const cycle: unknown[] = [];
@@ -78,7 +78,7 @@ describe('lines as bytes', () => {
     assert.equal(encoder.take().toString(), serializeOperation(good).repeat(2));
   });
 
-  it('memory that is given back is used again, and what was taken stays as it was until then', () => {
+  it('reuses a buffer only after it is returned', () => {
     const encoder = new LineEncoder(8192);
     const line = (index: number): Operation => ({
       index,
@@ -116,7 +116,7 @@ describe('recorder', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('gives places in order, and times that never go back', () => {
+  it('assigns consecutive indices and monotonic times', () => {
     const recorder = memoryRecorder();
     recorder.record({ time: 5, type: 'invoke', process: 0, f: 'read' });
     const late = recorder.record({
@@ -138,7 +138,7 @@ describe('recorder', () => {
     assert.equal(recorder.congested, false);
   });
 
-  it('writes what it keeps, in order', async () => {
+  it('writes every recorded operation in order', async () => {
     const file = join(folder, 'history.jsonl');
     const recorder = fileRecorder(file);
     for (let i = 0; i < 20_000; i += 1) {
@@ -159,7 +159,7 @@ describe('recorder', () => {
     assert.throws(() => recorder.record({ time: 1, type: 'ok', process: 1, f: 'x' }), /is closed/);
   });
 
-  it('never writes over a history', () => {
+  it('never overwrites a history', () => {
     const file = join(folder, 'history.jsonl');
     fileRecorder(file);
     assert.throws(
@@ -170,7 +170,7 @@ describe('recorder', () => {
     assert.throws(() => fileRecorder(join(folder, 'no', 'such', 'folder')), /ENOENT/);
   });
 
-  it('what waits for a slow disk is bounded: the interpreter waits too', async () => {
+  it('applies backpressure to the interpreter when the disk is slow', async () => {
     const recorder = fileRecorder(join(folder, 'history.jsonl'));
     using timeline = new RealTimeline();
     const value = 'x'.repeat(40_000);
@@ -201,7 +201,7 @@ describe('recorder', () => {
     assert.equal(lines.length, 3000);
   });
 
-  it('loses no more than the last moment when the harness is killed', async () => {
+  it('loses only the most recent events when the harness is killed', async () => {
     const child = spawn(
       process.execPath,
       [fileURLToPath(new URL('./fixtures/record-for-ever.ts', import.meta.url)), folder],
@@ -229,7 +229,8 @@ describe('recorder', () => {
       operations.map((op) => op.index),
       [...operations.keys()],
     );
-    // 100 ms are promised, by a machine that is not busy with something else. Far less than a chunk was recorded.
+    // The documented 100 ms holds only on an idle machine. Far less than a chunk was recorded, so
+    // this tests the timed flush.
     const lostMs = last.ms - (operations.at(-1)?.time ?? 0) / 1e6;
     assert.ok(lostMs < last.ms / 2, `the last ${lostMs} of ${last.ms} ms were lost`);
   });

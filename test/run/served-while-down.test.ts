@@ -43,7 +43,7 @@ const found = (...parts: { time: number }[][]) =>
 describe('a node that serves while it is down', () => {
   const pause = fault(0, 'pause', 'paused', 100, 200);
 
-  it('is found by the writes that began and ended meanwhile', () => {
+  it('is detected from writes entirely within the fault', () => {
     const errors = found(
       pause,
       fault(1, 'kill', 'killed', 300, 400),

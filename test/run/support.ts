@@ -1,4 +1,6 @@
-/** A system in virtual time for the interpreter to drive, and what must hold for every history. */
+/**
+ * A fake system in virtual time for interpreter tests, and a well-formedness check for histories.
+ */
 
 import assert from 'node:assert/strict';
 import type { Generator } from '#packages/core/generator/generator';
@@ -9,7 +11,7 @@ import { type Client, type InterpreterOptions, interpret } from '#src/run/interp
 import { memoryRecorder } from '#src/run/interpreter/recorder';
 import { VirtualTimeline } from './virtual-timeline.ts';
 
-/** What a client of the imagined system does with an operation, and after how long. */
+/** The fake client's completion and latency for an operation. */
 export type Behaviour = (
   op: Invocation,
   process: number,
@@ -77,7 +79,10 @@ export async function run(
   return { history: recorder.operations, system, outcome };
 }
 
-/** Laws of every history: indices, times, one operation at a time per process, nothing after an info, every end has a beginning. */
+/**
+ * Asserts consecutive indices, monotonic times, one operation at a time per process, no process
+ * reuse after info, and paired invocations and completions.
+ */
 export function assertSound(history: History, concurrency: number): void {
   const open = new Map<unknown, Operation>();
   const dead = new Set<unknown>();

@@ -1,16 +1,16 @@
-/** What is given as a system: a name, or a file of a kind that can hold one. */
+/** The system argument is a name or an adapter file. */
 
 import assert from 'node:assert/strict';
 import { systemNamed } from '#src/run/spec/system-files';
 
-describe('what is given as a system', () => {
-  it('may be a name, also with options, or the folder of a run, which are looked up later', async () => {
+describe('the system argument', () => {
+  it('passes names, names with options and run folders through unchanged', async () => {
     for (const name of ['raft', 'zab', 'raft:path=./a.b', './src']) {
       assert.equal(await systemNamed(name), name);
     }
   });
 
-  it('is refused when it is a file of another kind, or not there', async () => {
+  it('rejects a missing file or an unsupported file type', async () => {
     for (const file of ['./package.json', 'package.json']) {
       await assert.rejects(systemNamed(file), {
         name: 'BadInput',

@@ -5,17 +5,17 @@ import { WakeQueue } from '#src/run/interpreter/wake-queue';
 import type { Wake } from '#src/system-kind/timeline';
 import { VirtualTimeline } from './virtual-timeline.ts';
 
-describe('wake-ups', () => {
-  it('come in order of time, then of asking, without the cancelled ones', () => {
+describe('timers', () => {
+  it('fire in time order, FIFO among ties, unless cancelled', () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.nat(20), fc.boolean()), { maxLength: 60 }), (asked) => {
+      fc.property(fc.array(fc.tuple(fc.nat(20), fc.boolean()), { maxLength: 60 }), (timers) => {
         const queue = new WakeQueue();
         const got: number[] = [];
-        const wakes = asked.map(([atNs], i) => queue.add(atNs, () => got.push(i)));
-        asked.forEach(([, cancelled], i) => {
+        const wakes = timers.map(([atNs], i) => queue.add(atNs, () => got.push(i)));
+        timers.forEach(([, cancelled], i) => {
           if (cancelled) wakes[i]?.cancel();
         });
-        const expected = asked
+        const expected = timers
           .map(([atNs, cancelled], i) => ({ atNs, cancelled, i }))
           .filter((one) => !one.cancelled)
           .toSorted((a, b) => a.atNs - b.atNs || a.i - b.i);
@@ -29,7 +29,7 @@ describe('wake-ups', () => {
     );
   });
 
-  it('none is due before its time, and cancelling afterwards does no harm', () => {
+  it('never fire early, and cancelling a fired one is harmless', () => {
     const queue = new WakeQueue();
     const wake = queue.add(10, () => undefined);
     queue.add(11, () => undefined);
@@ -41,7 +41,7 @@ describe('wake-ups', () => {
 });
 
 describe('virtual time', () => {
-  it('passes from one wake-up to the next, after all that follows from the one before', async () => {
+  it('advances to the next timer only after microtasks have drained', async () => {
     const timeline = new VirtualTimeline();
     const seen: string[] = [];
     const say = (what: string): void => void seen.push(`${what} ${timeline.nowNs()}`);
@@ -64,7 +64,7 @@ describe('virtual time', () => {
     assert.equal(timeline.nowNs(), 50);
   });
 
-  it('says when nothing can happen any more, and passes errors on', async () => {
+  it('reports deadlock and propagates errors', async () => {
     const timeline = new VirtualTimeline();
     await assert.rejects(
       timeline.runUntil(new Promise(() => undefined)),
@@ -75,7 +75,7 @@ describe('virtual time', () => {
 });
 
 describe('real time', () => {
-  it('wakes never early, in order, and not when cancelled', async () => {
+  it('fires timers in order, never early and never after cancellation', async () => {
     using timeline = new RealTimeline();
     const woken: { i: number; dueNs: number; atNs: number }[] = [];
     const startNs = timeline.nowNs();
@@ -97,7 +97,7 @@ describe('real time', () => {
     assert.ok(woken.every(({ i }) => i % 4 !== 0));
   });
 
-  it('never runs a callback within the call, and goes on when one throws', async () => {
+  it('never runs a callback synchronously', async () => {
     using timeline = new RealTimeline();
     let inside = true;
     await new Promise<void>((resolve) => {
@@ -112,7 +112,7 @@ describe('real time', () => {
     assert.ok(timeline.nowNs() >= before);
   });
 
-  it('wakes nobody after it is disposed of', async () => {
+  it('fires no timer after disposal', async () => {
     const timeline = new RealTimeline();
     timeline.at(timeline.nowNs() + 2e6, () => assert.fail('woken'));
     timeline[Symbol.dispose]();

@@ -9,7 +9,7 @@ const finding = (kind: Finding['kind'], valid: Finding['valid'], reason: string)
   valid,
   reason,
 });
-const dark: Finding = {
+const notRecovered: Finding = {
   ...finding('not-recovered', false, 'n1 did not serve any client'),
   rule: 'healed-cluster-serves',
 };
@@ -22,17 +22,17 @@ const stale: CheckResult = {
 };
 
 describe('the verdict on a run', () => {
-  it('asks what is asked of every run, each once, also where the workload asks it in its own way', () => {
+  it('adds each standard checker once, unless the workload has its own version', () => {
     const own = logPattern({ pattern: /oops/ });
-    const asked = checkersOf({ checkers: [bank(), stats(), own] });
-    const names = asked.map(({ name }) => name);
+    const selected = checkersOf({ checkers: [bank(), stats(), own] });
+    const names = selected.map(({ name }) => name);
     assert.deepEqual(names, ['bank', 'stats', 'log-pattern', 'invariants', 'answers']);
-    assert.equal(asked[2], own);
+    assert.equal(selected[2], own);
     const order = checkersOf({ checkers: [bank()] }).map(({ name }) => name);
     assert.deepEqual(order, ['bank', 'invariants', 'answers', 'stats', 'log-pattern']);
   });
 
-  it('names the checker that found it, and the invariant before the checker', () => {
+  it('names the failing checker, preferring an invariant violation', () => {
     assert.deepEqual(verdictOf({ ...good, linearizable: stale }, []), {
       kind: 'failed',
       by: 'checker',
@@ -51,25 +51,25 @@ describe('the verdict on a run', () => {
     });
   });
 
-  it('tells a node that ended itself from one that did not come back, by a name without numbers', () => {
+  it('distinguishes a crash from a liveness failure, and masks numbers in its name', () => {
     const exit = finding('node-exit', false, 'node n2 ended by itself: index 17 is out of range');
-    const ended = verdictOf(good, [dark, exit]);
+    const ended = verdictOf(good, [notRecovered, exit]);
     assert.deepEqual(ended, {
       kind: 'failed',
       by: 'crash',
       name: 'node n ended by itself: index 0 is out of range',
       explanation: exit.reason,
     });
-    const away = verdictOf(good, [dark]);
-    assert.ok(away.kind === 'failed' && away.by === 'liveness');
-    assert.equal(away.name, 'healed-cluster-serves');
+    const stalled = verdictOf(good, [notRecovered]);
+    assert.ok(stalled.kind === 'failed' && stalled.by === 'liveness');
+    assert.equal(stalled.name, 'healed-cluster-serves');
   });
 
-  it('a fault that did not take effect is no doubt, a run cut short or an unknown checker is', () => {
+  it('tolerates a fault without effect, but not an interruption or an inconclusive checker', () => {
     const missing = finding('fault-missing', 'unknown', 'the planned fault kill never took effect');
-    const cut = finding('interrupted', 'unknown', 'the run was cut short');
+    const interrupted = finding('interrupted', 'unknown', 'the run was cut short');
     assert.deepEqual(verdictOf(good, [missing]), { kind: 'passed' });
-    assert.deepEqual(verdictOf(good, [missing, cut]), {
+    assert.deepEqual(verdictOf(good, [missing, interrupted]), {
       kind: 'undecided',
       reason: 'the run was cut short',
     });
@@ -82,7 +82,7 @@ describe('the verdict on a run', () => {
     assert.deepEqual(verdictOf({ ...good, stats: idle }, []), { kind: 'passed' });
   });
 
-  it('is idle where clients were left with nothing, as in the simulated world, unless something else is open', () => {
+  it('is idle for a vacuous history, unless something else failed or is inconclusive', () => {
     const nothing: CheckResult = {
       valid: 'unknown',
       reason: 'nothing was read',
@@ -90,27 +90,27 @@ describe('the verdict on a run', () => {
     };
     const late: CheckResult = { valid: 'unknown', reason: 'out of time' };
     const missing = finding('fault-missing', 'unknown', 'the planned fault kill never took effect');
-    const cut = finding('interrupted', 'unknown', 'the run was cut short');
+    const interrupted = finding('interrupted', 'unknown', 'the run was cut short');
     const idle = { ...good, linearizable: nothing };
     assert.deepEqual(verdictOf(idle, [missing]), { kind: 'idle' });
-    assert.equal(verdictOf(idle, [cut]).kind, 'undecided');
+    assert.equal(verdictOf(idle, [interrupted]).kind, 'undecided');
     assert.deepEqual(verdictOf({ linearizable: nothing, invariants: late }, []), {
       kind: 'undecided',
       reason: 'invariants: out of time',
     });
-    assert.equal(verdictOf(idle, [dark]).kind, 'failed');
+    assert.equal(verdictOf(idle, [notRecovered]).kind, 'failed');
   });
 
-  it('has the exit code of the worst: a violation, then no progress, then an open question', () => {
-    const cut = finding('interrupted', 'unknown', 'the run was cut short');
+  it('has the worst exit code: violation, then liveness failure, then inconclusive', () => {
+    const interrupted = finding('interrupted', 'unknown', 'the run was cut short');
     const codes = (checkers: Parameters<typeof outcomeOf>[0], ...found: readonly Finding[]) => {
       const { valid, exitCode, reasons } = outcomeOf(checkers, found);
       return [valid, exitCode, reasons.length];
     };
     assert.deepEqual(codes(good), [true, 0, 0]);
-    assert.deepEqual(codes(good, cut), ['unknown', 2, 1]);
-    assert.deepEqual(codes(good, cut, dark), [false, 3, 2]);
-    assert.deepEqual(codes({ linearizable: stale }, cut, dark), [false, 1, 3]);
-    assert.equal(outcomeOf({ linearizable: stale }, [cut]).reasons[0], stale.reason);
+    assert.deepEqual(codes(good, interrupted), ['unknown', 2, 1]);
+    assert.deepEqual(codes(good, interrupted, notRecovered), [false, 3, 2]);
+    assert.deepEqual(codes({ linearizable: stale }, interrupted, notRecovered), [false, 1, 3]);
+    assert.equal(outcomeOf({ linearizable: stale }, [interrupted]).reasons[0], stale.reason);
   });
 });

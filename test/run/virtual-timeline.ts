@@ -3,7 +3,7 @@
 import { WakeQueue } from '#src/run/interpreter/wake-queue';
 import type { Timeline, Wake } from '#src/system-kind/timeline';
 
-/** Time that passes only from one wake-up to the next. Deterministic as long as nothing else is awaited. */
+/** Jumps from one timer to the next. Deterministic as long as nothing else is awaited. */
 export class VirtualTimeline implements Timeline {
   readonly #queue = new WakeQueue();
   #nowNs = 0;
@@ -21,8 +21,8 @@ export class VirtualTimeline implements Timeline {
   }
 
   /**
-   * Lets time pass until the promise settles; resolves or rejects as it does. All promise callbacks that one wake-up brings
-   * about have run before the next comes. Throws Error when nothing is left that could ever happen.
+   * Advances time until the promise settles, and returns its result. Microtasks drain between
+   * timers. Throws on deadlock.
    */
   async runUntil<T>(result: Promise<T>): Promise<T> {
     let settled = false;

@@ -38,7 +38,7 @@ const flagsIn = (command: string): string[] =>
   [...command.matchAll(/ (--[a-z]+)/g)].map((match) => match[1] ?? '');
 
 describe('workflows', () => {
-  it('the nightly one runs a campaign per shard and merges them, with options that there are', () => {
+  it('nightly runs one campaign per shard and merges them, using valid flags', () => {
     const commands = commandsOf('nightly.yml');
     const campaign = commands.find((one) => one.startsWith('npm run chaos:nightly -- '));
     assert.ok(campaign !== undefined);
@@ -62,7 +62,7 @@ describe('workflows', () => {
     assert.ok(commands.some((one) => one.includes('GITHUB_STEP_SUMMARY')));
   });
 
-  it('the nightly one runs on upstream Toxiproxy, reproduces the findings, and hunts the mutants of every algorithm', () => {
+  it("nightly uses upstream Toxiproxy, reproduces the findings and hunts every algorithm's mutants", () => {
     const commands = commandsOf('nightly.yml');
     assert.ok(commands.some((one) => /install_toxiproxy.*--toxiproxy real/s.test(one)));
     assert.ok(commands.some((one) => /mutants -- .*--strict/.test(one)));
@@ -72,7 +72,7 @@ describe('workflows', () => {
     assert.deepEqual(new Set(matrixOf('nightly.yml', 'mutants')['algorithm']), algorithms);
   });
 
-  it('the one for every change calls the same script as everybody', () => {
+  it('CI runs the same script as developers', () => {
     assert.ok(commandsOf('ci.yml').includes('bash .ci/run'));
   });
 });

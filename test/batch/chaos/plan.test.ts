@@ -5,7 +5,7 @@ import { cellSeconds, everything, planHunts, realCell } from '#src/batch/chaos/p
 import { specOf } from '#src/batch/chaos/real-run';
 
 describe('campaign: groups of faults', () => {
-  it('have every fault of a world that need not be called by name, and the storm has them all', () => {
+  it("partition a world's default faults, and the storm group has them all", () => {
     for (const world of ['real', 'sim'] as const) {
       const offers = [...faults.values()].filter(({ onRequest }) => onRequest);
       const groups = groupsOf(
@@ -41,7 +41,7 @@ describe('campaign: the plan', () => {
   const groups = groupsOf('real');
   const systems = ['raft', 'paxos'];
 
-  it('gives half of the simulated time to everything and shares the rest, or all of it when there is little', () => {
+  it('gives half of the simulation time to all faults combined, or all of a short budget', () => {
     const cells = planHunts(systems, groupsOf('sim'), 300);
     assert.ok(Math.abs(cells.reduce((sum, { seconds }) => sum + seconds, 0) - 300) < 1e-6);
     const whole = cells.filter(({ group }) => group === undefined);
@@ -62,7 +62,7 @@ describe('campaign: the plan', () => {
     );
   });
 
-  it('gives all of the simulated time to the groups that were asked for, and to everything when these are a storm', () => {
+  it('gives all simulation time to the requested groups, where storm means all faults', () => {
     const cells = (name: string, seconds: number) =>
       planHunts(
         systems,
@@ -82,7 +82,7 @@ describe('campaign: the plan', () => {
     ]);
   });
 
-  it('takes every group before any again, with another seed and the systems the other way round', () => {
+  it('cycles through the groups, changing the seed and the system order each round', () => {
     const cell = (at: number) =>
       realCell(systems, groups, { seed: 7, shard: { index: 1, of: 1 } }, at);
     const first = groups.map((_, at) => cell(at));
@@ -109,7 +109,7 @@ describe('campaign: the plan', () => {
     assert.equal(seen.size, 4 * 5 * groups.length);
   });
 
-  it('knows how long a cell takes', () => {
+  it("estimates a cell's duration", () => {
     const group = { name: 'x', kinds: ['kill'], intensity: 'normal', seconds: 10 } as const;
     assert.equal(cellSeconds({ group, systems }, 5), 30);
   });

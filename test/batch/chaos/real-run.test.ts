@@ -7,7 +7,7 @@ import { missedIn } from '#src/batch/chaos/real-run';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-describe('campaign: what a run lacks', () => {
+describe('campaign: missed faults', () => {
   const store = mkdtempSync(join(tmpdir(), 'dissent-campaign-'));
   after(() => rmSync(store, { recursive: true, force: true }));
 
@@ -24,7 +24,7 @@ describe('campaign: what a run lacks', () => {
     return { exitCode: results.exitCode, missed: await missedIn(folder, results) };
   };
 
-  it('are the kinds of fault that never took effect in it, where nothing else keeps it from being valid', async () => {
+  it('are the kinds that never took effect in an otherwise valid run', async () => {
     const both = await ran(entry('kill', 200, 2000), entry('pause', 900, 500));
     assert.deepEqual(both, { exitCode: 2, missed: ['pause'] });
     const whole = await ran(entry('kill', 200, 500), entry('pause', 1500, 500));

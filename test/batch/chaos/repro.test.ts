@@ -20,7 +20,7 @@ describe('campaign: repro of a run', () => {
   const store = mkdtempSync(join(tmpdir(), 'dissent-campaign-'));
   after(() => rmSync(store, { recursive: true, force: true }));
 
-  it('has the test with every operation of the workload written down, and what failed', async () => {
+  it('contains the spec, the scripted operations and the failure', async () => {
     const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 50, time: 3 };
     const spec = buildSpec({ ...request, nemesis: ['kill'] }, 5);
     const { folder, results } = await runTest(spec, { store });
@@ -45,15 +45,15 @@ describe('campaign: repro of a run', () => {
     assert.equal(reproSchema.parse(read).spec.operations?.length, asked.length);
   });
 
-  describe('shrunk', () => {
+  describe('shrinking', () => {
     interface Failed {
-      /** The campaign's. */
+      /** The campaign's folder. */
       readonly folder: string;
       readonly one: CampaignRun;
       readonly results: Results;
     }
 
-    /** A campaign with one run in it, of which a register was seen to be stale. */
+    /** A campaign with one run that is marked as a stale read. */
     async function failedRun(): Promise<Failed> {
       const folder = mkdtempSync(join(store, 'shrinking-'));
       const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 20, time: 3 };
@@ -82,8 +82,8 @@ describe('campaign: repro of a run', () => {
       explanation: 'stale',
     } as const;
 
-    /** Runs that only pretend: each has a folder of its own, and does what it was asked for. */
-    const playing = ({ folder, results }: Failed, fails: (test: TestSpec) => boolean) => {
+    /** A fake runner that creates a folder per run and echoes the scripted operations. */
+    const fakeRunner = ({ folder, results }: Failed, fails: (test: TestSpec) => boolean) => {
       const made: string[] = [];
       const play = (test) => {
         const own = join(folder, 'shrunk', `run-${made.length}`);
@@ -107,12 +107,12 @@ describe('campaign: repro of a run', () => {
 
     const options = { budgetMs: 20_000, running: { toxiproxy: 'auto' } };
 
-    it('is what the report names, beside the whole; its own folder stays, and one of the smaller test', async () => {
+    it('reports the shrunk repro, keeping the original and one run of the smaller test', async () => {
       const failed = await failedRun();
       const { folder, one } = failed;
       const whole = readRepro(join(folder, one.repro ?? ''));
       const needed = whole.spec.operations?.find(({ f }) => f === 'write')?.value;
-      const { play, made } = playing(failed, ({ operations = [] }) =>
+      const { play, made } = fakeRunner(failed, ({ operations = [] }) =>
         operations.some(({ f, value }) => f === 'write' && value === needed),
       );
       const shrunk = await shrunkRun(one, { ...options, folder }, play);
@@ -133,17 +133,17 @@ describe('campaign: repro of a run', () => {
       );
     });
 
-    it('stays as it was where nothing smaller fails, and says how often it failed again', async () => {
+    it('keeps the original if nothing smaller fails, and records its reproduction rate', async () => {
       const failed = await failedRun();
       const { folder, one } = failed;
-      const { play } = playing(failed, () => false);
+      const { play } = fakeRunner(failed, () => false);
       const same = await shrunkRun(one, { ...options, folder }, play);
       assert.equal(same.repro, one.repro);
       assert.deepEqual(same.again, { runs: 2, failed: 0 });
       assert.deepEqual(readRepro(join(folder, one.repro ?? '')).again, { runs: 2, failed: 0 });
     });
 
-    it('is given up when the harness fails, with what there is', async () => {
+    it('keeps the original if the harness fails', async () => {
       const { folder, one } = await failedRun();
       const play = () => Promise.reject(new HarnessFailure('no port is free'));
       assert.deepEqual(await shrunkRun(one, { ...options, folder }, play), one);

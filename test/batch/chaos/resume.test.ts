@@ -15,7 +15,7 @@ describe('a campaign that was stopped', () => {
     systems: ['raft'],
     worlds: ['sim'],
     groups: ['cuts', 'processes'],
-    // Never over before it is stopped, however slow the machine.
+    // Long enough never to finish before it is stopped.
     minutes: 10,
     seed: 1,
     shard: { index: 1, of: 1 },
@@ -31,7 +31,7 @@ describe('a campaign that was stopped', () => {
     return runCampaign({ ...options, ...more, signal: stop.signal, onHunt: () => stop.abort() });
   };
 
-  it('goes on in the middle of its hunt', async () => {
+  it('resumes in the middle of its hunt', async () => {
     const first = await stoppedInItsHunt();
     const [before] = first.campaign.hunts;
     assert.deepEqual([first.campaign.interrupted, before?.result.interrupted], [true, true]);

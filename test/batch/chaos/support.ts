@@ -1,4 +1,4 @@
-/** Campaigns for tests: whole and valid, but for what a test says. */
+/** Valid campaign fixtures with overridable fields. */
 
 import type {
   Campaign,

@@ -7,7 +7,7 @@ import { outcomeOf, parseExpectation, readBudget } from '#src/batch/failover/exp
 
 const parse = (text: string) => parseExpectation(text, '--expect');
 
-const kept = (text: string, times: readonly (number | null)[]): boolean | null =>
+const isMet = (text: string, times: readonly (number | null)[]): boolean | null =>
   outcomeOf(
     parse(text),
     { system: 'raft', way: 'kill' },
@@ -16,8 +16,8 @@ const kept = (text: string, times: readonly (number | null)[]): boolean | null =
 
 const many = (count: number, ms: number | null) => Array.from({ length: count }, () => ms);
 
-describe('failover: a budget', () => {
-  it('is read as people write it', () => {
+describe('failover: an objective (SLO)', () => {
+  it('is parsed with flexible spacing and units', () => {
     const plain = { figure: 'outage', quantile: 0.99, limitMs: 2000, way: 'kill' };
     for (const text of ['kill p99 < 2s', ' kill  p99<2000 ms', 'kill outage p99 < 2 s']) {
       assert.deepEqual(parse(text), { ...plain, text: text.trim() });
@@ -27,7 +27,7 @@ describe('failover: a budget', () => {
     assert.deepEqual(more, { system, figure: 'rate', quantile: 0.999, limitMs: 60_000 });
   });
 
-  it('that cannot be read is refused with how to write one', () => {
+  it('is rejected with an example if malformed', () => {
     for (const text of [
       '',
       'kill',
@@ -44,20 +44,20 @@ describe('failover: a budget', () => {
     );
   });
 
-  it('is kept only when the upper bound is below it', () => {
-    assert.equal(kept('kill p99 < 2s', many(299, 1999)), true);
-    assert.equal(kept('kill p99 < 2s', many(298, 1999)), null);
-    assert.equal(kept('kill p99 < 2s', many(299, 2000)), false);
-    assert.equal(kept('kill p50 < 2s', []), null);
+  it('is met only if the upper confidence bound is below the limit', () => {
+    assert.equal(isMet('kill p99 < 2s', many(299, 1999)), true);
+    assert.equal(isMet('kill p99 < 2s', many(298, 1999)), null);
+    assert.equal(isMet('kill p99 < 2s', many(299, 2000)), false);
+    assert.equal(isMet('kill p50 < 2s', []), null);
   });
 
-  it('is broken by few events that are all too long, also by those that never came back', () => {
-    assert.equal(kept('kill p99 < 2s', many(5, 3000)), false);
-    assert.equal(kept('kill p50 < 2s', many(5, null)), false);
-    assert.equal(kept('kill p50 < 20s', many(50, null)), null);
+  it('is missed with a few samples that all exceed it, including censored ones', () => {
+    assert.equal(isMet('kill p99 < 2s', many(5, 3000)), false);
+    assert.equal(isMet('kill p50 < 2s', many(5, null)), false);
+    assert.equal(isMet('kill p50 < 20s', many(50, null)), null);
   });
 
-  it('may stand in a file, whose lines are named when they are wrong', () => {
+  it('can be read from a file, with line numbers in errors', () => {
     const folder = mkdtempSync(join(tmpdir(), 'budget-'));
     const file = join(folder, 'failover.budget');
     try {

@@ -1,4 +1,4 @@
-/** Simulated clusters that lose their leaders. */
+/** Leader failover in simulated clusters. */
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -43,7 +43,7 @@ describe('failover', () => {
     assert.equal(result.rows[0]?.events, 2);
   });
 
-  it('finds out that an election timeout was doubled', async () => {
+  it('detects a doubled election timeout', async () => {
     const systems = ['raft', 'raft:electionTimeoutMs=600'];
     const { result, exitCode } = await measure({ systems, ways: ['kill'] }, ['kill p50 < 600ms']);
     assert.deepEqual(
@@ -58,7 +58,7 @@ describe('failover', () => {
     assert.match(junit, /tests="2" failures="1" errors="0"/);
   });
 
-  it('loses the leader in every way, each as often as asked', async () => {
+  it('runs every leader failure mode the requested number of times', async () => {
     const { result, exitCode } = await measure({ ways: wayNames, times: 1 });
     assert.deepEqual(
       result.rows.map(({ way, events }) => [way, events]),
@@ -67,7 +67,7 @@ describe('failover', () => {
     assert.deepEqual([result.warnings, result.impossible, exitCode], [[], [], 0]);
   });
 
-  it('goes on where it was killed, with the same result', async () => {
+  it('resumes after a kill with the same result', async () => {
     const whole = await measure({});
     const folder = join(whole.result.report, '..');
     const file = join(folder, 'results.jsonl');
@@ -78,7 +78,7 @@ describe('failover', () => {
     assert.deepEqual(again.result, whole.result);
   });
 
-  it('names the ways in which a system cannot lose its leader, and refuses budgets for them', async () => {
+  it('lists unsupported failure modes, and rejects objectives that cannot be measured', async () => {
     const asked = { systems: ['paxos'], ways: ['kill', 'transfer'], times: 1 };
     const { result } = await measure(asked);
     const isOffered = result.impossible.length === 0;

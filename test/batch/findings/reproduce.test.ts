@@ -1,4 +1,4 @@
-/** Published measurements that are repeated in the simulated world. The long ones are run by `dissent reproduce --all`. */
+/** Reproduces published experiments in simulation. `dissent reproduce --all` runs the long ones. */
 
 import assert from 'node:assert/strict';
 import { total } from '#reports/reproduced/text';
@@ -11,7 +11,7 @@ import { compared } from '#src/batch/papers/numbers';
 import { costOfElection } from '#src/batch/papers/open-entries';
 
 describe('reproduce', () => {
-  it('measures what distance costs, with and without a leader', async () => {
+  it('measures WAN latency with and without a leader', async () => {
     const { findings } = (await experiments.get('caspaxos-wan')?.run(() => undefined)) ?? {};
     assert.deepEqual(
       findings?.map(({ holds }) => holds),
@@ -19,7 +19,7 @@ describe('reproduce', () => {
     );
   });
 
-  it('finds a lost entry where the rule against it is off, and none where it is on', async () => {
+  it('loses a committed entry only if the safety rule is disabled', async () => {
     const { findings } = (await experiments.get('lost-entries')?.run(() => undefined)) ?? {};
     assert.deepEqual(
       findings?.map(({ measured, holds }) => [measured, holds]),
@@ -33,17 +33,17 @@ describe('reproduce', () => {
     );
   });
 
-  it('tells clusters that change leaders from those without one', async () => {
+  it('distinguishes livelock from deadlock under partial connectivity', async () => {
     const links = linksOf('1-2 2-3 1-3 2-4 3-5');
     const plain = { preVote: false, checkQuorum: false };
-    const asked = { preVote: true, checkQuorum: false };
+    const guarded = { preVote: true, checkQuorum: false };
     const first = { nodes: 5, leader: 'n3', links };
     assert.equal((await holdLinks(first, 'raft', plain, 1)).kind, 'livelocked');
     const second = { nodes: 5, leader: 'n4', links: linksOf('1-2 2-3 1-3 2-4'), dead: 'n5' };
-    assert.equal((await holdLinks(second, 'raft', asked, 1)).kind, 'deadlocked');
+    assert.equal((await holdLinks(second, 'raft', guarded, 1)).kind, 'deadlocked');
   });
 
-  it('measures elections: without a random part in their timeouts nodes never elect anybody', async () => {
+  it('elects no leader without randomized timeouts', async () => {
     const setup = {
       nodes: 5,
       heartbeatMs: 75,
@@ -60,14 +60,14 @@ describe('reproduce', () => {
     assert.ok(isAtOnce && ms > 150 && ms < 300, `${ms} ms`);
   });
 
-  it('measures elections with entries that nobody knows to be committed: Raft sends none of them', async () => {
+  it('shows that Paxos elections transfer uncommitted entries and Raft elections do not', async () => {
     const [few, many] = [await costOfElection('raft', 1, 1), await costOfElection('raft', 50, 1)];
     assert.ok(many.electionBytes < 2 * few.electionBytes, `${many.electionBytes} bytes`);
-    const told = await costOfElection('paxos', 50, 1);
-    assert.ok(told.electionBytes > 50 * 1000, `${told.electionBytes} bytes`);
+    const paxos = await costOfElection('paxos', 50, 1);
+    assert.ok(paxos.electionBytes > 50 * 1000, `${paxos.electionBytes} bytes`);
   });
 
-  it('says of a result that differs why it does', () => {
+  it('explains a result only if it differs from the published one', () => {
     const finding = { what: 'x', published: '1 ms', measured: '9 ms', why: 'another disk' };
     assert.match(results({ findings: [{ ...finding, holds: false }] }).join('\n'), /another disk/);
     assert.doesNotMatch(results({ findings: [{ ...finding, holds: true }] }).join('\n'), /another/);

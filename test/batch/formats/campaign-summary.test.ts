@@ -14,7 +14,7 @@ describe('campaign: exit code', () => {
   const code = (...codes: readonly number[]) =>
     exitCodeOf(campaign({ runs: codes.map((exitCode, seed) => run({ exitCode, seed })) }));
 
-  it('is that of the worst: a violation, a cluster that stayed down, the harness, not knowing', () => {
+  it('is the worst of: violation, no recovery, harness failure, inconclusive', () => {
     assert.equal(code(0, 0), 0);
     assert.equal(code(0, 2), 2);
     assert.equal(code(2, 255, 0), 255);
@@ -30,7 +30,7 @@ describe('campaign: exit code', () => {
     assert.equal(exitCodeOf(campaign({ runs: [run({ exitCode: 3 })], interrupted: true })), 3);
   });
 
-  it('is unknown for shards that were put together when one is missing, not for a shard alone', () => {
+  it('is inconclusive for a merge with a missing shard, but not for a single shard', () => {
     const shard = (index: number) =>
       campaign({ runs: [run({})], shards: [{ seed: 1, index, of: 3 }] });
     assert.equal(exitCodeOf(shard(2)), 0);
@@ -38,7 +38,7 @@ describe('campaign: exit code', () => {
     assert.equal(exitCodeOf(mergeCampaigns([shard(1), shard(2), shard(3)], 'x')), 0);
   });
 
-  it('does not mind a fault that never took effect in a run, as long as it did in another of the same system', () => {
+  it('tolerates a missed fault that took effect in another run of the same system', () => {
     const missed = run({
       exitCode: 2,
       seed: 1,
@@ -60,7 +60,7 @@ describe('campaign: exit code', () => {
     assert.match(campaignConsole(data).join('\n'), /Valid: .*\n.*In 1 run a planned fault never/s);
   });
 
-  it('is no worse for assertions that no run reached, which are named', () => {
+  it('is unaffected by unreached assertions, which are listed', () => {
     const reached = (seed: number, truncated: number) =>
       run({ seed, reached: { 'sometimes: truncated': truncated, 'reachable: sent': 0 } });
     const data = summaryOf(campaign({ runs: [reached(1, 0), reached(2, 1), run({})] }), '');
@@ -71,7 +71,7 @@ describe('campaign: exit code', () => {
     );
   });
 
-  it('is unknown where there was no time for all that was asked for, in one line; a shard leaves that to who merges', () => {
+  it('is inconclusive if some groups never ran; shards defer this to the merge', () => {
     const partly = campaign({ runs: [run({})], notRun: ['real raft cuts', 'real raft storm'] });
     assert.equal(exitCodeOf(partly), 2);
     const data = summaryOf(partly, 'store/chaos/1');
@@ -95,7 +95,7 @@ describe('campaign: exit code', () => {
   });
 });
 
-describe('campaign: who lost less', () => {
+describe('campaign: downtime comparison', () => {
   const losses = (pairs: readonly (readonly [raft: number, paxos: number])[]) =>
     campaign({
       runs: pairs.flatMap(([raft, paxos], seed) => [
@@ -104,7 +104,7 @@ describe('campaign: who lost less', () => {
       ]),
     });
 
-  it('pairs firings of the same schedule, and says when it is more than noise', () => {
+  it('pairs faults of the same schedule and tests for significance', () => {
     const [all, kill] = contestOf(losses(Array.from({ length: 7 }, () => [300, 700])));
     assert.equal(all?.kind, null);
     assert.equal(kill?.kind, 'kill');
@@ -113,7 +113,7 @@ describe('campaign: who lost less', () => {
     assert.equal(kill?.verdict, 'more-than-noise');
   });
 
-  it('does not take a single large loss for a steady one, nor few pairs for many', () => {
+  it('finds no significance from one outlier or too few pairs', () => {
     const one = contestOf(
       losses([[300, 9000], ...Array.from({ length: 8 }, () => [400, 300] as const)]),
     );
@@ -125,7 +125,7 @@ describe('campaign: who lost less', () => {
     );
   });
 
-  it('leaves out what did not take effect in every system', () => {
+  it('excludes faults that did not take effect in every system', () => {
     const missed = campaign({
       runs: [
         run({
@@ -142,7 +142,7 @@ describe('campaign: who lost less', () => {
     assert.deepEqual(contestOf({ ...missed, systems: ['raft'] }), []);
   });
 
-  it('leaves out a fault that hit the leader of one system and a follower of the other', () => {
+  it("excludes a fault that hit one system's leader and the other's follower", () => {
     const hitting = (system: string, seed: number, role: 'leader' | 'follower', lostMs: number) =>
       run({ system, seed, faults: [fault({ target: 'one', hit: [role, 'minority'], lostMs })] });
     const unlike = Array.from({ length: 7 }, (_, seed) => [
@@ -154,7 +154,7 @@ describe('campaign: who lost less', () => {
 });
 
 describe('campaign: the report', () => {
-  it('puts violations first, with the line that replays them', () => {
+  it('lists violations first, with their replay command', () => {
     const data = summaryOf(
       campaign({
         runs: [
@@ -178,7 +178,7 @@ describe('campaign: the report', () => {
     assert.match(campaignConsole(data).join('\n'), /Violation: 1 failure in 2 real runs/);
   });
 
-  it('counts what was not seen as later than everything that was', () => {
+  it('ranks censored values above all observed ones', () => {
     const spread = (values: readonly (number | null)[]) => {
       const faults = values.map((recoveryMs, i) => fault({ firing: String(i), recoveryMs }));
       return summaryOf(campaign({ runs: [run({ faults })] }), '').impacts[0]?.figures.recoveryMs;
@@ -188,7 +188,7 @@ describe('campaign: the report', () => {
     assert.deepEqual(spread([100, 200, null, null]), { n: 4, missing: 2, median: null, ...late });
   });
 
-  it('takes the middle of two for the median, so that neither of an even number is flattered', () => {
+  it('averages the two middle values for an even-sized median', () => {
     const runs = [0.8, 0.9, 1, 0.6].map((availability, seed) =>
       run({
         seed,
@@ -220,7 +220,7 @@ describe('campaign: the report', () => {
     assert.ok(campaignMarkdown(data).length < 60_000);
   });
 
-  it('lets nothing in a reason act, neither in Markdown nor in the page', () => {
+  it('escapes reasons in Markdown and HTML', () => {
     const attack = '</script><img src=x onerror=alert(1)>|[x](javascript:1)\u001b[2J\n# h';
     const data = summaryOf(campaign({ runs: [run({ exitCode: 1, reasons: [attack] })] }), '');
     const text = campaignMarkdown(data);
@@ -231,7 +231,7 @@ describe('campaign: the report', () => {
 });
 
 describe('campaign: shards', () => {
-  it('are put together with their paths, and hunts of the same kind added up', () => {
+  it('are merged with their paths, summing hunts of the same kind', () => {
     const one = campaign({
       runs: [run({ folder: 'real/a/1', repro: 'real/a/1/repro.json', exitCode: 1 })],
       hunts: [huntOf({})],
@@ -255,7 +255,7 @@ describe('campaign: shards', () => {
     assert.deepEqual(campaignSchema.parse(JSON.parse(JSON.stringify(merged))), merged);
   });
 
-  it('are refused where seeds would count twice, and where they are not of one campaign', () => {
+  it('are rejected if duplicated or from different campaigns', () => {
     const shard = (index: number, of: number, seed: number) =>
       campaign({ shards: [{ seed, index, of }], seed });
     const merging =
@@ -266,14 +266,14 @@ describe('campaign: shards', () => {
     assert.throws(merging(shard(1, 1, 7), shard(1, 1, 7)), /shard 1\/1 .* appears twice/);
     assert.throws(merging(shard(1, 2, 1), shard(2, 4, 1)), /not shards of one campaign: of 2, 4/);
     assert.throws(merging(shard(1, 2, 1), shard(2, 2, 5)), /first seeds 1, 5/);
-    // Two nights, each of them whole.
+    // Two complete campaigns from different nights.
     assert.deepEqual(presentAndMissing(merging(shard(1, 1, 1), shard(1, 1, 2))().shards), {
       had: ['1/1'],
       missing: [],
     });
   });
 
-  it('that are all there may still leave out groups of faults, which is said', () => {
+  it('report the fault groups that none of them covers', () => {
     const cell = (...groups: string[]) =>
       campaign({ runs: [run({})], shards: [{ seed: 1, index: 1, of: 1, groups }] });
     const some = summaryOf(mergeCampaigns([cell('cuts', 'links'), cell('storm')], 'x'), '');
@@ -298,7 +298,7 @@ describe('campaign: shards', () => {
     assert.equal(summaryOf(mergeCampaigns(cuts, 'x'), '').exitCode, 0);
   });
 
-  it('by faults and seeds make a matrix: each cell counts once, and those that are missing are named', () => {
+  it('form a matrix of groups and seeds, with duplicates rejected and missing cells listed', () => {
     const cell = (groups: readonly string[] | undefined, index: number) =>
       campaign({
         runs: [run({})],

@@ -33,8 +33,8 @@ const shard = (index: number, change: Partial<HuntResult> = {}): HuntResult => (
 const parts = (...results: HuntResult[]) =>
   results.map((result, i) => ({ file: `${i}.json`, result }));
 
-describe('what shards of a hunt come to together', () => {
-  it('adds up', () => {
+describe('the merged result of hunt shards', () => {
+  it('sums runs and coverage', () => {
     const { merged, missing } = merge(parts(shard(1), shard(2, { seconds: 8 })));
     assert.equal(missing, 0);
     assert.equal(merged.valid, true);
@@ -46,7 +46,7 @@ describe('what shards of a hunt come to together', () => {
     assert.deepEqual(merged.neverReached, ['truncated']);
   });
 
-  it('tells which seeds were not decided and why, the first of them, in order', () => {
+  it('lists the first 50 inconclusive seeds in order, with reasons', () => {
     const told = (...seeds: number[]) =>
       seeds.map((seed) => ({ seed, reason: 'linearizable: the time limit was reached' }));
     const one = shard(1, { undecided: 2, undecidedSeeds: told(1, 7) });
@@ -58,7 +58,7 @@ describe('what shards of a hunt come to together', () => {
     assert.deepEqual([all.undecided, all.undecidedSeeds?.length], [80, 50]);
   });
 
-  it('is a violation when one of them found one, and unknown when one is missing', () => {
+  it('is a violation if any shard found one, and inconclusive if a shard is missing', () => {
     const bad = shard(2, { valid: false, failures: [failure] });
     assert.equal(merge(parts(shard(1), bad)).merged.valid, false);
     assert.deepEqual(merge(parts(shard(1), bad)).merged.failures, [failure]);
@@ -81,7 +81,7 @@ describe('what shards of a hunt come to together', () => {
     assert.throws(() => merge([]), /nothing to merge/);
   });
 
-  it('is unknown when one of them was stopped by hand, and says so', () => {
+  it('is inconclusive if a shard was interrupted', () => {
     const { merged } = merge(parts(shard(1), shard(2, { interrupted: true })));
     assert.deepEqual([merged.valid, merged.interrupted], ['unknown', true]);
     assert.equal(merge(parts(shard(1), shard(2))).merged.interrupted, undefined);
@@ -89,7 +89,7 @@ describe('what shards of a hunt come to together', () => {
     assert.equal(merge(parts(shard(1), bad)).merged.valid, false);
   });
 
-  it('names the options of a hunt in one order', () => {
+  it("normalizes the order of the hunt's options", () => {
     const told = { systemOptions: undefined, workload: 'bank', nemesis: ['pause', 'kill'] };
     assert.deepEqual(askedOf({ ...told, runs: 3 }, {}), {
       runs: 3,
@@ -105,7 +105,7 @@ describe('what shards of a hunt come to together', () => {
     assert.equal(verdictOf({ ...nothing, failures: [failure], undecided: 1, runs: 1 }), false);
   });
 
-  it('never passes when none of its tests could have shown an error', () => {
+  it('never passes if every test was vacuous', () => {
     const nothing = { failures: [], undecided: 0 };
     assert.equal(verdictOf({ ...nothing, idle: 3, runs: 3 }), 'unknown');
     assert.equal(verdictOf({ ...nothing, idle: 2, runs: 3 }), true);

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { leaveOutChunks } from '#src/batch/hunt/shrink/delta-debugging';
 
-describe('leaving out stretches', () => {
-  it('keeps what is needed, in order, and never proposes what cannot do', async () => {
+describe('delta debugging', () => {
+  it('keeps the required elements in order, and little else', async () => {
     const needed = fc.uniqueArray(fc.integer({ min: 0, max: 199 }), { maxLength: 4 });
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 200 }), needed, async (length, some) => {
@@ -17,14 +17,14 @@ describe('leaving out stretches', () => {
           kept,
           list.filter((i) => kept.includes(i)),
         );
-        // Of what surrounds a needed one less than two of the finest stretches can stay on either side.
+        // Fewer than two of the smallest chunks can remain on each side of a required element.
         const most = needs.length * 4 * Math.max(1, Math.floor(length / 16));
         assert.ok(kept.length <= most, `${kept.length} of ${length} left for ${needs.length}`);
       }),
     );
   });
 
-  it('tries few: one needed of a thousand takes less than fifty', async () => {
+  it('isolates one element of 1000 in fewer than 50 attempts', async () => {
     let tries = 0;
     const list = Array.from({ length: 1000 }, (_, i) => i);
     await leaveOutChunks(list, (kept) => {

@@ -12,8 +12,8 @@ const subject = {
 
 const kindsIn = ({ schedule }) => [...new Set(schedule.map(({ fault }) => fault.kind))];
 
-describe('the real test of a seed', () => {
-  it('is always the same, short, with usual faults that end in time', () => {
+describe('a generated real-cluster test', () => {
+  it('is deterministic and short, with default faults that heal before the end', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const spec = realStrategy.generate(subject, seed);
@@ -25,7 +25,7 @@ describe('the real test of a seed', () => {
         assert.ok(
           kinds.size > 0 && kinds.isSubsetOf(new Set(usualKinds)) && spec.nemesis.length <= 3,
         );
-        // Only a regular schedule promises that each of its kinds takes effect.
+        // Only a regular schedule guarantees that each of its kinds takes effect.
         if (spec.nemesis.length > 0) assert.deepEqual(kinds, new Set(spec.nemesis));
         for (const { at, for: lasts } of spec.schedule) assert.ok(at + lasts <= spec.time * 1000);
       }),
@@ -33,7 +33,7 @@ describe('the real test of a seed', () => {
     );
   });
 
-  it('keeps to the kinds that are asked for, and draws different tests', () => {
+  it('uses only the requested fault kinds, and varies by seed', () => {
     const specs = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) =>
       realStrategy.generate({ ...subject, nemesis: ['kill'] }, seed),
     );

@@ -9,7 +9,7 @@ import { systems } from '#src/systems/index';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Numeric constants that are neither in `defaultNodeLimits` nor drawn, by reason. */
+/** Numeric constants that are neither in `defaultNodeLimits` nor randomized, by reason. */
 const constants = {
   'the default of a system option that is drawn':
     'usuallyKeptEntries defaultMaxSessions defaultPieceSize answersMax usualDisks',
@@ -83,7 +83,7 @@ describe('sizes and limits of generated tests', () => {
     );
   });
 
-  it('draws large values, slow disks, slow snapshots and slow links, each in a minority of tests', () => {
+  it('generates large values, slow disks, slow snapshots and slow links, each in a minority of tests', () => {
     for (const has of [
       ({ workloadOptions }) => workloadOptions.valueSize >= 20_000,
       ({ sim }) => sim.disk.bytesPerSecond,

@@ -1,4 +1,4 @@
-/** Random tests arm faults on events, within the faults that they may use. */
+/** Generated tests include event-triggered faults of the allowed kinds. */
 
 import assert from 'node:assert/strict';
 import { changesClocks } from '#nemesis/index';
@@ -20,13 +20,13 @@ describe('triggered faults of random tests', () => {
     }
   });
 
-  it('use only the faults that were asked for', () => {
+  it('use only the requested fault kinds', () => {
     const entries = triggeredIn(testsOf({ system: 'paxos', nemesis: ['pause', 'partition'] }));
     const kinds = new Set(entries.map(({ fault }) => fault.kind));
     assert.deepEqual([...kinds].toSorted(), ['partition', 'pause']);
   });
 
-  it('leave the clocks of a cluster with leases alone', () => {
+  it('never change clocks in a cluster with leases', () => {
     const leased = {
       system: 'raft',
       nemesis: ['clock', 'kill'],
@@ -37,7 +37,7 @@ describe('triggered faults of random tests', () => {
     assert.ok(!entries.some(({ fault }) => changesClocks(fault.kind)));
   });
 
-  it('need no leader where there is none', () => {
+  it('never refer to the leader of a leaderless system', () => {
     const entries = triggeredIn(testsOf({ system: 'caspaxos' }));
     assert.ok(entries.length > 0);
     assert.ok(!entries.some(({ target, until }) => /leader|follower/.test(target) || until));

@@ -16,8 +16,8 @@ const subject = (system: string) => ({
   nemesis: undefined,
 });
 
-describe('a swarm of tests', () => {
-  it('draws the same test for the same seed, and others for others', () => {
+describe('swarm test generation', () => {
+  it('is determined by the seed', () => {
     assert.deepEqual(drawTest(subject('raft'), 7), drawTest(subject('raft'), 7));
     const many = Array.from({ length: 50 }, (_, seed) =>
       JSON.stringify({ ...drawTest(subject('raft'), seed), seed: 0 }),
@@ -25,7 +25,7 @@ describe('a swarm of tests', () => {
     assert.equal(new Set(many).size, 50);
   });
 
-  it('draws tests that can be run, for every system', () => {
+  it('generates runnable tests for every system', () => {
     for (const system of algorithms.keys()) {
       for (let seed = 0; seed < 100; seed += 1) {
         const spec = drawTest(subject(system), seed);
@@ -39,10 +39,10 @@ describe('a swarm of tests', () => {
     }
   });
 
-  it('leaves nothing out over many seeds: kinds of fault, sizes, networks, calm ends, no faults at all', () => {
+  it('covers all fault kinds, cluster sizes and transports, quiet endings and fault-free runs', () => {
     const specs = Array.from({ length: 400 }, (_, seed) => drawTest(subject('raft'), seed));
     const kinds = new Set(specs.flatMap(({ schedule }) => schedule.map(({ fault }) => fault.kind)));
-    // Raft's nodes cannot be made to lie.
+    // Raft supports neither Byzantine nor maintenance faults.
     const possible = drawnKinds.filter((kind) => !['byzantine', 'maintenance'].includes(kind));
     assert.deepEqual([...kinds].sort(), possible.toSorted());
     assert.deepEqual([...new Set(specs.map(({ nodes }) => nodes))].sort(), [1, 2, 3, 4, 5, 7]);
@@ -55,7 +55,7 @@ describe('a swarm of tests', () => {
     );
   });
 
-  it('aims one fault without regard to where another one goes', () => {
+  it('chooses the targets of different faults independently', () => {
     const pairs = new Set<string>();
     for (let seed = 0; seed < 300; seed += 1) {
       const random = streamIn(drawTest(subject('raft'), seed));
@@ -65,7 +65,7 @@ describe('a swarm of tests', () => {
     assert.equal(pairs.size, 16);
   });
 
-  it('draws leases for Raft only where clocks differ by no more than was said', () => {
+  it('enables Raft leases only if clock drift stays within the bound', () => {
     const drawn = Array.from({ length: 600 }, (_, seed) => drawTest(subject('raft'), seed));
     const leased = drawn.filter(({ systemOptions }) => systemOptions['reads'] === 'lease');
     assert.ok(leased.length > 50);
@@ -79,13 +79,13 @@ describe('a swarm of tests', () => {
       assert.ok(Number(fault['rate']) <= 1);
       assert.ok(Number(fault['rate']) >= 1 - Number(systemOptions['maxClockDrift']));
     }
-    const told = { ...subject('raft'), nemesis: ['clock'] };
+    const restricted = { ...subject('raft'), nemesis: ['clock'] };
     for (let seed = 0; seed < 100; seed += 1) {
-      assert.notEqual(drawTest(told, seed).systemOptions['reads'], 'lease');
+      assert.notEqual(drawTest(restricted, seed).systemOptions['reads'], 'lease');
     }
   });
 
-  it('draws clients that ask once, with little time, and small batches only where they go through', () => {
+  it('generates clients that time out before retrying, and avoids small batches on lossy networks', () => {
     const specs = Array.from({ length: 300 }, (_, seed) => drawTest(subject('paxos'), seed));
     const once = specs.filter(({ sim }) => sim?.clients?.retryPauseMs === 60_000);
     assert.ok(once.length > 20);
@@ -97,7 +97,7 @@ describe('a swarm of tests', () => {
     for (const { systemOptions } of lossy) assert.equal(systemOptions['maxBatchEntries'], 256);
   });
 
-  it('draws the same whatever workloads and faults of a user are known', () => {
+  it('is unaffected by registered custom workloads and faults', () => {
     const before = Array.from({ length: 40 }, (_, seed) => drawTest(subject('paxos'), seed));
     const register = workloads.get('register');
     const pause = faults.get('pause');
@@ -124,16 +124,16 @@ describe('a swarm of tests', () => {
         before,
       );
     } finally {
-      // Other tests of this process look at all that there are.
+      // The registries are shared with other tests in this process.
       assert.ok(removeWorkload(name) && removeFault(kind));
     }
   });
 
-  it('draws only what it is told to', () => {
+  it('respects the requested workload and faults', () => {
     for (let seed = 0; seed < 50; seed += 1) {
       for (const system of ['paxos', 'raft']) {
-        const told = { ...subject(system), workload: 'register', nemesis: ['kill', 'pause'] };
-        const spec = drawTest(told, seed);
+        const restricted = { ...subject(system), workload: 'register', nemesis: ['kill', 'pause'] };
+        const spec = drawTest(restricted, seed);
         assert.equal(spec.workload, 'register');
         assert.ok(spec.schedule.every(({ fault }) => ['kill', 'pause'].includes(fault.kind)));
         assert.ok(spec.schedule.length > 0);
@@ -143,9 +143,9 @@ describe('a swarm of tests', () => {
   });
 });
 
-describe('shapes of fault schedules', () => {
+describe('fault schedule patterns', () => {
   for (const [name, shape] of Object.entries({ ...timingPatterns, ...faultPatterns })) {
-    it(`${name} keeps to its window`, () => {
+    it(`${name} stays within its window`, () => {
       const options = {
         fromMs: 200,
         untilMs: 3000,

@@ -120,7 +120,7 @@ describe('log: stale polls and final polls', () => {
     assert.equal(parseHistory(edn, { format: 'edn' }).history[0]?.seeksToBeginning, true);
   });
 
-  it('blames the lost message, not one whose poll the witness left out', async () => {
+  it('blames the lost message, not one whose poll the witness omits', async () => {
     const history = historyOf(
       assign(1),
       ...['apple', 'pear', 'plum'].map((value, offset) => produce({ x: [offset, value] })),

@@ -1,4 +1,6 @@
-/** What clients ask of single objects, three of each kind, in histories with many unanswered requests. */
+/**
+ * Request generators and reference implementations for single-object models, on three keys each.
+ */
 
 import type { Invocation, Key } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
@@ -7,9 +9,9 @@ import type { Plan } from './simulate.ts';
 /** One kind of object. */
 interface Kind<State> {
   readonly first: () => State;
-  /** The n-th request, to an object in this state. */
+  /** Generates the n-th request for an object in this state. */
   readonly ask: (random: Random, n: number, state: State) => Invocation;
-  /** As `answer` of a plan, with the state that it leaves. */
+  /** Executes a request. Returns the next state and the result, or undefined if it fails. */
   readonly answer: (state: State, asked: Invocation) => readonly [State, unknown] | undefined;
 }
 

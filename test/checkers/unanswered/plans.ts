@@ -1,4 +1,4 @@
-/** What clients ask of several registers, of a store and of single objects, in histories with many unanswered requests. */
+/** Request generators and reference implementations for the multi-register and store models. */
 
 import type { Invocation } from '#packages/core/history/operation';
 import { createKv } from '#packages/core/kv/kv';
@@ -10,9 +10,9 @@ type Step = readonly ['r' | 'w', string, unknown];
 
 export interface RegistersOptions {
   readonly names: number;
-  /** Most registers that one transaction is about. */
+  /** The maximum number of registers per transaction. */
   readonly together: number;
-  /** Every second value is one of so many, which are written again and again; `undefined`: every write has a value of its own. */
+  /** If set, half of the writes reuse this many values. By default all values are unique. */
   readonly values?: number;
 }
 
@@ -46,7 +46,7 @@ export function registers({ names, together, values }: RegistersOptions): Plan {
   };
 }
 
-/** Everything that the workload `store` asks, of so many stores, which are used to the end. */
+/** The `store` workload on a fixed number of stores. */
 export function store(stores: number): Plan {
   const options = storeWorkload.options.parse({ activeKeys: stores, operationsPerKey: 1_000_000 });
   const workload = storeWorkload.create(options, { concurrency: 1, nodes: ['n1'] });

@@ -1,26 +1,30 @@
-/** Histories of clients whose requests time out: what they ask takes effect later, much later, or never. */
+/**
+ * Generates histories in which requests time out and then take effect soon, much later or never.
+ */
 
 import type { History, Invocation, Operation } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
 
-/** One object, or several: what clients ask, and what they are told. */
+/** A request generator and a reference implementation. */
 export interface Plan {
-  /** The n-th thing that is asked. */
+  /** Generates the n-th request. */
   ask(random: Random, n: number): Invocation;
-  /** Does it, and answers with the value of its completion. `undefined`: it is refused, and did nothing. */
-  answer(asked: Invocation): { readonly value: unknown } | undefined;
-  /** False for what only reads: whether it is answered does not matter. */
-  changes(asked: Invocation): boolean;
+  /**
+   * Executes a request and returns its completion value, or undefined if it fails without effect.
+   */
+  answer(request: Invocation): { readonly value: unknown } | undefined;
+  /** False for reads, whose timeouts do not matter. */
+  changes(request: Invocation): boolean;
 }
 
 export interface Size {
   readonly operations: number;
-  /** So many of them are never answered. */
+  /** How many of them time out. */
   readonly unanswered: number;
   readonly clients: number;
 }
 
-/** What becomes of an unanswered request: one in so many never takes effect, the others within so many events, or much later. */
+/** A timed-out request never takes effect, or does so within `soonEvents` or `lateEvents`. */
 const neverOneIn = 3;
 const soonEvents = 20;
 const lateEvents = 2000;
@@ -28,18 +32,18 @@ const lateOneIn = 3;
 
 interface Client {
   process: number;
-  asked: Invocation | undefined;
+  request: Invocation | undefined;
   answer: { readonly value: unknown } | undefined;
   isDone: boolean;
 }
 
-/** Events happen one after the other: a request is sent, takes effect, is answered. */
+/** Each event invokes a request, applies it or completes it. */
 class Simulation {
   readonly #plan: Plan;
   readonly #random: Random;
   readonly #events: Operation[] = [];
   readonly #clients: Client[];
-  /** Unanswered requests that take effect at these events. */
+  /** Timed-out requests, by the event at which they take effect. */
   readonly #late = new Map<number, Invocation[]>();
   #processes: number;
 
@@ -49,7 +53,7 @@ class Simulation {
     this.#processes = clients;
     this.#clients = Array.from({ length: clients }, (_, process) => ({
       process,
-      asked: undefined,
+      request: undefined,
       answer: undefined,
       isDone: false,
     }));
@@ -57,36 +61,36 @@ class Simulation {
 
   run({ operations, unanswered }: Size): History {
     const random = this.#random;
-    let asked = 0;
+    let request = 0;
     let left = unanswered;
     for (let event = 0; ; event += 1) {
       for (const late of this.#late.get(event) ?? []) this.#plan.answer(late);
       const client = pick(random, this.#clients);
-      if (client.asked === undefined) {
-        if (asked === operations) {
-          if (this.#clients.every((one) => one.asked === undefined)) return this.#events;
+      if (client.request === undefined) {
+        if (request === operations) {
+          if (this.#clients.every((one) => one.request === undefined)) return this.#events;
           continue;
         }
-        const op = this.#plan.ask(random, asked);
+        const op = this.#plan.ask(random, request);
         this.#record(client.process, 'invoke', op);
-        if (this.#plan.changes(op) && random.below(operations - asked) < 2 * left) {
+        if (this.#plan.changes(op) && random.below(operations - request) < 2 * left) {
           left -= 1;
           this.#abandon(client, op, event);
-        } else client.asked = op;
-        asked += 1;
+        } else client.request = op;
+        request += 1;
       } else if (!client.isDone) {
-        client.answer = this.#plan.answer(client.asked);
+        client.answer = this.#plan.answer(client.request);
         client.isDone = true;
       } else {
-        const { asked: op, answer } = client;
+        const { request: op, answer } = client;
         this.#record(client.process, answer === undefined ? 'fail' : 'ok', { ...op, ...answer });
-        client.asked = undefined;
+        client.request = undefined;
         client.isDone = false;
       }
     }
   }
 
-  /** The client gives up; its next request is sent by another process. */
+  /** Times out a request. The client continues under a new process ID. */
   #abandon(client: Client, op: Invocation, event: number): void {
     this.#record(client.process, 'info', op);
     client.process = this.#processes;
@@ -103,6 +107,6 @@ class Simulation {
   }
 }
 
-/** A linearizable history, made so. */
+/** A history that is linearizable by construction. */
 export const simulated = (random: Random, plan: Plan, size: Size): History =>
   new Simulation(random, plan, size.clients).run(size);

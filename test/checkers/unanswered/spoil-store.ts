@@ -1,16 +1,16 @@
-/** One wrong answer in a history of the workload `store`, such that no order explains the history any more. */
+/** Makes a `store` history non-linearizable by changing one response. */
 
 import { keyName } from '#checkers/identity';
 import type { StoreCommand } from '#checkers/linearizable/store';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 
-/** What only grows at a name: a list that is appended to, and the tokens of a lock. */
+/** A monotonic value: an append-only list, or a lock's token. */
 interface Growing {
   readonly name: string;
-  /** How much an answer shows; undefined if it shows something else. */
+  /** The length or token in a response; undefined for another type of value. */
   readonly sizeOf: (answer: unknown) => number | undefined;
-  /** The answer when there was less. */
+  /** The response rolled back to a smaller size. */
   readonly cut: (answer: unknown, size: number) => unknown;
 }
 
@@ -26,8 +26,8 @@ const lock: Growing = {
   cut: (_, size) => [size, false],
 };
 
-/** The answer to that question about the name. */
-function answerIn({ value }: Operation, name: string): unknown {
+/** The value that a read or read-many returned for `name`. */
+function resultIn({ value }: Operation, name: string): unknown {
   const { f, name: one, names, answer } = value as StoreCommand;
   if (f === 'read') return one === name ? answer : undefined;
   return f === 'read-many'
@@ -35,7 +35,7 @@ function answerIn({ value }: Operation, name: string): unknown {
     : undefined;
 }
 
-function withAnswer(op: Operation, name: string, answer: unknown): Operation {
+function withResult(op: Operation, name: string, answer: unknown): Operation {
   const command = op.value as StoreCommand;
   const { f, names, answer: all } = command;
   const told =
@@ -45,13 +45,13 @@ function withAnswer(op: Operation, name: string, answer: unknown): Operation {
   return { ...op, value: { ...command, answer: told } };
 }
 
-function spoilt(history: History, { name, sizeOf, cut }: Growing): History | undefined {
+function withStaleRead(history: History, { name, sizeOf, cut }: Growing): History | undefined {
   const seen = new Map<string, { readonly index: number; readonly size: number }[]>();
   for (const { invoke, completion } of [...pairs(history)].sort(
     (a, b) => (a.completion?.index ?? Infinity) - (b.completion?.index ?? Infinity),
   )) {
     if (completion?.type !== 'ok') continue;
-    const answer = answerIn(completion, name);
+    const answer = resultIn(completion, name);
     const size = sizeOf(answer);
     if (size === undefined) continue;
     const key = keyName(invoke.key);
@@ -61,16 +61,19 @@ function spoilt(history: History, { name, sizeOf, cut }: Growing): History | und
       ...before.filter(({ index }) => index < invoke.index).map((one) => one.size),
     );
     if (known > 0 && invoke.index > history.length / 2) {
-      return history.with(completion.index, withAnswer(completion, name, cut(answer, known - 1)));
+      return history.with(completion.index, withResult(completion, name, cut(answer, known - 1)));
     }
     seen.set(key, [...before, { index: completion.index, size }]);
   }
   return undefined;
 }
 
-/** From the middle on, the first answer that shows a list, or else a lock, of which an earlier answer had shown more than it shows now. */
+/**
+ * Rolls back the first suitable list or lock read in the second half to less than an earlier read
+ * returned.
+ */
 export function spoiltStore(history: History): History {
-  const found = spoilt(history, list) ?? spoilt(history, lock);
+  const found = withStaleRead(history, list) ?? withStaleRead(history, lock);
   if (found === undefined) throw new Error('nothing to spoil');
   return found;
 }

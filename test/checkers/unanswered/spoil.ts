@@ -1,4 +1,4 @@
-/** One wrong answer in a history of transactions on registers, such that no order explains the history any more. */
+/** Makes a multi-register history non-linearizable by changing one response. */
 
 import type { History, Operation } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
@@ -8,7 +8,7 @@ type Step = readonly [string, string, unknown];
 const stepsOf = (op: Operation | undefined): readonly Step[] =>
   op?.type === 'ok' || op?.type === 'invoke' ? (op.value as readonly Step[]) : [];
 
-/** Who writes what: only values that are written once. */
+/** The writer of each value that is written exactly once. */
 class Writers {
   readonly #of = new Map<string, Pair | 'several'>();
 
@@ -31,23 +31,23 @@ class Writers {
 const returned = ({ completion }: Pair): number =>
   completion?.type === 'ok' ? completion.index : Infinity;
 
-/** The latest value that was written to the register, once, by a write that was over before `time`. */
-function overBefore(
+/** The register's latest unique value whose write completed before `time`. */
+function lastWrittenBefore(
   all: readonly Pair[],
   writers: Writers,
   name: string,
   time: number,
 ): { readonly value: unknown } | undefined {
-  const over = all.filter((pair) => returned(pair) < time);
-  for (const pair of over.toReversed()) {
+  const completed = all.filter((pair) => returned(pair) < time);
+  for (const pair of completed.toReversed()) {
     const step = stepsOf(pair.invoke).find(([f, of]) => f === 'w' && of === name);
     if (step !== undefined && writers.of(name, step[2]) === pair) return { value: step[2] };
   }
   return undefined;
 }
 
-/** Gives the read of that register another answer. */
-const withAnswer = (history: History, read: Pair, name: string, value: unknown): History =>
+/** Replaces the result of one register read. */
+const withResult = (history: History, read: Pair, name: string, value: unknown): History =>
   history.map((op) =>
     op === read.completion
       ? {
@@ -58,8 +58,9 @@ const withAnswer = (history: History, read: Pair, name: string, value: unknown):
   );
 
 /**
- * A transaction, the first from the middle on, that reads one register as `writer` left it and another as it was before that: with `torn`
- * what one transaction wrote is seen by halves, else a write is not seen that was over, or had been seen, long before.
+ * Corrupts the first suitable transaction in the second half. With `torn`, it sees only part of
+ * another transaction's writes (a fractured read). Otherwise it misses a write that had completed
+ * or been observed long before (a stale read).
  */
 export function spoilt(history: History, torn: boolean): History {
   const all = [...pairs(history)];
@@ -76,8 +77,8 @@ export function spoilt(history: History, torn: boolean): History {
         ? reads.some((other) => other[1] !== name && writers.of(other[1], other[2]) === writer)
         : Math.min(returned(writer), seen.get(`${name} ${String(value)}`) ?? Infinity) <
           pair.invoke.index;
-      const old = isKnown ? overBefore(all, writers, name, writer.invoke.index) : undefined;
-      if (old !== undefined) return withAnswer(history, pair, name, old.value);
+      const old = isKnown ? lastWrittenBefore(all, writers, name, writer.invoke.index) : undefined;
+      if (old !== undefined) return withResult(history, pair, name, old.value);
     }
     for (const [, name, value] of steps) {
       const key = `${name} ${String(value)}`;

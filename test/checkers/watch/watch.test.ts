@@ -9,7 +9,10 @@ import { isValid } from './oracle.ts';
 
 const check = (history, timeLimitMs = 60_000) => watch().check({ history, timeLimitMs });
 
-/** One after the other, each by a process of its own. A string is a phase mark, or the type of a completion without a result. */
+/**
+ * A sequential history with one process per call. A string is a phase marker, or the type of a
+ * completion without a result.
+ */
 const sequence = (...calls) =>
   renumbered(
     calls.flatMap((call, process) => {
@@ -54,7 +57,7 @@ describe('the watch checker', () => {
     assert.equal(validity(...abc, poll(2, [a, c], { compacted: 9 })), false);
   });
 
-  it('holds a stream from the current position to the start that the server named', () => {
+  it('checks a stream opened at the current position from the start revision that the server reported', () => {
     assert.equal(validity(...abc, poll(null, [c])), true);
     assert.equal(validity(...abc, poll(null, [b, c], { start: 4 })), true);
     assert.equal(validity(...abc, poll(null, [c], { start: 3 })), false);
@@ -79,7 +82,7 @@ describe('the watch checker', () => {
     assert.deepEqual(finding(poll(1, [a]), abc[0]), ['garbage-event', [0, 1]]);
   });
 
-  it('is inconclusive without events, without time, or if a final watch stays behind', () => {
+  it('is inconclusive without events, at the time limit, or if a final watch lags', () => {
     assert.equal(validity(...abc, poll(2, [])), 'unknown');
     assert.equal(check(sequence(...abc, poll(2, [a])), 0).valid, 'unknown');
     assert.equal(validity(...abc, 'final', poll(2, [a, b, c])), true);

@@ -9,8 +9,8 @@ function featuresOf(lines: string[]) {
   return features.found;
 }
 
-describe('the features of a program', () => {
-  it('mask numbers and ids, and tell apart what came before', () => {
+describe("the coverage features of a program's log", () => {
+  it('mask numbers and IDs, and include the preceding line as context', () => {
     const found = featuresOf(['n1 leads term 4', 'vote 9f-c2', 'n3 leads term 17', 'vote 1']);
     assert.deepEqual(
       found.map(({ label, context, ms }) => [label, context !== 0, ms]),

@@ -98,7 +98,7 @@ describe('triggers in simulation', () => {
     assert.ok(faults[1].startNs < faults[0].startNs);
   });
 
-  it('can aim at other nodes', async () => {
+  it('can target other nodes', async () => {
     const spec = specOf([kill({ event: 'becomeLeader' }, { target: 'followers' })]);
     const { history, faults } = await simulate(spec);
     const { trigger } = history.find(({ f }) => f === 'kill').value;
@@ -133,7 +133,7 @@ describe('triggers in simulation', () => {
     );
   });
 
-  it('a trigger that never fires is no fault: the run is inconclusive', async () => {
+  it('a trigger that never fires makes the run inconclusive', async () => {
     const store = mkdtempSync(join(tmpdir(), 'dissent-triggers-'));
     try {
       const { results } = await runTest(specOf([kill({ event: 'becomeLeader', count: 2 })]), {
@@ -181,7 +181,7 @@ describe('triggers in schedules', () => {
     assert.throws(() => specOf([entry]), /\[0\]\.until of the schedule/);
   });
 
-  it('draws the time in which a trigger is armed', () => {
+  it('charts the interval in which a trigger is armed', () => {
     const [, , line] = drawSchedule([kill({ disk: 'fsync', count: 3 }, { at: 1000 })], 2000);
     assert.match(
       line,
