@@ -40,6 +40,12 @@ const optionsSchema = keyedOptions(5, 150).extend({
     0.5,
     'fraction of the clients that only read; a single client reads with this probability',
   ),
+  dedicatedReaders: z
+    .boolean()
+    .optional()
+    .describe(
+      'false: every client reads with probability readShare; by default true, except in a comparison',
+    ),
   cas: z
     .boolean()
     .optional()
@@ -75,12 +81,15 @@ function seenIn(op: Operation): number | undefined {
 }
 
 /** Some threads only read, so that reads continue on an isolated node where updates block. */
-const planOf = ({ readShare, cas }: Options, concurrency: number): ObjectPlan<KeyState> => ({
+const planOf = (
+  { readShare, dedicatedReaders, cas }: Options,
+  concurrency: number,
+): ObjectPlan<KeyState> => ({
   prefix: 'k',
   fresh: { nextValue: 0, seen: null },
   draw(random, state, thread) {
     const isReading =
-      concurrency === 1
+      concurrency === 1 || dedicatedReaders === false
         ? fraction(random) < readShare
         : Number(thread) < Math.floor(concurrency * readShare);
     if (isReading) return { op: { f: 'read', value: null }, state };
@@ -212,6 +221,7 @@ export const register: WorkloadKind<Options> = {
     options.cas === undefined && !serves({ f: 'cas', key: 'k0', from: null, to: 0 })
       ? { cas: false }
       : {},
+  fixedMix: { dedicatedReaders: false },
   sharpness: 2,
   consistency: { scope: 'objects', needs: 'eventual' },
   create(options, settings): Workload {

@@ -93,6 +93,8 @@ export interface WorkloadKind<Options = unknown, Request = Call> {
   draw?(random: Random, nativeClients?: readonly string[]): Readonly<Record<string, unknown>>;
   /** Option overrides for a client that supports only some requests. If omitted, the client must support all that the workload sends. */
   fitted?(options: Options, serves: (call: Call) => boolean): Readonly<Record<string, unknown>>;
+  /** Options under which the mix of operations does not depend on response times. A comparison uses them. */
+  readonly fixedMix?: Readonly<Record<string, unknown>>;
   /** Half of all random tests choose among the workloads that detect the most, with this weight. If omitted, it is not among them. */
   readonly sharpness?: number;
 }

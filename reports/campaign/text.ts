@@ -1,5 +1,6 @@
 /** A campaign as text: what ran, what failed, and which system had less downtime. */
 
+import { thresholdNote } from '../kit/availability-text.ts';
 import { duration, grouped, listed, percent, plain, plural, shorten } from '../kit/text.ts';
 import type { CampaignReportData, ContestRow, Outcome } from './types.ts';
 
@@ -96,6 +97,7 @@ export function campaignNotes(data: CampaignReportData): string[] {
         ]
       : []),
     ...(contest[0] === undefined ? [] : [contestSentence(contest[0], data.systems)]),
+    ...thresholdNote(data.outageThreshold),
     ...(interrupted ? ['The campaign was interrupted, so these results are partial.'] : []),
     ...(shards.missing.length > 0 ? [missingShards(shards)] : []),
     ...(leftOut.length > 0

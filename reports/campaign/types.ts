@@ -2,6 +2,7 @@
 
 import type { Valid } from '#checkers/checker';
 import type { KindCoverage } from '#packages/core/metrics/coverage';
+import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { TitledMetric } from '../compare/types.ts';
 
 /** The verdict of a run or a hunt. */
@@ -136,7 +137,9 @@ export interface CampaignReportData {
   /** Violations first. */
   readonly failures: readonly CampaignFailure[];
   readonly failuresLeft: number;
-  /** All kinds together first. Empty with fewer than two systems. */
+  /** Of all runs. Omitted in results of older versions. */
+  readonly outageThreshold?: OutageThreshold;
+  /** All kinds together first. Empty with fewer than two systems whose runs did not fail. */
   readonly contest: readonly ContestRow[];
   /** Other metrics with a significant difference, by fault and role. */
   readonly differences: readonly TitledMetric[];

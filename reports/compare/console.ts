@@ -2,6 +2,7 @@
 
 import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { aligned } from '../kit/aligned.ts';
+import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { plain, plural } from '../kit/text.ts';
 import { sparklines } from './sparklines.ts';
@@ -11,11 +12,11 @@ import {
   consistencyInWords,
   costName,
   costRows,
+  downtimeDifferences,
   endedEarly,
   estimateInWords,
   intervalNote,
   isBetter,
-  judgedInWords,
   latencyRows,
   mainRows,
   notCompared,
@@ -43,14 +44,19 @@ const cell = (row: ComparedMetric | undefined, system: string): string =>
 /** A line per system; the difference in downtime stands below the name of the fault. */
 const faultTable = ({ systems, table }: Overview): string[][] => [
   ['fault, and difference in downtime', '', 'downtime', 'p50 latency', 'p99 latency', ''],
-  ...mainRows(table).flatMap((row) =>
-    systems.map((system, at) => [
-      [capital(row.title), `  ${judgedInWords(row)}`][at] ?? '',
+  ...mainRows(table).flatMap((row) => {
+    const labels = [
+      capital(row.title),
+      ...downtimeDifferences(table, row).map((text) => `  ${text}`),
+    ];
+    const lines = systems.map((system, at) => [
+      labels[at] ?? '',
       system,
       ...[row, ...latencyRows(table, row)].map((one) => cell(one, system)),
       accessInWords(table, row, system),
-    ]),
-  ),
+    ]);
+    return [...lines, ...labels.slice(systems.length).map((label) => [label])];
+  }),
 ];
 
 function costTable(overview: Overview): string[][] {
@@ -72,12 +78,14 @@ export function compareSummary(comparison: CompareSummary): string {
     ...(notValid.length > notValidMax ? [`  · and ${notValid.length - notValidMax} more`] : []),
     overall(comparison),
     ...otherDifferences(table),
+    ...(comparison.unequalMix === undefined ? [] : [comparison.unequalMix]),
     ...[sparklines(comparison), faultTable(comparison), costTable(comparison)].flatMap((rows) =>
       rows.length === 0 ? [] : ['', ...aligned(rows)],
     ),
     '',
     ...notCompared(table),
     `${intervalNote} * Significantly better.`,
+    ...thresholdNote(comparison.outageThreshold),
     ...timeoutsInWords(comparison.timeouts),
     `${plural(rounds, 'round')} of ${time} s; ${network}.`,
     ...(harnessFailure === undefined ? [] : [endedEarly(harnessFailure)]),

@@ -1,5 +1,6 @@
 /** What a comparison leaves for machines and pull requests: junit.xml and summary.md, as every run does. */
 
+import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
 import { fenced, md, table } from '../run/markdown.ts';
@@ -9,6 +10,7 @@ import {
   consistencyInWords,
   costName,
   costRows,
+  downtimeDifferences,
   errorNote,
   estimateInWords,
   intervalNote,
@@ -80,7 +82,7 @@ export function compareMarkdown(data: CompareReportData): string {
             md(system),
             `${estimateInWords(row, system)}${access === '' ? '' : ` (${access})`}`,
             ...latencyRows(data.table, row).map((one) => estimateInWords(one, system)),
-            at === 0 ? md(judgedInWords(row)) : '',
+            at === 0 ? md(downtimeDifferences(data.table, row).join('; ')) : '',
           ];
         }),
       ),
@@ -95,6 +97,7 @@ export function compareMarkdown(data: CompareReportData): string {
       ]),
     ),
     `${intervalNote} ${errorNote} ${md(capital(data.network))}.`,
+    ...thresholdNote(data.outageThreshold).map(md),
     ...timeoutsInWords(data.timeouts).map(md),
     ...(bad.length === 0 ? [] : ['## Runs that are not valid', bad.join('\n')]),
     'Run it again:',

@@ -9,6 +9,7 @@ import {
 } from '#packages/core/metrics/compare';
 import { type EpisodeMetric, wholeRun } from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
+import { accessMetrics } from '#packages/core/metrics/ranking';
 import { fewestRounds } from '#packages/core/metrics/significance';
 import { downtimesDiffer } from '#packages/core/metrics/waits';
 import { listed, plural, significant } from '../kit/text.ts';
@@ -198,35 +199,71 @@ export function judgedInWords(row: ComparedMetric): string {
       return Object.values(row.values).includes(null)
         ? 'not measured in every system'
         : 'too few rounds to test';
+    case 'not-ranked':
+      return `n${verdict.sentence.slice(1, -1)}`;
     case 'unlike-hits':
       return 'not compared: faults hit different roles';
   }
 }
 
-export interface Compared extends Pick<Overview, 'systems' | 'time' | 'table'> {
+/** The rows that rank the downtime of a main row: writes and reads where they differ, otherwise that row. */
+export function downtimeRows(table: readonly TitledMetric[], row: TitledMetric): TitledMetric[] {
+  const separate = accessMetrics
+    .flatMap((metric) => besides(table, row, metric) ?? [])
+    .filter(({ isSeparate }) => isSeparate);
+  return separate.length === 0 ? [row] : separate;
+}
+
+const accessName = ({ metric }: ComparedMetric): string =>
+  metric === 'readDowntimeMs' ? 'read' : 'write';
+
+/** The difference in the downtime of a main row: one phrase, or one each for writes and reads. */
+export function downtimeDifferences(table: readonly TitledMetric[], row: TitledMetric): string[] {
+  const rows = downtimeRows(table, row);
+  const phrases = new Set(rows.map(judgedInWords));
+  return phrases.size === 1
+    ? [...phrases]
+    : rows.map((one) => `${accessName(one)}s: ${judgedInWords(one)}`);
+}
+
+export interface Compared extends Pick<Overview, 'systems' | 'time' | 'table' | 'invalid'> {
   readonly rounds: number;
 }
 
-/** The main result in a sentence: the downtime of a whole run. */
-export function overall({ systems, rounds, time, table }: Compared): string {
+/** The main result: the downtime of a whole run. */
+export function overall(compared: Compared): string {
+  const { table, rounds, invalid = [] } = compared;
   const row = mainRows(table).find(({ fault }) => fault === wholeRun);
   if (row === undefined) return 'Nothing was measured.';
+  const needed = rounds < fewestRounds ? 'rounds' : 'rounds with the same fault targets';
+  return [
+    ...downtimeRows(table, row).map((one) => downtimeSentence(one, compared)),
+    ...(row.verdict.kind === 'too-few'
+      ? [`A significance test needs ${fewestRounds} ${needed}.`]
+      : []),
+    ...(invalid.length > 0 ? [`Not ranked because of invalid runs: ${listed(invalid)}.`] : []),
+  ].join(' ');
+}
+
+function downtimeSentence(row: ComparedMetric, { systems, time }: Compared): string {
+  const downtime = row.isSeparate ? `${accessName(row)} downtime` : 'downtime';
   const { verdict, metric, smallest } = row;
   const run = `per ${inWords(metric, time * 1000)} run`;
   const each = `${systems.map((system) => `${system} ${meanInWords(row, system)}`).join(', ')} ${run}`;
   switch (verdict.kind) {
     case 'larger-than-noise': {
       const { by, from, to } = verdict.difference;
-      return `${verdict.better} had ${roughly(row, by)} less downtime (${roughly(row, from)} to ${roughly(row, to)}): ${each}.`;
+      return `${verdict.better} had ${roughly(row, by)} less ${downtime} (${roughly(row, from)} to ${roughly(row, to)}): ${each}.`;
     }
     case 'within-noise':
       return smallest === undefined || smallest === 0
-        ? `No difference in downtime: ${each}.`
-        : `No significant difference in downtime: ${each} (margin ${roundedUp(row, smallest)}).`;
+        ? `No difference in ${downtime}: ${each}.`
+        : `No significant difference in ${downtime}: ${each} (margin ${roundedUp(row, smallest)}).`;
     case 'too-few':
-      return `Downtime: ${each}. A significance test needs ${fewestRounds} ${rounds < fewestRounds ? 'rounds' : 'rounds with the same fault targets'}.`;
+    case 'not-ranked':
+      return `${capital(downtime)}: ${each}.`;
     case 'unlike-hits':
-      return `Downtime is not comparable, because faults hit different roles: ${each}.`;
+      return `${capital(downtime)} is not comparable, because faults hit different roles: ${each}.`;
   }
 }
 
@@ -287,6 +324,9 @@ export const endedEarly = (harnessFailure: string): string =>
 export function headlines(compared: Compared): string[] {
   const faults = mainRows(compared.table)
     .filter(({ fault }) => fault !== wholeRun)
-    .map((row) => `Downtime when ${row.title}: ${judgedInWords(row)}.`);
+    .map(
+      (row) =>
+        `Downtime when ${row.title}: ${downtimeDifferences(compared.table, row).join('; ')}.`,
+    );
   return [overall(compared), ...faults, ...notCompared(compared.table)];
 }

@@ -3,6 +3,7 @@
 import type { Valid } from '#checkers/checker';
 import type { Firing } from '#packages/core/metrics/alike';
 import type { ComparedMetric } from '#packages/core/metrics/compare';
+import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Timeline } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
@@ -22,6 +23,12 @@ export interface Overview {
   readonly time: number;
   /** Operations per second. Omitted for a closed loop, and in results of older versions. */
   readonly offered?: number;
+  /** Of all runs. Omitted in results of older versions. */
+  readonly outageThreshold?: OutageThreshold;
+  /** The systems with an invalid run, which are not ranked. Omitted if there are none. */
+  readonly invalid?: readonly string[];
+  /** A warning, if the systems got different fractions of reads. */
+  readonly unequalMix?: string;
   readonly table: readonly TitledMetric[];
   /** By system, the verdict of each run by name: `linearizable`, `not linearizable`, `inconclusive`. */
   readonly verdicts: Readonly<Record<string, readonly string[]>>;
@@ -69,7 +76,8 @@ export interface CompareReportData extends Overview {
   readonly claim: string;
   readonly nodes: readonly string[];
   readonly clients: number;
-  readonly rate: number;
+  /** Omitted for a closed loop. */
+  readonly rate?: number;
   readonly seed: number;
   readonly nemesis: readonly string[];
   readonly startedAt: string;

@@ -1,6 +1,7 @@
 /** What a failover measurement says on a terminal, in summary.md and in junit.xml. */
 
 import { aligned } from '../kit/aligned.ts';
+import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { plain } from '../kit/text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
@@ -29,6 +30,7 @@ export const failoverSummary = (result: FailoverResult): string =>
     ...aligned([headsOf(result), ...cellsOf(result)]),
     '',
     boundsNote,
+    ...thresholdNote(result.outageThreshold),
     ...timeoutsInWords(result.timeouts),
     ...impossibleInWords(result),
     ...result.warnings,
@@ -49,6 +51,7 @@ export function failoverMarkdown(result: FailoverResult): string {
       cellsOf(result).map((cells) => cells.map(md)),
     ),
     md(boundsNote),
+    ...thresholdNote(result.outageThreshold).map(md),
     ...timeoutsInWords(result.timeouts).map(md),
     ...(notes.length === 0 ? [] : [notes.map((note) => `- ${md(note)}`).join('\n')]),
     'Run it again:',

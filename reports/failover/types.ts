@@ -2,6 +2,7 @@
 
 import type { Valid } from '#checkers/checker';
 import type { DistributionFigures } from '#packages/core/metrics/distribution';
+import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { Setup } from '../kit/setup-text.ts';
 
 /** The failovers of one system in one leader failure mode (`way`). */
@@ -46,6 +47,8 @@ export interface FailoverResult extends Setup {
   readonly timeouts?: Readonly<Record<string, readonly string[]>>;
   /** The description of each failure mode, by name. */
   readonly ways: Readonly<Record<string, string>>;
+  /** Of all runs. Omitted in results of older versions. */
+  readonly outageThreshold?: OutageThreshold;
   /** Ordered by failure mode, then by system. */
   readonly rows: readonly FailoverRow[];
   /** The failure modes that do not apply to a system. */

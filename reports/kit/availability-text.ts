@@ -8,6 +8,7 @@ import { duration, percent, significant } from './text.ts';
 /** `400 ms, from the fault-free latency`. */
 export function thresholdText({ ms, isSet }: OutageThreshold): string {
   if (isSet) return `${duration(ms)}, as requested`;
+  if (ms === 0) return 'none, every wait counts';
   if (ms <= shortestOutageMs) return duration(ms);
   return ms === derivedThresholdsMs.at(-1)
     ? `${duration(ms)}, the upper limit: responses were slow even without faults (see --outage-threshold)`

@@ -30,7 +30,11 @@ export const pointsNote =
 export const measuredInWords = (result: SweepResult): string => {
   const { nodes, rate, points } = result;
   if (nodes === undefined || rate === undefined) return '';
-  return `${plural(points.length, 'run')}, ${setupInWords({ ...result, nodes, rate })}.`;
+  const used = points.flatMap(({ outageThresholdMs }) => outageThresholdMs ?? []);
+  const range = [...new Set([Math.min(...used), Math.max(...used)])];
+  const note =
+    used.length === 0 ? '' : ` Outage threshold: ${range.map((ms) => duration(ms)).join(' to ')}.`;
+  return `${plural(points.length, 'run')}, ${setupInWords({ ...result, nodes, rate })}.${note}`;
 };
 
 export const leadersInWords = ({ newLeaders }: SweepPoint): string =>

@@ -13,6 +13,8 @@ export interface SweepPoint {
   readonly answered: number;
   /** Downtime under the fault. Omitted in results of earlier versions. */
   readonly lostMs?: number | undefined;
+  /** The outage threshold of this run; omitted likewise. */
+  readonly outageThresholdMs?: number | undefined;
   /** The leaderships that began during the fault; null if unknown. */
   readonly newLeaders: number | null;
   /** The system did not tolerate it: there were too few responses, or the leader changed. */

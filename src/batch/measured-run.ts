@@ -3,11 +3,14 @@
 import { rmSync } from 'node:fs';
 import { exitCodes } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
+import type { Attempts } from '#packages/core/metrics/attempts';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 import type { Leadership } from '#packages/core/metrics/types';
 import { shortPath } from '#packages/core/short-path';
 import { plural } from '#reports/kit/text';
 import { verdictOf } from '../run/analyze/verdict.ts';
-import { evidenceOf, readRecorded } from '../run/folder/recorded.ts';
+import { evidenceOf, readRecorded, workloadEndNs } from '../run/folder/recorded.ts';
 import { runInMemory } from '../run/run-in-memory.ts';
 import { type RunOptions, runTest } from '../run/run-test.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
@@ -28,6 +31,18 @@ export interface MeasuredRun {
   readonly electedNs: readonly number[];
   readonly check: RunCheck;
 }
+
+/** The attempts of a run of this test, with its outage threshold. */
+export const attemptsIn = (
+  history: History,
+  { outageThresholdMs }: Pick<TestSpec, 'outageThresholdMs'>,
+): Attempts =>
+  measuredAttempts({
+    history,
+    faults: faultWindowsOf(history),
+    workloadEndNs: workloadEndNs(history),
+    outageThresholdMs,
+  });
 
 export const measuredRun = (spec: TestSpec, options: RunOptions): Promise<MeasuredRun> =>
   ({ sim: inMemory, real: inFolder })[spec.world](spec, options);

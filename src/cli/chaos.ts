@@ -17,7 +17,13 @@ import { foldersOf } from '../store/entries.ts';
 import { newCommand } from './command.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
 import { list, number } from './options.ts';
-import { type RunFlags, resumeOptions, runOptions, withRunOptions } from './shared-options.ts';
+import {
+  outageThresholdOption,
+  type RunFlags,
+  resumeOptions,
+  runOptions,
+  withRunOptions,
+} from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
 /** The library refuses other values of `world` and `keep`. */
@@ -27,6 +33,7 @@ interface Flags
     Required<Pick<ChaosInput, 'world' | 'keep' | 'minutes'>> {
   readonly groups?: string[];
   readonly shrinkBudget?: number;
+  readonly outageThreshold?: number;
 }
 
 async function run(shell: Shell, given: readonly string[], flags: Flags): Promise<Outcome> {
@@ -38,6 +45,7 @@ async function run(shell: Shell, given: readonly string[], flags: Flags): Promis
   const input = {
     systems: given.length === 0 ? ['raft', 'paxos'] : given,
     ...searchOptions(flags),
+    ...withoutUndefined({ outageThresholdMs: flags.outageThreshold }),
     ...withoutUndefined({ world, keep, minutes, groups, machine, shrinkBudgetSeconds, shard }),
   };
   const { words: _, ...options } = runOptions(flags, shell);
@@ -133,6 +141,7 @@ export function chaosCommand(): Command {
       'time to shrink each of the first three real failures at the end (default: 120 with --minutes 20 or more, otherwise 0)',
       number,
     )
+    .addOption(outageThresholdOption())
     .addCommand(mergeCommand())
     .action(inShell(run));
 }

@@ -38,7 +38,10 @@ function areStored(names: readonly string[], { out: store }: Flags): boolean {
 async function run(shell: Shell, given: readonly string[], flags: Flags): Promise<Outcome> {
   const names = await systemsGiven(given, flags.machine);
   if (areStored(names, flags)) {
-    const { result, exitCode } = await compareStored(names, { store: flags.out });
+    const { result, exitCode } = await compareStored(names, {
+      store: flags.out,
+      outageThresholdMs: flags.outageThreshold,
+    });
     shell.line(compareSummary(result));
     return { result, exitCode };
   }

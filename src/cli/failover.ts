@@ -14,6 +14,7 @@ import { wayNames } from '../batch/failover/ways.ts';
 import { newCommand } from './command.ts';
 import { list, number } from './options.ts';
 import {
+  outageThresholdOption,
   type RunFlags,
   resumeOption,
   resumeOptions,
@@ -26,13 +27,20 @@ import { inShell, type Outcome, type Shell } from './shell.ts';
 interface Flags extends RunFlags, Omit<FailoverInput, 'systems' | 'opTimeoutMs'> {
   readonly budget?: string;
   readonly opTimeout: number;
+  readonly outageThreshold?: number;
 }
 
 async function run(shell: Shell, systems: readonly string[], flags: Flags): Promise<Outcome> {
   const { expect = [], budget, seed = randomInt(2 ** 31) } = flags;
   const given = pickFields(flags, ['times', 'ways', 'nodes', 'rate', 'workload', 'world']);
   const { result, folder, exitCode } = await failover(
-    { ...given, systems, seed, opTimeoutMs: flags.opTimeout },
+    {
+      ...given,
+      systems,
+      seed,
+      opTimeoutMs: flags.opTimeout,
+      outageThresholdMs: flags.outageThreshold,
+    },
     {
       ...runOptions(flags, shell),
       ...resumeOptions(flags, ['--seed', `${seed}`]),
@@ -83,6 +91,7 @@ export const failoverCommand = (): Command =>
     .option('--nodes <n>', 'cluster size', number, usual.nodes)
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
     .option('--op-timeout <ms>', 'request timeout', number, usual.opTimeoutMs)
+    .addOption(outageThresholdOption())
     .addOption(seedOption('the order and timing of faults'))
     .addOption(resumeOption())
     .action(inShell(run));

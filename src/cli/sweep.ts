@@ -9,6 +9,7 @@ import { type SweepInput, sweep, sweepDefaults as usual } from '../batch/sweep/s
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
 import {
+  outageThresholdOption,
   type RunFlags,
   resumeOption,
   resumeOptions,
@@ -18,7 +19,7 @@ import {
 } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
-type Flags = RunFlags & Omit<SweepInput, 'system'>;
+type Flags = RunFlags & Omit<SweepInput, 'system'> & { readonly outageThreshold?: number };
 
 async function run(shell: Shell, system: string, flags: Flags): Promise<Outcome> {
   const { runs, seed = randomInt(2 ** 31) } = flags;
@@ -35,7 +36,7 @@ async function run(shell: Shell, system: string, flags: Flags): Promise<Outcome>
   const status = statusLine(shell.stream);
   let done = 0;
   const { result, folder, exitCode } = await sweep(
-    { ...given, system, seed },
+    { ...given, system, seed, outageThresholdMs: flags.outageThreshold },
     {
       ...runOptions(flags, shell),
       ...resumeOptions(flags, ['--seed', `${seed}`]),
@@ -66,6 +67,7 @@ export const sweepCommand = (): Command =>
     )
     .option('--nodes <n>', 'cluster size', number, usual.nodes)
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
+    .addOption(outageThresholdOption())
     .addOption(seedOption('the first run'))
     .addOption(resumeOption())
     .action(inShell(run));

@@ -41,7 +41,10 @@ describe('metrics: downtime', () => {
       fc.property(anyHistory, fc.nat(6000 * ms), (history, endNs) => {
         const { fromNs } = measuredSpan(attemptsOf(history), { faults: [], workloadEndNs: endNs });
         const { availability } = measure({ history, faults: [], workloadEndNs: endNs });
-        assert.equal(availability.lostMs, naiveDowntimeMs(history, fromNs, endNs));
+        assert.equal(
+          availability.lostMs,
+          naiveDowntimeMs(history, fromNs, endNs, availability.windowMs),
+        );
         for (const [f, own] of [
           ['read', availability.reads],
           ['write', availability.writes],
@@ -50,9 +53,9 @@ describe('metrics: downtime', () => {
           const part = history.filter((op) => op.f === f);
           const { isLowerBound: _, ...uptime } = own;
           assert.deepEqual(uptime, {
-            fraction: naiveAvailability(part, fromNs, endNs),
-            longestOutageMs: naiveLongestMs(part, fromNs, endNs),
-            lostMs: naiveDowntimeMs(part, fromNs, endNs),
+            fraction: naiveAvailability(part, fromNs, endNs, availability.windowMs),
+            longestOutageMs: naiveLongestMs(part, fromNs, endNs, availability.windowMs),
+            lostMs: naiveDowntimeMs(part, fromNs, endNs, availability.windowMs),
           });
         }
       }),

@@ -294,10 +294,14 @@ describe('metrics: episode properties', () => {
         assert.equal(episodes.length, installed.length);
         installed.forEach((one, i) => {
           const toNs = installed[i + 1]?.startNs ?? given.workloadEndNs;
-          const share = naiveAvailability(given.history, one.startNs, toNs);
+          const { outageThresholdMs } = measuredAttempts(given);
+          const share = naiveAvailability(given.history, one.startNs, toNs, outageThresholdMs);
           const { figures } = episodes[i] as Episode;
           assert.equal(figures.availability, share);
-          assert.equal(figures.longestOutageMs, naiveLongestMs(given.history, one.startNs, toNs));
+          assert.equal(
+            figures.longestOutageMs,
+            naiveLongestMs(given.history, one.startNs, toNs, outageThresholdMs),
+          );
         });
       }),
     );

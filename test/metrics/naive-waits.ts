@@ -68,12 +68,12 @@ function waitsOf(all: readonly Request[]): Wait[] {
 }
 
 /** The parts of the outages that lie within [fromNs, toNs]. */
-function outagesIn(history: History, fromNs: number, toNs: number): number[] {
+function outagesIn(history: History, fromNs: number, toNs: number, thresholdMs = 100): number[] {
   const requests = requestsOf(history);
   const responseTimes = responseTimesOf(requests);
   const joined: Wait[] = [];
   for (const wait of waitsOf(requests)) {
-    if (wait.toNs - wait.fromNs < windowNs && responseTimes.includes(wait.toNs)) continue;
+    if (wait.toNs - wait.fromNs < thresholdMs * 1e6 && responseTimes.includes(wait.toNs)) continue;
     const last = joined.at(-1);
     const continues =
       last !== undefined &&
@@ -87,14 +87,27 @@ function outagesIn(history: History, fromNs: number, toNs: number): number[] {
     .map((one) => Math.min(toNs, one.toNs) - Math.max(fromNs, one.fromNs));
 }
 
-export const naiveLongestMs = (history: History, fromNs: number, toNs: number): number =>
-  Math.max(0, ...outagesIn(history, fromNs, toNs)) / 1e6;
+export const naiveLongestMs = (
+  history: History,
+  fromNs: number,
+  toNs: number,
+  thresholdMs?: number,
+): number => Math.max(0, ...outagesIn(history, fromNs, toNs, thresholdMs)) / 1e6;
 
-export const naiveDowntimeMs = (history: History, fromNs: number, toNs: number): number =>
-  outagesIn(history, fromNs, toNs).reduce((sum, ns) => sum + ns, 0) / 1e6;
+export const naiveDowntimeMs = (
+  history: History,
+  fromNs: number,
+  toNs: number,
+  thresholdMs?: number,
+): number => outagesIn(history, fromNs, toNs, thresholdMs).reduce((sum, ns) => sum + ns, 0) / 1e6;
 
-export function naiveAvailability(history: History, fromNs: number, toNs: number): number | null {
+export function naiveAvailability(
+  history: History,
+  fromNs: number,
+  toNs: number,
+  thresholdMs?: number,
+): number | null {
   const isServed = responseTimesOf(requestsOf(history)).some((ns) => ns >= fromNs && ns < toNs);
-  if (!isServed) return outagesIn(history, fromNs, toNs).length === 0 ? null : 0;
-  return 1 - naiveDowntimeMs(history, fromNs, toNs) / ((toNs - fromNs) / 1e6);
+  if (!isServed) return outagesIn(history, fromNs, toNs, thresholdMs).length === 0 ? null : 0;
+  return 1 - naiveDowntimeMs(history, fromNs, toNs, thresholdMs) / ((toNs - fromNs) / 1e6);
 }

@@ -11,6 +11,7 @@
 import { type EpisodeGroup, type GroupedEpisode, groupsOf, type Round } from './alike.ts';
 import { awaited, type EpisodeMetric, episodeMetrics, wholeRun } from './episodes.ts';
 import { inWords, metricWords } from './metric-words.ts';
+import { accessMetrics, withoutPooledWinners, worseAccess } from './ranking.ts';
 import { type Hypothesis, type Significance, significanceOf } from './significance.ts';
 import { marginOf, meanOf } from './student.ts';
 import { shortestOutageMs } from './waits.ts';
@@ -36,6 +37,8 @@ export interface ComparedMetric {
   readonly metric: EpisodeMetric;
   /** Marks the primary metric: one for the whole run, and one for each fault. */
   readonly isMain?: true;
+  /** Marks read and write downtime where they differ. They are then tested like the primary metric, and reported in its place. */
+  readonly isSeparate?: true;
   /** By system; null if none of its episodes had a value. */
   readonly values: Readonly<Record<string, Spread | null>>;
   /** By system: the episodes without a value. The awaited event did not occur before the next fault, or there was nothing to measure. */
@@ -64,6 +67,8 @@ export type ComparisonVerdict =
     }
   | { readonly kind: 'within-noise'; readonly sentence: string }
   | { readonly kind: 'too-few'; readonly sentence: string }
+  /** A winner would mislead: runs are invalid, the mix of operations differed, or reads and writes disagree. */
+  | { readonly kind: 'not-ranked'; readonly sentence: string }
   /** A fault hit the leader in one system and not in the other, or did not take effect in one. */
   | { readonly kind: 'unlike-hits'; readonly sentence: string };
 
@@ -95,6 +100,8 @@ const median = (sorted: readonly number[]): number => {
 /** One metric of one group of episodes. */
 interface Row {
   readonly group: EpisodeGroup;
+  /** Read or write downtime, whichever is longer, if they differ in this group. */
+  readonly worse: EpisodeMetric | undefined;
   readonly metric: EpisodeMetric;
 }
 
@@ -169,8 +176,12 @@ function testPair(
   return { systems, rows, tested: significanceOf(family, level) };
 }
 
-function familyOf({ group, metric }: Row): keyof typeof levels {
-  if (metric === mainMetric) return 'main';
+const isSeparate = ({ worse, metric }: Row): boolean =>
+  worse !== undefined && accessMetrics.includes(metric);
+
+function familyOf(row: Row): keyof typeof levels {
+  const { group, metric } = row;
+  if (metric === mainMetric || isSeparate(row)) return 'main';
   return group.fault === wholeRun && headlineMetrics.some((name) => name === metric)
     ? 'headline'
     : 'other';
@@ -181,17 +192,30 @@ function rankOf(row: Row): Omit<Hypothesis, 'runs'> {
   if (family !== 'main') return family === 'headline' ? { rank: 'secondary' } : {};
   // Downtime jumps from 0 to the shortest outage, so three runs may agree by luck.
   const leastDeviation = shortestOutageMs / 2;
-  return { rank: row.group.fault === wholeRun ? 'primary' : 'secondary', leastDeviation };
+  const isPrimary = row.group.fault === wholeRun && row.metric === (row.worse ?? mainMetric);
+  return { rank: isPrimary ? 'primary' : 'secondary', leastDeviation };
+}
+
+/** What is measured, but not ranked. */
+export interface Unranked {
+  /** The systems with an invalid run. */
+  readonly invalid?: readonly string[];
+  /** The systems got different fractions of reads, which decide pooled latency and cost. */
+  readonly isMixUnequal?: boolean;
 }
 
 /** Rows in order of fault, role and metric; one per metric that at least one system has a value for. */
-export function compareEpisodes(rounds: readonly Round[]): ComparedMetric[] {
+export function compareEpisodes(
+  rounds: readonly Round[],
+  unranked: Unranked = {},
+): ComparedMetric[] {
   const systems = [...new Set(rounds.flatMap((round) => Object.keys(round)))];
-  const rows = groupsOf(rounds).flatMap((group) =>
-    episodeMetrics
-      .map((metric) => ({ group, metric }))
-      .filter((row) => group.episodes.some((one) => measured(one, row.metric) !== undefined)),
-  );
+  const rows = groupsOf(rounds).flatMap((group) => {
+    const worse = worseAccess(group);
+    return episodeMetrics
+      .map((metric) => ({ group, worse, metric }))
+      .filter((row) => group.episodes.some((one) => measured(one, row.metric) !== undefined));
+  });
   // Sorted by name, so that the result does not depend on the order of the arguments.
   const pairs = systems
     .toSorted()
@@ -202,25 +226,45 @@ export function compareEpisodes(rounds: readonly Round[]): ComparedMetric[] {
       ? []
       : pairs.map((pair) => testPair(pair, own, rounds, levels[kind] / pairs.length));
   });
-  return rows.map((row) => comparedRow(row, systems, pairTests));
+  return [...Map.groupBy(rows, ({ group }) => group).values()].flatMap((own) =>
+    withoutPooledWinners(own.map((row) => comparedRow(row, systems, pairTests, unranked))),
+  );
 }
 
 function comparedRow(
   row: Row,
   systems: readonly string[],
   pairTests: readonly PairTest[],
+  unranked: Unranked,
 ): ComparedMetric {
   const { fault, role } = row.group;
-  const compared = verdictOf(row, systems, pairTests);
+  const valid = systems.filter((system) => !unranked.invalid?.includes(system));
+  const why = row.group.isAlike ? whyUnranked(row, valid, unranked) : undefined;
+  const compared: RowVerdict =
+    why === undefined
+      ? verdictOf(row, valid, pairTests)
+      : { verdict: { kind: 'not-ranked', sentence: `Not ranked: ${why}.` } };
   return {
     fault,
     role,
     metric: row.metric,
     ...(row.metric === mainMetric ? { isMain: true } : {}),
+    ...(isSeparate(row) && { isSeparate: true }),
     values: Object.fromEntries(systems.map((system) => [system, spreadOf(row, system)])),
     missing: Object.fromEntries(systems.map((system) => [system, missingOf(row, system)])),
     ...compared,
   };
+}
+
+function whyUnranked(
+  { metric }: Row,
+  valid: readonly string[],
+  { invalid = [], isMixUnequal }: Unranked,
+): string | undefined {
+  if (invalid.length > 0 && valid.length < 2) return `invalid runs of ${invalid.join(', ')}`;
+  return isMixUnequal && /^latency|PerOp$/.test(metric)
+    ? 'the mix of operations differed'
+    : undefined;
 }
 
 type RowVerdict = Pick<ComparedMetric, 'smallest' | 'verdict'>;

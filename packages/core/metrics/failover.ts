@@ -7,7 +7,7 @@
  *       begins      |--- until baseline throughput --|
  *
  * The outage is the longest wait (`waits.ts`) of reads or of writes, so the time that the harness takes to inject the fault does not count.
- * It has no 100 ms minimum: a leadership transfer is faster than that. Clients of the failed node are excluded; in production they would
+ * The caller applies the outage threshold, which all its runs share. Clients of the failed node are excluded; in production they would
  * use another node.
  */
 
@@ -21,8 +21,8 @@ import { outcomeCodes } from './outcome-codes.ts';
 import type { Leadership } from './types.ts';
 import { Outages, type Requests, type Span } from './waits.ts';
 
-/** The bin width for counting responses. */
-export const spanMs = 250;
+/** The bin width for counting responses. In narrower bins, a system that responds in batches would never reach its baseline. */
+export const binWidthMs = (outageThresholdMs = 0): number => Math.max(250, outageThresholdMs);
 
 /** The fraction of the offered rate that counts as baseline throughput. The margin allows for random variation. */
 const usualShare = 0.8;
@@ -35,6 +35,7 @@ export const isAsUsual = (
   answered: (fromNs: number, toNs: number) => number,
   fromNs: number,
   perSecond: number,
+  spanMs: number,
 ): boolean =>
   [0, 1].every((span) => {
     const startNs = fromNs + span * spanMs * 1e6;
@@ -45,6 +46,7 @@ export interface FailoverTest {
   /** Requests per second, spread evenly over all nodes. */
   readonly rate: number;
   readonly nodes: number;
+  readonly outageThresholdMs?: number | undefined;
   /** From the traces. If empty, only the leader at the time of injection is known. */
   readonly leaderships: readonly Leadership[];
 }
@@ -95,21 +97,22 @@ function failoverOf(
   fault: FaultWindow,
   span: Span,
   attempts: Attempts,
-  { rate, nodes }: FailoverTest,
+  { rate, nodes, outageThresholdMs }: FailoverTest,
 ): Failover {
+  const spanMs = binWidthMs(outageThresholdMs);
   const hit = new Set(hitBy(fault).map((node) => attempts.nodeNames.indexOf(node)));
   const byAccess = accesses.map((access) =>
     attempts.requests(
       (at) => attempts.accessOf(at) === access && !hit.has(attempts.node[at] as number),
     ),
   );
-  const outage = longestWait(byAccess, span);
+  const outage = longestWait(byAccess, span, spanMs);
   const all = Float64Array.from(byAccess.flatMap(({ answerNs }) => [...answerNs])).sort();
   const answered = (fromNs: number, toNs: number): number =>
     firstAtLeast(all, toNs) - firstAtLeast(all, fromNs);
   const perSecond = rate * (1 - hit.size / nodes);
   const usualNs = all.find(
-    (ns) => ns >= outage.toNs && ns < span.toNs && isAsUsual(answered, ns, perSecond),
+    (ns) => ns >= outage.toNs && ns < span.toNs && isAsUsual(answered, ns, perSecond, spanMs),
   );
   const isOver = outage.toNs < span.toNs;
   return {
@@ -121,7 +124,7 @@ function failoverOf(
 }
 
 /** A short wait that the healing interrupts is ignored: it is an ordinary pending request. */
-function longestWait(byAccess: readonly Requests[], span: Span): Span {
+function longestWait(byAccess: readonly Requests[], span: Span, spanMs: number): Span {
   let longest: Span = { fromNs: span.fromNs, toNs: span.fromNs };
   for (const requests of byAccess) {
     for (const { fromNs, toNs } of new Outages(requests, 0).within(span)) {

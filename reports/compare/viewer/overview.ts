@@ -2,6 +2,7 @@
 
 import type { ComparedMetric } from '#packages/core/metrics/compare';
 import { wholeRun } from '#packages/core/metrics/episodes';
+import { thresholdNote } from '../../kit/availability-text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
 import {
@@ -9,15 +10,16 @@ import {
   capital,
   costName,
   costRows,
+  downtimeDifferences,
+  downtimeRows,
   estimateInWords,
   intervalNote,
   isBetter,
-  judgedInWords,
   latencyRows,
   mainRows,
   notCompared,
 } from '../text.ts';
-import type { CompareReportData } from '../types.ts';
+import type { CompareReportData, TitledMetric } from '../types.ts';
 import { drawBar } from './bars.ts';
 
 const estimate = (row: ComparedMetric | undefined, system: string): HTMLElement =>
@@ -25,12 +27,11 @@ const estimate = (row: ComparedMetric | undefined, system: string): HTMLElement 
     ? h('b', { class: 'better' }, estimateInWords(row, system))
     : h('span', {}, estimateInWords(row, system));
 
-const difference = (row: ComparedMetric): HTMLElement =>
-  h(
-    'small',
-    row.verdict.kind === 'larger-than-noise' ? { class: 'clear' } : {},
-    capital(judgedInWords(row)),
-  );
+const differences = (all: readonly TitledMetric[], row: TitledMetric): HTMLElement[] =>
+  downtimeDifferences(all, row).map((text, at) => {
+    const isClear = downtimeRows(all, row)[at]?.verdict.kind === 'larger-than-noise';
+    return h('small', isClear ? { class: 'clear' } : {}, capital(text));
+  });
 
 /** A line for each system, in the same order in every cell of a row. */
 const lines = (
@@ -65,7 +66,7 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
             'div',
             {},
             row.fault === wholeRun ? h('b', {}, 'The whole run') : capital(row.title),
-            difference(row),
+            ...differences(all, row),
             ...systems.flatMap((system) => {
               const access = accessInWords(all, row, system);
               return access === '' ? [] : [h('small', { class: 'clear' }, `${system}: ${access}`)];
@@ -111,6 +112,7 @@ export function costTable(data: CompareReportData): HTMLElement {
       `${intervalNote.replace(' %', '\u00a0%')} `,
       h('b', { class: 'better' }, 'Highlighted'),
       ' values are significantly better.',
+      ...thresholdNote(data.outageThreshold).map((text) => ` ${text}`),
       silent.length === 0 ? null : ` No cost counters from ${silent.join(', ')}.`,
     ),
   );

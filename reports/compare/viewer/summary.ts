@@ -59,6 +59,7 @@ export function compareSummary(data: CompareReportData): HTMLElement {
 }
 
 export function compareFacts(data: CompareReportData): HTMLElement {
+  const rate = data.rate === undefined ? '' : `, ${grouped(data.rate)} operations/s offered`;
   const command = h('dd', {}, h('code', {}, data.command));
   return h(
     'dl',
@@ -66,7 +67,7 @@ export function compareFacts(data: CompareReportData): HTMLElement {
     h('div', { class: 'command' }, h('dt', {}, 'run it again'), command),
     fact('workload', data.workload),
     fact('property under test', data.claim),
-    fact('clients', `${grouped(data.clients)}, ${grouped(data.rate)} operations/s offered`),
+    fact('clients', `${grouped(data.clients)}${rate}`),
     ...(data.isSameSchedule
       ? [
           fact('faults', data.nemesis.length === 0 ? 'as scheduled' : data.nemesis.join(', ')),

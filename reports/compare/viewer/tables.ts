@@ -82,6 +82,7 @@ function verdictCell({ verdict, metric }: ComparedMetric, systems: readonly stri
     case 'within-noise':
       return h('div', { class: 'judged' }, `≈ ${verdict.sentence}`);
     case 'too-few':
+    case 'not-ranked':
     case 'unlike-hits':
       return h('div', { class: 'judged' }, `? ${verdict.sentence}`);
   }
@@ -151,7 +152,7 @@ export const compareTables = (data: CompareReportData, tooltip: Tooltip): HTMLEl
 const hints: readonly Term[] = [
   [
     'downtime',
-    'The total length of the outages. An outage is an interval in which requests are pending and none gets a response, if it lasts 100 ms or more or ends in a failure.',
+    'The total length of the outages. An outage is an interval in which requests are pending and none gets a response, if it reaches the outage threshold or ends in a failure.',
   ],
   [
     'confidence interval',

@@ -1,5 +1,6 @@
 /** Entry point of the script inside the report of `dissent failover`. */
 
+import { thresholdNote } from '../../kit/availability-text.ts';
 import { timeoutsInWords } from '../../kit/setup-text.ts';
 import { listed } from '../../kit/text.ts';
 import { rangeOf } from '../../kit/viewer/charts/distribution.ts';
@@ -70,7 +71,9 @@ const figures = (result: FailoverResult): HTMLElement =>
       })),
     ),
     h('p', { class: 'note' }, boundsNote),
-    ...timeoutsInWords(result.timeouts).map((line) => h('p', { class: 'note' }, line)),
+    ...[...thresholdNote(result.outageThreshold), ...timeoutsInWords(result.timeouts)].map((line) =>
+      h('p', { class: 'note' }, line),
+    ),
     ...impossibleInWords(result).map((why) => h('p', { class: 'note' }, why)),
     h('p', { class: 'note' }, 'Run it again: ', copyable(result.command)),
   );

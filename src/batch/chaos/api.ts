@@ -80,6 +80,7 @@ function commandOf(request: ChaosInput, { network }: RunOptions): string {
     'workload-options': JSON.stringify(request.workloadOptions),
     'system-options': JSON.stringify(request.systemOptions && maskOptions(request.systemOptions)),
     'consistency-model': request.consistencyModels?.join(','),
+    'outage-threshold': request.outageThresholdMs,
     'recovery-timeout': request.recoveryTimeoutMs,
     check,
     corpus,

@@ -34,6 +34,7 @@ const testFields = [
   'faultFiles',
   'check',
   'recoveryTimeoutMs',
+  'outageThresholdMs',
 ] as const;
 
 /** The parts of a test request that apply to all tests of a campaign. Simulated built-in algorithms ignore a shipped `workload`, and run all. */

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { assertionsReached } from '#checkers/assertions';
 import { exitCodes, Interrupted, messageOf } from '#packages/core/errors';
+import { pickFields } from '#packages/core/fields';
 import { rolesOf } from '#packages/core/metrics/coverage';
 import type { Results } from '#reports/run/results';
 import { findings } from '../../run/analyze/findings.ts';
@@ -13,6 +14,7 @@ import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
+import { downtimeByThreshold } from '../formats/campaign-threshold.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
 import { realStrategy } from '../hunt/generate/real.ts';
 import { serializeRepro } from '../hunt/repro/repro.ts';
@@ -52,7 +54,11 @@ export function specOf(
   if (group.name !== randomTestsName) return buildSpec(request, seed);
   // The campaign's workload options are those of this workload.
   const { workload } = buildSpec({ ...request, schedule: [] }, seed);
-  return { ...realStrategy.generate({ ...asked, system, workload }, seed), name };
+  return {
+    ...realStrategy.generate({ ...asked, system, workload }, seed),
+    ...pickFields(asked, ['outageThresholdMs']),
+    name,
+  };
 }
 
 /** Resolves with undefined if the run was interrupted before anything failed. */
@@ -79,12 +85,16 @@ export async function runReal(
     if (run.signal?.aborted === true && !hasFailed) return undefined;
     const repro = hasFailed ? await keepRepro(made.folder, results) : undefined;
     const missed = await missedIn(made.folder, results);
+    const byThreshold =
+      spec.outageThresholdMs === undefined &&
+      downtimeByThreshold((await readRecorded(made.folder)).history);
     const isKept = keep === 'all' || results.exitCode !== exitCodes.valid;
     if (!isKept) rmSync(made.folder, { recursive: true, force: true });
     return {
       ...about,
       ...(isKept ? { folder: relative(folder, made.folder) } : {}),
       ...metricsOf(results, spec.nodes),
+      ...(byThreshold && { byThreshold }),
       ...(missed === undefined ? {} : { missed }),
       ...(repro === undefined ? {} : { repro: relative(folder, repro) }),
     };
@@ -144,6 +154,7 @@ const metricsOf = (results: Results, members: number) => ({
   counts: results.counts,
   availability: results.availability.fraction,
   longestOutageMs: results.availability.longestOutageMs,
+  outageThresholdMs: results.availability.windowMs,
   leaderChanges: results.leader.changes ?? 0,
   faults: faultsOf(results, members),
 });

@@ -22,7 +22,11 @@ export const linksTo = (folder: string, system: string): string =>
 
 /** Names the stored runs by their real paths, since `latest` moves on. A run that is gone keeps the name that was given. */
 export function storedCommand(
-  { systems, runs = [] }: Pick<CompareRequest, 'systems' | 'runs'>,
+  {
+    systems,
+    runs = [],
+    outageThresholdMs,
+  }: Pick<CompareRequest, 'systems' | 'runs' | 'outageThresholdMs'>,
   folder: string,
 ): string {
   const paths = runs.map((name, i) => {
@@ -31,7 +35,7 @@ export function storedCommand(
     const link = links.find((path) => existsSync(path));
     return link === undefined ? name : shortPath(realpathSync(link));
   });
-  return commandFor('compare', paths, {});
+  return commandFor('compare', paths, { 'outage-threshold': outageThresholdMs });
 }
 
 /** A schedule that was given is taken from the folder of this comparison. */
@@ -49,9 +53,11 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     nodes: spec.nodes,
     clients: spec.clients,
     rate: spec.rate,
+    'closed-loop': spec.closedLoop || undefined,
     time: spec.time,
     'op-timeout': request.opTimeoutMs,
     'recovery-timeout': request.recoveryTimeoutMs,
+    'outage-threshold': request.outageThresholdMs,
     'check-timeout': request.checkTimeoutMs,
     world: worldKindOf(spec).hasHosts ? undefined : spec.world,
     network: spec.network,

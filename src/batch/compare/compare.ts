@@ -33,6 +33,7 @@ import {
 import type { Batch } from '../run-batch.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { type CompareRequest, type Comparison, conclude, type Run, runOf } from './comparison.ts';
+import { withFixedMix } from './same-mix.ts';
 
 export type CompareInput = WithDefaults<Omit<CompareRequest, 'runs' | 'systemFiles'>, 'systems'>;
 
@@ -152,10 +153,12 @@ function specsOf(request: CompareRequest): TestSpec[][] {
   const { systems: names, rounds, seed, ...asked } = request;
   const subjects = names.map(subjectOf);
   const test = { ...asked, alike: subjects.map(({ system }) => system) };
-  const { schedule } = buildSpec({ ...test, system: subjects[0]?.system ?? '' }, seed);
+  const first = buildSpec({ ...test, system: subjects[0]?.system ?? '' }, seed);
+  const { schedule } = first;
+  const load = withFixedMix(first, test.workloadOptions);
   return Array.from({ length: rounds }, (_, i) =>
     subjects.map((subject) => {
-      const spec = buildSpec({ ...test, ...subject, schedule }, seed + i);
+      const spec = buildSpec({ ...test, ...load, ...subject, schedule }, seed + i);
       const own = isLeaderless(spec) ? schedule.map(withoutRoles) : schedule;
       return { ...spec, schedule: own, name: `round-${i + 1}-${folderPart(subjectName(spec))}` };
     }),

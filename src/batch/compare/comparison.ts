@@ -6,9 +6,10 @@ import { faultLooks } from '#nemesis/index';
 import { exitCodes } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { firingsOf, matched, type Round } from '#packages/core/metrics/alike';
-import { attemptsOf } from '#packages/core/metrics/attempts';
 import { compareEpisodes } from '#packages/core/metrics/compare';
 import { type Episode, episodesOf } from '#packages/core/metrics/episodes';
+import { firstAtLeast } from '#packages/core/metrics/gaps';
+import { commonThresholdMs, measuredAttempts } from '#packages/core/metrics/outage-threshold';
 import { niceBinMs, throughput } from '#packages/core/metrics/throughput';
 import { type Bin, binsOf, pooled } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
@@ -26,7 +27,15 @@ import { firingInWords, titled } from '#reports/kit/fault-sentence';
 import type { Results } from '#reports/run/results';
 import type { Analyzed } from '../../run/analyze/analyze.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
-import { evidenceOf, type Recorded, readRecorded, workloadOf } from '../../run/folder/recorded.ts';
+import {
+  evidenceOf,
+  isPaced,
+  measureRun,
+  type Recorded,
+  readRecorded,
+  withThreshold,
+  workloadOf,
+} from '../../run/folder/recorded.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import {
   isLeaderless,
@@ -40,6 +49,7 @@ import { systems } from '../../systems/index.ts';
 import type { BatchResult } from '../batch-folder.ts';
 import { timeoutsOf } from '../timeouts.ts';
 import { compareCommand } from './command.ts';
+import { mixWarning } from './same-mix.ts';
 
 export interface CompareRequest extends Omit<TestRequest, 'system' | 'systemOptions'> {
   /** At least two, each once, with their options: `raft`, `raft:preVote=false`. */
@@ -78,6 +88,10 @@ export interface Run {
   readonly folder: string;
   readonly results: Results;
   readonly episodes: readonly Episode[];
+  /** The threshold with which the episodes were measured. */
+  readonly outageThresholdMs: number;
+  /** The fraction of reads among the operations of the workload. */
+  readonly readShare: number;
   /** By name: `linearizable`. */
   readonly verdict: string;
   readonly network: string;
@@ -96,11 +110,16 @@ export async function runOf(
   folder: string,
   { system, round }: Pick<Run, 'system' | 'round'>,
   { folder: own, results }: Analyzed,
+  thresholdMs?: number,
 ): Promise<Run> {
-  const recorded = await readRecorded(own);
+  const recorded = withThreshold(await readRecorded(own), thresholdMs);
   const { spec } = recorded;
   const evidence = await evidenceOf(recorded);
-  const attempts = attemptsOf(recorded.history);
+  const attempts = measuredAttempts(evidence);
+  const { outageThresholdMs, isRead, invokeNs } = attempts;
+  const { faults } =
+    outageThresholdMs === results.availability.windowMs ? results : await measureRun(recorded);
+  const invoked = firstAtLeast(invokeNs, evidence.workloadEndNs);
   const widthMs = timelineBinMs(spec.time);
   return {
     system,
@@ -109,6 +128,8 @@ export async function runOf(
     folder: own,
     results,
     episodes: episodesOf(evidence),
+    outageThresholdMs,
+    readShare: isRead.subarray(0, invoked).reduce((sum, one) => sum + one, 0) / invoked,
     verdict: verdictName(
       results,
       spec.consistencyModels ?? workloadOf(recorded).checkers.map(({ name }) => name),
@@ -123,8 +144,8 @@ export async function runOf(
       reasons: results.reasons,
       report: relative(folder, join(own, runFiles.report)),
       throughput: throughput(attempts, binMs),
-      faults: results.faults,
-      faultWords: results.faults.map(firingInWords),
+      faults,
+      faultWords: faults.map(firingInWords),
       leaderships: evidence.leaderships,
     },
   };
@@ -135,7 +156,21 @@ function networkOf({ spec, circumstances: { proxy } }: Recorded): string {
   return proxy === undefined ? 'real processes' : `Toxiproxy server: ${proxy}`;
 }
 
-function overviewOf({ request: { systems }, runs }: Finished): Overview {
+/** Measures those runs again whose own outage threshold is not the comparison's. */
+async function atCommonThreshold(finished: Finished): Promise<Finished> {
+  const ms = finished.request.outageThresholdMs ?? commonThresholdMs(finished.runs);
+  const runs: Run[] = [];
+  for (const run of finished.runs) {
+    runs.push(run.outageThresholdMs === ms ? run : await runOf(finished.folder, run, run, ms));
+  }
+  return { ...finished, runs };
+}
+
+function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished): Overview {
+  const invalid = systems.filter((name) =>
+    runs.some(({ system, results }) => system === name && results.valid === false),
+  );
+  const unequalMix = mixWarning(runs);
   const rounds = episodesByRound(runs);
   const time = runs[0]?.spec.time ?? 0;
   const offered = runs[0]?.results.load?.offered;
@@ -151,7 +186,13 @@ function overviewOf({ request: { systems }, runs }: Finished): Overview {
     verdicts: bySystem((own) => own.map(({ verdict }) => verdict)),
     timeouts: bySystem(([first]) => (first === undefined ? [] : timeoutsOf(first.spec))),
     network: [...new Set(runs.map(({ network }) => network))].join('; '),
-    table: titled(compareEpisodes(rounds)),
+    outageThreshold: {
+      ms: commonThresholdMs(runs),
+      ...(outageThresholdMs !== undefined && { isSet: true }),
+    },
+    ...(invalid.length > 0 && { invalid }),
+    ...(unequalMix !== undefined && { unequalMix }),
+    table: titled(compareEpisodes(rounds, { invalid, isMixUnequal: unequalMix !== undefined })),
     firings: byRound(runs).every(isSameSchedule) ? titled(firingsOf(rounds)) : [],
     timeline: {
       binMs: widthMs,
@@ -182,7 +223,8 @@ const notValidIn = (runs: readonly Run[]): readonly string[] =>
     );
 
 /** Compares the runs, and writes the results and the report. */
-export async function conclude(finished: Finished): Promise<Compared> {
+export async function conclude(given: Finished): Promise<Compared> {
+  const finished = await atCommonThreshold(given);
   const { request, folder, runs, interrupted, harnessFailure } = finished;
   const overview = overviewOf(finished);
   const valid = worst([...runs.map((run) => run.results.valid), interrupted ? 'unknown' : true]);
@@ -320,7 +362,7 @@ function reportDataOf(
     claim: workloadOf(first).claim,
     nodes: nodeNames(spec.nodes),
     clients: spec.clients,
-    rate: spec.rate,
+    ...(isPaced(spec) && { rate: spec.rate }),
     seed: request.seed,
     nemesis: spec.nemesis,
     startedAt,
@@ -329,6 +371,7 @@ function reportDataOf(
     faultLooks: faultLooks(),
     headlines: headlines({ ...overview, rounds: request.rounds }),
     warnings: [
+      ...(overview.unequalMix === undefined ? [] : [overview.unequalMix]),
       ...(interrupted && harnessFailure === undefined
         ? ['The comparison was stopped before all rounds were over.']
         : []),
@@ -371,7 +414,7 @@ function settingsOf(spec: TestSpec): ReadonlyMap<string, string> {
     Object.entries({
       nodes: spec.nodes,
       clients: spec.clients,
-      rate: spec.rate,
+      ...(isPaced(spec) && { rate: spec.rate }),
       opTimeoutMs: spec.opTimeoutMs,
       ...(spec.consistencyModels && { consistencyModel: spec.consistencyModels.join(', ') }),
       ...spec.workloadOptions,

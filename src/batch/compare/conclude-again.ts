@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { BadInput } from '#packages/core/errors';
-import { pickFields } from '#packages/core/fields';
+import { pickFields, withoutUndefined } from '#packages/core/fields';
 import { type Analyzed, analyze } from '../../run/analyze/analyze.ts';
 import { readDocument } from '../../run/folder/document.ts';
 import { readResults, readTest } from '../../run/folder/folder.ts';
@@ -18,6 +18,8 @@ export interface AgainOptions {
   readonly checks: boolean;
   /** The time limit of each checker, in ms; by default that of the test. */
   readonly checkTimeoutMs?: number;
+  /** By default that of the comparison. */
+  readonly outageThresholdMs?: number | undefined;
   /** For stored runs that are compared for the first time: their labels, and how the user named them. */
   readonly stored?: Pick<CompareRequest, 'systems' | 'runs'>;
 }
@@ -27,12 +29,17 @@ const earlierSchema = z.looseObject({
   systems: z.array(z.string()),
   runs: z.array(z.string()).optional(),
   rounds: z.number(),
+  outageThreshold: z.object({ ms: z.number(), isSet: z.boolean().optional() }).optional(),
   harnessFailure: z.string().optional(),
 });
 
 /** Throws BadInput if no run of the comparison has recorded anything. */
 export async function concludeAgain(folder: string, options: AgainOptions): Promise<Compared> {
-  const request = { ...recordedRequest(folder), ...options.stored };
+  const request = {
+    ...recordedRequest(folder),
+    ...options.stored,
+    ...withoutUndefined({ outageThresholdMs: options.outageThresholdMs }),
+  };
   const earlier = readEarlier(folder);
   let harnessFailure = earlier?.harnessFailure;
   const runs: Run[] = [];
@@ -75,6 +82,7 @@ const sharedFields = [
   'network',
   'trace',
   'checkTimeoutMs',
+  'outageThresholdMs',
 ] as const;
 
 /** Reconstructs the request from the first run. Throws BadInput if no run has recorded anything. */
@@ -94,6 +102,7 @@ export function recordedRequest(folder: string): CompareRequest {
     ...pickFields(spec, sharedFields),
     systems: earlier?.systems ?? [...new Set(specs.map(subjectName))],
     rounds: earlier?.rounds ?? Math.max(...found.map(({ round }) => round)),
+    ...(earlier?.outageThreshold?.isSet && { outageThresholdMs: earlier.outageThreshold.ms }),
     ...(earlier?.runs && { runs: earlier.runs }),
     ...(models.size === 1 && pickFields(spec, ['consistencyModels'])),
     ...(systemFiles.length > 0 && { systemFiles }),

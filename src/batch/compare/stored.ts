@@ -26,10 +26,17 @@ export function storedRun(text: string, store: string): string | undefined {
   return found === undefined ? undefined : realpathSync(found);
 }
 
-/** `out` is where the comparison is written; by default the store. Throws BadInput for runs that cannot be compared. */
+interface StoredOptions {
+  readonly store: string;
+  /** Where the comparison is written; by default the store. */
+  readonly out?: string;
+  readonly outageThresholdMs?: number | undefined;
+}
+
+/** Throws BadInput for runs that cannot be compared. */
 export async function compareStored(
   runs: readonly string[],
-  { store, out = store }: { readonly store: string; readonly out?: string },
+  { store, out = store, outageThresholdMs }: StoredOptions,
 ): Promise<Compared> {
   const folders = runs.map((run) => {
     const folder = storedRun(run, store);
@@ -66,5 +73,5 @@ export async function compareStored(
     // Relative to the real path: the store itself may be a link.
     symlinkSync(relative(realpathSync(parent), run), join(parent, basename(run)));
   }
-  return concludeAgain(folder, { checks: false, stored: { systems, runs } });
+  return concludeAgain(folder, { checks: false, outageThresholdMs, stored: { systems, runs } });
 }

@@ -4,11 +4,13 @@ import { join } from 'node:path';
 import { exitCodes } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { distributionOf, figuresOf } from '#packages/core/metrics/distribution';
+import { commonThresholdMs, type OutageThreshold } from '#packages/core/metrics/outage-threshold';
+import { shortestOutageMs } from '#packages/core/metrics/waits';
 import { shortPath } from '#packages/core/short-path';
 import { failoverJunit, failoverMarkdown } from '#reports/failover/files';
 import { renderFailoverHtml } from '#reports/failover/html';
 import type { BudgetOutcome, FailoverResult, FailoverRow } from '#reports/failover/types';
-import { plural } from '#reports/kit/text';
+import { duration, plural } from '#reports/kit/text';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
 import { subjectOf } from '../../run/spec/subjects.ts';
@@ -39,14 +41,27 @@ interface Finished {
   readonly harnessFailure: string | undefined;
 }
 
+/** Fast systems get no threshold, because a leadership transfer takes less than the lowest one. */
+function thresholdOf({ request, subjects }: Finished): OutageThreshold {
+  if (request.outageThresholdMs !== undefined)
+    return { ms: request.outageThresholdMs, isSet: true };
+  const ms = commonThresholdMs(subjects.flatMap(({ runs }) => runs));
+  return { ms: ms > shortestOutageMs ? ms : 0 };
+}
+
 /** Writes results and reports. */
 export function concludeFailover(finished: Finished): BatchResult<FailoverResult> {
   const { request, folder, startedAt, subjects, expectations } = finished;
   const { world, times, nodes, rate, seed, ways } = request;
+  const outageThreshold = thresholdOf(finished);
   const rows = ways.flatMap((way) =>
-    subjects.flatMap((subject) => (subject.impossible.has(way) ? [] : [rowOf(subject, way)])),
+    subjects.flatMap((subject) =>
+      subject.impossible.has(way) ? [] : [rowOf(subject, way, outageThreshold.ms)],
+    ),
   );
-  const budget = expectations.flatMap((one) => outcomesOf(one, rows));
+  const budget = expectations.flatMap((one) =>
+    outcomesOf(one, rows).map((outcome) => unlessHidden(outcome, one, outageThreshold.ms)),
+  );
   const exitCode = exitCodeOf(finished, rows, budget);
   const result: FailoverResult = {
     valid: exitCode === exitCodes.valid || (exitCode === exitCodes.violation ? false : 'unknown'),
@@ -62,6 +77,7 @@ export function concludeFailover(finished: Finished): BatchResult<FailoverResult
       subjects.map(({ name }, i) => [name, timeoutsOf(subjectOf(request.systems[i] ?? name))]),
     ),
     ways: Object.fromEntries(ways.map((way) => [way, wayInWords(way)])),
+    outageThreshold,
     rows,
     impossible: subjects.flatMap(({ name: system, impossible }) =>
       [...impossible].map(([way, why]) => ({ system, way, why })),
@@ -90,15 +106,20 @@ export function renderFailoverAgain(folder: string): { readonly report: string }
 
 /** The objectives are inlined, so that the command needs no file. */
 function commandOf({ request, expectations, network }: Finished): string {
-  const { systems, ways, workload, opTimeoutMs, ...numbers } = request;
+  const { systems, ways, workload, opTimeoutMs, outageThresholdMs, ...numbers } = request;
   const flags = { ways: ways.join(','), ...numbers, 'op-timeout': opTimeoutMs, workload, network };
   return commandFor('failover', systems, {
     ...flags,
+    'outage-threshold': outageThresholdMs,
     expect: expectations.map(({ text }) => text),
   });
 }
 
-function rowOf({ name: system, runs }: MeasuredSystem, way: string): FailoverRow {
+function rowOf(
+  { name: system, runs }: MeasuredSystem,
+  way: string,
+  thresholdMs: number,
+): FailoverRow {
   const isOwn = (one: { readonly way: string }): boolean => one.way === way;
   const lost = runs.flatMap((run) => run.lost.filter(isOwn));
   const sum = (count: (one: Lost) => number): number =>
@@ -110,7 +131,7 @@ function rowOf({ name: system, runs }: MeasuredSystem, way: string): FailoverRow
     way,
     events: lost.length,
     missed: runs.flatMap((run) => run.missed.filter(isOwn)).length,
-    outage: figures(({ outageMs }) => outageMs),
+    outage: figures(({ outageMs }) => (outageMs !== null && outageMs < thresholdMs ? 0 : outageMs)),
     oldRate: figures(({ oldRateMs }) => oldRateMs),
     errors: sum(({ errors }) => errors),
     unknown: sum(({ unknown }) => unknown),
@@ -127,6 +148,17 @@ const outcomesOf = (expectation: Expectation, rows: readonly FailoverRow[]): Bud
     .map((row) =>
       outcomeOf(expectation, row, expectation.figure === 'rate' ? row.oldRate : row.outage),
     );
+
+/** An objective below the outage threshold must not be met just because the waits that exceed it count as latency. */
+function unlessHidden(
+  outcome: BudgetOutcome,
+  { figure, limitMs }: Expectation,
+  thresholdMs: number,
+): BudgetOutcome {
+  if (outcome.isKept !== true || figure !== 'outage' || limitMs >= thresholdMs) return outcome;
+  const sentence = `the limit is below the outage threshold of ${duration(thresholdMs)}; lower that with --outage-threshold`;
+  return { ...outcome, isKept: null, sentence };
+}
 
 const violationsIn = (subjects: readonly MeasuredSystem[]) =>
   subjects.flatMap(({ runs }) => runs.flatMap(({ violation }) => violation ?? []));

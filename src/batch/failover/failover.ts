@@ -46,6 +46,8 @@ export interface FailoverRequest extends Setup {
   readonly times: number;
 
   readonly opTimeoutMs: number;
+  /** By default derived from the fault-free latency. */
+  readonly outageThresholdMs?: number | undefined;
   /** By default that of the system. */
   readonly workload?: string;
 }
@@ -238,6 +240,7 @@ class Subject implements MeasuredSystem {
         rate,
         opTimeoutMs,
         workload,
+        outageThresholdMs: this.#request.outageThresholdMs,
         // With fewer kinds of request, each is more frequent, and outages are measured more precisely.
         ...(workload === 'register' ? { workloadOptions: { cas: false } } : {}),
         // Enough that one is free for every request during an outage.

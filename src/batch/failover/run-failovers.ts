@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { failoversIn, type Struck } from '#packages/core/metrics/failover';
 import type { RunOptions } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { measuredRun } from '../measured-run.ts';
+import { attemptsIn, measuredRun } from '../measured-run.ts';
 
 const lostSchema = z.strictObject({
   way: z.string(),
@@ -25,6 +25,8 @@ export const failoverRunSchema = z.strictObject({
   missed: z.array(z.strictObject({ way: z.string(), why: z.string() })),
   /** Faults that were not injected, because throughput did not return to its baseline. */
   left: z.number(),
+  /** Derived from the latency of this run, also if the user set another. */
+  outageThresholdMs: z.number().optional(),
   violation: z.string().optional(),
   unchecked: z.string().optional(),
 });
@@ -39,7 +41,8 @@ export async function runFailovers(
 ): Promise<FailoverRun | undefined> {
   const { history, leaderships, check } = await measuredRun(spec, options);
   if (options.signal?.aborted === true) return undefined;
-  const struck = failoversIn(history, { ...spec, leaderships });
+  const { outageThresholdMs } = attemptsIn(history, {});
+  const struck = failoversIn(history, { ...spec, leaderships, outageThresholdMs });
   const wayOf = ({ index }: Struck): string => ways[index] ?? '';
   return {
     system,
@@ -50,6 +53,7 @@ export async function runFailovers(
       one.kind === 'missed' ? [{ way: wayOf(one), why: one.why }] : [],
     ),
     left: ways.length - struck.length,
+    outageThresholdMs,
     ...check,
   };
 }

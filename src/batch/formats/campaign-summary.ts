@@ -23,7 +23,8 @@ import { pageOf } from '../hunt/repro/repro-page.ts';
 import type { Campaign, CampaignFault, CampaignHunt, CampaignRun } from './campaign.ts';
 import { exitCodeOf, gravity, madeUpFor, outcomeOf } from './campaign-outcome.ts';
 import { leftOut, presentAndMissing } from './campaign-shards.ts';
-import { comparedFigures, contestOf } from './paired-comparison.ts';
+import { atCommonThreshold } from './campaign-threshold.ts';
+import { comparedFigures, contestOf, invalidSystems } from './paired-comparison.ts';
 
 /** The report lists this many; campaign.json has all. */
 const failuresMax = 100;
@@ -237,13 +238,14 @@ function totalsOf({ runs, hunts }: Campaign): CampaignReportData['totals'] {
 }
 
 /** `folder`: the campaign's, as a user would type it, for the lines that replay failures. */
-export function summaryOf(campaign: Campaign, folder: string): CampaignReportData {
+export function summaryOf(stored: Campaign, folder: string): CampaignReportData {
+  const { outageThreshold, ...campaign } = atCommonThreshold(stored);
   const { runs, hunts, systems, notRun } = campaign;
   const calm = runs.filter(({ group }) => !isOverlapping(group));
   const prefix = folder === '' ? '' : `${folder}/`;
   const exitCode = exitCodeOf(campaign);
   const failures = failuresOf(campaign, prefix);
-  const table = systems.length < 2 ? [] : comparedFigures({ runs: calm });
+  const table = systems.length < 2 ? [] : comparedFigures({ runs: calm }, invalidSystems(runs));
   const found = exitCode === exitCodes.violation || exitCode === exitCodes.notRecovered;
   return {
     version: 1,
@@ -266,6 +268,7 @@ export function summaryOf(campaign: Campaign, folder: string): CampaignReportDat
     neverReached: neverReached(campaign),
     failures: failures.slice(0, failuresMax),
     failuresLeft: Math.max(0, failures.length - failuresMax),
+    ...(outageThreshold && { outageThreshold }),
     contest: contestOf(campaign),
     differences: titled(table).filter(({ verdict }) => verdict.kind === 'larger-than-noise'),
     impacts: kindsIn(calm).flatMap((kind) =>

@@ -45,6 +45,19 @@ export const campaignRunSchema = z.strictObject({
   counts: z.strictObject({ ok: z.number(), fail: z.number(), info: z.number() }),
   availability: z.number(),
   longestOutageMs: z.number(),
+  /** The run's own outage threshold. Omitted by older versions. */
+  outageThresholdMs: z.number().optional(),
+  /** The downtime at thresholds from `fromMs` on. Omitted if the user set the threshold. */
+  byThreshold: z
+    .array(
+      z.strictObject({
+        fromMs: z.number(),
+        availability: z.number(),
+        longestOutageMs: z.number(),
+        faults: z.array(faultSchema.pick({ lostMs: true, unavailableMs: true })),
+      }),
+    )
+    .optional(),
   leaderChanges: z.number(),
   faults: z.array(faultSchema),
   /** The fault kinds that never took effect, if nothing else makes the run inconclusive. */

@@ -1,6 +1,7 @@
 /** Paired comparison of runs with the same schedules: which system had less downtime under each fault, and whether that is significant. */
 
 import { countedRoles } from '#nemesis/schedule/schedule';
+import { exitCodes } from '#packages/core/errors';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import type { Episode } from '#packages/core/metrics/episodes';
 import { chanceMax, comparePairs, fewestPairs } from '#packages/core/metrics/paired';
@@ -38,15 +39,26 @@ function commonFirings({ runs, systems }: Pick<Campaign, 'runs' | 'systems'>): F
   );
 }
 
+/** The systems with a failed run, which are not ranked. */
+export function invalidSystems(runs: readonly CampaignRun[]): string[] {
+  const failed = runs.filter(
+    ({ exitCode }) => exitCode === exitCodes.violation || exitCode === exitCodes.notRecovered,
+  );
+  return [...new Set(failed.map(({ system }) => system))];
+}
+
 /** With more than two systems, compares the best with the worst. */
 function rowOf(
   kind: string | null,
   firings: readonly Firing[],
   systems: readonly string[],
+  invalid: readonly string[],
 ): ContestRow | undefined {
   const lost = (system: string): number =>
     firings.reduce((sum, { lostMs }) => sum + (lostMs.get(system) ?? 0), 0);
-  const order = systems.toSorted((a, b) => lost(a) - lost(b));
+  const order = systems
+    .filter((system) => !invalid.includes(system))
+    .sort((a, b) => lost(a) - lost(b));
   const [less, more] = [order[0], order.at(-1)];
   if (less === undefined || more === undefined || less === more || firings.length === 0) {
     return undefined;
@@ -80,6 +92,7 @@ function rowOf(
 export function contestOf(campaign: Pick<Campaign, 'runs' | 'systems'>): ContestRow[] {
   const { systems } = campaign;
   if (systems.length < 2) return [];
+  const invalid = invalidSystems(campaign.runs);
   const firings = commonFirings(campaign);
   // In a storm the downtime may be due to another fault, so it counts only towards the total.
   const alone = commonFirings({
@@ -96,10 +109,11 @@ export function contestOf(campaign: Pick<Campaign, 'runs' | 'systems'>): Contest
           kind,
           alone.filter((one) => one.kind === kind),
           systems,
+          invalid,
         ) ?? [],
     )
     .toSorted((a, b) => total(b) - total(a));
-  const all = rowOf(null, firings, systems);
+  const all = rowOf(null, firings, systems, invalid);
   return all === undefined ? [] : [all, ...rows];
 }
 
@@ -134,7 +148,10 @@ function episodeOf(fault: CampaignFault): Episode {
 }
 
 /** The metrics of all injections by fault and role, tested as in a comparison. */
-export function comparedFigures({ runs }: Pick<Campaign, 'runs'>): ComparedMetric[] {
+export function comparedFigures(
+  { runs }: Pick<Campaign, 'runs'>,
+  invalid = invalidSystems(runs),
+): ComparedMetric[] {
   const episodes = ({ faults }: CampaignRun): Episode[] =>
     faults.filter(({ outcome }) => outcome === 'installed').map(episodeOf);
   const rounds = Map.groupBy(runs, scheduleKey);
@@ -142,5 +159,6 @@ export function comparedFigures({ runs }: Pick<Campaign, 'runs'>): ComparedMetri
     [...rounds.values()].map((round) =>
       Object.fromEntries(round.map((run) => [run.system, episodes(run)])),
     ),
+    { invalid },
   );
 }

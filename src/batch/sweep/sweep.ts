@@ -45,6 +45,8 @@ export interface SweepRequest extends Setup {
   readonly to: string;
   readonly target: string;
   readonly runs: number;
+  /** By default derived from the fault-free latency. */
+  readonly outageThresholdMs?: number | undefined;
 }
 
 export type SweepInput = WithDefaults<SweepRequest, 'system' | 'fault' | 'from' | 'to'>;
@@ -73,6 +75,7 @@ const pointSchema = z.strictObject({
   at: z.number(),
   answered: z.number(),
   lostMs: z.number().optional(),
+  outageThresholdMs: z.number().optional(),
   newLeaders: z.number().nullable(),
   isBeyond: z.boolean(),
   violation: z.string().optional(),
@@ -182,6 +185,7 @@ function specOf(request: SweepRequest, amount: number, number: number): TestSpec
       world,
       nodes,
       rate,
+      outageThresholdMs: request.outageThresholdMs,
       // Enough that one is free for every request during an outage of a second.
       clients: Math.max(nodes, Math.ceil(rate / nodes) * nodes),
       time: (faultMs.at + faultMs.for) / 1000,
@@ -223,6 +227,15 @@ function batchOf(
 }
 
 function commandOf(request: SweepRequest, { network }: RunOptions): string {
-  const { target, world, seed, nodes, rate, system, ...rest } = request;
-  return commandFor('sweep', [system], { ...rest, target, world, seed, nodes, rate, network });
+  const { target, world, seed, nodes, rate, system, outageThresholdMs, ...rest } = request;
+  return commandFor('sweep', [system], {
+    ...rest,
+    target,
+    world,
+    seed,
+    nodes,
+    rate,
+    network,
+    'outage-threshold': outageThresholdMs,
+  });
 }

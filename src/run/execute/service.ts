@@ -3,9 +3,24 @@
 import type { Service } from '#nemesis/schedule/turns';
 import type { History, Operation } from '#packages/core/history/operation';
 import { isRefusal } from '#packages/core/history/refusal';
-import { isAsUsual, spanMs } from '#packages/core/metrics/failover';
+import { binWidthMs, isAsUsual } from '#packages/core/metrics/failover';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 
 const isAnswer = (op: Operation): boolean => op.type === 'ok' || isRefusal(op);
+
+/** The bin width for the latency so far. It is derived again whenever the history has doubled, which takes linear time in total. */
+function watchBinWidth(history: History): () => number {
+  let [lines, ms] = [0, binWidthMs()];
+  return () => {
+    if (history.length > 2 * lines) {
+      lines = history.length;
+      const run = { history, faults: faultWindowsOf(history), workloadEndNs: Infinity };
+      ms = binWidthMs(measuredAttempts(run).outageThresholdMs);
+    }
+    return ms;
+  };
+}
 
 /** `history` grows during the run. `rate` is the offered load in requests per second over all nodes. */
 export function watchService(
@@ -13,13 +28,14 @@ export function watchService(
   clock: { nowNs(): number },
   { rate, nodes }: { readonly rate: number; readonly nodes: readonly string[] },
 ): Service {
-  const windowNs = 2 * spanMs * 1e6;
+  const widthMs = watchBinWidth(history);
   // A completion names the node that responded, which may not be the client's own.
   const homes = new Map<Operation['process'], string | undefined>();
   let indexed = 0;
   return {
     isUsual(sinceNs, except) {
-      const fromNs = clock.nowNs() - windowNs;
+      const spanMs = widthMs();
+      const fromNs = clock.nowNs() - 2 * spanMs * 1e6;
       if (fromNs < sinceNs) return false;
       const recent: { readonly time: number; readonly node: string }[] = [];
       for (; indexed < history.length; indexed += 1) {
@@ -39,7 +55,7 @@ export function watchService(
         recent.filter(({ time }) => time >= startNs && time < endNs).length;
       return (
         others.every((node) => recent.some((op) => op.node === node)) &&
-        isAsUsual(answered, fromNs, (rate * others.length) / nodes.length)
+        isAsUsual(answered, fromNs, (rate * others.length) / nodes.length, spanMs)
       );
     },
   };
