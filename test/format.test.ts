@@ -1,4 +1,4 @@
-/** Which files of other versions are read. */
+/** Compatibility with files written by other versions. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,19 +12,19 @@ import { readResults, readTest, writeTest } from '#src/run/folder/folder';
 import { runFiles } from '#src/run/folder/run-files';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-describe('formats', () => {
+describe('format versions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-formats-'));
   after(() => rmSync(folder, { recursive: true }));
   const spec = buildSpec({ system: 'raft' }, 1);
   const circumstances = { startedAt: '2026-01-01T00:00:00Z', originNs: 0 };
 
-  it('stand in front of every document', () => {
+  it('are the first fields of every document', () => {
     const text = documentText({ valid: true, formatVersion: 7 });
     assert.deepEqual(Object.keys(JSON.parse(text)), ['formatVersion', 'dissentVersion', 'valid']);
     assert.equal(stamped({ formatVersion: 7 }).formatVersion, formatVersion);
   });
 
-  it('without a version are the first, and read', () => {
+  it('default to the first format if absent', () => {
     writeTest(folder, { spec, circumstances });
     const file = join(folder, runFiles.spec);
     const {
@@ -39,7 +39,7 @@ describe('formats', () => {
     assert.deepEqual(readTest(folder), { spec, circumstances });
   });
 
-  it('that are newer are refused with the version that reads them', () => {
+  it('are rejected if newer, naming the release that wrote the file', () => {
     const newer = JSON.stringify({ formatVersion: formatVersion + 1, dissentVersion: '9.8.7' });
     const readers = {
       [runFiles.spec]: () => readTest(folder),

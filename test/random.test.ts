@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { independentStream, shuffle, stream } from '#packages/core/random/random';
 
 describe('random streams', () => {
-  it('give the same draws for the same seed and name, and others for another name', () => {
+  it('are determined by seed and name', () => {
     const draws = (name: string) => {
       const random = stream(7, name);
       return Array.from({ length: 20 }, () => random.below(1000));
@@ -15,7 +15,7 @@ describe('random streams', () => {
     assert.deepEqual(shuffle(stream(1, 'x'), [1, 2, 3, 4, 5]).sort(), [1, 2, 3, 4, 5]);
   });
 
-  it('tell nothing of each other where they are to be independent, from the first draw on', () => {
+  it('are uncorrelated from the first value when created as independent', () => {
     const seeds = Array.from({ length: 4000 }, (_, seed) => seed);
     for (const [a, b] of [
       ['swarm/log', 'swarm/operations'],

@@ -1,4 +1,6 @@
-/** House rules that a compiler does not know: vocabulary, file headers and pure algorithms. */
+/**
+ * Project conventions that the compiler cannot check: vocabulary, file headers and pure algorithms.
+ */
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -7,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Names that only this project would understand, and what others call it. */
+/** Project jargon, and the standard terms to use instead. */
 const fieldWords: Readonly<Record<string, string>> = {
   calms: 'fault-free intervals',
   digest: 'summary',
@@ -22,7 +24,7 @@ const fieldWords: Readonly<Record<string, string>> = {
   tally: 'results, counts',
 };
 
-/** Folders that keep to them. */
+/** The folders in which that jargon is banned. */
 const renamed = ['src/batch/', 'nemesis/', 'src/cli/', 'src/store/'];
 
 /** Paraphrases that comments must not use, and the field's terms for them. */
@@ -58,11 +60,11 @@ const sources = globSync('{src,packages,nemesis,workloads,checkers,reports}/**/*
 }).filter((file) => !file.includes('node_modules') && !file.includes('/test/'));
 
 describe('tidy', () => {
-  it('house words have given way to those of the field', () => {
+  it('identifiers use standard terms', () => {
     const wrong = sources
       .filter((file) => renamed.some((folder) => file.startsWith(folder)))
       .flatMap((file) => {
-        // Texts may be names that users have stored.
+        // Strings are exempt, because they may be names in stored files.
         const code = readFileSync(join(root, file), 'utf8').replace(
           /\/\*[\s\S]*?\*\/|\/\/.*|'[^'\n]*'|`[^`]*`/g,
           '',
@@ -75,7 +77,7 @@ describe('tidy', () => {
     assert.deepEqual(wrong, []);
   });
 
-  it('comments do not speak of nodes and functions as of people', () => {
+  it('comments do not personify nodes and functions', () => {
     const wrong = sources
       .filter((file) => /^(src\/batch|nemesis\/schedule)\//.test(file))
       .filter((file) => {
@@ -105,19 +107,19 @@ describe('tidy', () => {
     assert.deepEqual(wrong, []);
   });
 
-  it('every source file begins by saying what it is about', () => {
+  it('every source file has a header comment', () => {
     const silent = sources.filter(
       (file) => !/^(#!.*\n)?\/(\*\*|\/) ?/.test(readFileSync(join(root, file), 'utf8')),
     );
     assert.deepEqual(silent, []);
   });
 
-  it('programs are named through the imports of package.json, which are right in the package as well', () => {
+  it('subprocess entry points use package.json imports, which also resolve when installed', () => {
     const byPath =
       /import\.meta\.(url|dirname|filename)[^;]*\.ts'|\.ts'[^;]*import\.meta\.(url|dirname|filename)/;
     const wrong = sources.filter(
       (file) =>
-        // Carried along as it is; it finds its own worker either way.
+        // A stand-alone package that locates its own worker.
         !file.startsWith('checkers/porcupine-ts/') &&
         byPath.test(readFileSync(join(root, file), 'utf8').replace(/^(import|export) .*$/gm, '')),
     );

@@ -1,4 +1,4 @@
-/** The batch commands as a user of the package calls them. */
+/** The batch commands through the public API. */
 
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';

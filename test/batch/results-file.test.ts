@@ -17,8 +17,13 @@ describe('the results of a batch', () => {
   const open = (asked: Record<string, unknown> = { seed: 1 }, onTrouble?: (text: string) => void) =>
     ResultsFile.open({ folder, asked, command: ['hunt', 'raft'], schema: z.number(), onTrouble });
 
-  /** One sitting: the squares of 1 to 6, stopped after so many. What it did itself, and the sum of all. */
-  async function sitting(stopsAfter = 6): Promise<{ did: number[]; sum: number; seconds: number }> {
+  /**
+   * Runs or resumes a batch that squares 1 to 6, stopping after `stopsAfter` jobs. Returns the jobs
+   * it ran and the overall sum.
+   */
+  async function runOrResume(
+    stopsAfter = 6,
+  ): Promise<{ did: number[]; sum: number; seconds: number }> {
     const jobs = [1, 2, 3, 4, 5, 6];
     const did: number[] = [];
     const watch = new Stopwatch();
@@ -40,48 +45,48 @@ describe('the results of a batch', () => {
     return { did, sum, seconds: watch.seconds };
   }
 
-  it('are gone on with: what is there is not done again, and the sum is the same', async () => {
-    assert.deepEqual((await sitting(2)).did, [1, 2]);
-    const { did, sum } = await sitting();
+  it('let a resumed batch skip completed jobs', async () => {
+    assert.deepEqual((await runOrResume(2)).did, [1, 2]);
+    const { did, sum } = await runOrResume();
     assert.deepEqual(did, [3, 4, 5, 6]);
     assert.equal(sum, 91);
-    assert.deepEqual((await sitting()).did, []);
+    assert.deepEqual((await runOrResume()).did, []);
   });
 
-  it('lose the job whose line was half written, and no other', async () => {
-    await sitting(3);
+  it('lose only the job whose line was truncated', async () => {
+    await runOrResume(3);
     const file = join(folder, resultsFile);
     writeFileSync(file, readFileSync(file, 'utf8').slice(0, -4));
-    assert.deepEqual((await sitting(1)).did, [3]);
-    assert.equal((await sitting()).sum, 91);
+    assert.deepEqual((await runOrResume(1)).did, [3]);
+    assert.equal((await runOrResume()).sum, 91);
   });
 
-  it('count the time of all sittings', async () => {
-    await sitting(1);
+  it('accumulate elapsed time across resumes', async () => {
+    await runOrResume(1);
     const line = JSON.stringify({ job: '2', seconds: 100, result: 4 });
     appendFileSync(join(folder, resultsFile), `${line}\n`);
-    const { seconds, did } = await sitting();
+    const { seconds, did } = await runOrResume();
     assert.ok(seconds >= 100 && seconds < 130, String(seconds));
     assert.deepEqual(did, [3, 4, 5, 6]);
   });
 
-  it('say what began them, and take nothing of another batch', async () => {
-    await sitting(1);
+  it('record their command, and reject a different batch', async () => {
+    await runOrResume(1);
     const { command, asked } = await readHead(folder);
     assert.deepEqual([command, asked], [['hunt', 'raft'], { seed: 1 }]);
     await assert.rejects(open({ seed: 2 }), /results of another batch.*"seed":1.*"seed":2/);
     await assert.rejects(readHead(join(folder, 'none')), /results\.jsonl is missing/);
   });
 
-  it('do not end a batch when they cannot be written', async () => {
+  it('only cause a warning if they cannot be written', async () => {
     const file = join(folder, 'file');
     writeFileSync(file, '');
     folder = join(file, 'below');
-    const told: string[] = [];
-    const results = await open({}, (text) => told.push(text));
+    const warnings: string[] = [];
+    const results = await open({}, (text) => warnings.push(text));
     results.add({ job: '1', seconds: 1, result: 1 });
-    assert.equal(told.length, 1);
-    assert.match(told[0] ?? '', /cannot be resumed later: .*ENOTDIR/);
+    assert.equal(warnings.length, 1);
+    assert.match(warnings[0] ?? '', /cannot be resumed later: .*ENOTDIR/);
     folder = file;
   });
 });

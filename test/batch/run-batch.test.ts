@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { runBatch, seedsOf } from '#src/batch/run-batch';
 
-/** Jobs 1 to `count`, and what was done of them. */
+/** A batch of jobs 1 to `count` that records which ones completed. */
 function counted(count: number, run: (job: number) => Promise<void> = async () => undefined) {
   const jobs = Array.from({ length: count }, (_, i) => i + 1);
   const done: number[] = [];
@@ -20,7 +20,7 @@ function counted(count: number, run: (job: number) => Promise<void> = async () =
 }
 
 describe('a batch', () => {
-  it('does all jobs, so many at once as there are workers', async () => {
+  it('runs all jobs, one per worker at a time', async () => {
     let [now, most] = [0, 0];
     const { batch, done } = counted(9, async () => {
       now += 1;
@@ -33,7 +33,7 @@ describe('a batch', () => {
     assert.equal(most, 3);
   });
 
-  it('begins nothing after it was stopped, or its time is up', async () => {
+  it('starts no job after an abort or its deadline', async () => {
     const stop = new AbortController();
     const { batch, done } = counted(9, async (job) => {
       if (job === 4) stop.abort();
@@ -44,7 +44,7 @@ describe('a batch', () => {
     assert.equal(done.length, 4);
   });
 
-  it('ends with the first job that fails, and says why', async () => {
+  it('stops at the first failing job and returns its error', async () => {
     const broken = new Error('no disk');
     const { batch, done } = counted(9, async (job) => {
       if (job === 3) throw broken;
@@ -53,7 +53,7 @@ describe('a batch', () => {
     assert.deepEqual(done, [1, 2]);
   });
 
-  it('has shards that share its seeds', () => {
+  it('partitions its seeds among shards', () => {
     const of = (index: number) => [...seedsOf(100, { index, of: 3 }, 8)];
     assert.deepEqual(
       [of(1), of(2), of(3)],

@@ -1,4 +1,4 @@
-/** Histories with their right answers: the rows of `expected.tsv`, and what Dissent says to each. */
+/** Reads the cases of `expected.tsv` and compares Dissent's verdicts with them. */
 
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -10,15 +10,15 @@ export interface Case {
   readonly file: string;
   readonly model: string;
   readonly options: string;
-  /** Right exit codes; more than one where the definition leaves it open. */
+  /** The acceptable exit codes; several if the model's definition is ambiguous. */
   readonly exit: readonly string[];
   readonly why: string;
-  /** What the output has to name; empty where nothing is asked. */
+  /** A word that the output must contain; may be empty. */
   readonly names: string;
 }
 
-/** How a history gets to the command where that is what a case is about. */
-const ways: Readonly<Record<string, string>> = {
+/** Shell commands for the cases that test how a history is passed (`via=`). */
+const commandsByVia: Readonly<Record<string, string>> = {
   substitution: '"$NODE" bin/dissent.js check <(cat "$FILE") "$@"',
   unpacked: '"$NODE" bin/dissent.js check <(gunzip -c "$FILE") "$@"',
   pipe: 'cat "$FILE" | "$NODE" bin/dissent.js check /dev/stdin "$@"',
@@ -51,55 +51,57 @@ const wordsOf = ({ options }: Case): string[] => options.split(' ').filter((text
 /** Whether the case is about the command line and needs a process of its own. */
 export const isCommand = (one: Case): boolean => wordsOf(one)[0]?.startsWith('via=') ?? false;
 
-interface Answer {
+interface CaseResult {
   readonly exit: string;
-  readonly said: string;
+  readonly output: string;
 }
 
-/** Undefined for the right answer, otherwise what is wrong with it. */
+/** Runs a case. Returns a description of the mismatch, or undefined if it passes. */
 export async function mistakeIn(folder: string, one: Case): Promise<string | undefined> {
   const file = join(folder, one.file);
-  const { exit, said } = isCommand(one) ? await askCommand(file, one) : await askHere(file, one);
-  const isNamed = one.names === '' || hasWord(said, one.names);
+  const { exit, output } = isCommand(one)
+    ? await checkInShell(file, one)
+    : await checkInProcess(file, one);
+  const isNamed = one.names === '' || hasWord(output, one.names);
   if (one.exit.includes(exit) && isNamed) return undefined;
   const missing = isNamed ? '' : `, and nothing names ${one.names}`;
-  const more = exit >= '2' || !isNamed ? `: ${said.trim().slice(0, 400)}` : '';
+  const more = exit >= '2' || !isNamed ? `: ${output.trim().slice(0, 400)}` : '';
   return `  right: ${one.exit.join(' or ')} (${one.why})\n  is:    ${exit}${missing}${more}`;
 }
 
-/** `val` is no word of `value`. */
+/** Matches whole words, so `val` does not match `value`. */
 const hasWord = (text: string, word: string): boolean =>
   new RegExp(`(?<![\\w-])${RegExp.escape(word)}(?![\\w-])`).test(text);
 
-async function askCommand(file: string, one: Case): Promise<Answer> {
+async function checkInShell(file: string, one: Case): Promise<CaseResult> {
   const [way = '', ...words] = wordsOf(one);
-  const command = ways[way.slice('via='.length)];
+  const command = commandsByVia[way.slice('via='.length)];
   if (command === undefined) throw new Error(`${titleOf(one)}: unknown ${way}`);
   const child = spawn('bash', ['-c', command, 'bash', '--model', one.model, ...words], {
     env: { ...process.env, NODE: process.execPath, FILE: file },
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: 60_000,
   });
-  let said = '';
+  let output = '';
   for (const stream of [child.stderr, child.stdout]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
-      said += text;
+      output += text;
     });
   }
   const exit = await new Promise<string>((done, failed) => {
     child.on('error', failed).on('close', (code, signal) => done(String(code ?? signal)));
   });
-  return { exit, said };
+  return { exit, output };
 }
 
-async function askHere(file: string, one: Case): Promise<Answer> {
+async function checkInProcess(file: string, one: Case): Promise<CaseResult> {
   const options = optionsOf(wordsOf(one));
   try {
     const result = await checkFile({ file, model: one.model, timeLimitMs, ...options });
-    return { exit: exitCodes[`${result.valid}`], said: JSON.stringify(result) };
+    return { exit: exitCodes[`${result.valid}`], output: JSON.stringify(result) };
   } catch (error) {
     const isRefused = error instanceof Error && error.name === 'BadInput';
-    return { exit: isRefused ? '254' : '255', said: String(error) };
+    return { exit: isRefused ? '254' : '255', output: String(error) };
   }
 }
 

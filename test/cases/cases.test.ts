@@ -1,4 +1,4 @@
-/** Other people's histories get the right answer, each. */
+/** Every history in `expected.tsv` gets its expected verdict. */
 
 import assert from 'node:assert/strict';
 import { isCommand, mistakeIn, readCases, titleOf } from './case.ts';
@@ -6,7 +6,10 @@ import { isCommand, mistakeIn, readCases, titleOf } from './case.ts';
 const folder = import.meta.dirname;
 const cases = readCases(folder);
 
-/** Commands run beside the other cases, one after the other: most of their time is the start of a process. */
+/**
+ * Command-line cases run sequentially in the background, since process startup dominates their
+ * time.
+ */
 const commands = new Map<string, Promise<string | undefined>>();
 
 function startCommands(): void {
@@ -18,13 +21,13 @@ function startCommands(): void {
   }
 }
 
-describe('histories with right answers', () => {
+describe('histories with known verdicts', () => {
   before(startCommands);
 
   for (const one of cases) {
     const title = titleOf(one);
     it(title, async function () {
-      // It waits for the commands before it, each of which has a limit of its own.
+      // Includes waiting for earlier commands, each of which has its own timeout.
       if (isCommand(one)) this.timeout(600_000);
       const mistake = await (commands.get(title) ?? mistakeIn(folder, one));
       assert.equal(mistake, undefined, `\n${mistake}`);

@@ -1,11 +1,11 @@
-/** The help of all commands comes from outlines: they have to say what the commands themselves say. */
+/** The top-level help is built from stubs, which must match the lazily loaded commands. */
 
 import assert from 'node:assert/strict';
 import { Help } from 'commander';
 import { commandsFor, entries } from '#src/cli/commands';
 
 describe('the commands', () => {
-  it('take what the help of all of them says', async () => {
+  it('have the same usage as their stubs in the top-level help', async () => {
     const help = new Help();
     const names = entries.map(({ name }) => name);
     const [outlines, loaded] = [await commandsFor([]), await commandsFor(names)];

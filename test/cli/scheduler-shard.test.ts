@@ -14,7 +14,7 @@ const chosen = (env: Record<string, string>, given?: string): string => {
   return `${shard.index}/${shard.of}`;
 };
 
-describe('the shard that a scheduler gives', () => {
+describe("the shard from a scheduler's environment", () => {
   for (const [name, env, expected] of [
     ['Slurm from 0', slurm(3, 4), '4/4'],
     ['Slurm from 1', slurm(1, 4, 1), '1/4'],
@@ -40,11 +40,11 @@ describe('the shard that a scheduler gives', () => {
     });
   }
 
-  it('does not win against --shard, which says no line', () => {
+  it('is silently overridden by --shard', () => {
     assert.deepEqual(chooseShard('2/8', slurm(3, 4)), { shard: { index: 2, of: 8 }, words: [] });
   });
 
-  it('is not guessed where the total is missing, unless it is given', () => {
+  it('needs an explicit total if the scheduler has none', () => {
     const env = { JOB_COMPLETION_INDEX: '3' };
     assert.equal(chosen(env), '1/1');
     assert.match(
@@ -58,7 +58,7 @@ describe('the shard that a scheduler gives', () => {
     assert.throws(() => chosen({}, 'any'), /allowed are 1\/n to n\/n/);
   });
 
-  it('is not taken from numbers with gaps, from two schedulers, or from a job that runs alone', () => {
+  it('is ignored for non-contiguous indices, conflicting schedulers or a single job', () => {
     // As Slurm does it for --array=1,3,5,7.
     for (const id of [1, 3, 5, 7]) {
       const env = slurm(id, 4, 1, 1, 7);
@@ -70,7 +70,7 @@ describe('the shard that a scheduler gives', () => {
     assert.deepEqual(chooseShard(undefined, alone), { shard: { index: 1, of: 1 }, words: [] });
   });
 
-  it('is taken only on request where the numbered jobs may be unrelated', () => {
+  it('needs --shard auto if the parallel jobs may be unrelated', () => {
     for (const env of [
       { BITBUCKET_PARALLEL_STEP: '2', BITBUCKET_PARALLEL_STEP_COUNT: '4' },
       { GITLAB_CI: 'true', CI_NODE_INDEX: '3', CI_NODE_TOTAL: '4', CI_JOB_NAME: 'hunt: [raft]' },

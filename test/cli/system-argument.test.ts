@@ -12,7 +12,7 @@ describe('systems on a command line', () => {
     assert.deepEqual(await systemsGiven([file, `${file}:bug=a.js`]), ['kv', 'kv:bug=a.js']);
   });
 
-  it('are refused when two files call theirs by one name', async () => {
+  it('are rejected if two files declare the same name', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-systems-'));
     const files = ['old.yaml', 'new.yaml'].map((name) => join(folder, name));
     try {

@@ -49,7 +49,7 @@ describe('credentials', () => {
     );
   });
 
-  it('stay out of a test, and reach the system', () => {
+  it('are absent from the spec, but reach the system', () => {
     const url = 'redis://:hunter%402@127.0.0.1:1';
     const spec = buildSpec({ system: 'redis', systemOptions: { url } }, 1);
     assert.doesNotMatch(JSON.stringify(spec), /hunter/);

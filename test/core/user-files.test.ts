@@ -1,4 +1,4 @@
-/** Files as people save them are read, or refused with the cause. */
+/** User files in common encodings are read, or rejected with the cause. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';

@@ -61,7 +61,7 @@ describe('the links of the manual', () => {
     assert.deepEqual(problems, []);
   });
 
-  it('are found wrong when they are', () => {
+  it('are reported if broken', () => {
     assert.deepEqual(
       ['nowhere.md', '../src/index.ts', 'concepts.md#nothing', 'concepts.md#history'].map((link) =>
         problemOf('docs/README.md', link),

@@ -52,7 +52,7 @@ const proof: ReportAnomaly = {
 };
 
 describe('reports: the cause of a failure', () => {
-  it('tells who was struck by what at that moment, and who led', () => {
+  it('lists the active faults and the leaders at the time', () => {
     const faults = [fault({ strikes: [cut('n1')] }), fault({ startMs: 5000, endMs: 6000 })];
     assert.deepEqual(circumstancesOf({ faults, leaderships }, { fromMs: 2000, toMs: 2010 }), [
       'n1 was isolated (partition, since 1 s).',
@@ -60,22 +60,25 @@ describe('reports: the cause of a failure', () => {
     ]);
   });
 
-  it('speaks of terms as the system does', () => {
+  it("uses the system's own word for a term", () => {
     const around = { faults: [], leaderships: leaderships.slice(1), era: 'ballot round' };
     const [, led] = circumstancesOf(around, { fromMs: 2000, toMs: 2010 });
     assert.equal(led, 'n3 was the leader in ballot round 2.');
   });
 
-  it('names the last fault where none was in effect, and no fault that never took effect', () => {
+  it('names the last installed fault if none was active', () => {
     const skipped = { kind: 'skipped', reason: 'no leader' } as const;
     const faults = [fault({}), fault({ startMs: 3100, endMs: 3900, outcome: skipped })];
-    const told = circumstancesOf({ faults, leaderships: [] }, { fromMs: 3500, toMs: 3600 });
-    assert.deepEqual(told, ['The last fault (partition) had ended 500 ms before.']);
+    const circumstances = circumstancesOf(
+      { faults, leaderships: [] },
+      { fromMs: 3500, toMs: 3600 },
+    );
+    assert.deepEqual(circumstances, ['The last fault (partition) had ended 500 ms before.']);
     const early = circumstancesOf({ faults, leaderships }, { fromMs: 10, toMs: 20 });
     assert.deepEqual(early, ['No fault had been injected yet.', 'n1 was the leader in term 1.']);
   });
 
-  it('blames the operation that fits nowhere, and names the newest success that was over before', () => {
+  it('names the illegal operation and the last success that preceded it', () => {
     const cause = causeOf('violation', ['1 key is not linearizable'], [proof]);
     assert.equal(
       cause?.seen,
@@ -84,7 +87,7 @@ describe('reports: the cause of a failure', () => {
     assert.deepEqual(cause.also, ['1 key is not linearizable']);
   });
 
-  it('holds what was read later against a write that was acknowledged and lost', () => {
+  it('pairs a lost acknowledged write with the later read', () => {
     const lost = operation({ text: 'write k0 18', startMs: 10, endMs: 20, impossible: true });
     const operations = [lost, operation({ text: 'read k0 → 17', startMs: 30, endMs: 40 })];
     const cause = causeOf('violation', [], [{ ...proof, operations }]);
@@ -94,7 +97,7 @@ describe('reports: the cause of a failure', () => {
     );
   });
 
-  it('names all that may have been the last before it, and leaves long answers to the checker', () => {
+  it("names all concurrent predecessors, and uses the checker's text for long values", () => {
     const [first, second, , read] = proof.operations;
     assert.ok(first !== undefined && second !== undefined && read !== undefined);
     const meanwhile = operation({ text: 'cas k0 [1,2]', startMs: 1950, endMs: 1995 });
@@ -107,7 +110,7 @@ describe('reports: the cause of a failure', () => {
     assert.equal(lost?.seen, '7 was lost.');
   });
 
-  it('tells a circle of transactions, and else how the explanation begins', () => {
+  it("describes a transaction cycle, or else quotes the explanation's first line", () => {
     const operations = proof.operations.slice(0, 1);
     const name = (at: number) => ({ name: `T${at}`, operation: at, text: '' });
     const cycle = {
@@ -117,9 +120,9 @@ describe('reports: the cause of a failure', () => {
         { from: 1, to: 0, kind: 'rw', label: 'did not see 1 in y' },
       ],
     } as const;
-    const circle = causeOf('violation', ['not serializable'], [{ ...proof, operations, cycle }]);
+    const cyclic = causeOf('violation', ['not serializable'], [{ ...proof, operations, cycle }]);
     assert.equal(
-      circle?.seen,
+      cyclic?.seen,
       'T1 must come before T2 (saw 1 in x), and T2 before T1 (did not see 1 in y): the dependencies form a cycle.',
     );
     const explanation = '7 was lost.\nIt was added at 3 ms.';
@@ -127,7 +130,7 @@ describe('reports: the cause of a failure', () => {
     assert.deepEqual([lost?.seen, lost?.also], ['7 was lost.', ['b']]);
   });
 
-  it('is the first reason where no operation is to blame, and nothing where nothing failed', () => {
+  it('is the first reason if no operation is blamed, and absent for a valid run', () => {
     const operations = proof.operations.map((one) => ({ ...one, impossible: false }));
     const cause = causeOf('violation', ['two leaders', 'a gap'], [{ ...proof, operations }]);
     assert.deepEqual(cause, { seen: 'two leaders', under: '', also: ['a gap'] });
@@ -148,7 +151,7 @@ describe('reports: the cause of a failure', () => {
     ]);
   });
 
-  it('happened when the blamed operation ran, else when the last one did', () => {
+  it('has the interval of the blamed operation, or else of the last one', () => {
     assert.deepEqual(spanOf(proof.operations), { fromMs: 2000, toMs: 2010 });
     assert.deepEqual(spanOf(proof.operations.slice(0, 3)), { fromMs: 1995, toMs: 2500 });
     assert.equal(spanOf([]), undefined);
@@ -156,7 +159,7 @@ describe('reports: the cause of a failure', () => {
 });
 
 describe('reports: anomalies', () => {
-  it('of one kind stand together, whatever went on meanwhile, so that there are as many as keys', () => {
+  it('are grouped by kind, regardless of the active faults', () => {
     const scene = { fromMs: 1, toMs: 2 };
     const stale = ['n1 was isolated.', 'n2 was paused.', 'n1 was isolated.'].map((words) => ({
       ...proof,

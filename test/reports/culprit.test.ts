@@ -9,7 +9,10 @@ import { junitXml } from '#reports/run/junit';
 import { markdownSummary } from '#reports/run/markdown';
 import { syntheticRun } from './support/synthetic.ts';
 
-/** Write 2 was over before the read of 1 began; write 3 is open meanwhile, and is over last. */
+/**
+ * Write 2 completes before the read of 1 begins. Write 3 is concurrent with the read and completes
+ * last.
+ */
 const lines: readonly (readonly [ms: number, type: Operation['type'], Partial<Operation>])[] = [
   [0, 'invoke', { process: 0, f: 'write', value: 1 }],
   [10, 'ok', { process: 0, f: 'write', value: 1 }],
@@ -41,11 +44,11 @@ async function failedRun() {
   return { ...run, history, results };
 }
 
-describe('reports: the culprit', () => {
+describe('reports: the blamed operation', () => {
   const culprit =
     /read x → 1 by process 1 at n1 \(40 ms to 50 ms\) is illegal, while n1 was isolated/;
 
-  it('is named by terminal, JUnit, Markdown and page, and not the write that was open meanwhile', async () => {
+  it('is the stale read, not the concurrent write, in terminal, JUnit, Markdown and HTML', async () => {
     const run = await failedRun();
     const data = reportData(run);
     const [head = ''] = /<failure message="[^"]*"/.exec(junitXml(run.results)) ?? [];
@@ -64,7 +67,7 @@ describe('reports: the culprit', () => {
     assert.deepEqual(marked, ['read x → 1']);
   });
 
-  it('is told on the terminal with what it may come from but the system', async () => {
+  it('is printed with a possible recording error', async () => {
     const run = await failedRun();
     const { linearizable } = run.results.checkers;
     const [first, ...more] = linearizable?.anomalies ?? [];
@@ -75,7 +78,7 @@ describe('reports: the culprit', () => {
     assert.match(terminal, /· The only write of 1 is recorded as failed\./);
   });
 
-  it('is nobody where the checker blames no single operation', async () => {
+  it('is absent if the checker blames no single operation', async () => {
     const run = await failedRun();
     const anomaly = { name: 'mine', explanation: 'these do not fit', operations: history };
     const checkers = {

@@ -14,7 +14,7 @@ import { anyHistory } from '../metrics/histories.ts';
 import { syntheticReport, syntheticRun } from './support/synthetic.ts';
 
 describe('reports: data', () => {
-  it('survive packing, whatever the history', () => {
+  it('round-trip through packing for any history', () => {
     const run = syntheticRun({ seconds: 1 });
     fc.assert(
       fc.property(anyHistory, fc.array(fc.string({ unit: 'binary' })), (history, reasons) => {
@@ -26,7 +26,7 @@ describe('reports: data', () => {
     );
   });
 
-  it('survive packing, whatever the events', () => {
+  it('round-trip through packing for any events', () => {
     const report = syntheticReport({ seconds: 1 });
     const event = fc.record(
       {
@@ -55,7 +55,7 @@ describe('reports: data', () => {
     assert.deepEqual(unpack(gunzipSync(Buffer.from(base64?.[1] ?? '', 'base64'))), data);
   });
 
-  it('that are damaged are refused', () => {
+  it('are rejected if truncated or out of order', () => {
     const bytes = pack(syntheticReport({ seconds: 1 }));
     assert.throws(() => unpack(bytes.subarray(0, bytes.length - 5)), /end too early/);
     assert.throws(() => unpack(bytes.subarray(0, 100)));
@@ -67,7 +67,7 @@ describe('reports: data', () => {
     );
   });
 
-  it('keep every operation with its times, outcome and words', () => {
+  it("keep each operation's times, outcome and text", () => {
     const run = syntheticRun({ seconds: 5 });
     const { operations } = reportData(run);
     const at = run.history.findIndex((op) => op.type === 'ok' && op.f === 'read' && op.value === 1);
@@ -83,8 +83,8 @@ describe('reports: data', () => {
   });
 });
 
-describe('reports: corners', () => {
-  it('are listed with what they mean, those that were reached first', () => {
+describe('reports: coverage points', () => {
+  it('are listed with descriptions, reached ones first', () => {
     const run = syntheticRun({ seconds: 1 });
     const counts = { 'split-vote': 0, 'members-changed': 3 };
     const checkers = { invariants: { valid: true, corners: counts } } as const;
@@ -107,7 +107,7 @@ describe('reports: corners', () => {
 });
 
 describe('reports: upgrades', () => {
-  it('say which node ran what, and from when on', () => {
+  it("list each node's options and when they took effect", () => {
     const { history: _, ...run } = syntheticRun({ seconds: 1 });
     const line = { type: 'info', process: 'nemesis' } as const;
     const restarted = (node: string, options: unknown) => ({
@@ -137,7 +137,7 @@ describe('reports: upgrades', () => {
 });
 
 describe('reports: operations of very long runs', () => {
-  it('are thinned out evenly, but for unknown outcomes, the slowest, and what anomalies name', () => {
+  it('are downsampled evenly, keeping indeterminate, slow and witness operations', () => {
     const type = (i: number) => (i % 100 === 7 ? 'info' : 'ok');
     const history = Array.from({ length: 10_000 }, (_, i) => [
       { index: 2 * i, time: 2 * i, type: 'invoke' as const, process: i, f: 'read' },
@@ -162,7 +162,7 @@ describe('reports: operations of very long runs', () => {
     assert.deepEqual([index[0], (index.at(-1) ?? 0) > 19_900], [0, true]);
   });
 
-  it('have those that anomalies name also where most outcomes are unknown', () => {
+  it('keep witness operations even if most outcomes are indeterminate', () => {
     const history = Array.from({ length: 10_000 }, (_, i) => ({
       index: i,
       time: i,
@@ -177,7 +177,7 @@ describe('reports: operations of very long runs', () => {
 });
 
 describe('reports: evidence', () => {
-  it('says of a condition that was not met that it was refused', () => {
+  it('shows a failed precondition as "refused"', () => {
     const invoke = {
       index: 0,
       time: 0,
@@ -196,7 +196,7 @@ describe('reports: evidence', () => {
     assert.equal(operationText({ invoke, completion, outcome: 'fail' }), 'cas [1,2] → refused');
   });
 
-  it('joins the halves of operations and names the impossible one', () => {
+  it('pairs invocations with completions and marks the illegal operation', () => {
     const { anomalies } = syntheticReport({ verdict: 'violation' });
     const [anomaly] = anomalies;
     assert.equal(anomaly?.checker, 'linearizable');
@@ -212,7 +212,7 @@ describe('reports: evidence', () => {
     );
   });
 
-  it('keeps the latest of many when the checker names none as impossible', () => {
+  it('keeps the latest operations of a long witness if none is marked illegal', () => {
     const run = syntheticRun({ seconds: 20 });
     const oks = run.history.filter((op) => op.type === 'ok').slice(0, 500);
     const last = oks.at(-1);
@@ -226,7 +226,7 @@ describe('reports: evidence', () => {
     assert.equal(found?.operations.at(-1)?.endMs, (last?.time ?? 0) / 1e6);
   });
 
-  it('shows what may still happen as open, and survives operations of another history', () => {
+  it('shows indeterminate operations as open-ended, and tolerates unknown ones', () => {
     const run = syntheticRun({ seconds: 20 });
     const info = run.history.filter((op) => op.type === 'info').slice(0, 1);
     const foreign = { index: 9e9, time: 5, type: 'ok', process: 3, f: 'read', value: 1 } as const;
@@ -244,7 +244,7 @@ describe('reports: evidence', () => {
 });
 
 describe('reports: text', () => {
-  it('makes everything visible that could act', () => {
+  it('escapes control characters and markup', () => {
     assert.equal(plain('a\u001b[2Jb\u2028c\u202ed\u0007'), 'a\\u001b[2Jb\\u2028c\\u202ed\\u0007');
     assert.equal(plain('日本 é 🙂'), '日本 é 🙂');
     assert.equal(plain('\ud800'), '\ufffd');
@@ -257,13 +257,13 @@ describe('reports: text', () => {
     assert.equal(show(10n), '(cannot be shown)');
   });
 
-  it('shortens without cutting a character in half', () => {
+  it('truncates without splitting a surrogate pair', () => {
     assert.equal(shorten('abcdef', 4), 'abc…');
     assert.equal(shorten('ab🙂def', 4), 'ab…');
     assert.equal(shorten('abc', 3), 'abc');
   });
 
-  it('writes figures for people', () => {
+  it('formats durations, counts and percentages', () => {
     assert.deepEqual([null, 0, 0.25, 1, 12.345, 999, 999.7, 1234, 61_000, 200_000].map(duration), [
       '–',
       '0 ms',
@@ -277,7 +277,7 @@ describe('reports: text', () => {
       '3 min 20 s',
     ]);
     assert.equal(grouped(1234567), '1\u202f234\u202f567');
-    // Never rounded up to 100 %: one failed window in a million is not none.
+    // Rounding up to 100% would hide a short outage.
     assert.equal(percent(0.999999), '99.99 %');
     assert.equal(percent(1), '100 %');
   });

@@ -51,7 +51,7 @@ async function explained(history, checkers, faults, events = [], more = {}) {
   return { harm, steps, headline: headlineText(violationHeadline(results, faults, harm)) };
 }
 
-describe('the harm of a failure', () => {
+describe('the impact and evidence of a failure', () => {
   const overwritten = historyOf(
     call(1, 'write', 1),
     call(1, 'write', 2),
@@ -155,7 +155,7 @@ describe('the harm of a failure', () => {
     assert.equal(steps[2], 'Fault being injected until 900 ms: n1 loses power.');
   });
 
-  it('reaches from a write that the checker blames to the read that contradicts it', () => {
+  it('spans from a blamed write to the read that contradicts it', () => {
     const history = historyOf(call(1, 'write', 7), idle, call(3, 'read', null));
     const anomaly = {
       name: 'nonlinearizable',
@@ -199,7 +199,7 @@ describe('the harm of a failure', () => {
     ]);
   });
 
-  it('counts messages that are gone for good as lost, although they were polled', async () => {
+  it('counts permanently missing messages as lost, although they were polled', async () => {
     const sends = ['a', 'b'].flatMap((value, offset) => call(1, 'send', value, [offset, value]));
     const polled = call(1, 'poll', 0, [
       [0, 'a'],
@@ -233,7 +233,7 @@ describe('the harm of a failure', () => {
       call(3, 'read', null, atThird),
     );
 
-  it('tells a replica that never received an element from an element that all lost', async () => {
+  it('distinguishes a divergent replica from a write lost on all nodes', async () => {
     const faults = [fault('partition', 250, 500)];
     for (const mayBeStale of [false, true]) {
       const checkers = [setFull({ mayBeStale })];
@@ -331,9 +331,9 @@ describe('the harm of a failure', () => {
 
   it('mentions a term only if the system reported one', () => {
     const led = { node: 'n1', term: 1, startMs: 0, endMs: 9 };
-    const told = (one) =>
+    const leaderText = (one) =>
       circumstancesOf({ faults: [], leaderships: [one] }, { fromMs: 1, toMs: 2 })[1];
-    assert.equal(told(led), 'n1 was the leader in term 1.');
-    assert.equal(told({ ...led, isCounted: true }), 'n1 was the leader.');
+    assert.equal(leaderText(led), 'n1 was the leader in term 1.');
+    assert.equal(leaderText({ ...led, isCounted: true }), 'n1 was the leader.');
   });
 });

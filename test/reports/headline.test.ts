@@ -131,7 +131,7 @@ describe('reports: headline', () => {
     );
   });
 
-  it('tells a stale transaction from other cycles with one anti-dependency', async () => {
+  it('distinguishes a stale read from other cycles with one anti-dependency', async () => {
     assert.equal(
       textOf(await transactions('strict-serializable', [...txn(1, 'a x 1'), ...txn(2, 'r x')])),
       'Not strict serializable: stale read (G-single-realtime)',
@@ -165,7 +165,7 @@ describe('reports: headline', () => {
     );
   });
 
-  it('names no model where no checker decides one', () => {
+  it('names no consistency model if none was checked', () => {
     assert.equal(propertyHeld({ bank: { valid: true }, stats: { valid: true } }), 'Valid');
     assert.equal(textOf({ mine: { valid: false } }), 'Violation: the mine check failed');
   });

@@ -21,9 +21,9 @@ describe('the faults around a lost write', () => {
   ];
 
   it('are those between the acknowledgement and the first read that missed it', () => {
-    const told = faultsAroundLoss(faults, [1000, 4000]);
-    assert.match(told, /\(kill, at 2/);
-    assert.doesNotMatch(told, /pause|clock|power/);
+    const text = faultsAroundLoss(faults, [1000, 4000]);
+    assert.match(text, /\(kill, at 2/);
+    assert.doesNotMatch(text, /pause|clock|power/);
   });
 
   it('are the later ones if that read may only have been stale', () => {

@@ -75,7 +75,7 @@ describe('the messages on a timeline', () => {
   });
 });
 
-describe('a fault in words', () => {
+describe('the description of a fault', () => {
   const words = (fault, resolved = ['n3']) =>
     faultWords({ entry: { fault, target: 'leader' }, resolved, leader: 'n3' });
 

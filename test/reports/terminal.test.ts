@@ -1,4 +1,4 @@
-/** Text from a history, from its name and from errors reaches a terminal without its control characters. */
+/** Control characters in histories, file names and errors never reach the terminal. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -11,9 +11,9 @@ import { plainJson, plainLines } from '#reports/kit/text';
 const bin = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const commands = [bin('bin/dissent.js'), bin('checkers/porcupine-ts/bin/porcupine-ts.js')];
 
-/** Clears the screen, hides what follows, renames the window, and turns the text around. */
+/** Clears the screen, hides text, sets the window title and reverses the text direction. */
 const hostile = '\u001b[2J\u009b8m\u001b]0;x\u0007\r\u202e';
-const steering = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
+const controlCharacter = /(?!\n)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
 
 const lineOf = (type: string, f: string, value: unknown): string =>
   JSON.stringify({ process: 0, type, f, value });
@@ -24,7 +24,7 @@ const histories: Readonly<Record<string, readonly string[]>> = {
   'register, not JSON': [`{"process": ${hostile}`],
 };
 
-describe('on a terminal', function () {
+describe('terminal output', function () {
   this.timeout(120_000);
   let folder = '';
   before(() => {
@@ -35,7 +35,7 @@ describe('on a terminal', function () {
   });
 
   for (const [name, lines] of Object.entries(histories)) {
-    it(`${name}: nothing steers it`, () => {
+    it(`has no control characters: ${name}`, () => {
       const file = join(folder, `\u001b[31m${name}.jsonl`);
       writeFileSync(file, lines.join('\n'));
       for (const command of commands) {
@@ -45,19 +45,19 @@ describe('on a terminal', function () {
             encoding: 'utf8',
           });
           assert.ok(status === 1 || status === 254, `${status} ${stderr}`);
-          assert.doesNotMatch(`${stdout}${stderr}`, steering);
+          assert.doesNotMatch(`${stdout}${stderr}`, controlCharacter);
         }
       }
     });
   }
 
-  it('a document says the same to whatever reads it', () => {
+  it('escapes JSON without changing its value', () => {
     const value = { [hostile]: [hostile, 'two\nlines', '\u{e0001}'] };
     assert.deepEqual(JSON.parse(plainJson(value)), value);
-    assert.doesNotMatch(plainJson(value), steering);
+    assert.doesNotMatch(plainJson(value), controlCharacter);
   });
 
-  it('line breaks stay', () => {
+  it('preserves newlines', () => {
     assert.equal(plainLines('a\u001b\nb'), 'a\\u001b\nb');
   });
 });

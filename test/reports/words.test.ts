@@ -19,7 +19,7 @@ const resultsOf = (verdict: (typeof verdicts)[number]): Results =>
 
 const hostile = '</script><img src=x onerror=alert(1)>\u001b[2J\u2028|`*_"\'&\u0000';
 
-/** Everything that comes from outside, made hostile. */
+/** A run with an injection payload in every user-controlled string. */
 function hostileRun() {
   const run = syntheticRun({ verdict: 'violation', seconds: 4 });
   const { results } = run;
@@ -46,14 +46,14 @@ function hostileRun() {
   };
 }
 
-/** A terminal that remembers. */
+/** A fake terminal that records writes. */
 function stream(isTTY: boolean, columns = 80) {
   const written: string[] = [];
   return { written, isTTY, columns, write: (text: string) => written.push(text) };
 }
 
 describe('reports: verdict', () => {
-  it('does not keep quiet about firings that were skipped, though others of their kind took effect', () => {
+  it('mentions skipped faults even if others of their kind took effect', () => {
     const { results } = syntheticRun({ verdict: 'valid' });
     const skip = (count: number) => ({
       ...results,
@@ -73,7 +73,7 @@ describe('reports: verdict', () => {
     assert.match(consoleSummary(skip(1)), /n2 is down/);
   });
 
-  it('says each outcome in plain words', () => {
+  it('has a headline for each outcome', () => {
     const sentences = verdicts.map((one) => verdictOf(resultsOf(one)));
     assert.deepEqual(
       sentences.map((one) => headlineText(one).replace(/\d[\d\u202f]* operations/, 'N operations')),
@@ -90,7 +90,7 @@ describe('reports: verdict', () => {
     );
   });
 
-  it('does not call a run valid without a word when the system was hardly there', () => {
+  it('warns of low availability in a valid run', () => {
     const valid = resultsOf('valid');
     const at = (fraction: number) => {
       const results = { ...valid, availability: { ...valid.availability, fraction } };
@@ -100,7 +100,7 @@ describe('reports: verdict', () => {
     assert.match(at(0.5), /Linearizable.*under 7 faults$/);
   });
 
-  it('does not say that clients saw what only the nodes themselves told', () => {
+  it('attributes an invariant violation to node events, not to clients', () => {
     const results = resultsOf('violation');
     const valid = Object.fromEntries(
       Object.entries(results.checkers).map(([name, one]) => [name, { ...one, valid: true }]),
@@ -110,7 +110,7 @@ describe('reports: verdict', () => {
     assert.match(headlineText(verdictOf(inward)), /^Invariant violated: .*events of the nodes$/);
   });
 
-  it('never calls valid what has another exit code, and never hides a violation', () => {
+  it('is never valid with a non-zero exit code, and never hides a violation', () => {
     const valid = resultsOf('valid');
     assert.equal(verdictOf({ ...valid, exitCode: 130 }).kind, 'unknown');
     assert.equal(verdictOf({ ...valid, exitCode: 2 }).kind, 'unknown');
@@ -121,12 +121,12 @@ describe('reports: verdict', () => {
   });
 });
 
-describe('reports: figures', () => {
+describe('reports: metrics', () => {
   const quantiles = { p50: 1, p90: 2, p99: 3, p999: 4, max: 5 };
   const headsFor = (count: number) =>
     latencyTable({ latency: { read: { ...quantiles, count } } }).heads;
 
-  it('tell a quantile only where five values are expected beyond it', () => {
+  it('show a quantile only if at least five samples lie beyond it', () => {
     assert.deepEqual(headsFor(49), ['median', 'max']);
     assert.deepEqual(headsFor(499), ['median', 'p90', 'max']);
     assert.deepEqual(headsFor(4999), ['median', 'p90', 'p99', 'max']);
@@ -138,19 +138,19 @@ describe('reports: figures', () => {
     ]);
   });
 
-  it('of results without a number of operations leave out what is only the slowest one', () => {
+  it('omit a quantile equal to the maximum if the sample count is unknown', () => {
     const latency = { read: { ...quantiles, p999: 5 } };
     assert.deepEqual(latencyTable({ latency }).heads, ['median', 'p90', 'p99', 'max']);
   });
 
-  it('tell conditions that were not met from failures', () => {
+  it('count failed preconditions separately from failures', () => {
     const results = { ...resultsOf('valid'), counts: { ok: 90, fail: 9, info: 1 }, refused: 7 };
     const words = /90 succeeded, 7 precondition failed, 2 failed, 1 indeterminate/;
     assert.match(consoleSummary(results), words);
     assert.match(markdownSummary({ ...syntheticReport(), results }), words);
   });
 
-  it('call the minority cut off where the target is a majority', () => {
+  it('name the minority as isolated if a partition targets the majority', () => {
     const [fault] = resultsOf('valid').faults;
     assert.ok(fault !== undefined);
     const strikes = ['n4', 'n5'].map((node) => ({ kind: 'cut', node, startMs: 1, endMs: 2 }));
@@ -161,7 +161,7 @@ describe('reports: figures', () => {
 });
 
 describe('reports: console', () => {
-  it('is plain where there is no terminal, and tells the verdict, the faults and the report', () => {
+  it('prints the verdict, faults and report path without colours if not a TTY', () => {
     const text = consoleSummary(resultsOf('violation'), {
       report: '/tmp/r.html',
       stream: new PassThrough(),
@@ -174,7 +174,7 @@ describe('reports: console', () => {
     assert.match(text, /\n {2}report \/tmp\/r\.html$/);
   });
 
-  it('keeps the verdict in sight of many faults, and tells who was not waited for', () => {
+  it('truncates a long fault list, and names nodes excluded from recovery', () => {
     const valid = resultsOf('valid');
     const [first] = valid.faults;
     assert.ok(first !== undefined);
@@ -195,14 +195,14 @@ describe('reports: console', () => {
     assert.match(text, /and 260 more in the report/);
   });
 
-  it('lets nothing act on the terminal', () => {
+  it('escapes control characters', () => {
     const text = consoleSummary(hostileRun().results, { stream: new PassThrough() });
     assert.doesNotMatch(text, /[^\P{Cc}\n]/u);
   });
 });
 
-describe('reports: words for a fault', () => {
-  it('has units, and pairs of nodes instead of JSON', () => {
+describe('reports: fault descriptions', () => {
+  it('show units and node pairs instead of JSON', () => {
     const parameters = {
       kind: 'x',
       latencyMs: 20,
@@ -220,7 +220,7 @@ describe('reports: words for a fault', () => {
     assert.equal(parametersOf({ parameters: undefined }), '');
   });
 
-  it('has ranges of nodes only where there are three or more in a row', () => {
+  it('abbreviate three or more consecutive nodes as a range', () => {
     const ranges = (names: string): string => rangesOf(names.split(' ')).join(', ');
     assert.equal(ranges('n1 n2 n3 n5 n6'), 'n1–n3, n5, n6');
     assert.equal(ranges('n9 n10 n11'), 'n9–n11');
@@ -235,7 +235,7 @@ describe('reports: junit', () => {
       (m) => `${m[1]}: ${m[2] ?? 'passed'}`,
     );
 
-  it('has a case per checker, one for liveness and one for the whole', () => {
+  it('has a case per checker, one for liveness and one for the verdict', () => {
     assert.deepEqual(kinds(junitXml(resultsOf('valid'))), [
       'linearizable: passed',
       'stats: passed',
@@ -257,16 +257,16 @@ describe('reports: junit', () => {
     assert.deepEqual(times, ['12.345', '0.000', '0.000', '0.000', '0.000', '12.345']);
   });
 
-  it('is red for a fault that was never seen to be over', () => {
+  it('reports a liveness error if recovery was never observed', () => {
     const results = resultsOf('violation');
     const faults = results.faults.map((fault) => ({ ...fault, recoveryMs: null }));
     assert.ok(kinds(junitXml({ ...results, faults })).includes('liveness: error'));
   });
 
-  it('escapes what is hostile', () => {
+  it('escapes markup and control characters', () => {
     const xml = junitXml(hostileRun().results);
     assert.doesNotMatch(xml, /<img|<\/script|[^\P{Cc}\n]/u);
-    // Every tag is one of ours.
+    // No tag was injected.
     const tags = [...xml.matchAll(/<\/?(\w+)/g)].map((m) => m[1]);
     assert.deepEqual(
       new Set(tags),
@@ -278,7 +278,7 @@ describe('reports: junit', () => {
 });
 
 describe('reports: markdown', () => {
-  it('is the run on one page', () => {
+  it('includes the verdict, anomalies, faults and command', () => {
     const text = markdownSummary(syntheticReport({ verdict: 'violation' }));
     assert.match(text, /^# ❌ Not linearizable: stale read of k.*\n\n\*\*raft-register\*\*\n/);
     assert.match(text, /### stale-read \(found by linearizable\)/);
@@ -287,7 +287,7 @@ describe('reports: markdown', () => {
     assert.match(text, /npx dissent test raft/);
   });
 
-  it('keeps its tables whole and runs nothing, whatever is in it', () => {
+  it('escapes HTML and table delimiters', () => {
     const text = markdownSummary(reportData(hostileRun()));
     assert.doesNotMatch(text.replace(/^````sh\n.*\n````$/m, ''), /<\w|[^\P{Cc}\n]/u);
     for (const table of text.split('\n\n').filter((part) => part.startsWith('|'))) {
@@ -335,7 +335,7 @@ describe('reports: status line', () => {
     assert.match(out.written[0], /1 info · kill n2/);
   });
 
-  it('never wraps, and lets nothing act on the terminal', () => {
+  it('never wraps, and escapes control characters', () => {
     const out = stream(true, 40);
     const line = statusLine(out, { nowMs: () => 0 });
     line.progress({ ...progress, leader: '\u001b[2J\n'.repeat(30) });
@@ -344,7 +344,7 @@ describe('reports: status line', () => {
     assert.doesNotMatch(shown, /\p{Cc}/u);
   });
 
-  it('writes a line every ten seconds elsewhere, and nothing without a stream', () => {
+  it('prints every ten seconds if not a TTY, and nothing without a stream', () => {
     let nowMs = 0;
     const out = stream(false);
     const line = statusLine(out, { nowMs: () => nowMs });

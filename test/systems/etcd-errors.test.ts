@@ -12,7 +12,7 @@ describe('errors of etcd', () => {
     '3.4': { error: message, message, code: 14 },
     '3.6': { code: 14, message },
   })) {
-    it(`${version}: "no leader" is a refusal`, async () => {
+    it(`${version}: "no leader" is a definite failure`, async () => {
       await using server = createServer((_, response) =>
         response.writeHead(503, { connection: 'close' }).end(JSON.stringify(body)),
       ).listen(0, '127.0.0.1');
@@ -39,7 +39,7 @@ describe('errors of etcd', () => {
       { endStream: true },
     );
 
-  it('gRPC: "no leader" is a refusal, and a timeout is not', async () => {
+  it('gRPC: "no leader" is a definite failure, and a timeout is indeterminate', async () => {
     assert.equal((await errorFrom(withStatus(message))).name, 'Refused');
     const { name, message: text } = await errorFrom(withStatus('etcdserver: request timed out'));
     assert.deepEqual([name, text], ['Error', 'etcdserver: request timed out']);

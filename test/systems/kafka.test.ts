@@ -32,7 +32,7 @@ describe('kafka', () => {
     ]);
   });
 
-  it('refuses a URL of which it would ignore a part', () => {
+  it('rejects a URL with parts that it would ignore', () => {
     const isAccepted = (url) => optionProblems({ url })['url'] === undefined;
     const good = ['', 'a:1, b:2', 'kafkas://u:p@a:1?mechanism=scram-sha-256,b:2', '[::1]:9092'];
     const bad = ['a', 'ssl://a:1', 'kafka://a:1?ssl=true', 'a:1,kafkas://b:2', 'u:p@a:1'];
@@ -41,7 +41,7 @@ describe('kafka', () => {
     assert.ok(optionProblems({ url: 'a:1', fsync: true })['fsync']);
   });
 
-  it('aims faults at the leader only in a cluster that it starts', () => {
+  it('targets the leader only in a cluster that it starts', () => {
     const targets = (systemOptions) =>
       buildSpec(
         { system: 'kafka', systemOptions, nemesis: ['client-cut'], time: 120 },

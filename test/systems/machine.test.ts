@@ -1,4 +1,7 @@
-/** State machines of users: their laws, the two that ship as examples, and what is said of files that hold none. */
+/**
+ * Custom state machines: their required properties (laws), the two examples, and errors for invalid
+ * modules.
+ */
 
 import assert from 'node:assert/strict';
 import { BrokenLaw, checkMachine, type StateMachine } from 'dissent/state-machine';
@@ -12,7 +15,7 @@ import chat, { createChat } from '../../examples/machines/chat.ts';
 
 type Notes = StateMachine<string, string>;
 
-/** Keeps lines; refuses empty ones. */
+/** A machine that stores lines and rejects empty ones. */
 function createNotes(changed: (lines: { all: string[] }) => Partial<Notes> = () => ({})): Notes {
   const state = { all: [] as string[] };
   return {
@@ -74,8 +77,8 @@ const broken: Readonly<Record<string, Parameters<typeof createNotes>[0]>> = {
   }),
 };
 
-/** JSON makes an empty object, or null, of these. */
-const lost: Readonly<Record<string, Parameters<typeof createNotes>[0]>> = {
+/** Values that JSON would silently turn into {} or null. */
+const notJson: Readonly<Record<string, Parameters<typeof createNotes>[0]>> = {
   'a result is no JSON value: it is a Promise': () => ({ apply: () => Promise.resolve(1) }),
   'a result is no JSON value: it is NaN': () => ({ apply: () => Number.NaN }),
   'a snapshot is no JSON value: lines is a Map': () => ({ snapshot: () => ({ lines: new Map() }) }),
@@ -83,13 +86,13 @@ const lost: Readonly<Record<string, Parameters<typeof createNotes>[0]>> = {
 
 const commands = ['a', 'b', '', 'a', 'c'];
 
-describe('laws of state machines', () => {
-  it('a machine that keeps them passes', () => {
+describe('checkMachine', () => {
+  it('accepts a correct machine', () => {
     checkMachine({ create: createNotes, commands, queries: ['a', 'z'] });
   });
 
-  for (const [law, changed] of Object.entries({ ...broken, ...lost })) {
-    it(`are tested: ${law}`, () => {
+  for (const [law, changed] of Object.entries({ ...broken, ...notJson })) {
+    it(`detects that ${law}`, () => {
       const create = (): Notes => createNotes(changed);
       assert.throws(
         () => checkMachine({ create, commands, queries: ['a', 'z'] }),
@@ -98,16 +101,16 @@ describe('laws of state machines', () => {
     });
   }
 
-  it('the clock is right again afterwards', () => {
+  it('restores the real clock afterwards', () => {
     checkMachine({ create: createNotes, commands });
     assert.ok(Date.now() > 1.7e12 && new Date().getFullYear() > 2020);
   });
 });
 
-describe('machines that ship as examples', () => {
+describe('the example state machines', () => {
   const name = fc.constantFrom('Ann', 'Zoë', '__proto__', '');
 
-  it('the bank keeps the laws', () => {
+  it('the bank passes checkMachine', () => {
     const transfer = fc.record({
       f: fc.constant('transfer' as const),
       from: name,
@@ -122,7 +125,7 @@ describe('machines that ship as examples', () => {
     );
   });
 
-  it('the chat keeps the laws', () => {
+  it('the chat passes checkMachine', () => {
     const say = fc.record({
       f: fc.constant('say' as const),
       room: name,
@@ -140,7 +143,7 @@ describe('machines that ship as examples', () => {
     buildSpec(
       {
         system,
-        // Compacted all the time, so that restarts begin with a snapshot.
+        // Frequent compaction makes restarts recover from a snapshot.
         systemOptions: { compactBytes: 500, compactRatio: 1, keptEntries: 0, pieceSize: 200 },
         nemesis: ['kill', 'partition', 'power-loss'],
         nodes: system.startsWith('pbft') ? 4 : 3,
@@ -153,7 +156,7 @@ describe('machines that ship as examples', () => {
 
   for (const machine of [bank, chat]) {
     for (const { name: system } of addMachine(machine, `examples/machines/${machine.name}.ts`)) {
-      it(`${system} keeps its promise under faults, with snapshots`, async () => {
+      it(`${system} passes under faults, with snapshots`, async () => {
         for (const seed of [1, 2, 3]) {
           const { verdict, history, coverage } = await runSimulated(testOf(system, seed));
           assert.deepEqual(verdict, { kind: 'passed' });
@@ -164,7 +167,7 @@ describe('machines that ship as examples', () => {
     }
   }
 
-  it('a bank whose snapshots forget the poor is found', async () => {
+  it('a bank whose snapshots drop low-balance accounts is detected', async () => {
     const create = (): ReturnType<typeof createBank> => {
       const machine = createBank();
       const snapshot = (): unknown =>
@@ -181,7 +184,7 @@ describe('machines that ship as examples', () => {
   });
 });
 
-describe('a file that holds no machine', () => {
+describe('an invalid state machine module', () => {
   const refusals: readonly (readonly [unknown, RegExp])[] = [
     [null, /not an object/],
     [{ ...bank, name: 'My Bank' }, /name is "My Bank"; allowed/],

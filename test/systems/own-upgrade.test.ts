@@ -9,13 +9,13 @@ describe('an upgrade to other options', () => {
     const change = (given: object, wanted: Readonly<Record<string, unknown>>) =>
       system.upgraded?.(system.options.parse(given), wanted) as Readonly<Record<string, unknown>>;
 
-    it(`of ${algorithm.name} keeps what holds for the whole cluster`, () => {
+    it(`of ${algorithm.name} may change per-node options but not quorum sizes`, () => {
       assert.equal(change({}, { reads: 'follower' })['reads'], 'follower');
       assert.equal(change({}, { electionTimeoutMs: 900 })['electionTimeoutMs'], 900);
       assert.throws(() => change({}, { quorums: '4/2' }), /quorums of .* cannot change/);
     });
 
-    it(`of ${algorithm.name} ends no lease that others rely on`, () => {
+    it(`of ${algorithm.name} may not change options that leases depend on`, () => {
       const leased = { reads: 'lease' };
       assert.equal(change(leased, { maxBatchEntries: 8 })['maxBatchEntries'], 8);
       assert.throws(() => change(leased, { reads: 'follower' }), /reads of .* cannot change/);

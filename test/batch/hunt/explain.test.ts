@@ -7,7 +7,7 @@ import { specSchema, type TestSpec } from '#src/run/spec/spec';
 import { systems } from '#src/systems/index';
 
 /** A leader that serves reads without confirming its leadership returns stale ones once it is paused and replaced. */
-function careless(seed: number): TestSpec {
+function unconfirmedReads(seed: number): TestSpec {
   const options = { reads: 'local-leader', checkQuorum: false, electionTimeoutMs: 100 };
   return specSchema.parse({
     name: 'careless',
@@ -33,7 +33,7 @@ function careless(seed: number): TestSpec {
 /** A test that violates an invariant, as a hunt would save it. */
 async function failing(): Promise<Repro> {
   for (let seed = 1; seed <= 20; seed += 1) {
-    const generated = careless(seed);
+    const generated = unconfirmedReads(seed);
     const spec = scripted({ spec: generated, outcome: await runSimulated(generated) });
     const outcome = await recordSimulated(spec);
     if (outcome.verdict.kind !== 'failed' || outcome.verdict.by !== 'invariant') continue;
@@ -42,7 +42,7 @@ async function failing(): Promise<Repro> {
   throw new Error('unconfirmed reads are no longer detected: this test needs another bug');
 }
 
-describe('the page of a repro', function () {
+describe('the HTML report of a repro', function () {
   this.timeout(120_000);
   let repro: Repro;
   let data: ReportData;
@@ -52,7 +52,7 @@ describe('the page of a repro', function () {
     data = await explain(repro, 'npx dissent replay x.repro.json');
   });
 
-  it('is the same small page every time', async () => {
+  it('is deterministic and under 1 MB', async () => {
     const { html } = pageFrom(data);
     assert.equal(data.test.warning, undefined);
     assert.ok(html.length < 1_000_000);
@@ -61,12 +61,12 @@ describe('the page of a repro', function () {
 
   it('has the fault, the new leader and the two events that violate the invariant as evidence', () => {
     const steps = data.results.evidence.steps;
-    const told = (kind) =>
+    const textOf = (kind) =>
       steps.flatMap((step) => (step.kind === kind ? step.text : [])).join('\n');
-    assert.match(told('fault'), /the leader \(n\d\) is paused/);
-    assert.match(told('leader'), /^n\d becomes leader in term 2/);
+    assert.match(textOf('fault'), /the leader \(n\d\) is paused/);
+    assert.match(textOf('leader'), /^n\d becomes leader in term 2/);
     assert.match(
-      told('protocol'),
+      textOf('protocol'),
       /^n\d responds .*\nn\d serves read .* without confirming its leadership\.$/,
     );
   });
@@ -86,7 +86,7 @@ describe('the page of a repro', function () {
     assert.doesNotMatch(options, /preVote/);
   });
 
-  it('says so when the run does not show what was recorded', async () => {
+  it('warns if the replay does not reproduce the recorded failure', async () => {
     const other = await explain({ ...repro, failure: { ...repro.failure, name: 'I1 else' } });
     assert.match(other.test.warning, /A different failure was recorded: invariant I1 else/);
     const passing = await explain({

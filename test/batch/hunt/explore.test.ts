@@ -1,4 +1,4 @@
-/** From which moment on a failure was likely. */
+/** Finds the point in a run after which its failure became likely. */
 
 import assert from 'node:assert/strict';
 import { explore } from '#src/batch/hunt/builtin/explore';
@@ -10,15 +10,15 @@ describe('explore', () => {
     const [start, ...later] = points;
     assert.ok(start !== undefined && start.failed > 8 && start.failed < 35, JSON.stringify(start));
     assert.equal(later.at(-1)?.failed, 30);
-    // Nodes draw their election timeouts when they start. The cut came later, and decided nothing.
+    // Election timeouts are chosen at startup. The later partition does not change the probability.
     assert.ok(jumps.length > 0 && jumps.every(({ to }) => to.ms < 1000), JSON.stringify(jumps));
   });
 
-  it('finds nothing any more once the bug is gone', async () => {
+  it('finds no failures once the bug is fixed', async () => {
     const repro = await staleReadRepro();
     const systemOptions = { ...repro.spec.systemOptions, reads: 'read-index' };
-    const mended = { ...repro, spec: { ...repro.spec, systemOptions } };
-    const { points, jumps } = await explore(mended, { runs: 20 });
+    const fixed = { ...repro, spec: { ...repro.spec, systemOptions } };
+    const { points, jumps } = await explore(fixed, { runs: 20 });
     assert.deepEqual([points, jumps], [[{ ms: 0, runs: 20, failed: 0 }], []]);
   });
 });

@@ -1,4 +1,4 @@
-/** What seeds generate for external systems, and from a partial request. */
+/** Test generation for external systems and from partial requests. */
 
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
@@ -45,7 +45,7 @@ describe('the tests of a hunt', () => {
     assert.ok(testsOf('sim', fixed).every(({ systemOptions }) => systemOptions.pieceSize === 5000));
   });
 
-  it('cut links only in the way that the system supports', () => {
+  it('use only the partition style that the system supports', () => {
     const subject = { system: 'maelstrom', systemOptions: { bin: './node' } };
     const entries = testsOf('sim', subject).flatMap(({ schedule }) => schedule);
     const styles = entries.flatMap(({ fault }) => fault.style ?? []);
@@ -68,7 +68,7 @@ describe('the tests of a hunt', () => {
     ['kv', 'sim'],
     ['kv', 'real'],
   ]) {
-    it(`keep what the request fixes: ${system}, ${world}`, () => {
+    it(`keep explicitly requested settings: ${system}, ${world}`, () => {
       const fixed = { nodes: 4, clients: 2, rate: 7, time: 12, opTimeoutMs: 777, check: 'true' };
       for (const spec of testsOf(world, { system, ...fixed })) {
         assert.deepEqual(spec, { ...spec, ...fixed });

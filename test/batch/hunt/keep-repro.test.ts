@@ -6,7 +6,7 @@ import { keepRepro, replaceRepro } from '#src/batch/hunt/repro/keep-repro';
 import { type Repro, readRepro } from '#src/batch/hunt/repro/repro';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-describe('what a hunt found', () => {
+describe('a saved repro', () => {
   let out = '';
   beforeEach(() => {
     out = mkdtempSync(join(tmpdir(), 'dissent-keep-'));
@@ -22,7 +22,7 @@ describe('what a hunt found', () => {
     origin: { seed: 6, faults: 1, operations: 9, tried: 0 },
   });
 
-  it('has a file of its own, whatever other hunts write', () => {
+  it("never overwrites another hunt's file", () => {
     const one = keepRepro(out, 'raft-6', repro(9));
     const other = keepRepro(out, 'raft-6', repro(9));
     assert.notEqual(one.path, other.path);
@@ -34,14 +34,14 @@ describe('what a hunt found', () => {
     );
   });
 
-  it('is there once when the same hunt finds it again', () => {
+  it('is deduplicated when the same failure is found again', () => {
     const first = replaceRepro(keepRepro(out, 'raft-6', repro(9)), 'raft-6', repro(4));
     const again = replaceRepro(keepRepro(out, 'raft-6', repro(9)), 'raft-6', repro(4));
     assert.equal(again.path, first.path);
     assert.deepEqual(readdirSync(out), ['raft-6.repro.json']);
   });
 
-  it('goes elsewhere when its folder cannot be made, and says where and why', () => {
+  it('falls back to another folder with a warning if its own cannot be created', () => {
     const file = join(out, 'file');
     writeFileSync(file, '');
     const { path, trouble = '' } = keepRepro(join(file, 'hunt'), 'raft-6', repro(9));
@@ -50,7 +50,7 @@ describe('what a hunt found', () => {
     rmSync(dirname(path), { recursive: true });
   });
 
-  it('stays as it was found when the smaller test cannot be written', () => {
+  it('keeps the original if the shrunk version cannot be written', () => {
     const kept = keepRepro(out, 'raft-6', repro(9));
     mkdirSync(`${kept.path}.new`);
     const { path, trouble = '' } = replaceRepro(kept, 'raft-6', repro(4));

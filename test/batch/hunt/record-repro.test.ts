@@ -1,4 +1,4 @@
-/** What the playground is told of a failing run. */
+/** The recording of a failing run for the playground. */
 
 import assert from 'node:assert/strict';
 import { recordRepro } from '#src/batch/hunt/builtin/record-repro';
@@ -10,8 +10,8 @@ describe('recordRepro', () => {
     const { explanation } = repro.failure;
     assert.equal((await recordRepro(repro)).title, explanation);
     const systemOptions = { ...repro.spec.systemOptions, reads: 'read-index' };
-    const mended = { ...repro, spec: { ...repro.spec, systemOptions } };
-    const { title } = await recordRepro(mended);
+    const fixed = { ...repro, spec: { ...repro.spec, systemOptions } };
+    const { title } = await recordRepro(fixed);
     assert.equal(title, `This run no longer fails. It was kept for: ${explanation}`);
   });
 });

@@ -9,7 +9,7 @@ import { type Repro, replayCommand } from '#src/batch/hunt/repro/repro';
 import { sameCrash } from '#src/run/analyze/verdict';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-/** What a hunt of the first release shrank a stale read to. By itself it passes today. */
+/** A stale read as shrunk by the first release. Its exact execution no longer fails. */
 const stored = (reads: string): Repro => ({
   kind: 'dissent-repro',
   spec: {
@@ -59,14 +59,14 @@ describe('replaying a repro whose execution has changed', function () {
   });
 });
 
-describe('what is printed about a repro', () => {
-  it('a crash is named with its real numbers', () => {
+describe('the printed summary of a repro', () => {
+  it('shows a crash message without masking its numbers', () => {
     const explanation = 'n2 ended with exit code 1\nits last words';
     const title = failureTitle({ by: 'crash', name: sameCrash(explanation), explanation });
     assert.equal(title, 'crash: n2 ended with exit code 1');
   });
 
-  it('a test from which nothing was removed is not called shrunk', () => {
+  it('does not say "shrunk" if nothing was removed', () => {
     const failure = {
       seed: 1,
       by: 'crash',
@@ -81,7 +81,7 @@ describe('what is printed about a repro', () => {
     assert.doesNotMatch(reproSize({ ...failure, unshrunk: true }), /shrunk/);
   });
 
-  it('its path is one word for a shell', () => {
+  it('quotes its path for the shell', () => {
     const path = "my runs/Jo's $HOME.json";
     const script = `set -- ${replayCommand(path)}; printf %s "$#:$4"`;
     assert.equal(execFileSync('sh', ['-c', script], { encoding: 'utf8' }), `4:${path}`);

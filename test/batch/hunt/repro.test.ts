@@ -29,22 +29,22 @@ describe('a repro file', () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  it('is read as it was written', () => {
+  it('round-trips', () => {
     assert.deepEqual(readRepro(file(repro)), repro);
   });
 
-  it('from before an option came to be has its default', () => {
+  it('gets defaults for options added since it was written', () => {
     const { preVote: _, ...older } = repro.spec.systemOptions;
     const read = readRepro(file({ ...repro, spec: { ...repro.spec, systemOptions: older } }));
     assert.equal(read.spec.systemOptions['preVote'], true);
   });
 
-  it("of a workload of the user's own is read before that is loaded", () => {
+  it('can be read before its custom workload is loaded', () => {
     const own = { ...repro.spec, workload: 'mine', workloadFile: './mine.ts' };
     assert.deepEqual(readRepro(file({ ...repro, spec: own })).spec, own);
   });
 
-  it('that cannot be used is refused with what is wrong', () => {
+  it('is rejected with the cause if invalid', () => {
     const { traceHash: _, ...unhashed } = repro;
     const having = (part: object) => ({ ...repro, spec: { ...repro.spec, ...part } });
     const bad: readonly (readonly [unknown, RegExp])[] = [

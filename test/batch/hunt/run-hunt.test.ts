@@ -15,7 +15,7 @@ import type { Verdict } from '#src/run/analyze/verdict';
 const failed: Verdict = { kind: 'failed', by: 'checker', name: 'register', explanation: 'stale' };
 const undecided: Verdict = { kind: 'undecided', reason: 'too hard' };
 
-/** Seed 7 fails, and seed 5 is not decided. `brokenAt`: the seed at which the harness fails. */
+/** Seed 7 fails and seed 5 is inconclusive. The harness fails at seed `brokenAt`. */
 function world(brokenAt?: number): HuntWorld & { readonly tried: number[] } {
   const tried: number[] = [];
   const one = (seed: number): TestedSeed => ({
@@ -69,7 +69,7 @@ describe('a hunt', () => {
     seedsPerSecond: 0,
   });
 
-  it('has the same result when it is broken off and resumed', async () => {
+  it('has the same result after an interruption and a resume', async () => {
     const whole = timeless(await runHunt(limits(), world()));
     assert.deepEqual([whole.runs, whole.undecided, whole.failures.length], [12, 1, 1]);
     assert.deepEqual(whole.coverage, { elected: 78, never: 0 });
@@ -81,7 +81,7 @@ describe('a hunt', () => {
     assert.deepEqual(last.tried, [9, 10, 11, 12]);
   });
 
-  it('counts the failures that it had found before', async () => {
+  it('counts earlier failures towards its limit when resumed', async () => {
     const first = world();
     await runHunt(limits('full', 1), first);
     assert.deepEqual(first.tried, [1, 2, 3, 4, 5, 6, 7, 8]);

@@ -22,20 +22,20 @@ const results = (checkers: Readonly<Record<string, CheckResult>>): Results => ({
 });
 
 describe('the evidence for a failure on real processes', () => {
-  it('knows when the evidence was over: by the answers of its operations, or by the events of the nodes', () => {
+  it("ends at the witness's last completion, or at the last violating protocol event", () => {
     const line = { process: 4, f: 'read', key: 'k1' } as const;
     const read: Operation = { ...line, index: 0, time: 5e6, type: 'invoke', value: null };
-    const answer: Operation = { ...line, index: 1, time: 9e6, type: 'ok', value: 1 };
+    const completion: Operation = { ...line, index: 1, time: 9e6, type: 'ok', value: 1 };
     const anomalies = [{ name: 'stale-read', explanation: '', operations: [read] }];
     const seen = evidenceIn(
       results({ linearizable: { valid: false, anomalies } }),
-      [read, answer],
+      [read, completion],
       0,
     );
     assert.deepEqual(seen, { untilMs: 9, key: 'k1' });
     const violations = [{ events: [{ timeNs: 7_000_000_000 }, { timeNs: 8_500_000_000 }] }];
-    const told = evidenceIn(results({ invariants: { valid: false, violations } }), [], 6e9);
-    assert.deepEqual(told, { untilMs: 2500 });
+    const fromEvents = evidenceIn(results({ invariants: { valid: false, violations } }), [], 6e9);
+    assert.deepEqual(fromEvents, { untilMs: 2500 });
     assert.equal(evidenceIn(results({ linearizable: { valid: true } }), [], 0), undefined);
   });
 });

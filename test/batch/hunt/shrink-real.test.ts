@@ -52,7 +52,10 @@ const ranWith = (verdict: RealOutcome['verdict']): RealOutcome => ({
   evidence: { untilMs: 8000, key: 'k1' },
 });
 
-/** Fails every `oneIn`th time, as long as it has a fault and this operation; never two at once. */
+/**
+ * A runner that fails every `oneIn`-th run that has a fault and this operation. Asserts that runs
+ * never overlap.
+ */
 function flaky(oneIn: number, value: number) {
   let runs = 0;
   let running = 0;
@@ -77,8 +80,8 @@ const shrinkReal = (failed, { runsPerCandidate, ...limits }, run) =>
 describe('shrinking a failure of real processes', () => {
   it('finds the one fault and the one operation, though only every third run fails', async () => {
     const { run, runs } = flaky(3, 60);
-    const told: number[] = [];
-    const onRun = (tried: number): unknown => told.push(tried);
+    const reported: number[] = [];
+    const onRun = (tried: number): unknown => reported.push(tried);
     const repro = await shrinkReal(
       { spec, outcome: ranWith(failure) },
       { ...options, runsPerCandidate: 3, onRun },
@@ -94,11 +97,11 @@ describe('shrinking a failure of real processes', () => {
     assert.equal(repro.origin.faults, 3);
     assert.equal(repro.origin.operations, 90);
     assert.equal(repro.origin.tried, runs());
-    assert.equal(told.at(-1), runs());
+    assert.equal(reported.at(-1), runs());
     assert.deepEqual(reproSchema.parse(JSON.parse(JSON.stringify(repro))), repro);
   });
 
-  it('another failure does not count', async () => {
+  it('rejects candidates that fail differently', async () => {
     const run = () =>
       Promise.resolve(ranWith({ ...failure, by: 'liveness', name: 'healed-cluster-serves' }));
     const repro = await shrinkReal(
@@ -111,7 +114,7 @@ describe('shrinking a failure of real processes', () => {
     assert.equal(repro.failure.name, 'linearizable');
   });
 
-  it('keeps the smallest of the runs of a test that could not be made smaller', async () => {
+  it('keeps the shortest failing run of a test that cannot be shrunk', async () => {
     const lengths = [120, 70, 110];
     const run = (test) => {
       const length = test.operations === undefined ? lengths.shift() : undefined;
@@ -129,7 +132,7 @@ describe('shrinking a failure of real processes', () => {
     assert.equal(repro.operations, 70);
   });
 
-  it('ends with what there is when it is interrupted', async () => {
+  it('returns the best result so far when interrupted', async () => {
     const interrupt = new AbortController();
     let runs = 0;
     const run = () => {
@@ -147,7 +150,7 @@ describe('shrinking a failure of real processes', () => {
     assert.ok(repro.spec.operations !== undefined && repro.again !== undefined);
   });
 
-  it('begins with the seconds before the failure, and with the operations on its key', () => {
+  it('first tries the seconds before the failure, and only its key', () => {
     const operations = history.map(({ time, process, f, key, value }) => ({
       at: time / 1e6,
       thread: Number(process),
@@ -165,23 +168,23 @@ describe('shrinking a failure of real processes', () => {
     assert.equal(others.length, 3);
     assert.ok(others.every((one) => one.operations.length > 0));
     assert.deepEqual(guesses(whole, undefined), []);
-    // What final operations show, long after the end: the last seconds of the test itself.
+    // For a failure in the final phase, try the last seconds of the workload.
     const late = guesses(whole, { untilMs: whole.time * 1000 + 20_000 });
     assert.ok(late.length > 0 && late.every(({ time }) => time >= 3 - 1e-6));
   });
 });
 
-describe('a repro of the real world', () => {
-  it('is told with how often it fails', () => {
+describe('a real-cluster repro', () => {
+  it('is reported with its reproduction rate', () => {
     const { by, name, explanation } = failure;
-    const told = describeRealReplay(
+    const reported = describeRealReplay(
       { attempts: 4, failed: 1 },
       { failure: { by, name, explanation }, again: { runs: 3, failed: 2 } },
     );
-    assert.match(told, /^1 of 4 attempts .* \(checker linearizable\)\. .*2 of 3 did\.$/);
+    assert.match(reported, /^1 of 4 attempts .* \(checker linearizable\)\. .*2 of 3 did\.$/);
   });
 
-  it('is refused without that, as a simulated one is without its trace hash', () => {
+  it('requires a reproduction rate, as a simulated one requires a trace hash', () => {
     const repro = {
       kind: 'dissent-repro',
       failure: { by: 'checker', name: 'linearizable', explanation: 'no' },

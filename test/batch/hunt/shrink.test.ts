@@ -44,7 +44,7 @@ const needs =
 const forever = { budgetMs: 60_000, nowMs: () => 0, seeds: 1 };
 
 describe('shrinking a test', () => {
-  it('leaves exactly the faults and operations without which it would pass', async () => {
+  it('keeps exactly the faults and operations that the failure needs', async () => {
     const ats = fc.uniqueArray(fc.integer({ min: 0, max: 59 }), { maxLength: 5 });
     await fc.assert(
       fc.asyncProperty(ats, ats, async (faults, operations) => {
@@ -69,7 +69,7 @@ describe('shrinking a test', () => {
     );
   });
 
-  it('takes away nodes, but none that a fault names, and shortens faults and the run', async () => {
+  it('removes nodes that no fault names, and shortens faults and the run', async () => {
     const small = await shrink(
       { ...base, schedule: [fault(100)], operations: [operation(300)] },
       { ...forever, fails: needs([100], [300]) },
@@ -85,7 +85,7 @@ describe('shrinking a test', () => {
     assert.equal(named.test.nodes, 4);
   });
 
-  it('begins with the first thing that matters, and keeps only clients who do something', async () => {
+  it('removes leading idle time and unused clients', async () => {
     const test = {
       ...base,
       schedule: [fault(5000)],

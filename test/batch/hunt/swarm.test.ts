@@ -28,7 +28,7 @@ const startsDuring = (inner: Entry, outer: Entry): boolean =>
   inner.at > outer.at && inner.at < outer.at + outer.for;
 
 describe('swarm tests', () => {
-  it('keep the usual faults and sizes for an adapter that declares nothing', () => {
+  it('use the default faults and sizes for an adapter that declares none', () => {
     const specs = tests(register('swarm-plain', {}), 150);
     assert.deepEqual(kindsIn(specs), new Set(usualKinds));
     assert.deepEqual(new Set(specs.map(({ nodes }) => nodes)), new Set([3, 5]));
@@ -174,7 +174,7 @@ describe('swarm tests', () => {
       }
     });
 
-    it('give disk errors to a minority at most', () => {
+    it('inject disk errors on at most a minority', () => {
       for (const { schedule, nodes } of specs) {
         const errors = schedule.filter(({ fault }) => fault['mode'] === 'error');
         assert.ok(errors.length <= Math.max(1, (nodes - 1) / 2));
@@ -182,7 +182,7 @@ describe('swarm tests', () => {
       }
     });
 
-    it('repeat from their seed, and keep what the user has fixed', () => {
+    it('are determined by the seed, and keep explicit settings', () => {
       assert.deepEqual(tests(subject, 3), specs.slice(0, 3));
       const fixed = tests({ ...subject, rate: 77, time: 2, nemesis: ['pause'] }, 10);
       assert.ok(fixed.every((one) => one.rate === 77 && !one.closedLoop && one.time === 2));

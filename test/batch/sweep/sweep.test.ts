@@ -1,4 +1,4 @@
-/** Simulated clusters under more and more of a fault. */
+/** Sweeps of fault intensity on simulated clusters. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -29,11 +29,11 @@ describe('sweep', () => {
   });
   afterEach(() => rmSync(store, { recursive: true }));
 
-  it('finds the delay with which no leader can be elected in time', async () => {
+  it('finds the link latency at which elections fail', async () => {
     const { result, exitCode } = await sweep(usual, { store });
     assert.equal(exitCode, 0);
     assert.equal(result.points.length, 4);
-    // Requests for votes and their answers take an election timeout of 300 ms together.
+    // At 150 ms each way, a vote round trip takes the whole 300 ms election timeout.
     const { from, to } = result.amounts;
     assert.ok(from < 150 && to > 120, JSON.stringify(result.amounts));
     assert.ok(result.points.every(({ amount, lostMs }) => amount < 200 || (lostMs ?? 0) > 1000));
@@ -56,7 +56,7 @@ describe('sweep', () => {
     assert.equal(readResults(kept)?.valid, false);
   });
 
-  it('refuses what has no amount, or not so much of it', async () => {
+  it('rejects faults without an intensity, and invalid ranges', async () => {
     const refused = (asked: Partial<SweepRequest>, why: RegExp) =>
       assert.rejects(sweep({ ...usual, ...asked }, { store }), why);
     await refused({ fault: 'kill' }, /the fault kill has no intensity/);
@@ -67,7 +67,7 @@ describe('sweep', () => {
     await refused({ fault: 'loss', from: '1%', to: '200%' }, /loss/);
   });
 
-  it('knows the amounts of every fault that has some', () => {
+  it('builds valid parameters for every fault that has an intensity', () => {
     const known = [...faults.values()].filter(({ quantity }) => quantity !== undefined);
     assert.ok(known.length >= 6);
     for (const { kind, schema, quantity } of known) {

@@ -1,4 +1,4 @@
-/** A headless Chromium for tests, where there is one. */
+/** Headless Chromium for tests, if installed. */
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { skip } from '#test/support/skip';
 
-/** The browser to use: `CHROMIUM`, or where Debian puts it. undefined when there is none. */
+/** `CHROMIUM` or Debian's default path; undefined if it does not exist. */
 export function chromiumPath(): string | undefined {
   const path = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
   return existsSync(path) ? path : undefined;
@@ -28,16 +28,16 @@ export const launch = (executablePath: string): Promise<Browser> =>
     ],
   });
 
-/** Resolves when everything that was changed until now has been drawn, which pages do in one of the next frames. */
+/** Waits a few animation frames for pending changes to render. */
 export async function drawn(page: Page): Promise<void> {
   for (let frames = 0; frames < 3; frames += 1) {
     await page.evaluate('new Promise((done) => requestAnimationFrame(done))');
   }
 }
 
-/** How many pixels of a canvas have a colour of the theme, within a little. `at`: its place among those of the page. */
+/** Counts the pixels of the `at`-th canvas that are close to a theme colour. */
 export const pixelsOf = (page: Page, at: number, color: string): Promise<number> =>
-  // Runs in the page, whose types are not known here.
+  // A string, because DOM types are unavailable here.
   page.evaluate<number>(`(() => {
     const canvas = document.querySelectorAll('canvas')[${at}];
     const probe = document.createElement('canvas').getContext('2d');
@@ -57,15 +57,15 @@ export const pixelsOf = (page: Page, at: number, color: string): Promise<number>
   })()`);
 
 export interface Pages {
-  /** What pages had to complain about since the test began: errors, words on the console, requests for anything else. */
+  /** Page errors, console messages and unexpected requests since the test began. */
   readonly complaints: string[];
-  /** Writes a page into a file and opens it from disk. Resolves when the page says that it is ready. */
+  /** Writes the HTML to a file, opens it and waits until it is ready. */
   readonly open: (html: string, options?: BrowserContextOptions) => Promise<Page>;
 }
 
 /**
- * Gives the suite around it a browser, which is gone with the suite; without a Chromium the suite is skipped, and says so. To be called
- * while the suite is described.
+ * Call inside `describe` to run a browser for the suite's lifetime. Skips the suite if Chromium is
+ * missing.
  */
 export function pagesInBrowser(suite: Mocha.Suite): Pages {
   suite.timeout(240_000);

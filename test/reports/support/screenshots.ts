@@ -1,4 +1,7 @@
-/** Writes made-up reports and pictures of them to a folder, to look at: `npm exec -- node test/reports/support/screenshots.ts [FOLDER]`. */
+/**
+ * Writes synthetic reports and screenshots for visual review: `npm exec -- node
+ * test/reports/support/screenshots.ts [FOLDER]`.
+ */
 
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

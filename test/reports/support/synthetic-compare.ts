@@ -1,4 +1,4 @@
-/** A made-up comparison: the same made-up run again and again, the second system's a little slower. */
+/** A synthetic comparison in which the second system is slightly slower. */
 
 import { faultLooks } from '#nemesis/index';
 import { firingsOf } from '#packages/core/metrics/alike';
@@ -71,7 +71,7 @@ function made(system: string, round: number, seconds: number): Made {
   };
 }
 
-/** The same for the same options. */
+/** Deterministic for given options. */
 export function syntheticCompare({
   rounds = 5,
   seconds = 12,

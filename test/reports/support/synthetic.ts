@@ -1,4 +1,7 @@
-/** A made-up run that looks like a real one: five nodes, faults, elections, slow and failed operations, and on request a stale read. */
+/**
+ * A realistic synthetic run: five nodes, faults, elections, slow and failed operations, and
+ * optionally a stale read.
+ */
 
 import type { Anomaly, CheckResult } from '#checkers/checker';
 import { faultLooks } from '#nemesis/index';
@@ -32,7 +35,7 @@ interface Planned {
   readonly parameters?: Record<string, unknown>;
 }
 
-/** Times in seconds; the leader at each time is in `reigns`. */
+/** Times in seconds; the leader at each time is in `leaderTerms`. */
 const faults: readonly Planned[] = [
   {
     kind: 'partition',
@@ -57,8 +60,8 @@ const faults: readonly Planned[] = [
   { kind: 'pause', target: 'followers', resolved: ['n1', 'n2'], at: 25, for: 2 },
 ];
 
-/** Who leads from when, in seconds; nobody between a reign's end and the next one's start. */
-const reigns: readonly {
+/** Leadership intervals in seconds. There is no leader in the gaps. */
+const leaderTerms: readonly {
   node: string;
   term: number;
   from: number;
@@ -74,8 +77,10 @@ const reigns: readonly {
 /** Seconds of the template; longer runs repeat its faults. */
 const templateSeconds = 30;
 
-const leaderAt = (s: number) => reigns.find((reign) => s >= reign.from && s < reign.to);
-const nextLeaderAt = (s: number) => reigns.find((reign) => reign.from >= s)?.from ?? s;
+const leaderAt = (s: number) =>
+  leaderTerms.find((leaderTerm) => s >= leaderTerm.from && s < leaderTerm.to);
+const nextLeaderAt = (s: number) =>
+  leaderTerms.find((leaderTerm) => leaderTerm.from >= s)?.from ?? s;
 const downAt = (node: string, s: number) =>
   faults.find((f) => f.resolved.includes(node) && s >= f.at && s < f.at + f.for);
 
@@ -91,10 +96,10 @@ interface Fate {
   readonly error?: string;
 }
 
-/** What becomes of an operation at `node` invoked at second `s`. */
-function fateOf(random: Random, f: string, node: string, s: number): Fate {
+/** The outcome and latency of an operation invoked on `node` at second `s`. */
+function outcomeAt(random: Random, f: string, node: string, s: number): Fate {
   const at = s % templateSeconds;
-  const gone = (waited: number): Fate => ({
+  const timedOut = (waited: number): Fate => ({
     type: f === 'read' ? 'fail' : 'info',
     latencyMs: waited + fraction(random) * 3,
     error: 'no answer within 1000 ms',
@@ -105,12 +110,14 @@ function fateOf(random: Random, f: string, node: string, s: number): Fate {
   }
   if (fault !== undefined) {
     const waits = (fault.at + fault.for - at) * 1000;
-    return waits > 1000 ? gone(1000) : { type: 'ok', latencyMs: waits + latency(random, 6) };
+    return waits > 1000 ? timedOut(1000) : { type: 'ok', latencyMs: waits + latency(random, 6) };
   }
   const base = latency(random, f === 'read' ? 1.6 : 3.4) * (node === leaderAt(at)?.node ? 0.7 : 1);
   if (leaderAt(at) !== undefined) return { type: 'ok', latencyMs: base };
   const wait = (nextLeaderAt(at) - at) * 1000;
-  return wait > 1000 ? gone(1000) : { type: 'ok', latencyMs: wait + base + fraction(random) * 60 };
+  return wait > 1000
+    ? timedOut(1000)
+    : { type: 'ok', latencyMs: wait + base + fraction(random) * 60 };
 }
 
 interface Call {
@@ -137,7 +144,7 @@ function calls(random: Random, seconds: number, rate: number): Call[] {
     const key = `k${random.below(5) + 5 * Math.floor(ns / 4e9)}`;
     const version = (next.get(key) ?? 0) + (f === 'read' ? 0 : 1);
     if (f !== 'read') next.set(key, version);
-    let fate = fateOf(random, f, node, ns / 1e9);
+    let fate = outcomeAt(random, f, node, ns / 1e9);
     if (f === 'cas' && fate.type === 'ok' && random.below(3) === 0) {
       fate = { ...fate, type: 'fail', error: 'precondition: another value was there' };
     }
@@ -155,7 +162,7 @@ interface Line extends Omit<Operation, 'index'> {
   readonly call: Call;
 }
 
-/** The isolated old leader answers one read by itself, quickly, and from its own copy. */
+/** Makes the isolated old leader serve one read from its local state. */
 function makeStale(made: readonly Call[]): Call[] {
   const at = made.findIndex(
     ({ f, node, startNs }) => f === 'read' && node === 'n3' && startNs > 3.2e9 && startNs < 3.9e9,
@@ -165,7 +172,7 @@ function makeStale(made: readonly Call[]): Call[] {
   );
 }
 
-/** Reads see the newest value whose write completed. Good enough to look at; no checker sees it. */
+/** Reads return the last completed write. This is only for display; no checker runs on it. */
 function historyOf(made: readonly Call[]): Operation[] {
   const lines = made.flatMap((call): Line[] => {
     const { process, f, key, value, node, startNs, fate } = call;
@@ -248,8 +255,8 @@ const windowsOf = (seconds: number): FaultWindow[] =>
   );
 
 const leadershipsOf = (endMs: number): Leadership[] =>
-  reigns
-    .filter((reign) => reign.from * 1000 < endMs)
+  leaderTerms
+    .filter((leaderTerm) => leaderTerm.from * 1000 < endMs)
     .map(({ node, term, from, believesUntil }) => ({
       node,
       term,
@@ -302,7 +309,7 @@ const verdicts = {
   },
 } as const;
 
-/** The pieces of a run folder, the same for the same options. */
+/** The contents of a run folder. Deterministic for given options. */
 export function syntheticRun(
   options: SyntheticOptions = {},
 ): RunPieces & { readonly results: Results } {

@@ -10,7 +10,7 @@ import { mariadbDialect } from '#src/systems/mariadb/dialect';
 import { postgresDialect } from '#src/systems/postgres/dialect';
 import { transaction } from '#src/systems/sql/clients';
 
-/** `errors`: by the text of a statement, the fields of the error that it gets. */
+/** `errors` maps a statement to the fields of the error that it throws. */
 async function outcomeOf(dialect, errors) {
   const sent = [];
   const send = async ({ text }) => {

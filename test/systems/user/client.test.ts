@@ -1,4 +1,7 @@
-/** What a user's client says becomes an outcome: definite only when the client says so. */
+/**
+ * Maps an adapter client's results and errors to outcomes. A failure is definite only if the client
+ * says so.
+ */
 
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -29,14 +32,14 @@ function nodesWith(clients: Readonly<Record<string, Client>>) {
 
 const failing = (error: unknown): Client => ({ write: () => Promise.reject(error) });
 
-describe('the client of a user', () => {
-  it('gives the answer', async () => {
+describe("an adapter's client", () => {
+  it('returns the result', async () => {
     const { connection } = nodesWith({ n1: { read: async () => 0, write: async () => 'done' } });
     assert.deepEqual(await connection.call(read, 500), { kind: 'ok', result: 0 });
     assert.deepEqual(await connection.call(write, 500), { kind: 'ok', result: null });
   });
 
-  it('pauses as long as it is told to after every node has refused, but not beyond the timeout', async () => {
+  it('waits retryPauseMs after every node has refused, but not beyond the timeout', async () => {
     let attempts = 0;
     const refusing = () => Promise.reject(refused(`attempt ${++attempts}`));
     const dialler = {
@@ -49,7 +52,7 @@ describe('the client of a user', () => {
     assert.deepEqual(outcome, { kind: 'fail', error: 'attempt 1' });
   });
 
-  it('with nothing but `update` serves every workload, and computes again when the keys changed', async () => {
+  it('emulates all operations with `update`, recomputing after a conflict', async () => {
     const store = new Map<string, unknown>([['k', [1]]]);
     let tries = 0;
     const client: Client = {
@@ -78,20 +81,20 @@ describe('the client of a user', () => {
     assert.ok(canServe(client, { f: 'dequeue', key: 'q', count: 1 }));
   });
 
-  it('that refuses: the node that it names is asked, then the next one', async () => {
-    const asked: string[] = [];
+  it('follows a leader hint after a refusal, or else tries the next node', async () => {
+    const contacted: string[] = [];
     const named = (node: string, next?: string): Client => ({
       write: async () => {
-        asked.push(node);
+        contacted.push(node);
         if (node !== 'n2') throw refused('not the leader', next);
       },
     });
     const hinted = nodesWith({ n1: named('n1', 'n2'), n2: named('n2'), n3: named('n3') });
     assert.equal((await hinted.connection.call(write, 500)).kind, 'ok');
-    assert.deepEqual(asked.splice(0), ['n1', 'n2']);
+    assert.deepEqual(contacted.splice(0), ['n1', 'n2']);
     const unhinted = nodesWith({ n1: named('n1'), n2: named('n2'), n3: named('n3') });
     assert.equal((await unhinted.connection.call(write, 500)).kind, 'ok');
-    assert.deepEqual(asked, ['n1', 'n2']);
+    assert.deepEqual(contacted, ['n1', 'n2']);
   });
 
   it('names the node that responded after a redirect', async () => {
@@ -101,7 +104,7 @@ describe('the client of a user', () => {
     assert.deepEqual(outcome, { kind: 'ok', result: 5, node: 'n3' });
   });
 
-  it('that aborts has failed, is not retried, and stays open', async () => {
+  it('treats an abort as a definite failure, without retrying or closing', async () => {
     const calls: string[] = [];
     const client: Client = {
       async write() {
@@ -115,7 +118,7 @@ describe('the client of a user', () => {
     assert.deepEqual(calls, ['write']);
   });
 
-  it('whose txn returns null has aborted, unless the transaction checks a balance', async () => {
+  it('treats a null txn result as an abort, unless the transaction checks a balance', async () => {
     const { connection, mistakes } = nodesWith({ n1: { txn: async () => null } });
     const txn = (step) => connection.call({ f: 'txn', steps: [step] }, 5000);
     const failed = { kind: 'fail', error: 'aborted: txn returned null' };
@@ -137,13 +140,13 @@ describe('the client of a user', () => {
     assert.deepEqual([...keys], ['p_k']);
   });
 
-  it('that everybody refuses has failed, and says why', async () => {
+  it('fails with the reason if every node refuses', async () => {
     const no = failing(refused('no leader'));
     const { connection } = nodesWith({ n1: no, n2: no, n3: no });
     assert.deepEqual(await connection.call(write, 200), { kind: 'fail', error: 'no leader' });
   });
 
-  it('that each node refuses for another reason names all of them', async () => {
+  it("lists each node's reason if they differ", async () => {
     const { connection } = nodesWith({
       n1: failing(refused('not the leader')),
       n2: failing(refused('no majority')),
@@ -154,12 +157,12 @@ describe('the client of a user', () => {
     });
   });
 
-  it('whose node is down waits for it, and nothing has happened', async () => {
+  it('waits for its node if that is down, then fails definitely', async () => {
     const { connection } = nodesWith({ n2: { write: async () => assert.fail('of another node') } });
     assert.deepEqual(await connection.call(write, 200), { kind: 'fail', error: 'n1 is down' });
   });
 
-  it('that fails in any other way leaves the outcome open, and is not asked again', async () => {
+  it('treats any other error as indeterminate and does not retry', async () => {
     let calls = 0;
     const broken: Client = {
       write: () => {
@@ -172,7 +175,7 @@ describe('the client of a user', () => {
     assert.deepEqual([calls, mistakes.length], [1, 0]);
   });
 
-  it('that does not answer in time is closed', async () => {
+  it('is closed after a timeout', async () => {
     let closed = 0;
     const silent: Client = {
       write: () => delay(2000, undefined, { ref: false }),
@@ -190,7 +193,7 @@ describe('the client of a user', () => {
     assert.deepEqual(await open, { kind: 'unknown', error: 'the connection was closed' });
   });
 
-  it('that is wrong itself is told so', async () => {
+  it('has its programming errors reported as adapter bugs', async () => {
     const wrong: readonly [Client, RegExp][] = [
       [failing(new TypeError("Cannot read properties of undefined (reading 'x')")), /TypeError: /],
       [failing(new ReferenceError('x is not defined')), /write threw ReferenceError: x is not/],
@@ -206,7 +209,7 @@ describe('the client of a user', () => {
     assert.match(cas.mistakes.join(), /cas gave "OK"; it has to give whether it was set/);
   });
 
-  it('serves what changes one key with read and cas, and reads with transactions', async () => {
+  it('emulates single-key updates with read and cas, and reads with transactions', async () => {
     const values = new Map<string, unknown>();
     let races = 2;
     const client: Client = {

@@ -1,4 +1,4 @@
-/** Nodes with one address each: whoever dials is told by the address that it dials from. */
+/** For nodes that advertise a single address, the source address identifies the connecting peer. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -13,8 +13,8 @@ async function listening(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-describe('a crossing', () => {
-  it('takes each node over its own link to the port that it dialled', async function () {
+describe('source-address routing (crossing)', () => {
+  it('routes each node through its own link to the port that it dialled', async function () {
     if (process.platform !== 'linux') return skip(this, 'needs Linux');
     const program = createServer({ allowHalfOpen: true }, (socket) => {
       void text(socket).then((said) => socket.end(`heard ${said}`));
@@ -25,14 +25,14 @@ describe('a crossing', () => {
     const start = departure(port, new Map([[sourceHost(1), link]]));
     const address = { host: '127.0.0.1', port: await listening(start) };
     try {
-      const ask = async (localAddress: string): Promise<string> => {
+      const sendFrom = async (localAddress: string): Promise<string> => {
         const socket = connect({ ...address, localAddress, allowHalfOpen: true });
         socket.on('error', () => undefined);
         socket.end('hello');
         return text(socket).catch(() => 'nothing');
       };
-      assert.equal(await ask(sourceHost(1)), 'heard hello');
-      assert.doesNotMatch(await ask(sourceHost(2)), /heard/);
+      assert.equal(await sendFrom(sourceHost(1)), 'heard hello');
+      assert.doesNotMatch(await sendFrom(sourceHost(2)), /heard/);
     } finally {
       for (const server of [program, end, start]) server.close();
     }

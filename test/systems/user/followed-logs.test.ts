@@ -1,4 +1,4 @@
-/** Who leads, out of what nodes log. */
+/** Leader detection from node logs. */
 
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { followLogs } from '#src/adapter/followed-logs';
 import { adapter } from '#src/systems/etcd/adapter';
 
-describe('followed logs', () => {
-  it('tell of whole lines, once each, also of lines that come in parts', () => {
+describe('log tailing', () => {
+  it('emits each complete line once, even if written in parts', () => {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-logs-'));
     const file = join(folder, 'log');
     const seen: string[] = [];
@@ -23,7 +23,7 @@ describe('followed logs', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it("say who leads, of etcd's", () => {
+  it("extracts roles from etcd's log", () => {
     const line = (message: string): string =>
       `{"level":"info","ts":"2026-11-21T10:46:51.302Z","caller":"raft/raft.go:771","msg":"${message}"}`;
     const roleIn = (message: string) => adapter.roleIn?.(line(message));

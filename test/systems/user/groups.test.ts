@@ -54,7 +54,7 @@ describe('node groups', () => {
     });
   });
 
-  it('decide the default size, and refuse one that does not fit', () => {
+  it('determine the default cluster size, and reject one that does not fit', () => {
     const spec = buildSpec({ system: 'grouped', systemOptions: { witnesses: 4 }, rate: 9 }, 1);
     assert.deepEqual(
       [spec.nodes, spec.workload, spec.rate, spec.opTimeoutMs],
@@ -70,7 +70,7 @@ describe('node groups', () => {
     );
   });
 
-  it('limit the sizes that a hunt draws', () => {
+  it('limit the cluster sizes of a hunt', () => {
     addSystem(
       { ...system, name: 'fixed', groups: { a: { count: 5 }, b: { count: 4 } } },
       './fixed.ts',
@@ -105,7 +105,7 @@ describe('node groups', () => {
     );
   });
 
-  it('that are wrong are refused with the field', () => {
+  it("are rejected with the field's name if invalid", () => {
     const wrong: [object, RegExp][] = [
       [{ groups: { a: {}, b: {} } }, /only one group may omit its count, but these do: a, b/],
       [{ groups: { a: { after: 'b' }, b: { count: 1 } } }, /groups\.a\.after is "b"/],

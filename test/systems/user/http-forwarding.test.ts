@@ -1,4 +1,7 @@
-/** The forwarder: every request takes the link to the peer that it names, at once, and a link that breaks breaks both sides. */
+/**
+ * The HTTP forward proxy routes each request over its peer's link without buffering, and propagates
+ * connection failures.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -45,24 +48,24 @@ describe('the forwarder', () => {
     }
   });
 
-  /** As Go's HTTP client does where HTTP_PROXY is set. */
-  const ask = (url: string, body?: string) => {
+  /** Sends a request as Go's HTTP client does with HTTP_PROXY set. */
+  const send = (url: string, body?: string) => {
     const method = body === undefined ? 'GET' : 'POST';
-    const asked = request({
+    const outgoing = request({
       ...proxy,
       agent,
       method,
       path: url,
       headers: { host: new URL(url).host },
     });
-    asked.end(body);
-    return asked;
+    outgoing.end(body);
+    return outgoing;
   };
   const responseTo = async (url: string, body?: string): Promise<IncomingMessage> => {
-    const asked = ask(url, body);
-    const [response] = (await once(asked, 'response')) as [IncomingMessage];
-    // From now on the response says what goes wrong.
-    asked.on('error', () => undefined);
+    const outgoing = send(url, body);
+    const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
+    // Later errors surface on the response.
+    outgoing.on('error', () => undefined);
     return response;
   };
   const text = async (response: IncomingMessage): Promise<string> => {
@@ -71,12 +74,12 @@ describe('the forwarder', () => {
     return all;
   };
 
-  it('takes requests on one connection to whom each of them names', async () => {
+  it('routes each request on a keep-alive connection by its host', async () => {
     const echo =
       (name: string): RequestListener =>
-      (incoming, answer) => {
+      (incoming, reply) => {
         void text(incoming).then((body) =>
-          answer.end(`${name} ${incoming.method} ${incoming.url} ${incoming.headers.host} ${body}`),
+          reply.end(`${name} ${incoming.method} ${incoming.url} ${incoming.headers.host} ${body}`),
         );
       };
     await peer('198.51.100.1:2380', echo('one'));
@@ -95,33 +98,33 @@ describe('the forwarder', () => {
     await text(response);
   });
 
-  it('passes on each part of a stream when it comes', async () => {
-    let say: (part: string) => void = () => assert.fail('nobody asked');
-    await peer('stream:1', (_incoming, answer) => {
-      answer.flushHeaders();
-      say = (part) => answer.write(part);
+  it('streams response chunks as they arrive', async () => {
+    let writeChunk: (part: string) => void = () => assert.fail('no request arrived');
+    await peer('stream:1', (_incoming, reply) => {
+      reply.flushHeaders();
+      writeChunk = (part) => reply.write(part);
     });
     const response = await responseTo('http://stream:1/raft/stream/message/1');
     for (const part of ['first', 'second']) {
-      say(part);
+      writeChunk(part);
       const [seen] = (await once(response, 'data')) as [Buffer];
       assert.equal(String(seen), part);
     }
     response.destroy();
   });
 
-  it('breaks the connection where the link refuses, rather than answer', async () => {
+  it('resets the connection instead of responding if the link refuses', async () => {
     const gone = createTcpServer();
     routes.set('gone:1', await listening(gone));
     gone.close();
     await once(gone, 'close');
-    const [error] = (await once(ask('http://gone:1/raft', 'x'), 'error')) as [Error];
+    const [error] = (await once(send('http://gone:1/raft', 'x'), 'error')) as [Error];
     assert.match(error.message, /ECONNRESET|socket hang up/);
   });
 
-  it('breaks a stream off where the link breaks, and does not end it in peace', async () => {
-    await peer('breaks:1', (incoming, answer) => {
-      answer.write('part');
+  it('aborts a streaming response if the link is reset', async () => {
+    await peer('breaks:1', (incoming, reply) => {
+      reply.write('part');
       setTimeout(() => incoming.socket.resetAndDestroy(), 20);
     });
     const response = await responseTo('http://breaks:1/raft/stream/message/1');
@@ -129,7 +132,7 @@ describe('the forwarder', () => {
     assert.equal(response.complete, false);
   });
 
-  it('hangs up on the link when a member hangs up, and reads on until the link ends', async () => {
+  it('half-closes the link when the client disconnects, and drains it', async () => {
     let received = '';
     let ended = false;
     const upstream = createTcpServer({ allowHalfOpen: true }, (socket) => {
@@ -138,7 +141,7 @@ describe('the forwarder', () => {
       });
       socket.on('end', () => {
         ended = true;
-        // Whoever does not read any more would break these with a reset.
+        // If the forwarder stopped reading, these writes would cause a reset.
         socket.write('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nlater\r\n', () =>
           setTimeout(() => socket.end('0\r\n\r\n'), 20),
         );
@@ -147,10 +150,10 @@ describe('the forwarder', () => {
     });
     routes.set('half:1', await listening(upstream));
     const closed = once(upstream, 'connection').then(([socket]) => once(socket as never, 'close'));
-    const asked = ask('http://half:1/raft/stream/message/1');
-    asked.on('error', () => undefined);
+    const outgoing = send('http://half:1/raft/stream/message/1');
+    outgoing.on('error', () => undefined);
     while (!received.includes('\r\n\r\n')) await delay(2);
-    asked.destroy();
+    outgoing.destroy();
     await closed;
     assert.ok(ended);
     upstream.close();

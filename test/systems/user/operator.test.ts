@@ -1,4 +1,4 @@
-/** Changes that a user's functions ask for count when the nodes say that they hold, and not before. */
+/** An adapter's administrative operations count only once the nodes confirm them. */
 
 import assert from 'node:assert/strict';
 import { transfer } from '#nemesis/transfer';
@@ -7,7 +7,7 @@ import { Unavailable } from '#nemesis/world/world';
 import { userOperator } from '#src/adapter/operator';
 import type { At, System } from '#src/adapter/system';
 
-/** Three nodes, whose members and leader are what the functions make of them. */
+/** Three fake nodes whose membership and leader the adapter's functions change. */
 function cluster(
   system: (state: { members: string[]; leader: string }) => Partial<System>,
   observed = (leader: string) => [leader],
@@ -37,13 +37,13 @@ function cluster(
   return { operator, members, started, leaders };
 }
 
-const noAnswer = async (): Promise<void> => undefined;
+const noOp = async (): Promise<void> => undefined;
 const join = (joined: string) => (members: readonly string[]) => [...members, joined];
 const without = (left: string) => (members: readonly string[]) =>
   members.filter((node) => node !== left);
 
-describe('changes through the functions of a user', () => {
-  it('hold when the nodes say so: a new node joins, an old one leaves', async () => {
+describe("an adapter's administrative operations", () => {
+  it('confirm an add and a remove once the nodes report them', async () => {
     const { operator, members, started } = cluster((state) => ({
       async add(at, [first], start) {
         assert.equal(first?.node, 'n1');
@@ -64,7 +64,7 @@ describe('changes through the functions of a user', () => {
     await assert.rejects(operator.startSpare(), Unavailable);
   });
 
-  it('never make a member of a name that is no node', async () => {
+  it('never add an unknown name to the membership', async () => {
     for (const [reported, expected] of [
       [
         ['n1', 'n2', 'n3', 'unnamed'],
@@ -80,22 +80,25 @@ describe('changes through the functions of a user', () => {
       ],
     ]) {
       const { operator, members } = cluster(() => ({
-        add: noAnswer,
+        add: noOp,
         members: async () => reported,
       }));
-      const said = await operator.changeMembers(join(await operator.startSpare()));
-      assert.deepEqual(said, { kind: 'unconfirmed', why: `the nodes name ${reported.join(', ')}` });
+      const result = await operator.changeMembers(join(await operator.startSpare()));
+      assert.deepEqual(result, {
+        kind: 'unconfirmed',
+        why: `the nodes name ${reported.join(', ')}`,
+      });
       await operator.settled();
       assert.deepEqual(members.nodes, expected);
     }
   });
 
-  it('do not hold when nothing has changed', async () => {
+  it('are unconfirmed if nothing changed', async () => {
     const { operator, members } = cluster((state) => ({
-      add: noAnswer,
-      remove: noAnswer,
+      add: noOp,
+      remove: noOp,
       members: async () => state.members,
-      transfer: noAnswer,
+      transfer: noOp,
     }));
     assert.deepEqual(await operator.changeMembers(join('n4')), {
       kind: 'unconfirmed',
@@ -106,7 +109,7 @@ describe('changes through the functions of a user', () => {
     assert.deepEqual(await operator.handOver('n2'), { kind: 'unconfirmed', why: 'n1 leads' });
   });
 
-  it('are asked for again after an error, and say which when it stays', async () => {
+  it('are retried after an error, and report a persistent one', async () => {
     let calls = 0;
     const { operator } = cluster((state) => ({
       async transfer(to) {
@@ -148,7 +151,7 @@ describe('changes through the functions of a user', () => {
     });
   });
 
-  it('take an upgraded node back the next time, and need to be described', async () => {
+  it('revert a node on its second upgrade, and are unavailable unless declared', async () => {
     const upgraded = cluster(() => ({ upgrade: { program: './new' } })).operator;
     assert.deepEqual(await upgraded.reconfigure('n1'), { program: './new' });
     assert.equal(await upgraded.reconfigure('n1'), 'first');

@@ -1,4 +1,4 @@
-/** A file of a user's that is no system: everything that is wrong with it is named at once. */
+/** Registration and validation of adapter modules. */
 
 import assert from 'node:assert/strict';
 import { BadInput } from '#packages/core/errors';
@@ -6,8 +6,8 @@ import { addSystem, systems } from '#src/systems/index';
 
 const right = { name: 'mine-2', command: () => ['x'], connect: () => ({}) };
 
-describe('a system of a user', () => {
-  it('is known by its name, with the file that it is from', () => {
+describe('an adapter module', () => {
+  it('is registered under its name, with its file', () => {
     addSystem(right, './mine.ts');
     const kind = systems.get('mine-2');
     assert.deepEqual([kind?.file, kind?.leaderless], ['./mine.ts', true]);
@@ -15,7 +15,7 @@ describe('a system of a user', () => {
     assert.equal(systems.get('mine-2')?.leaderless, false);
   });
 
-  it('with several mistakes is told all of them', () => {
+  it('has all its errors reported at once', () => {
     const value = {
       name: 'My Store',
       command: 'x',
@@ -37,7 +37,7 @@ describe('a system of a user', () => {
     assert.throws(() => addSystem([], './mine.ts'), /its default export is \[\]/);
   });
 
-  it('does not take the place of the name of a built-in system', () => {
+  it("cannot reuse a built-in system's name", () => {
     assert.throws(
       () => addSystem({ ...right, name: 'raft' }, './mine.ts'),
       /the name of a built-in system/,

@@ -1,4 +1,4 @@
-/** A node that ends after it was taken to be up is not waited for. */
+/** Startup fails fast if a node exits after its first successful probe. */
 
 import assert from 'node:assert/strict';
 import type { UserView } from '#src/adapter/leaderships';
@@ -22,19 +22,22 @@ const cluster = {
 } as unknown as RealCluster<UserView>;
 const program = { at: () => ({}), trouble: () => undefined } as unknown as UserProgram;
 const system = { form: () => new Promise(() => undefined) } as unknown as System;
-const told = {
+const expectedError = {
   name: 'BadInput',
   message:
     /^mine\.yaml: .*node n2 exited .*code 1; .*\n +Error: listen EADDRINUSE\n +next: open \/run\/nodes\/n2\/log$/,
 };
 
-describe('a node that ended at its start', () => {
-  it('is told of at once, with its error and its log', async () => {
+describe('a node that exits during startup', () => {
+  it('is reported immediately, with its error and log path', async () => {
     const { signal } = new AbortController();
-    await assert.rejects(untilAllAnswer('mine.yaml', system, program, cluster, signal), told);
+    await assert.rejects(
+      untilAllAnswer('mine.yaml', system, program, cluster, signal),
+      expectedError,
+    );
   });
 
-  it('is told of while `form` waits for it', async () => {
-    await assert.rejects(formed(system, 'mine.yaml', program, cluster), told);
+  it('is reported while `form` waits for it', async () => {
+    await assert.rejects(formed(system, 'mine.yaml', program, cluster), expectedError);
   });
 });

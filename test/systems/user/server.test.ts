@@ -12,7 +12,7 @@ const requireEtcd = (binary) => requireServer(etcd, { binary });
 
 describe('the installed server', () => {
   let folder: string;
-  const saying = (name: string, text: string): string => {
+  const fakeBinary = (name: string, text: string): string => {
     const file = join(folder, name);
     writeFileSync(file, `#!/bin/sh\necho "${text}"\n`);
     chmodSync(file, 0o755);
@@ -24,16 +24,16 @@ describe('the installed server', () => {
   after(() => rmSync(folder, { recursive: true }));
 
   it('is the first on PATH, or the one that is named', async () => {
-    const file = saying('etcd', 'etcd Version: 3.5.1');
+    const file = fakeBinary('etcd', 'etcd Version: 3.5.1');
     assert.equal(findServer(etcd.server, `/nonexistent::${folder}`), file);
     assert.equal(findServer(etcd.server, '/nonexistent'), undefined);
     assert.deepEqual(await requireEtcd(file), { file, version: '3.5.1' });
   });
 
-  it('is the newest in its usual places when it is not on PATH', () => {
+  it('is the newest in the standard locations if it is not on PATH', () => {
     for (const version of ['9', '15']) {
       mkdirSync(join(folder, version));
-      saying(`${version}/db`, version);
+      fakeBinary(`${version}/db`, version);
     }
     writeFileSync(join(folder, '9', 'db.jar'), '');
     const places = [join(folder, '*')];
@@ -43,7 +43,7 @@ describe('the installed server', () => {
   });
 
   it('compares versions by number', async () => {
-    assert.equal((await requireEtcd(saying('new', 'etcd Version: 3.10.0'))).version, '3.10.0');
+    assert.equal((await requireEtcd(fakeBinary('new', 'etcd Version: 3.10.0'))).version, '3.10.0');
   });
 
   it('names what is missing, with the install command', async () => {
@@ -66,20 +66,20 @@ describe('the installed server', () => {
   it('runs with a warning if it is older than supported, but usable', async () => {
     const server = { program: 'db', minimumVersion: '14', requiredVersion: '12' };
     const at = (version) =>
-      requireServer({ name: 'db', server }, { binary: saying('db', version) });
+      requireServer({ name: 'db', server }, { binary: fakeBinary('db', version) });
     assert.equal((await at('14.0')).warning, undefined);
     assert.match((await at('12.3')).warning, /^db 12\.3 is older than 14/);
     await assert.rejects(at('9.6'), /allowed: db 12 or newer/);
   });
 
-  it('must be there, be etcd, and not be too old', async () => {
+  it('must exist, be etcd and meet the minimum version', async () => {
     const bad: readonly (readonly [string, RegExp])[] = [
       [
         '/nonexistent/etcd',
         /is \/nonexistent\/etcd, which is not an executable file.\nnext: install/,
       ],
-      [saying('old', 'etcd Version: 3.3.27'), /allowed: etcd 3.4 or newer/],
-      [saying('other', 'hello'), /is not a supported etcd.*hello/],
+      [fakeBinary('old', 'etcd Version: 3.3.27'), /allowed: etcd 3.4 or newer/],
+      [fakeBinary('other', 'hello'), /is not a supported etcd.*hello/],
     ];
     for (const [file, message] of bad) {
       await assert.rejects(requireEtcd(file), (error: Error) => {

@@ -1,4 +1,7 @@
-/** One node of a user's system: started, asked, and its client tried on an answer that is lost. */
+/**
+ * Starts real nodes of an adapter and validates it, including how its client handles a lost
+ * response.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -11,7 +14,7 @@ import { addSystem, type RunningSystem } from '#src/systems/index';
 
 const file = 'examples/systems/kv.ts';
 
-describe('a node of a user', function () {
+describe("an adapter's node", function () {
   this.timeout(60_000);
   const folder = mkdtempSync(join(tmpdir(), 'dissent-own-'));
   after(() => rmSync(folder, { recursive: true, force: true }));
@@ -38,7 +41,7 @@ describe('a node of a user', function () {
     return { running, failures };
   };
 
-  it('answers as its adapter says', async () => {
+  it('passes the adapter check', async () => {
     const { running, failures } = start(kv, 'one');
     {
       await using system = await running;
@@ -98,8 +101,8 @@ describe('a node of a user', function () {
     assert.ok(staleReads > 1);
   });
 
-  describe('with a client that calls a lost answer refused', () => {
-    const hasty = (): System => ({
+  describe('with a client that reports a lost response as a definite failure', () => {
+    const misreporting = (): System => ({
       ...kv,
       async connect(address, at) {
         const client = await kv.connect(address, at);
@@ -115,22 +118,23 @@ describe('a node of a user', function () {
         };
       },
     });
-    /** One that starts all the same is stopped, or it would run on. */
-    const isTold = (running: Promise<RunningSystem>) =>
+    /** Stops the system if it starts unexpectedly, so that it does not leak. */
+    const assertRejected = (running: Promise<RunningSystem>) =>
       assert.rejects(
         running.then((system) => system[Symbol.asyncDispose]()),
-        told,
+        expectedError,
       );
-    const told = /kv\.ts: its client threw refused\("no answer"\) for a write that took effect/;
+    const expectedError =
+      /kv\.ts: its client threw refused\("no answer"\) for a write that took effect/;
 
-    it('is not blamed', async () => {
-      await isTold(start(hasty(), 'two').running);
+    it('is rejected as an adapter bug', async () => {
+      await assertRejected(start(misreporting(), 'two').running);
     });
 
-    it('is not blamed where another node leads, and nobody says so', async () => {
-      const silent = hasty();
+    it('is also rejected if the leader is another node and is not reported', async () => {
+      const silent = misreporting();
       Reflect.deleteProperty(silent, 'leads');
-      await isTold(start(silent, 'three', ['n2', 'n1', 'n3']).running);
+      await assertRejected(start(silent, 'three', ['n2', 'n1', 'n3']).running);
     });
   });
 });

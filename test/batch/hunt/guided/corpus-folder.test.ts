@@ -13,15 +13,15 @@ const testsOf = (...seeds) => seeds.map((seed) => ({ ...base, seed }));
 
 describe('a corpus folder', () => {
   let root = '';
-  let troubles = [];
+  let warnings = [];
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'dissent-corpus-'));
-    troubles = [];
+    warnings = [];
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
   const open = (name = 'a', of = subject) =>
-    new CorpusFolder(join(root, name), of, (message) => troubles.push(message));
+    new CorpusFolder(join(root, name), of, (message) => warnings.push(message));
   const seedsIn = (folder) =>
     folder
       .load()
@@ -57,7 +57,7 @@ describe('a corpus folder', () => {
     assert.deepEqual(seedsIn(open()), seeds.slice(0, corpusTestsMax));
   });
 
-  it('reads files that an editor saved again, and names those that it cannot use', () => {
+  it('reads files re-saved by an editor, and reports unusable ones', () => {
     open().save([base], []);
     const [name] = readdirSync(inner());
     const text = readFileSync(join(inner(), name), 'utf8');
@@ -79,7 +79,7 @@ describe('a corpus folder', () => {
     const folder = open();
     assert.deepEqual(folder.load(), [base]);
     assert.deepEqual(
-      troubles.map((message) => /\w+\.test\.json/.exec(message)[0]),
+      warnings.map((message) => /\w+\.test\.json/.exec(message)[0]),
       Object.keys(unusable),
     );
     folder.save([], []);
@@ -92,6 +92,6 @@ describe('a corpus folder', () => {
     const folder = open();
     rmSync(join(root, 'a'), { recursive: true });
     assert.equal(folder.save([base], []), 0);
-    assert.match(troubles.join(), /the corpus was not saved/);
+    assert.match(warnings.join(), /the corpus was not saved/);
   });
 });

@@ -1,11 +1,14 @@
-/** A simulated run that fails: a leader that was deposed answers a read. */
+/** A failing simulated run in which a deposed leader serves a read. */
 
 import type { Repro } from '#src/batch/hunt/repro/repro';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 
-/** n1 is cut off. Another node takes a write, and n1 is asked: it answers with the old value if it led, as one election in three has it. */
+/**
+ * Isolates n1, writes through another node, then reads from n1. The read is stale if n1 was the
+ * leader, as for a third of the seeds.
+ */
 const staleRead = (seed: number): TestSpec => ({
   ...buildSpec(
     {
