@@ -17,19 +17,23 @@ const pair = (f: string, value: unknown, end: End): Pair => {
 
 describe('the description of an operation', () => {
   it('shows null only if it was written or returned', () => {
-    const rows: readonly (readonly [f: string, asked: unknown, answer: unknown, words: string])[] =
-      [
-        ['write', null, null, 'write null'],
-        ['write', 3, null, 'write 3'],
-        ['write', 3, 3, 'write 3'],
-        ['delete', null, null, 'delete'],
-        ['acquire', null, null, 'acquire'],
-        ['read', null, null, 'read → null'],
-        ['dequeue', null, null, 'dequeue → null'],
-        ['read', null, 3, 'read → 3'],
-      ];
-    for (const [f, asked, value, words] of rows) {
-      assert.equal(did(pair(f, asked, { type: 'ok', value })), `${words} by process 0`);
+    const rows: readonly (readonly [
+      f: string,
+      argument: unknown,
+      answer: unknown,
+      words: string,
+    ])[] = [
+      ['write', null, null, 'write null'],
+      ['write', 3, null, 'write 3'],
+      ['write', 3, 3, 'write 3'],
+      ['delete', null, null, 'delete'],
+      ['acquire', null, null, 'acquire'],
+      ['read', null, null, 'read → null'],
+      ['dequeue', null, null, 'dequeue → null'],
+      ['read', null, 3, 'read → 3'],
+    ];
+    for (const [f, argument, value, words] of rows) {
+      assert.equal(did(pair(f, argument, { type: 'ok', value })), `${words} by process 0`);
     }
   });
 

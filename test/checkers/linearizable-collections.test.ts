@@ -3,16 +3,16 @@ import { linearizable } from '#checkers/linearizable/linearizable';
 import { BadInput } from '#packages/core/errors';
 import type { History, Operation } from '#packages/core/history/operation';
 
-type Call = readonly [f: string, asked: unknown, type: 'ok' | 'fail' | 'info', answer?: unknown];
+type Call = readonly [f: string, argument: unknown, type: 'ok' | 'fail' | 'info', result?: unknown];
 
 /** A sequential history with one process per call. */
 function history(calls: readonly Call[]): History {
-  return calls.flatMap(([f, asked, type, answer], process): Operation[] => {
+  return calls.flatMap(([f, argument, type, result], process): Operation[] => {
     const index = 2 * process;
     const about = { process, f };
     return [
-      { ...about, index, time: index, type: 'invoke', value: asked },
-      { ...about, index: index + 1, time: index + 1, type, value: answer },
+      { ...about, index, time: index, type: 'invoke', value: argument },
+      { ...about, index: index + 1, time: index + 1, type, value: result },
     ];
   });
 }

@@ -24,10 +24,12 @@ const line = (
 ): Line => ({ process, type, f, value, key });
 
 /** An invocation immediately followed by its completion. */
-const alone = (process: number, f: string, asked: unknown, answer: unknown = asked): Line[] => [
-  line(process, 'invoke', f, asked),
-  line(process, 'ok', f, answer),
-];
+const call = (
+  process: number,
+  f: string,
+  argument: unknown,
+  returned: unknown = argument,
+): Line[] => [line(process, 'invoke', f, argument), line(process, 'ok', f, returned)];
 
 function check(lines: readonly Line[], model = 'cas-register', init?: unknown): CheckResult {
   const checker = linearizable({ model, ...(init === undefined ? {} : { init }) });
@@ -39,14 +41,14 @@ function check(lines: readonly Line[], model = 'cas-register', init?: unknown): 
 describe('linearizable', () => {
   it('accepts reads of the initial value, the latest write or either concurrent write', () => {
     const result = check([
-      ...alone(0, 'read', null, null),
+      ...call(0, 'read', null, null),
       line(1, 'invoke', 'write', 1),
       line(2, 'invoke', 'write', 2),
       line(2, 'ok', 'write', 2),
       line(1, 'ok', 'write', 1),
-      ...alone(0, 'read', null, 2),
-      ...alone(0, 'cas', [2, 3]),
-      ...alone(0, 'read', null, 3),
+      ...call(0, 'read', null, 2),
+      ...call(0, 'cas', [2, 3]),
+      ...call(0, 'read', null, 3),
     ]);
     assert.equal(result.valid, true);
     assert.deepEqual(result.anomalies, undefined);
@@ -55,13 +57,13 @@ describe('linearizable', () => {
 
   it('explains a stale read by the two writes that matter', () => {
     const result = check([
-      ...alone(0, 'write', 5),
-      ...alone(1, 'read', null, 5),
-      ...alone(0, 'write', 7),
-      ...alone(1, 'read', null, 7),
-      ...alone(2, 'write', 9),
-      ...alone(4, 'read', null, 7),
-      ...alone(0, 'write', 11),
+      ...call(0, 'write', 5),
+      ...call(1, 'read', null, 5),
+      ...call(0, 'write', 7),
+      ...call(1, 'read', null, 7),
+      ...call(2, 'write', 9),
+      ...call(4, 'read', null, 7),
+      ...call(0, 'write', 11),
     ]);
     assert.equal(result.valid, false);
     const [anomaly] = result.anomalies ?? [];
@@ -90,13 +92,13 @@ describe('linearizable', () => {
     const seen: LinearizableEvidence[] = [];
     const checker = linearizable({ model: 'register', onChecked: (checked) => seen.push(checked) });
     const lines = history([
-      ...alone(0, 'write', 3),
+      ...call(0, 'write', 3),
       line(1, 'invoke', 'write', 7),
-      ...alone(2, 'read', null, 7),
-      ...alone(3, 'read', null, 3),
-      ...alone(2, 'read', null, 3),
+      ...call(2, 'read', null, 7),
+      ...call(3, 'read', null, 3),
+      ...call(2, 'read', null, 3),
       line(1, 'ok', 'write', 7),
-      ...alone(3, 'read', null, 7),
+      ...call(3, 'read', null, 7),
     ]);
     const result = checker.check({ history: lines, timeLimitMs: 20_000 }) as CheckResult;
     const [anomaly] = result.anomalies ?? [];
@@ -113,9 +115,9 @@ describe('linearizable', () => {
 
   it('blames several operations if no single one explains the violation', () => {
     const result = check([
-      ...alone(0, 'write', 1),
-      ...alone(1, 'read', null, 8),
-      ...alone(1, 'read', null, 9),
+      ...call(0, 'write', 1),
+      ...call(1, 'read', null, 8),
+      ...call(1, 'read', null, 9),
     ]);
     const { explanation = '' } = result.anomalies?.[0] ?? {};
     assert.match(
@@ -125,7 +127,7 @@ describe('linearizable', () => {
   });
 
   it('explains a read of a value that was never written', () => {
-    const result = check([...alone(0, 'write', 1), ...alone(1, 'read', null, 8)]);
+    const result = check([...call(0, 'write', 1), ...call(1, 'read', null, 8)]);
     assert.equal(result.anomalies?.[0]?.operations.length, 2);
     // The witness omits the write of 1, so the explanation must not state the register's value.
     assert.doesNotMatch(result.anomalies[0].explanation, /held/);
@@ -134,7 +136,7 @@ describe('linearizable', () => {
 
   it('lets an indeterminate write take effect late or never', () => {
     const lost = [line(1, 'invoke', 'write', 1), line(1, 'info', 'write', 1)];
-    const reads = (...values: unknown[]) => values.flatMap((v) => alone(0, 'read', null, v));
+    const reads = (...values: unknown[]) => values.flatMap((v) => call(0, 'read', null, v));
     assert.equal(check([...lost, ...reads(null, null)]).valid, true);
     assert.equal(check([...lost, ...reads(null, 1, 1)]).valid, true);
     assert.equal(check([...lost.slice(0, 1), ...reads(null, 1, 1)]).valid, true);
@@ -149,7 +151,7 @@ describe('linearizable', () => {
       line(2, 'info', 'read', null),
       line(0, 'invoke', 'read', null),
       line(0, 'ok', 'read', undefined),
-      ...alone(0, 'read', null, null),
+      ...call(0, 'read', null, null),
       line(3, 'invoke', 'read', null),
     ]);
     assert.equal(result.valid, true);
@@ -158,17 +160,17 @@ describe('linearizable', () => {
     const seen = check([
       line(1, 'invoke', 'write', 1),
       line(1, 'fail', 'write', 1),
-      ...alone(0, 'read', null, 1),
+      ...call(0, 'read', null, 1),
     ]);
     assert.equal(seen.valid, false, 'a failed write was read');
   });
 
   it('treats a nil read as a value only if the initial value is nil', () => {
-    const lines = [...alone(0, 'write', 1), ...alone(0, 'read', null, null)];
+    const lines = [...call(0, 'write', 1), ...call(0, 'read', null, null)];
     assert.equal(check(lines).valid, false);
     assert.equal(check(lines, 'cas-register', 0).valid, 'unknown');
-    assert.equal(check(alone(0, 'read', null, 0), 'cas-register', 0).valid, true);
-    assert.equal(check(alone(0, 'read', null, 1), 'cas-register', 0).valid, false);
+    assert.equal(check(call(0, 'read', null, 0), 'cas-register', 0).valid, true);
+    assert.equal(check(call(0, 'read', null, 1), 'cas-register', 0).valid, false);
   });
 
   it('checks keys independently and counts them', () => {
@@ -186,8 +188,8 @@ describe('linearizable', () => {
   });
 
   it('checks multi-register transactions', () => {
-    const txn = (process: number, asked: unknown, answer: unknown = asked) =>
-      alone(process, 'txn', asked, answer);
+    const txn = (process: number, argument: unknown, returned: unknown = argument) =>
+      call(process, 'txn', argument, returned);
     const init = { x: 0, y: 0 };
     const write = txn(0, [
       ['write', 'x', 1],
@@ -214,20 +216,20 @@ describe('linearizable', () => {
 
   it('checks string key-value stores', () => {
     const lines = [
-      ...alone(0, 'put', 'a'),
-      ...alone(0, 'append', 'b'),
-      ...alone(0, 'cas', ['ab', 'c']),
-      ...alone(0, 'get', null, 'c'),
+      ...call(0, 'put', 'a'),
+      ...call(0, 'append', 'b'),
+      ...call(0, 'cas', ['ab', 'c']),
+      ...call(0, 'get', null, 'c'),
     ];
     assert.equal(check(lines, 'kv').valid, true);
-    assert.equal(check([...lines, ...alone(0, 'get', null, 'ab')], 'kv').valid, false);
+    assert.equal(check([...lines, ...call(0, 'get', null, 'ab')], 'kv').valid, false);
   });
 
   it('is inconclusive at the time limit, and reports its progress', () => {
     // Thousands of concurrent writes make the search slow to refute this history.
     const writes = Array.from({ length: 4000 }, (_, i) => line(i, 'invoke', 'write', i % 7));
-    const reads = Array.from({ length: 300 }, (_, i) => alone(5000, 'read', null, (i * i) % 7));
-    const never = alone(5000, 'read', null, 'nothing wrote this');
+    const reads = Array.from({ length: 300 }, (_, i) => call(5000, 'read', null, (i * i) % 7));
+    const never = call(5000, 'read', null, 'nothing wrote this');
     const checker = linearizable({ model: 'kv' });
     const texts = [...writes, ...reads.flat(), ...never].map((one) => ({
       ...one,
@@ -245,9 +247,9 @@ describe('linearizable', () => {
     assert.throws(() => linearizable({ model: 'deque' }), BadInput);
     assert.throws(() => linearizable({ model: 'multi-register', init: 3 }), BadInput);
     assert.throws(() => linearizable({ model: 'kv', init: 3 }), BadInput);
-    assert.throws(() => check(alone(0, 'enqueue', 1)), /operation 0: enqueue 1 .* Allowed: read/);
-    assert.throws(() => check(alone(0, 'cas', [1, 2]), 'register'), BadInput);
-    assert.throws(() => check(alone(0, 'put', 3), 'kv'), /3 is not a text/);
+    assert.throws(() => check(call(0, 'enqueue', 1)), /operation 0: enqueue 1 .* Allowed: read/);
+    assert.throws(() => check(call(0, 'cas', [1, 2]), 'register'), BadInput);
+    assert.throws(() => check(call(0, 'put', 3), 'kv'), /3 is not a text/);
     assert.deepEqual(
       [...linearizableModels.keys()],
       'register cas-register multi-register kv set counter queue stack mutex store'.split(' '),
@@ -270,8 +272,8 @@ const recorded = fc
       const client = open.get(process);
       if (client === undefined) {
         const f = dice < 3 ? 'read' : dice === 3 ? 'cas' : 'write';
-        const asked = f === 'read' ? null : f === 'cas' ? [from, value] : value;
-        const invoke = line(process + 4 * retired, 'invoke', f, asked);
+        const argument = f === 'read' ? null : f === 'cas' ? [from, value] : value;
+        const invoke = line(process + 4 * retired, 'invoke', f, argument);
         open.set(process, invoke);
         lines.push(invoke);
         continue;

@@ -39,7 +39,7 @@ const cases: readonly (readonly [
   steps: readonly Step[],
 ])[] = [
   [
-    'reads of what an unanswered write left',
+    'reads of a pending write',
     'register',
     true,
     [pending('write', 1), ...repeatedCall('read', null, 1)],

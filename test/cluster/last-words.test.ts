@@ -6,26 +6,31 @@ import { lastWords } from '#src/cluster/last-words';
 const trace = (line: string) => Array.from({ length: 90 }, () => line);
 
 describe('the log excerpt after an exit', () => {
-  const errors: Readonly<Record<string, readonly [said: readonly string[], after: string]>> = {
-    'Node.js': [
-      ['Error: listen EADDRINUSE: address already in use 127.0.0.1:1'],
-      '    at a (b:1:2)',
-    ],
-    'a Node.js event': [
-      ["Error: Cannot find module '/x.js'"],
-      "Emitted 'error' event on Server at:",
-    ],
-    Java: [['Exception in thread "main" java.net.BindException: in use'], '\tat A.b(A.java:1)'],
-    Go: [['panic: no disk'], 'main.run()'],
-    Rust: [["thread 'main' panicked at src/main.rs:2:5:", 'no disk'], '  1: std::panicking'],
-    Python: [['store.Gone: no disk'], 'bye'],
-    'a log': [['FATAL:  could not create lock file'], 'LOG:  shut down'],
-  };
-  for (const [language, [said, after]] of Object.entries(errors)) {
+  const errors: Readonly<Record<string, readonly [errorLines: readonly string[], after: string]>> =
+    {
+      'Node.js': [
+        ['Error: listen EADDRINUSE: address already in use 127.0.0.1:1'],
+        '    at a (b:1:2)',
+      ],
+      'a Node.js event': [
+        ["Error: Cannot find module '/x.js'"],
+        "Emitted 'error' event on Server at:",
+      ],
+      Java: [['Exception in thread "main" java.net.BindException: in use'], '\tat A.b(A.java:1)'],
+      Go: [['panic: no disk'], 'main.run()'],
+      Rust: [["thread 'main' panicked at src/main.rs:2:5:", 'no disk'], '  1: std::panicking'],
+      Python: [['store.Gone: no disk'], 'bye'],
+      'a log': [['FATAL:  could not create lock file'], 'LOG:  shut down'],
+    };
+  for (const [language, [errorLines, after]] of Object.entries(errors)) {
     it(`includes the error of ${language}, even if many lines follow`, () => {
       const before = ['Traceback (most recent call last):', '  File "a.py", line 1', '    run()'];
-      const lines = [...(language === 'Python' ? before : ['ready']), ...said, ...trace(after)];
-      assert.deepEqual(lastWords(lines), [...said, '...', ...trace(after).slice(0, 6)]);
+      const lines = [
+        ...(language === 'Python' ? before : ['ready']),
+        ...errorLines,
+        ...trace(after),
+      ];
+      assert.deepEqual(lastWords(lines), [...errorLines, '...', ...trace(after).slice(0, 6)]);
     });
   }
 

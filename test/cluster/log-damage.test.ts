@@ -79,13 +79,16 @@ describe('write-ahead log faults', () => {
         const random = stream(seed, 'torn');
         const { bytes } = withTornWrites(log, syncedBytes, writes, random);
         const { records, lastBatch } = decodeLog(bytes);
-        assert.ok(lastBatch >= rest.syncedBatches, 'something that was synced is gone');
+        assert.ok(lastBatch >= rest.syncedBatches, 'a synced batch was lost');
         assert.deepEqual(records, recordsOf(rest.batches.slice(0, lastBatch)));
         kept.add(lastBatch - rest.syncedBatches);
       }),
       { numRuns: 300 },
     );
-    assert.ok(kept.has(0) && kept.has(1), 'never both lost and kept');
+    assert.ok(
+      kept.has(0) && kept.has(1),
+      'unsynced batches must be both lost and kept across seeds',
+    );
   });
 
   it('bit rot and misdirected writes are always detected', () => {

@@ -14,7 +14,7 @@ describe('an operator', () => {
       members,
       damaged: new DamagedNodes(members),
       time: { nowMs: () => requests.length, sleep: () => Promise.resolve() },
-      startSpare: () => assert.fail('nobody joins'),
+      startSpare: () => assert.fail('unexpected join'),
       ask: async (_node, body) => {
         requests.push(body);
         if (requests.length > 1)
@@ -22,7 +22,7 @@ describe('an operator', () => {
         members.confirm(['n1', 'n3']);
         return { kind: 'answered', response: { kind: 'error', code: 'bad-command' } };
       },
-      reconfigure: () => assert.fail('nobody is upgraded'),
+      reconfigure: () => assert.fail('unexpected upgrade'),
       leaders: async () => ['n1'],
     });
     assert.deepEqual(await operator.handOver('n2'), { kind: 'confirmed' });

@@ -103,7 +103,7 @@ describe('user files', () => {
   });
 
   it('a scenario with aliases and merge keys runs as if they were written out', () => {
-    const played = (a: string, b: string, c: string, steps: string) =>
+    const runScenario = (a: string, b: string, c: string, steps: string) =>
       playScenario(
         parseScenario(
           'f',
@@ -112,8 +112,8 @@ describe('user files', () => {
       );
     const disk = '{term: 1, log: [1, 1]}';
     assert.deepEqual(
-      played(`&d ${disk}`, '*d', '{<<: *d, term: 2}', '&s crash A, restart A, *s'),
-      played(disk, disk, '{term: 2, log: [1, 1]}', 'crash A, restart A, crash A'),
+      runScenario(`&d ${disk}`, '*d', '{<<: *d, term: 2}', '&s crash A, restart A, *s'),
+      runScenario(disk, disk, '{term: 2, log: [1, 1]}', 'crash A, restart A, crash A'),
     );
   });
 });

@@ -44,7 +44,7 @@ describe('the workloads of Maelstrom', () => {
       ]),
     );
     const polls = workload.finalOperations?.(history) ?? [];
-    const asked: number[] = [];
+    const offsets: number[] = [];
     const phase = finalPhase(
       1,
       workload.probe,
@@ -58,20 +58,20 @@ describe('the workloads of Maelstrom', () => {
       answer({ f, value }) {
         if (f !== 'poll') return { afterNs: 1e6, completion: { type: 'ok', value } };
         const [[, { a: from }]] = value as [[string, { a: number }]];
-        const a = asked.push(from) > visibleFromPoll ? messages.filter(([at]) => at >= from) : [];
+        const a = offsets.push(from) > visibleFromPoll ? messages.filter(([at]) => at >= from) : [];
         return {
           afterNs: 1e6,
           completion: { type: 'ok', value: [['poll', { a: a.slice(0, 2) }]] },
         };
       },
     });
-    return { asked, seconds: endNs / 1e9 };
+    return { offsets, seconds: endNs / 1e9 };
   }
 
   it('kafka waits, reads each log once, and retries empty polls for 10 s', () => {
     assert.equal(create('kafka').restMs, 10_000);
-    assert.deepEqual(finalPolls(0).asked, [0, 2, 6]);
-    assert.deepEqual(finalPolls(2).asked, [0, 0, 0, 2, 6]);
+    assert.deepEqual(finalPolls(0).offsets, [0, 2, 6]);
+    assert.deepEqual(finalPolls(2).offsets, [0, 0, 0, 2, 6]);
     assert.equal(Math.floor(finalPolls(Number.POSITIVE_INFINITY).seconds), 10);
   });
 

@@ -305,8 +305,8 @@ describe('metrics: faults', () => {
         };
         const first = firstOk(fault.startNs);
         assert.equal(found?.timeToFirstOkMs, first === null ? null : (first - fault.startNs) / ms);
-        const asked = attempts.filter((a) => a.invoke.time >= fault.endNs);
-        const perNode = [...new Set(asked.map((a) => a.invoke.node))].map((node) =>
+        const invoked = attempts.filter((a) => a.invoke.time >= fault.endNs);
+        const perNode = [...new Set(invoked.map((a) => a.invoke.node))].map((node) =>
           firstOk(fault.endNs, node),
         );
         const reached = perNode.filter((time) => time !== null);

@@ -173,7 +173,7 @@ describe('faults', () => {
       assert.deepEqual(
         injected.kind === 'installed' && injected.hit,
         ['n1'],
-        'no more than it took effect on',
+        'only the affected nodes are reported',
       );
       assert.match(some.world.log.join(), / n1\b/);
       assert.doesNotMatch(some.world.log.join(), /n2/);
@@ -217,7 +217,7 @@ describe('faults', () => {
       kind: 'skipped',
       reason: 'n5 has nothing to damage',
     });
-    assert.ok(young.world.isWhole(), 'it is left dead');
+    assert.ok(young.world.isWhole(), 'the node was not restarted');
   });
 
   it('damage forwards its file pattern and reports the corrupted file', async () => {

@@ -63,8 +63,8 @@ describe('the guarantee that an adapter declares', () => {
       describedSystem({ name: 'kv', command: 'kv', options, client, consistencyModel }, 'kv.yaml'),
       'kv.yaml',
     );
-  const checked = (system, chosen, asked) =>
-    modelsToCheck(asked, system, chosen, workloads.get('register'));
+  const checked = (system, chosen, requested) =>
+    modelsToCheck(requested, system, chosen, workloads.get('register'));
 
   it('is a function of the options in TypeScript, and the flag overrides it', () => {
     const consistencyModel = ({ reads }) => (reads === 'local' ? 'sequential' : 'linearizable');

@@ -102,8 +102,8 @@ describe('the HTML view of a history', () => {
   });
 
   it('rejects a directory as its path before reading the history', async () => {
-    const asked = { file: join(folder, 'none.jsonl'), model: 'register', timeLimitMs: 1000 };
-    await assert.rejects(checkFile({ ...asked, visualize: folder }), /it is a folder/);
+    const request = { file: join(folder, 'none.jsonl'), model: 'register', timeLimitMs: 1000 };
+    await assert.rejects(checkFile({ ...request, visualize: folder }), /it is a folder/);
   });
 
   it('does not lose the verdict if the disk is full', async function () {

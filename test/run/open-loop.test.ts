@@ -13,12 +13,12 @@ const read = () => ({ f: 'read', value: null });
  */
 async function reads(count: number, slow: number) {
   const recorder = memoryRecorder();
-  let asked = 0;
+  let sent = 0;
   await run(
-    stagger(10, () => (asked < count ? read() : undefined)),
+    stagger(10, () => (sent < count ? read() : undefined)),
     () => {
-      asked += 1;
-      return { afterMs: asked === slow ? 1000 : 1, completion: { type: 'ok', value: 1 } };
+      sent += 1;
+      return { afterMs: sent === slow ? 1000 : 1, completion: { type: 'ok', value: 1 } };
     },
     { recorder, concurrency: 1 },
   );
@@ -40,12 +40,12 @@ describe('coordinated omission', () => {
   it('corrected latency includes the requests that a stall prevented', async () => {
     const attempts = attemptsOf(await reads(300, 50));
     const pace = paceOfStagger(10);
-    const { read: asked } = latencyByF(attempts);
+    const { read: sent } = latencyByF(attempts);
     const { read: due } = correctedLatencyByF(attempts, pace);
-    assert.ok(asked && due);
+    assert.ok(sent && due);
     // Only 1 of 300 responses was slow, but a quarter of the roughly 400 intended requests fell
     // into that second.
-    assert.equal(asked.p99, 1);
+    assert.equal(sent.p99, 1);
     assert.ok(due.p99 > 900 && due.p99 <= 1001, `${due.p99}`);
     assert.ok(due.p90 > 500 && due.p90 < 800, `${due.p90}`);
     assert.ok(due.p50 < 30, `${due.p50}`);
@@ -57,6 +57,6 @@ describe('coordinated omission', () => {
     const late = history.filter(({ due }) => due !== undefined).length;
     const quick = attemptsOf(history.map((op) => ({ ...op, due: op.time })));
     assert.deepEqual(correctedLatencyByF(quick, paceOfStagger(10)), latencyByF(attempts));
-    assert.ok(late < 30, `${late} of 300 were late although every answer took 1 ms`);
+    assert.ok(late < 30, `${late} of 300 were late although every response took 1 ms`);
   });
 });

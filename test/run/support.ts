@@ -91,20 +91,20 @@ export function assertSound(history: History, concurrency: number): void {
     assert.equal(op.index, index);
     assert.ok(Number.isSafeInteger(op.time) && op.time >= lastNs, `time of ${index}`);
     lastNs = op.time;
-    assert.ok(!dead.has(op.process), `process ${op.process} went on after an info`);
+    assert.ok(!dead.has(op.process), `process ${op.process} was reused after info`);
     const invocation = open.get(op.process);
     if (op.type === 'invoke') {
-      assert.equal(invocation, undefined, `process ${op.process} did two things at once`);
+      assert.equal(invocation, undefined, `process ${op.process} has two open invocations`);
       open.set(op.process, op);
       assert.ok(open.size <= concurrency + 1);
     } else {
-      assert.equal(invocation?.f, op.f, `operation ${index} ends what was never begun`);
+      assert.equal(invocation?.f, op.f, `operation ${index} has no invocation`);
       assert.equal(invocation?.key, op.key);
       open.delete(op.process);
       if (op.type === 'info' && op.process !== 'nemesis') dead.add(op.process);
     }
   });
-  assert.equal(open.size, 0, 'operations without an end');
+  assert.equal(open.size, 0, 'operations without a completion');
 }
 
 /** `invoke 0 read`, `ok 0 read`, ... */

@@ -66,7 +66,7 @@ describe('sim: disk', () => {
       disk.crash('torn');
       return disk.recover().torn !== undefined;
     });
-    assert.ok(key !== undefined, 'no key tears');
+    assert.ok(key !== undefined, 'no seed produces a torn write');
     const disk = written(4, 2, key);
     disk.crash('torn');
     const { lastBatch } = disk.recover();

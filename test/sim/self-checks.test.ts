@@ -29,7 +29,7 @@ for (const system of ['raft', 'paxos', 'viewstamped', 'disk-paxos', 'pbft'] as c
         assert.deepEqual(again.verdict, first.verdict, `seed ${seed}`);
         hashes.add(first.traceHash ?? '');
       }
-      assert.equal(hashes.size, seeds, 'other seeds are other runs');
+      assert.equal(hashes.size, seeds, 'different seeds must give different traces');
     });
 
     it(`survives a crash after every ${step === 1 ? '' : `${step}th `}write, fsync and message`, async () => {

@@ -196,11 +196,11 @@ describe('an invalid state machine module', () => {
       /create\(\)\.apply is async/,
     ],
   ];
-  for (const [value, said] of refusals) {
-    it(`is refused with ${said}`, () => {
+  for (const [value, expected] of refusals) {
+    it(`is refused with ${expected}`, () => {
       assert.throws(
         () => addMachine(value, './mine.ts'),
-        (error) => error instanceof BadInput && said.test(error.message),
+        (error) => error instanceof BadInput && expected.test(error.message),
       );
     });
   }

@@ -58,10 +58,10 @@ describe('workloads on objects', () => {
       'lock',
     ]) {
       const subject = workload(name);
-      const asked = [0, '0', 'k0'].map((key) =>
+      const requests = [0, '0', 'k0'].map((key) =>
         JSON.stringify(subject.call({ ...subject.probe, key })),
       );
-      assert.equal(new Set(asked).size, 3, `${name}: ${asked.join(' ')}`);
+      assert.equal(new Set(requests).size, 3, `${name}: ${requests.join(' ')}`);
     }
   });
 
@@ -114,13 +114,13 @@ describe('workloads on objects', () => {
   });
 
   it('a lock is retired after an indeterminate operation', () => {
-    let asked = 0;
+    let requests = 0;
     const subject = workload('lock', { activeKeys: 1 });
     const run = simulate(limit(30, clients(subject.generator)), {
       concurrency: 1,
       answer: () => {
-        asked += 1;
-        return { completion: { type: asked % 3 === 0 ? 'info' : 'fail' }, afterNs: 1e6 };
+        requests += 1;
+        return { completion: { type: requests % 3 === 0 ? 'info' : 'fail' }, afterNs: 1e6 };
       },
     });
     const keys = new Set(run.invocations.map(({ operation }) => operation.key));
@@ -168,7 +168,7 @@ describe('workloads on objects', () => {
         : { ...op, value: op.value.slice(1) },
     );
     const found = await checker?.check({ history: lossy, timeLimitMs: 10_000 });
-    assert.equal(found?.valid, false, 'a take that gives one less than it takes');
+    assert.equal(found?.valid, false, 'a value dropped from a batch must be detected');
   });
 
   it('bank: transfers check the balance either before or after the updates', () => {

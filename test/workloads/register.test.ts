@@ -64,7 +64,7 @@ describe('the register workload', () => {
       if (f === 'cas') seen.add((value as unknown[])[1]);
       seenByKey.set(key, seen);
     }
-    assert.ok(plausible > 50, `${plausible} compare-and-sets had a chance`);
+    assert.ok(plausible > 50, `${plausible} compare-and-sets expected a written value`);
   });
 
   it('mixes reads, writes and compare-and-sets', () => {

@@ -13,11 +13,13 @@ describe('campaign: groups of faults', () => {
         faults,
         offers.map(({ kind }) => kind),
       );
-      const had = [...faults.values()].filter(({ worlds = [world] }) => worlds.includes(world));
-      const asked = had.filter(({ onlyByName }) => world === 'sim' || !onlyByName);
-      const kinds = asked.map(({ kind }) => kind).toSorted();
-      const calm = groups.filter(({ intensity }) => intensity !== 'hell');
-      assert.deepEqual(calm.flatMap((group) => group.kinds).toSorted(), kinds);
+      const supported = [...faults.values()].filter(({ worlds = [world] }) =>
+        worlds.includes(world),
+      );
+      const defaults = supported.filter(({ onlyByName }) => world === 'sim' || !onlyByName);
+      const kinds = defaults.map(({ kind }) => kind).toSorted();
+      const regular = groups.filter(({ intensity }) => intensity !== 'hell');
+      assert.deepEqual(regular.flatMap((group) => group.kinds).toSorted(), kinds);
       assert.deepEqual(groups.at(-1)?.kinds.toSorted(), kinds);
       assert.equal(new Set(groups.map(({ name }) => name)).size, groups.length);
     }

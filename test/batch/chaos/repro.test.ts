@@ -31,18 +31,18 @@ describe('campaign: repro of a run', () => {
     const repro = await reproOfRun(folder, stale);
     assert.deepEqual(repro?.failure, { by: 'checker', name: 'register', explanation: 'stale' });
     const { history } = await readRecorded(folder);
-    const asked = history.filter(
+    const invocations = history.filter(
       ({ type, process, time }) => type === 'invoke' && process !== 'nemesis' && time < 3e9,
     );
-    assert.ok(asked.length > 50);
+    assert.ok(invocations.length > 50);
     assert.deepEqual(
       repro.spec.operations?.map(({ f, value }) => [f, value]),
-      asked.map(({ f, value }) => [f, value]),
+      invocations.map(({ f, value }) => [f, value]),
     );
     assert.deepEqual(repro.spec.schedule, spec.schedule);
     const inRealWorld = { ...repro, spec: { ...repro.spec, world: 'real', sim: undefined } };
     const read: unknown = JSON.parse(JSON.stringify(inRealWorld));
-    assert.equal(reproSchema.parse(read).spec.operations?.length, asked.length);
+    assert.equal(reproSchema.parse(read).spec.operations?.length, invocations.length);
   });
 
   describe('shrinking', () => {

@@ -28,9 +28,9 @@ describe('failover', () => {
   });
   afterEach(() => rmSync(store, { recursive: true }));
 
-  const measure = (asked: Partial<FailoverRequest>, expected: readonly string[] = []) =>
+  const measure = (overrides: Partial<FailoverRequest>, expected: readonly string[] = []) =>
     failover(
-      { ...usual, ...asked },
+      { ...usual, ...overrides },
       { store, expectations: expected.map((text) => parseExpectation(text, '--expect')) },
     );
 
@@ -79,8 +79,8 @@ describe('failover', () => {
   });
 
   it('lists unsupported failure modes, and rejects objectives that cannot be measured', async () => {
-    const asked = { systems: ['paxos'], ways: ['kill', 'transfer'], times: 1 };
-    const { result } = await measure(asked);
+    const overrides = { systems: ['paxos'], ways: ['kill', 'transfer'], times: 1 };
+    const { result } = await measure(overrides);
     const isOffered = result.impossible.length === 0;
     assert.equal(result.rows.length, isOffered ? 2 : 1);
     await assert.rejects(measure({}, ['transfer p50 < 1s']), /cannot be measured: .*--ways/);

@@ -47,13 +47,13 @@ describe('the merged result of hunt shards', () => {
   });
 
   it('lists the first 50 inconclusive seeds in order, with reasons', () => {
-    const told = (...seeds: number[]) =>
+    const timedOut = (...seeds: number[]) =>
       seeds.map((seed) => ({ seed, reason: 'linearizable: the time limit was reached' }));
-    const one = shard(1, { undecided: 2, undecidedSeeds: told(1, 7) });
-    const two = shard(2, { undecided: 1, undecidedSeeds: told(4) });
-    assert.deepEqual(merge(parts(one, two)).merged.undecidedSeeds, told(1, 4, 7));
+    const one = shard(1, { undecided: 2, undecidedSeeds: timedOut(1, 7) });
+    const two = shard(2, { undecided: 1, undecidedSeeds: timedOut(4) });
+    assert.deepEqual(merge(parts(one, two)).merged.undecidedSeeds, timedOut(1, 4, 7));
     assert.equal(merge(parts(shard(1), shard(2))).merged.undecidedSeeds, undefined);
-    const many = told(...Array.from({ length: 80 }, (_, i) => i));
+    const many = timedOut(...Array.from({ length: 80 }, (_, i) => i));
     const all = merge(parts(shard(1, { undecided: 80, undecidedSeeds: many }), shard(2))).merged;
     assert.deepEqual([all.undecided, all.undecidedSeeds?.length], [80, 50]);
   });
@@ -90,8 +90,8 @@ describe('the merged result of hunt shards', () => {
   });
 
   it("normalizes the order of the hunt's options", () => {
-    const told = { systemOptions: undefined, workload: 'bank', nemesis: ['pause', 'kill'] };
-    assert.deepEqual(askedOf({ ...told, runs: 3 }, {}), {
+    const request = { systemOptions: undefined, workload: 'bank', nemesis: ['pause', 'kill'] };
+    assert.deepEqual(askedOf({ ...request, runs: 3 }, {}), {
       runs: 3,
       workload: 'bank',
       nemesis: ['kill', 'pause'],

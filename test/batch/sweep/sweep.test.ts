@@ -57,8 +57,8 @@ describe('sweep', () => {
   });
 
   it('rejects faults without an intensity, and invalid ranges', async () => {
-    const refused = (asked: Partial<SweepRequest>, why: RegExp) =>
-      assert.rejects(sweep({ ...usual, ...asked }, { store }), why);
+    const refused = (parameters: Partial<SweepRequest>, why: RegExp) =>
+      assert.rejects(sweep({ ...usual, ...parameters }, { store }), why);
     await refused({ fault: 'kill' }, /the fault kill has no intensity/);
     await refused({ fault: 'nothing' }, /unknown fault "nothing"/);
     await refused({ from: 'fast' }, /--from fast is no amount of slow-link; .*ms, s/);
@@ -72,8 +72,8 @@ describe('sweep', () => {
     assert.ok(known.length >= 6);
     for (const { kind, schema, quantity } of known) {
       const amount = quantity?.unit === 'bytes/s' ? 5000 : 0.5;
-      const asked = quantity?.of(quantity.unit === 'ms' ? 50 : amount);
-      assert.ok(schema.safeParse(asked).success, kind);
+      const parameters = quantity?.of(quantity.unit === 'ms' ? 50 : amount);
+      assert.ok(schema.safeParse(parameters).success, kind);
     }
     assert.deepEqual(
       [readAmount('0.5s', 'ms'), readAmount('5 %', 'share'), readAmount('0', 'ms')],

@@ -20,8 +20,8 @@ function draw(random: Random): History {
       const found = pick(random, [null, ...Array.from({ length: count }, (__, i) => i + 1)]);
       const kind = random.below(5);
       const base = { index: 0, time: 0, process: random.below(3), key };
-      const one = (f: string, asked: unknown, check: unknown): Operation[] => [
-        { ...base, type: 'invoke', f, value: asked },
+      const one = (f: string, argument: unknown, check: unknown): Operation[] => [
+        { ...base, type: 'invoke', f, value: argument },
         { ...base, type: 'ok', f, value: check },
       ];
       if (kind < 2) return one('write', n + 1, n + 1);
@@ -90,7 +90,7 @@ describe('models weaker than linearizability', function () {
         const accesses = accessesOf(history, [null]);
         if ('kind' in accesses || accesses.thinAir.length > 0) return;
         const { stillHolds, ruledOut, undecided } = weakerThanLinearizable(history, [null], 10_000);
-        const said = `${JSON.stringify({ stillHolds, ruledOut })}\n${history.map((op) => `${op.process} ${op.type} ${op.f} ${op.key} ${JSON.stringify(op.value)}`).join('\n')}`;
+        const details = `${JSON.stringify({ stillHolds, ruledOut })}\n${history.map((op) => `${op.process} ${op.type} ${op.f} ${op.key} ${JSON.stringify(op.value)}`).join('\n')}`;
         const expect = (
           model: 'sequential' | 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes',
           isTrue: boolean,
@@ -98,7 +98,7 @@ describe('models weaker than linearizability', function () {
           tally[`${model} ${isTrue}`] = (tally[`${model} ${isTrue}`] ?? 0) + 1;
           assert.ok(
             (isTrue ? stillHolds : ruledOut).includes(model),
-            `${model} ${isTrue}: ${said}`,
+            `${model} ${isTrue}: ${details}`,
           );
           assert.ok(!undecided.includes(model));
         };
@@ -111,8 +111,9 @@ describe('models weaker than linearizability', function () {
           expect(guarantee, holds(accesses.all, guarantee));
         }
         // Each model is stronger than those after it.
-        if (stillHolds.includes('sequential')) assert.ok(stillHolds.includes('causal'), said);
-        if (stillHolds.includes('causal')) assert.ok(stillHolds.includes('monotonic-reads'), said);
+        if (stillHolds.includes('sequential')) assert.ok(stillHolds.includes('causal'), details);
+        if (stillHolds.includes('causal'))
+          assert.ok(stillHolds.includes('monotonic-reads'), details);
       }),
       { numRuns: runs, endOnFailure: true },
     );

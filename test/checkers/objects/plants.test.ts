@@ -31,7 +31,7 @@ describe('object checkers on injected anomalies', () => {
             if (tries === 0) assert.equal((await check(subject, valid)).valid, true);
             planted = plant(valid, random);
           }
-          assert.ok(planted, `no place for ${name} in ${operations} operations`);
+          assert.ok(planted, `cannot inject ${name} in ${operations} operations`);
           validateHistory(planted);
           const { valid, anomalies = [] } = await check(subject, planted);
           assert.equal(valid, false);

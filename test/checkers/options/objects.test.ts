@@ -369,19 +369,19 @@ const cases: readonly Case[] = [
     isPossible: (history: History) => monotonicOracle(history, [{ x: init ?? 0, y: init ?? 0 }]),
   })),
   {
-    name: 'monotonic from its first reads',
+    name: 'monotonic with initFromFirstRead',
     checker: monotonic({ initFromFirstRead: true }),
     draw: drawCounters,
     isPossible: (history) => monotonicOracle(history, initialStatesOf([-1, 0, 1, 2, 3])),
   },
   {
-    name: 'long-fork from its first reads',
+    name: 'long-fork with initFromFirstRead',
     checker: longFork({ initFromFirstRead: true }),
     draw: drawForks,
     isPossible: (history) => longForkOracle(history, initialStatesOf([null, 5, 1])),
   },
   {
-    name: 'causal from its first reads',
+    name: 'causal with initFromFirstRead',
     checker: causal({ initFromFirstRead: true }),
     draw: causalDraw(),
     isQuiet: true,
@@ -397,14 +397,14 @@ const cases: readonly Case[] = [
   },
   ...[[], [0], [1, 2]].flatMap((init) =>
     [false, true].map((mayBeStale) => ({
-      name: `set-full from ${JSON.stringify(init)}${mayBeStale ? ', maybe stale' : ''}`,
+      name: `set-full from ${JSON.stringify(init)}${mayBeStale ? ' and stale reads' : ''}`,
       checker: setFull({ init, mayBeStale }),
       draw: drawSet,
       isPossible: (history: History) => setOracle(history, init, mayBeStale),
     })),
   ),
   ...[false, true].map((mayBeStale) => ({
-    name: `set-full from its first reads${mayBeStale ? ', maybe stale' : ''}`,
+    name: `set-full with initFromFirstRead${mayBeStale ? ' and stale reads' : ''}`,
     checker: setFull({ initFromFirstRead: true, mayBeStale }),
     draw: drawSet,
     isPossible: (history: History) =>
@@ -419,7 +419,7 @@ const cases: readonly Case[] = [
     })),
   ),
   {
-    name: 'counter-bounds from its first reads',
+    name: 'counter-bounds with initFromFirstRead',
     checker: counter({ initFromFirstRead: true }),
     draw: (random) =>
       random.below(2) === 0
@@ -434,7 +434,7 @@ const cases: readonly Case[] = [
     isPossible: (history: History) => bankOracle(history, negativeBalances),
   })),
   {
-    name: 'lock that is held at first',
+    name: 'lock that is initially held',
     checker: lock({ init: 2 }),
     draw: drawLock,
     isPossible: (history) => lockOracle(initiallyHeld(history, 2)),

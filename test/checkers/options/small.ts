@@ -31,14 +31,14 @@ export function smallHistory(
   };
   const open = new Map<number, Drawn>();
   const names = Array.from({ length: processes }, (_, i) => i);
-  let asked = 0;
-  while (asked < operations || open.size > 0) {
+  let invoked = 0;
+  while (invoked < operations || open.size > 0) {
     const at = random.below(processes);
     const process = names[at] as number;
     const drawn = open.get(process);
     if (drawn === undefined) {
-      if (asked >= operations) continue;
-      asked += 1;
+      if (invoked >= operations) continue;
+      invoked += 1;
       const next = draw();
       open.set(process, next);
       write('invoke', process, next.op, next.op.value);

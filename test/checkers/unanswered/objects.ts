@@ -12,7 +12,7 @@ interface Kind<State> {
   /** Generates the n-th request for an object in this state. */
   readonly ask: (random: Random, n: number, state: State) => Invocation;
   /** Executes a request. Returns the next state and the result, or undefined if it fails. */
-  readonly answer: (state: State, asked: Invocation) => readonly [State, unknown] | undefined;
+  readonly answer: (state: State, request: Invocation) => readonly [State, unknown] | undefined;
 }
 
 const keys = ['a', 'b', 'c'];
@@ -26,10 +26,10 @@ function planOf<State>({ first, ask, answer }: Kind<State>): Plan {
       const key = pick(random, keys);
       return { ...ask(random, n, stateOf(key)), key };
     },
-    answer(asked) {
-      const done = answer(stateOf(asked.key), asked);
+    answer(request) {
+      const done = answer(stateOf(request.key), request);
       if (done === undefined) return undefined;
-      states.set(asked.key, done[0]);
+      states.set(request.key, done[0]);
       return { value: done[1] };
     },
     changes: ({ f }) => !reads.has(f),

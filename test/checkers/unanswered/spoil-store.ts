@@ -38,11 +38,11 @@ function resultIn({ value }: Operation, name: string): unknown {
 function withResult(op: Operation, name: string, answer: unknown): Operation {
   const command = op.value as StoreCommand;
   const { f, names, answer: all } = command;
-  const told =
+  const replaced =
     f === 'read'
       ? answer
       : (all as readonly unknown[]).with((names as string[]).indexOf(name), answer);
-  return { ...op, value: { ...command, answer: told } };
+  return { ...op, value: { ...command, answer: replaced } };
 }
 
 function withStaleRead(history: History, { name, sizeOf, cut }: Growing): History | undefined {
@@ -74,6 +74,6 @@ function withStaleRead(history: History, { name, sizeOf, cut }: Growing): Histor
  */
 export function spoiltStore(history: History): History {
   const found = withStaleRead(history, list) ?? withStaleRead(history, lock);
-  if (found === undefined) throw new Error('nothing to spoil');
+  if (found === undefined) throw new Error('no read can be corrupted');
   return found;
 }

@@ -85,5 +85,5 @@ export function spoilt(history: History, torn: boolean): History {
       if (!seen.has(key)) seen.set(key, returned(pair));
     }
   }
-  throw new Error('nothing to spoil');
+  throw new Error('no read can be corrupted');
 }

@@ -99,11 +99,11 @@ describe('a remote host', function () {
 
   it('runs a program, downloads its files and cleans up on disconnect', async () => {
     const cwd = await host.home(at('own'), ['server', 'lib']);
-    const said = at('run/nodes/n1/data/said');
+    const outputFile = at('run/nodes/n1/data/said');
     await host.makeFolder(at('run/nodes/n1/data'));
     const command = {
       file: './server',
-      args: [host.path(said)],
+      args: [host.path(outputFile)],
       cwd,
       env: { UNWANTED: undefined },
     };
@@ -113,7 +113,7 @@ describe('a remote host', function () {
     );
     assert.deepEqual(await host.sockets([running.pid]), [{ open: [], listening: [] }]);
     await host[Symbol.asyncDispose]();
-    assert.equal(readFileSync(said, 'utf8').trim(), 'hello');
+    assert.equal(readFileSync(outputFile, 'utf8').trim(), 'hello');
     assert.ok(await eventually(() => !isAlive(running.pid), 5000));
     assert.deepEqual(readdirSync(at('tmp')), []);
   });

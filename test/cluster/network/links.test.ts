@@ -235,7 +235,7 @@ describe('links', () => {
     assert.equal(at('n1->n2').seen(), 'open');
     const { length } = at('n1->n2').calls;
     await new Promise((resolve) => setTimeout(resolve, 300));
-    assert.equal(at('n1->n2').calls.length, length, 'it goes on after it was healed');
+    assert.equal(at('n1->n2').calls.length, length, 'stalls continued after healing');
   });
 
   it("stall for TCP's retransmission backoff, less often at lower loss rates", () => {

@@ -138,14 +138,14 @@ describe('connections that bypass the proxies', () => {
   it('are found between processes of different nodes', async function () {
     if (process.platform !== 'linux') return skip(this, 'needs Linux');
     const started: ChildProcess[] = [];
-    const run = async (program: string): Promise<readonly [pid: number, said: string]> => {
+    const run = async (program: string): Promise<readonly [pid: number, output: string]> => {
       const child = spawn(process.execPath, ['--eval', program], {
         detached: true,
         stdio: ['ignore', 'pipe', 'inherit'],
       });
       started.push(child);
-      const [said] = await once(child.stdout, 'data');
-      return [child.pid ?? 0, String(said).trim()];
+      const [output] = await once(child.stdout, 'data');
+      return [child.pid ?? 0, String(output).trim()];
     };
     try {
       const [first, port] = await run(server);

@@ -41,7 +41,7 @@ describe('targets under active faults', () => {
       fc.property(anyCluster, ({ nodes, harms }) => {
         const healthy = healthyNodes(nodes, harms);
         assert.equal(healthy.length, largestGroup(nodes, harms));
-        assert.equal(largestGroup(healthy, harms), healthy.length, 'it is such a group');
+        assert.equal(largestGroup(healthy, harms), healthy.length, 'the returned group is healthy');
       }),
     );
   });

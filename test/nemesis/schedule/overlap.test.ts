@@ -12,7 +12,7 @@ import { virtualClock } from './support/virtual-clock.ts';
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** Runs the schedule in virtual time, calling `onEvent` on each fault event. */
-async function played(
+async function runSchedule(
   entries: readonly object[],
   onEvent: (world: ReturnType<typeof memoryWorld>, event: FaultEvent) => void = () => undefined,
   known: Known = { nodes },
@@ -33,7 +33,7 @@ async function played(
   return { records, world };
 }
 
-const outcomes = ({ records }: Awaited<ReturnType<typeof played>>) =>
+const outcomes = ({ records }: Awaited<ReturnType<typeof runSchedule>>) =>
   records.map(({ outcome }) => (outcome.kind === 'skipped' ? outcome.reason : outcome.kind));
 
 describe('overlapping entries', () => {
@@ -44,7 +44,7 @@ describe('overlapping entries', () => {
       { at: 200, for: 300, fault: 'pause', target: 'n2,n3' },
       { at: 900, for: 100, fault: 'pause', target: 'n2' },
     ];
-    const result = await played(entries);
+    const result = await runSchedule(entries);
     assert.deepEqual(outcomes(result), [
       'installed',
       'n2 is taken down by kill (entry 0)',
@@ -79,7 +79,7 @@ describe('overlapping entries', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(entry, { minLength: 1, maxLength: 8 }), async (entries) => {
         const safe = entries.map((one) => ({ ...one, target: 'quorum-safe' }));
-        await played(safe, (world, event) => {
+        await runSchedule(safe, (world, event) => {
           if (event.value.outcome?.kind === 'installed') taken += 1;
           const idle = nodes.filter((node) => world.state(node) !== 'up');
           const cut = world.cutLinks().map((link) => {
@@ -95,11 +95,11 @@ describe('overlapping entries', () => {
       }),
       { numRuns: 60 },
     );
-    assert.ok(taken > 60, 'hardly anything was ever taken');
+    assert.ok(taken > 60, 'too few faults took effect');
   });
 
   it('quorum-losing accounts for nodes already down, and is skipped once quorum is lost', async () => {
-    const result = await played([
+    const result = await runSchedule([
       { at: 0, for: 900, fault: 'kill', target: 'n1,n2' },
       { at: 100, for: 100, fault: 'pause', target: 'quorum-losing' },
       { at: 150, for: 100, fault: 'pause', target: 'quorum-losing' },
@@ -112,8 +112,9 @@ describe('overlapping entries', () => {
       'there is no quorum left to lose',
       'installed',
     ]);
-    const [alone] = (await played([{ at: 0, for: 9, fault: 'partition', target: 'quorum-losing' }]))
-      .records;
+    const [alone] = (
+      await runSchedule([{ at: 0, for: 9, fault: 'partition', target: 'quorum-losing' }])
+    ).records;
     assert.match(
       alone?.outcome.kind === 'skipped' ? alone.outcome.reason : '',
       /a quorum would be left/,
@@ -122,7 +123,7 @@ describe('overlapping entries', () => {
 
   it('a repeating fault stops before it is healed, and reports its repeat count', async () => {
     const events: FaultEvent[] = [];
-    const { world } = await played(
+    const { world } = await runSchedule(
       [
         {
           at: 0,
@@ -141,7 +142,7 @@ describe('overlapping entries', () => {
 
   it('rolling kills take down one node at a time', async () => {
     const down = new Set<string>();
-    const { world } = await played([
+    const { world } = await runSchedule([
       {
         at: 0,
         for: 2000,
@@ -166,7 +167,7 @@ describe('overlapping entries', () => {
 
   it('flapping, reset and slow-cpu repeat until healed', async () => {
     const logOf = async (fault: object) =>
-      (await played([{ at: 0, for: 1000, fault, target: 'n1' }])).world.log;
+      (await runSchedule([{ at: 0, for: 1000, fault, target: 'n1' }])).world.log;
     const flapping = await logOf({ kind: 'flapping', downMs: 200, upMs: 300 });
     assert.deepEqual(flapping, ['cut 8', 'heal', 'cut 8', 'heal', 'heal']);
     const resets = await logOf({ kind: 'reset', everyMs: 300 });
@@ -194,7 +195,7 @@ describe('overlapping entries', () => {
       };
       const own = { nodes, faults: new Map([['pause', broken]]) };
       const [record] = (
-        await played([{ at: 0, for: 100, fault: 'pause', target: 'n1' }], undefined, own)
+        await runSchedule([{ at: 0, for: 100, fault: 'pause', target: 'n1' }], undefined, own)
       ).records;
       assert.equal(record?.outcome.kind, 'installed');
       assert.equal(record?.healError, 'the fault was not sustained: slipped');

@@ -94,7 +94,7 @@ export async function look(cluster: RealCluster<ClockView>): Promise<Look> {
       widthMs: until - from + 2,
     };
   }
-  throw new Error('the program does not answer');
+  throw new Error('the program does not respond');
 }
 
 /** For an accurate rate, samples must be this many times their uncertainty apart. */

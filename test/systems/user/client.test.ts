@@ -158,7 +158,9 @@ describe("an adapter's client", () => {
   });
 
   it('waits for its node if that is down, then fails definitely', async () => {
-    const { connection } = nodesWith({ n2: { write: async () => assert.fail('of another node') } });
+    const { connection } = nodesWith({
+      n2: { write: async () => assert.fail('must not contact another node') },
+    });
     assert.deepEqual(await connection.call(write, 200), { kind: 'fail', error: 'n1 is down' });
   });
 

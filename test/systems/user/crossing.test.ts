@@ -17,7 +17,7 @@ describe('source-address routing (crossing)', () => {
   it('routes each node through its own link to the port that it dialled', async function () {
     if (process.platform !== 'linux') return skip(this, 'needs Linux');
     const program = createServer({ allowHalfOpen: true }, (socket) => {
-      void text(socket).then((said) => socket.end(`heard ${said}`));
+      void text(socket).then((received) => socket.end(`heard ${received}`));
     });
     const port = await listening(program);
     const end = arrival(new Set([port]));

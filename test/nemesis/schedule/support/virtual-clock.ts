@@ -19,7 +19,7 @@ export function virtualClock(): VirtualClock {
   let sleepers: Sleeper[] = [];
   const wakeNext = () => {
     const next = sleepers.toSorted((a, b) => a.ns - b.ns)[0];
-    if (next === undefined) throw new Error(`deadlock: nobody sleeps at ${now} ns`);
+    if (next === undefined) throw new Error(`deadlock: no timer is pending at ${now} ns`);
     sleepers = sleepers.filter((sleeper) => sleeper !== next);
     now = Math.max(now, next.ns);
     next.wake();
