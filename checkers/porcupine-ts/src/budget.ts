@@ -1,4 +1,7 @@
-/** The clock of one check. The only place that looks at time; verdicts never depend on it, only whether there is one. */
+/**
+ * The time and memory budget of one check. Only this module reads the clock: time decides whether
+ * there is a verdict, never which.
+ */
 
 import type { CheckOptions, StopSignal, UnknownReason } from './result.ts';
 
@@ -6,7 +9,7 @@ const defaultMemoryLimitBytes = 512 * 2 ** 20;
 const smallestMemoryLimitBytes = 2 ** 20;
 const progressEveryMs = 100;
 
-/** Thrown inside `check` where unwinding is the easiest way to stop; never leaves it. */
+/** Unwinds the stack when the budget is spent. Never escapes `check`. */
 export class OutOfTime extends Error {
   override readonly name = 'OutOfTime';
 }
@@ -18,7 +21,7 @@ export class Budget {
   readonly #signal: StopSignal | undefined;
   #progressMs = progressEveryMs;
 
-  /** Throws RangeError for a limit that is none. */
+  /** Throws RangeError for an invalid limit. */
   constructor(options: CheckOptions) {
     const { timeLimitMs = Infinity, memoryLimitBytes = defaultMemoryLimitBytes } = options;
     if (!(timeLimitMs > 0)) {
@@ -60,30 +63,29 @@ export class Budget {
   };
 }
 
-/** A look at the clock after so many calls, at most. */
-const mostCallsPerLook = 1024;
-/** Looks closer together than this are too many, those further apart too few. */
-const looksApartMs = { least: 1, most: 10 };
+const maxCallsPerCheck = 1024;
+/** The target range for the time between two budget checks. */
+const checkIntervalMs = { least: 1, most: 10 };
 
 /**
- * The same as `tick`, for what is called often and nobody knows how long it takes between two calls: it calls `tick` at first every
- * time, then so often that about 1 to 10 ms pass in between.
+ * Throttles `tick` for hot loops whose cost per iteration is unknown. It starts by forwarding every
+ * call, and adapts until `tick` runs every 1 to 10 ms.
  */
 export function paced(tick: () => void): () => void {
-  let callsPerLook = 1;
+  let callsPerCheck = 1;
   let left = 1;
-  let lookedMs = performance.now();
+  let checkedMs = performance.now();
   return () => {
     left -= 1;
     if (left > 0) return;
     tick();
     const nowMs = performance.now();
-    const passedMs = nowMs - lookedMs;
-    lookedMs = nowMs;
-    if (passedMs > looksApartMs.most) callsPerLook = Math.max(1, callsPerLook >> 2);
-    else if (passedMs < looksApartMs.least) {
-      callsPerLook = Math.min(mostCallsPerLook, callsPerLook * 2);
+    const passedMs = nowMs - checkedMs;
+    checkedMs = nowMs;
+    if (passedMs > checkIntervalMs.most) callsPerCheck = Math.max(1, callsPerCheck >> 2);
+    else if (passedMs < checkIntervalMs.least) {
+      callsPerCheck = Math.min(maxCallsPerCheck, callsPerCheck * 2);
     }
-    left = callsPerLook;
+    left = callsPerCheck;
   };
 }

@@ -1,7 +1,10 @@
-/** How an operation is written everywhere: `write k1 3`, `read k1 → 3`. */
+/** The common display format of operations: `write k1 3`, `read k1 → 3`. */
 
-/** `asked` begins with the name; empty texts are left out. `answered` is given where it says more than the question. */
-export const callText = (asked: readonly string[], answered?: string): string =>
-  [...asked, ...(answered === undefined ? [] : [`→ ${answered}`])]
+/**
+ * `request` is the name and the arguments; empty strings are skipped. Pass `result` only if it adds
+ * information.
+ */
+export const callText = (request: readonly string[], result?: string): string =>
+  [...request, ...(result === undefined ? [] : [`→ ${result}`])]
     .filter((text) => text !== '')
     .join(' ');

@@ -1,9 +1,9 @@
-/** When two values of unknown type are the same: the rule behind the default `equal`. */
+/** Canonical string encoding of values, which defines the default `equal`. */
 
 const identities = new WeakMap<WeakKey, number>();
 let identitiesGiven = 0;
 
-/** A different text for every object that is not plain data. */
+/** A unique string for an object that is compared by identity. */
 function identity(value: WeakKey): string {
   let id = identities.get(value);
   if (id === undefined) {
@@ -30,8 +30,9 @@ function ofObject(value: object): string {
 }
 
 /**
- * Equal texts iff equal values: primitives as `===` sees them (and NaN equals NaN), plain objects, arrays, maps and sets by
- * contents, everything else by identity. Values must not contain themselves.
+ * Two values have the same encoding iff they are equal: primitives by `===` (but NaN equals NaN),
+ * plain objects, arrays, maps and sets by contents, and everything else by identity. Values must
+ * not be cyclic.
  */
 export function canonical(value: unknown): string {
   switch (typeof value) {

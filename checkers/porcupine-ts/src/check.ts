@@ -1,4 +1,7 @@
-/** Decides a history: partition by partition, a slice of steps for each in turn, so that no hard one starves the others. */
+/**
+ * Checks a history. Each partition first gets the fast paths; the rest are searched round-robin, so
+ * that a hard one cannot starve the others. docs/search.md is the map of these methods.
+ */
 
 import { Budget, OutOfTime } from './budget.ts';
 import { sumDecision } from './collections/sums.ts';
@@ -27,25 +30,28 @@ import { Violation } from './violation.ts';
 
 /** Steps for each partition in the first round; doubled in every round. */
 const firstSliceSteps = 2048;
-/** A register of more operations is walked through before it is searched, a smaller one when the search is not easy. */
+/**
+ * From this size on, a register's beam search (`Walker`) runs before the general search. Below it,
+ * it runs only if that proves hard.
+ */
 const walkFromOperations = 4096;
-/** Fewer operations are searched before it is known what they do. */
+/** Smaller partitions are not worth enumerating the model's state space. */
 const exploreFromOperations = 16;
-/** Steps for each operation, and more, that an easy search takes. */
+/** The general search counts as hard after this many steps per operation, plus a constant. */
 const easyStepsPerOperation = 4;
 const easySteps = 2048;
-/** The same for a kind of object that has a search of its own. */
-const stepsPerOperationOfKnown = 3;
-const easyStepsOfKnown = 256;
-/** A register has fast searches of its own, which get so many steps before. */
-const hardStepsOfRegister = 200_000;
-/** So many steps it gets alone, then so many for each of the search. */
-const knownStepsAlone = 100_000;
-const knownStepsPerStep = 16;
-/** Steps between looks at the clock. */
+/** The corresponding threshold for starting a specialized search (fields, counter sums). */
+const stepsPerOperationBeforeSpecialized = 3;
+const stepsBeforeSpecialized = 256;
+/** Registers have their own fast methods, so the specialized search starts later. */
+const registerStepsBeforeSpecialized = 200_000;
+/** The specialized search first runs alone, and then takes this many steps per general step. */
+const specializedHeadStart = 100_000;
+const specializedStepsPerStep = 16;
+/** Steps between budget checks. */
 const stepsPerLook = 256;
 
-/** The model as if nothing optional but its notion of equality had been given. */
+/** Keeps only the model's semantics, state equality and partitioning. */
 function withoutHints<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> {
@@ -58,21 +64,24 @@ function withoutHints<State, Input, Output>(
   };
 }
 
-/** The decision of one partition, from nothing to a result. */
-class Trial<State, Input, Output> {
+/** Schedules the methods on one partition until one reaches a verdict. */
+class PartitionCheck<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #part: Part<Input, Output>;
-  /** Made on the first turn of each, dropped with the result: many partitions need little memory. */
+  /**
+   * Each search is created on first use and freed with the verdict, to save memory with many
+   * partitions.
+   */
   #search: Portfolio<State, Input, Output> | undefined;
   #walker: Walker<State, Input, Output> | undefined;
   #problem: Problem<State, Input, Output> | undefined;
-  #toWalk = false;
-  #known: KnownSearch<State, Input, Output> | undefined;
-  #triedKnown = false;
+  #shouldWalk = false;
+  #specialized: KnownSearch<State, Input, Output> | undefined;
+  #triedSpecialized = false;
   #searchedAlone = 0;
-  /** How many steps the walk was ahead of the search when it turned out to be hard. */
-  #walkedAlone: number | undefined;
-  #toReject = false;
+  /** The walk's lead over the general search, in steps, when the walk became hard. */
+  #walkHeadStart: number | undefined;
+  #hasDeferredRefutation = false;
   #conflict: readonly Operation<Input, Output>[] | undefined;
   #result: PartitionResult<State, Input, Output> | undefined;
   #steps = 0;
@@ -87,7 +96,7 @@ class Trial<State, Input, Output> {
       this.#steps +
       (this.#search?.steps ?? 0) +
       (this.#walker?.steps ?? 0) +
-      (this.#known?.steps ?? 0)
+      (this.#specialized?.steps ?? 0)
     );
   }
 
@@ -95,7 +104,7 @@ class Trial<State, Input, Output> {
     return this.#result?.verdict ?? 'unknown';
   }
 
-  /** Tries what takes near-linear time. Throws OutOfTime. */
+  /** Tries the near-linear fast paths. Throws OutOfTime. */
   begin(memoryLimitBytes: number, look: () => void): void {
     let p = problem(this.#model, this.#part.operations, look);
     const isEasy = p.required.length < walkFromOperations;
@@ -106,21 +115,25 @@ class Trial<State, Input, Output> {
       if (p.register !== undefined) verdict = decideFast(p, look, isEasy);
     }
     if (verdict.kind === 'ok') {
-      this.#finish({ ...this.#about(), verdict: 'ok', linearization: verdict.linearization });
+      this.#finish({
+        ...this.#commonFields(),
+        verdict: 'ok',
+        linearization: verdict.linearization,
+      });
       return;
     }
     look();
     if (verdict.kind === 'unsuited') {
       this.#problem = p;
-      this.#toWalk = p.register !== undefined;
-      this.#toReject = this.#toWalk && isEasy;
+      this.#shouldWalk = p.register !== undefined;
+      this.#hasDeferredRefutation = this.#shouldWalk && isEasy;
       return;
     }
-    this.#refuse(p, verdict, memoryLimitBytes, look);
+    this.#reportViolation(p, verdict, memoryLimitBytes, look);
   }
 
-  /** The verdict is known, and perhaps not explained. */
-  #refuse(
+  /** Records a violation that a fast path found, and completes its explanation. */
+  #reportViolation(
     p: Problem<State, Input, Output>,
     verdict: FastViolation<State, Input, Output>,
     memoryLimitBytes: number,
@@ -150,19 +163,19 @@ class Trial<State, Input, Output> {
     );
   }
 
-  /** Goes on for so many steps; stops early when decided. Throws OutOfTime. */
+  /** Runs this many steps, or until there is a verdict. Throws OutOfTime. */
   run(steps: number, memoryLimitBytes: number, look: () => void): void {
     const p = this.#problem;
     if (p === undefined) return;
     const until = this.steps + steps;
     while (this.steps < until) {
       look();
-      if (this.#isKnown(p) && !this.#isSearchNext()) {
-        if (this.#decideKnown(p, memoryLimitBytes)) return;
+      if (this.#usesSpecialized(p) && !this.#isSearchNext()) {
+        if (this.#runSpecialized(p, memoryLimitBytes)) return;
         continue;
       }
-      if (this.#toWalk && this.#isWalkNext(p)) {
-        if (this.#reject(p, memoryLimitBytes, look) || this.#walk(p)) return;
+      if (this.#shouldWalk && this.#isWalkNext(p)) {
+        if (this.#tryRefutation(p, memoryLimitBytes, look) || this.#walk(p)) return;
         continue;
       }
       this.#search ??= new Portfolio(p);
@@ -173,39 +186,39 @@ class Trial<State, Input, Output> {
     }
   }
 
-  /** Whether the object has a search of its own, and is hard for the one that does not know it. */
-  #isKnown(p: Problem<State, Input, Output>): boolean {
-    if (this.#known !== undefined) return true;
+  /** Starts the specialized search, if the model has one, once the general search proves hard. */
+  #usesSpecialized(p: Problem<State, Input, Output>): boolean {
+    if (this.#specialized !== undefined) return true;
     const searched = this.#search?.steps ?? 0;
     const easy =
       p.register === undefined
-        ? stepsPerOperationOfKnown * p.required.length + easyStepsOfKnown
-        : hardStepsOfRegister;
-    if (this.#triedKnown || searched < easy) return false;
-    this.#triedKnown = true;
+        ? stepsPerOperationBeforeSpecialized * p.required.length + stepsBeforeSpecialized
+        : registerStepsBeforeSpecialized;
+    if (this.#triedSpecialized || searched < easy) return false;
+    this.#triedSpecialized = true;
     this.#searchedAlone = searched;
-    this.#known = fieldDecision(p) ?? sumDecision(p);
-    return this.#known !== undefined;
+    this.#specialized = fieldDecision(p) ?? sumDecision(p);
+    return this.#specialized !== undefined;
   }
 
-  /** The search that does not know the object gets a small share: it is better at a few things. */
+  /** The general search keeps a small share of the steps, because it wins on some histories. */
   #isSearchNext(): boolean {
     const searched = (this.#search?.steps ?? 0) - this.#searchedAlone;
-    const inKnown = this.#known?.steps ?? 0;
-    // Those of a register are as good, each at other histories.
-    if (this.#problem?.register !== undefined) return searched < inKnown;
-    return knownStepsPerStep * searched < inKnown - knownStepsAlone;
+    const specializedSteps = this.#specialized?.steps ?? 0;
+    // On registers neither search dominates, so they share equally.
+    if (this.#problem?.register !== undefined) return searched < specializedSteps;
+    return specializedStepsPerStep * searched < specializedSteps - specializedHeadStart;
   }
 
-  /** True if it is decided. */
-  #decideKnown(p: Problem<State, Input, Output>, memoryLimitBytes: number): boolean {
-    const known = this.#known as KnownSearch<State, Input, Output>;
+  /** Returns whether it reached a verdict. */
+  #runSpecialized(p: Problem<State, Input, Output>, memoryLimitBytes: number): boolean {
+    const known = this.#specialized as KnownSearch<State, Input, Output>;
     const verdict = known.run(stepsPerLook, memoryLimitBytes);
     if (verdict === 'paused') return false;
     this.#conflict = known.conflict;
     this.#finish(
       verdict === 'ok'
-        ? { ...this.#about(), verdict, linearization: known.linearization() }
+        ? { ...this.#commonFields(), verdict, linearization: known.linearization() }
         : this.#illegal(
             p,
             lazily(() => known.explanation()),
@@ -218,25 +231,32 @@ class Trial<State, Input, Output> {
     const { length } = required;
     const searched = this.#search?.steps ?? 0;
     if (this.#walker?.isHard === true) {
-      // From now on they take turns.
-      this.#walkedAlone ??= this.#walker.steps - searched;
-      return this.#walker.steps - this.#walkedAlone <= searched;
+      // From now on, alternate with the general search.
+      this.#walkHeadStart ??= this.#walker.steps - searched;
+      return this.#walker.steps - this.#walkHeadStart <= searched;
     }
     return length >= walkFromOperations || searched >= easyStepsPerOperation * length + easySteps;
   }
 
-  /** Looks for what was not looked for while it seemed easy; true if it is illegal. */
-  #reject(p: Problem<State, Input, Output>, memoryLimitBytes: number, look: () => void): boolean {
-    if (!this.#toReject) return false;
-    this.#toReject = false;
+  /**
+   * Runs the register checks that were skipped while the partition looked easy. Returns whether
+   * they found a violation.
+   */
+  #tryRefutation(
+    p: Problem<State, Input, Output>,
+    memoryLimitBytes: number,
+    look: () => void,
+  ): boolean {
+    if (!this.#hasDeferredRefutation) return false;
+    this.#hasDeferredRefutation = false;
     const verdict = decideRegister(p, look, false);
     if (verdict.kind !== 'illegal') return false;
-    this.#toWalk = false;
-    this.#refuse(p, verdict, memoryLimitBytes, look);
+    this.#shouldWalk = false;
+    this.#reportViolation(p, verdict, memoryLimitBytes, look);
     return true;
   }
 
-  /** True if it found an order. */
+  /** Returns whether it found a linearization. */
   #walk(p: Problem<State, Input, Output>): boolean {
     this.#walker ??= walker(p);
     const got = this.#walker?.run(stepsPerLook) ?? 'failed';
@@ -244,20 +264,20 @@ class Trial<State, Input, Output> {
     if (got === 'failed') {
       this.#steps += this.#walker?.steps ?? 0;
       this.#walker = undefined;
-      this.#toWalk = false;
+      this.#shouldWalk = false;
       return false;
     }
-    this.#finish({ ...this.#about(), verdict: 'ok', linearization: withIdle(p, got, true) });
+    this.#finish({ ...this.#commonFields(), verdict: 'ok', linearization: withIdle(p, got, true) });
     return true;
   }
 
   result(reason: UnknownReason): PartitionResult<State, Input, Output> {
     if (this.#result !== undefined) return this.#result;
     const partialLinearizations = [this.#search?.order() ?? []];
-    return { ...this.#about(), verdict: 'unknown', reason, partialLinearizations };
+    return { ...this.#commonFields(), verdict: 'unknown', reason, partialLinearizations };
   }
 
-  #about() {
+  #commonFields() {
     const { key, operations } = this.#part;
     return { ...(key === undefined ? {} : { key }), operations, steps: this.steps };
   }
@@ -269,7 +289,7 @@ class Trial<State, Input, Output> {
   ): void {
     const order = search.order();
     if (verdict === 'ok') {
-      this.#finish({ ...this.#about(), verdict, linearization: order });
+      this.#finish({ ...this.#commonFields(), verdict, linearization: order });
       return;
     }
     const known = { order, blocked: search.blocked(), statesBefore: search.statesBefore() };
@@ -289,7 +309,7 @@ class Trial<State, Input, Output> {
     this.#result = result;
     this.#search = undefined;
     this.#walker = undefined;
-    this.#known = undefined;
+    this.#specialized = undefined;
     this.#problem = undefined;
   }
 }
@@ -297,9 +317,9 @@ class Trial<State, Input, Output> {
 class Check<State, Input, Output> {
   readonly #options: CheckOptions;
   readonly #budget: Budget;
-  #trials: readonly Trial<State, Input, Output>[] = [];
+  #checks: readonly PartitionCheck<State, Input, Output>[] = [];
   #anyIllegal = false;
-  /** What is worked out of the result later on, by whoever reads it, has no limit. */
+  /** Disables the budget for the result's lazily computed fields. */
   #isOver = false;
 
   constructor(options: CheckOptions) {
@@ -314,67 +334,70 @@ class Check<State, Input, Output> {
     let reason: UnknownReason = 'another-partition-is-illegal';
     try {
       const parts = partitions(model, history, this.#budget.tick);
-      this.#trials = parts.map((part) => new Trial(model, part));
+      this.#checks = parts.map((part) => new PartitionCheck(model, part));
       this.#decideAll();
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
       reason = this.#budget.reason;
-      // Time was up before the history was split: one partition that nothing is known about.
-      if (this.#trials.length === 0) {
-        this.#trials = [new Trial(model, { key: undefined, operations: history })];
+      // The budget ran out during partitioning: report the whole history as one unknown partition.
+      if (this.#checks.length === 0) {
+        this.#checks = [new PartitionCheck(model, { key: undefined, operations: history })];
       }
     }
     this.#isOver = true;
-    const verdicts = this.#trials.map((trial) => trial.verdict);
+    const verdicts = this.#checks.map((partition) => partition.verdict);
     return {
       verdict: this.#anyIllegal ? 'illegal' : verdicts.includes('unknown') ? 'unknown' : 'ok',
-      partitions: this.#trials.map((trial) => trial.result(reason)),
+      partitions: this.#checks.map((partition) => partition.result(reason)),
       steps: this.#steps(),
       elapsedMs: this.#budget.elapsedMs,
     };
   }
 
-  /** Everything that takes near-linear time first, then rounds of search. */
+  /** Runs all fast paths first, then rounds of search. */
   #decideAll(): void {
     const { exhaustive = false } = this.#options;
-    let undecided = this.#trials;
-    const round = (turn: (trial: Trial<State, Input, Output>, bytes: number) => void): boolean => {
+    let undecided = this.#checks;
+    const round = (
+      turn: (partition: PartitionCheck<State, Input, Output>, bytes: number) => void,
+    ): boolean => {
       const bytes = Math.floor(this.#budget.memoryLimitBytes / Math.max(1, undecided.length));
-      for (const trial of undecided) {
-        turn(trial, bytes);
-        this.#anyIllegal ||= trial.verdict === 'illegal';
+      for (const partition of undecided) {
+        turn(partition, bytes);
+        this.#anyIllegal ||= partition.verdict === 'illegal';
         if (this.#anyIllegal && exhaustive === false) return false;
       }
-      undecided = undecided.filter((trial) => trial.verdict === 'unknown');
+      undecided = undecided.filter((partition) => partition.verdict === 'unknown');
       const isEnough = this.#anyIllegal && exhaustive !== true;
       return undecided.length > 0 && !isEnough;
     };
-    let goesOn = round((trial, bytes) => trial.begin(bytes, this.#look));
-    for (let slice = firstSliceSteps; goesOn; slice *= 2) {
-      goesOn = round((trial, bytes) => trial.run(slice, bytes, this.#look));
+    let isUnfinished = round((partition, bytes) => partition.begin(bytes, this.#checkBudget));
+    for (let slice = firstSliceSteps; isUnfinished; slice *= 2) {
+      isUnfinished = round((partition, bytes) => partition.run(slice, bytes, this.#checkBudget));
     }
   }
 
-  readonly #look = (): void => {
+  readonly #checkBudget = (): void => {
     if (this.#isOver) return;
     this.#budget.tick();
     if (this.#options.onProgress === undefined || !this.#budget.progressIsDue()) return;
     this.#options.onProgress({
       elapsedMs: this.#budget.elapsedMs,
       steps: this.#steps(),
-      partitionsDecided: this.#trials.filter((trial) => trial.verdict !== 'unknown').length,
-      partitions: this.#trials.length,
+      partitionsDecided: this.#checks.filter((partition) => partition.verdict !== 'unknown').length,
+      partitions: this.#checks.length,
     });
   };
 
   #steps(): number {
-    return this.#trials.reduce((sum, trial) => sum + trial.steps, 0);
+    return this.#checks.reduce((sum, partition) => sum + partition.steps, 0);
   }
 }
 
 /**
- * Decides whether the history is linearizable with respect to the model. Blocks until it knows or a limit is reached.
- * Throws RangeError for an operation that returns before its call or a limit that is none, and whatever the model throws.
+ * Decides whether the history is linearizable with respect to the model. Blocks until there is a
+ * verdict or a limit is reached. Throws RangeError for an invalid limit or an operation that
+ * returns before its call, and rethrows the model's exceptions.
  */
 export function check<State, Input, Output>(
   model: Model<State, Input, Output>,

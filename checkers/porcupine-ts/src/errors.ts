@@ -1,4 +1,4 @@
-/** The error that means: the command or the file cannot be used as it is. */
+/** The error for invalid arguments and input files. */
 
 /** An argument or input file is invalid. The message names the value and what is allowed. Exit code 254. */
 export class BadInput extends Error {

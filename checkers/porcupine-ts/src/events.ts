@@ -1,4 +1,4 @@
-/** From events to intervals: the position of an event is its time. */
+/** Converts a sequence of events to operations, using each event's index as its time. */
 
 import type { Event, Operation } from './operation.ts';
 
@@ -9,7 +9,7 @@ interface Open<Input> {
   readonly position: number;
 }
 
-/** How a call ended, where it did. */
+/** A completion event and its index. */
 type End<Input, Output> = Exclude<Event<Input, Output>, { kind: 'call' }> & {
   readonly position: number;
 };
@@ -32,8 +32,8 @@ function operation<Input, Output>(
 }
 
 /**
- * The operations that these events tell of, in the order of their calls. Ids must be unique among all calls. Throws
- * RangeError for a second call or a second end of the same id, and for an end without a call.
+ * Pairs the events into operations, in call order. Throws RangeError if an id is called or
+ * completed twice, or completed without a call.
  */
 export function fromEvents<Input, Output>(
   events: readonly Event<Input, Output>[],

@@ -1,4 +1,6 @@
-/** What is told of a violation beyond that it is one. */
+/**
+ * Explains a violation: the blocked operation, the states before it, and partial linearizations.
+ */
 
 import type { FastViolation } from './fast-path.ts';
 import type { Operation } from './operation.ts';
@@ -7,25 +9,28 @@ import { withIdle } from './search/idle.ts';
 import { Portfolio } from './search/portfolio.ts';
 import type { Problem } from './search/problem.ts';
 
-/** How long a search may take to explain a verdict that another method has given. */
+/** The steps that a search may take to explain a fast path's verdict. */
 export const explanationSteps = 20_000;
 
-/** Of longer histories there is one: nobody reads several of those, and looking for them is bounded by no time limit. */
-const mostOperations = 10_000;
+/**
+ * Longer histories get only one partial linearization: more would be unreadable, and no time limit
+ * bounds finding them.
+ */
+const maxOperations = 10_000;
 const stepsPerOperation = 20;
-const leastSteps = 10_000;
+const minSteps = 10_000;
 
 type Orders<Input, Output> = readonly (readonly Operation<Input, Output>[])[];
 
 /** Why a partition is illegal. */
 export interface Explanation<State, Input, Output> {
-  /** The longest that is known. */
+  /** The longest known partial linearization. */
   readonly order: readonly Operation<Input, Output>[];
   readonly blocked: Operation<Input, Output>;
   readonly statesBefore: readonly State[];
 }
 
-/** In the words of the method that found the violation or, where these are few, of a short search. */
+/** Uses the fast path's explanation if it is exact, and otherwise a short search. */
 export function explained<State, Input, Output>(
   p: Problem<State, Input, Output>,
   violation: FastViolation<State, Input, Output>,
@@ -53,8 +58,8 @@ export function explained<State, Input, Output>(
 }
 
 /**
- * That order, and others of all that returned before `blocked`, the longest first. Only a register has others; they are looked for when
- * this is called, within 0.2 s or so.
+ * Returns `order` and, for a register, other linearizations of everything that returned before
+ * `blocked`, longest first. Takes up to about 0.2 s.
  */
 export function partialOrders<State, Input, Output>(
   p: Problem<State, Input, Output>,
@@ -62,8 +67,8 @@ export function partialOrders<State, Input, Output>(
   order: readonly Operation<Input, Output>[],
 ): Orders<Input, Output> {
   const count = p.required.length;
-  if (count > mostOperations) return [order];
-  const steps = stepsPerOperation * count + leastSteps;
+  if (count > maxOperations) return [order];
+  const steps = stepsPerOperation * count + minSteps;
   const others = walker(p)?.before(blocked, steps) ?? [];
   const all = [order, ...others.map((other) => withIdle(p, other, false))];
   const isNew = (some: readonly Operation<Input, Output>[], i: number): boolean =>

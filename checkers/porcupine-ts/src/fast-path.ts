@@ -1,4 +1,7 @@
-/** The methods that need no search, one after the other: sound always, complete on their classes. */
+/**
+ * The fast paths: near-linear algorithms that need no search. Each is sound, and complete on its
+ * class of histories.
+ */
 
 import { decideShape } from './collections/decide.ts';
 import type { Operation } from './operation.ts';
@@ -9,31 +12,36 @@ import type { Problem } from './search/problem.ts';
 export type FastVerdict<State, Input, Output> =
   | { readonly kind: 'ok'; readonly linearization: readonly Operation<Input, Output>[] }
   | FastViolation<State, Input, Output>
-  /** Not in the class of any method. */
+  /** No fast path covers this history. */
   | { readonly kind: 'unsuited' };
 
 export interface FastViolation<State, Input, Output> {
   readonly kind: 'illegal';
-  /** No order can hold it together with all that returned before it. */
+  /** Cannot be linearized together with everything that returned before it. */
   readonly blocked: Operation<Input, Output>;
-  /** A linearization of what returned before `blocked`, with the state at its end, where it is known. */
+  /**
+   * A linearization of everything that returned before `blocked`, and its final state, if known.
+   */
   readonly before?:
     | {
         readonly order: readonly Operation<Input, Output>[];
         readonly state: State;
       }
     | undefined;
-  /** A few operations that cannot be held together, whatever else happened. */
+  /** A small set of operations that contradict each other. */
   readonly conflict?: readonly Operation<Input, Output>[];
-  /** `blocked` is the first such operation by return, and `before` is there: a search could explain no better. */
+  /**
+   * `blocked` is the first such operation by return and `before` is set, so a search would add
+   * nothing.
+   */
   readonly isExact?: true | undefined;
-  /** All but `kind` and `conflict` is worked out when it is read. */
+  /** All fields except `kind` and `conflict` are computed on first access. */
   readonly isLate?: true;
 }
 
 /**
- * Decides a partition without search, if it can. What is `easy` for a search anyhow is not looked at where it could at best be refused.
- * Throws what `tick`, called now and then, throws.
+ * Tries the fast paths. If the partition is `easy` to search, skips those that can only refute.
+ * Propagates exceptions from `tick`.
  */
 export function decideFast<State, Input, Output>(
   p: Problem<State, Input, Output>,

@@ -1,9 +1,9 @@
 /**
- * Is this concurrent history linearizable?
+ * A linearizability checker.
  *
- * A history is linearizable when every operation can be given one moment between its call and its return such that, taken
- * in the order of these moments, the model accepts all of them. Operations with an unknown outcome may be given a moment
- * after their call, or none.
+ * A history is linearizable if every operation can be given a point between its call and its
+ * return, such that the model accepts the operations in the order of these points. An indeterminate
+ * operation may take effect at any point after its call, or never.
  */
 
 export { check } from './check.ts';

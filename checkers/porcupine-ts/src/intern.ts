@@ -1,17 +1,17 @@
-/** Small integers for values, so that the search compares and stores integers only. */
+/** Interns values as small integers, so that the search compares and stores only integers. */
 
 import { canonical } from './canonical.ts';
 
 export interface Interner<T> {
-  /** The number of this value: the same for equal values, 0, 1, 2, ... in order of appearance. */
+  /** Equal values get the same id. Ids count from 0 in order of appearance. */
   idOf(value: T): number;
   valueOf(id: number): T;
   readonly size: number;
-  /** A guess at the memory held, in bytes. */
+  /** Estimated memory use. */
   readonly bytes: number;
 }
 
-/** Both an estimate: the value itself and its place in the table. */
+/** An estimate for a value and its table entry. */
 const bytesPerValue = 160;
 const bytesOf = (value: unknown): number =>
   bytesPerValue + (typeof value === 'string' ? 2 * value.length : 0);

@@ -1,4 +1,4 @@
-/** Calls it once, when the value is needed. */
+/** Defers a computation until its first use, and caches the result. */
 export function lazily<Value>(make: () => Value): () => Value {
   let made: { readonly value: Value } | undefined;
   return () => {

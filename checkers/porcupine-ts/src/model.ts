@@ -1,79 +1,81 @@
-/** What one object does when operations reach it one at a time. Concurrency is the checker's business. */
+/** The sequential specification of an object, and the optional hints that speed up checking. */
 
 import type { Operation } from './operation.ts';
 import type { Shape } from './shape.ts';
 
-/** What `step` answers for an operation that cannot have happened in this state. */
+/** Returned by `step` for an operation that is impossible in the given state. */
 export const illegal: unique symbol = Symbol('illegal');
 export type Illegal = typeof illegal;
 
 export type PartitionKey = string | number;
 
 /**
- * A sequential specification. Only `init` and `step` are needed; everything else makes checking faster or results
- * easier to read. All functions are pure: same arguments, same answer, nothing changed.
+ * A sequential specification. Only `init` and `step` are required; the rest makes checking faster
+ * or results easier to read. All functions must be pure. Omitting a hint is always safe, but a
+ * wrong hint causes wrong verdicts.
  */
 export interface Model<State, Input, Output> {
   /** For messages. */
   readonly name?: string;
 
-  /** The state of a fresh object (of every partition, when there are partitions). */
+  /** The initial state, of each partition if there are several. */
   init(): State;
 
   /**
-   * The state after `input` took effect in `state` and answered `output`, or `illegal` if it cannot answer that there.
-   * `output` is `undefined` when nothing is known about the answer (the outcome is unknown, or a call that tells nothing):
-   * then accept whatever the object could have answered. Must not change `state`: return a new one.
+   * The state after applying `input`, or `illegal` if it cannot return `output` in `state`.
+   * `output` is undefined if the operation is indeterminate or has no result: then accept any
+   * output. Must not mutate `state`.
    */
   step(state: State, input: Input, output: Output | undefined): State | Illegal;
 
   /**
-   * The independent object that this input is about. A history is linearizable iff each object's part is, and parts are
-   * much cheaper to decide. Inputs with different keys must not influence each other. `undefined`: it is about all of them;
-   * a history with such an input is decided as a whole.
+   * The key of the independent object that this input accesses. A history is linearizable iff each
+   * partition is, and partitions are much cheaper to check. Inputs with different keys must not
+   * affect each other. Return undefined for an input that accesses all keys; its history is then
+   * checked as a whole.
    */
   partition?(input: Input): PartitionKey | undefined;
 
   /**
-   * Whether two states are the same. Default: equal primitives, or plain objects, arrays, maps and sets with equal
-   * contents; other objects are equal only to themselves (which is always right, and slow).
+   * State equality. By default, primitives are compared by value, plain objects, arrays, maps and
+   * sets by contents, and other objects by identity, which is correct but slow.
    */
   equal?(a: State, b: State): boolean;
 
-  /** Equal states have equal hashes. Give it whenever you give `equal`, or states are compared one by one. */
+  /**
+   * Equal states must have equal hashes. Provide it along with `equal`, or state lookups take
+   * linear time.
+   */
   hash?(state: State): number | string;
 
-  /** One operation for people: `read → 3`. */
+  /** Formats an operation for display: `read → 3`. */
   describe?(input: Input, output: Output | undefined): string;
 
-  /** One state for people. */
+  /** Formats a state for display. */
   describeState?(state: State): string;
 
   /**
-   * A promise: in every state, `step` with these arguments gives the same state back or `illegal`. Such operations never
-   * need to be tried in several places. A wrong promise makes wrong verdicts; no promise is always right.
+   * Hint: this operation never changes the state, although it may be illegal. The search need not
+   * try it at several positions.
    */
   readonly?(input: Input, output: Output | undefined): boolean;
 
   /**
-   * A promise: in every state, `step` with these arguments is legal and gives one and the same state (a plain overwrite).
-   * A wrong promise makes wrong verdicts; no promise is always right.
+   * Hint: this operation is a blind write, which is legal in every state and always yields the same
+   * state.
    */
   blind?(input: Input, output: Output | undefined): boolean;
 
-  /**
-   * A promise: in every state, `step` with these arguments is legal. Not needed of what is `blind`. A wrong promise makes wrong
-   * verdicts; no promise is always right.
-   */
+  /** Hint: this operation is legal in every state. Implied by `blind`. */
   total?(input: Input, output: Output | undefined): boolean;
 
-  /** A promise about objects that grow step by step, as a text does that is appended to. */
+  /** Hint: the state grows monotonically between overwrites, like a string under appends. */
   readonly growth?: Growth<State, Input, Output>;
 
   /**
-   * What this operation does if the object is one register: `step` legal exactly when the view says so, and leaving what it
-   * says. With `isUnknown`, of an operation with an unknown outcome: what it does if it takes effect and changes something.
-   * `undefined` if it cannot be said that way. A wrong view makes wrong verdicts; no view is always right.
+   * Hint: the equivalent register operation, which must match `step` exactly; undefined if there is
+   * none. With `isUnknown`, the operation is indeterminate: describe the case in which it changes
+   * the state.
    */
   asRegister?(
     input: Input,
@@ -81,14 +83,17 @@ export interface Model<State, Input, Output> {
     isUnknown: boolean,
   ): RegisterView<State> | undefined;
 
-  /** A promise: what this object is, if it is one for which there are methods without search. */
+  /** Hint: the object is a standard data type that has a fast path. */
   readonly shape?: Shape<Input, Output>;
 
-  /** A promise about objects that consist of fields, as several registers do that are read and written together. */
+  /**
+   * Hint: the object consists of independent fields, like registers that are accessed in
+   * transactions.
+   */
   readonly fields?: Fields<Input, Output>;
 }
 
-/** What an operation does to one field, in the terms of the model of that field. */
+/** An operation's access to one field, as input and output of that field's model. */
 export interface FieldPart {
   readonly field: string;
   readonly input: unknown;
@@ -100,32 +105,33 @@ export interface FieldAlone {
   /** One for each operation of the history. */
   readonly parts: readonly FieldPart[];
   /**
-   * One for each operation of the history: of those with an unknown outcome that must have taken effect, as an answer shows what they did,
-   * the span of time in which it must have been.
+   * One for each operation of the history: if it is indeterminate but its effect was observed, the
+   * interval in which it took effect.
    */
   readonly spans?: readonly (Span | undefined)[];
 }
 
-/** From a call to a return, as in the history. */
+/** An interval on the history's clock. */
 export interface Span {
   readonly call: number;
   readonly return: number;
 }
 
 /**
- * An object whose fields have nothing to do with each other, but for operations that are about several of them at one moment. A
- * wrong promise makes wrong verdicts; no promise is always right.
+ * Describes an object whose fields are independent, except that an operation may access several
+ * atomically. A wrong description causes wrong verdicts.
  */
 export interface Fields<Input, Output> {
   /**
-   * The field as an object of its own, which has to be right for this history only: all that happens to the field. Of each operation the
-   * part comes back, the same or in terms that suit the model better.
+   * Returns a model of one field, which need only be correct for `history`: all accesses to that
+   * field. Also returns each operation's part, rewritten for that model if necessary.
    */
   alone(field: string, history: readonly Operation<FieldPart, undefined>[]): FieldAlone;
   /**
-   * The operation can happen exactly when all parts of one of these ways can, and then does what they do; each field is at most
-   * once in a way. Where there are several ways, none changes anything. With `isUnknown`, of an operation with an unknown outcome:
-   * the one way in which it changes something, if there is one. `undefined` if it cannot be said like this.
+   * Decomposes an operation into alternatives, each with at most one part per field. The operation
+   * is legal iff all parts of some alternative are, and then has their effects. Several
+   * alternatives must all be read-only. With `isUnknown`, the operation is indeterminate: return
+   * the one alternative that changes the state, if any. Undefined if it cannot be decomposed.
    */
   ways(
     input: Input,
@@ -134,15 +140,18 @@ export interface Fields<Input, Output> {
   ): readonly (readonly FieldPart[])[] | undefined;
 }
 
-/** A wrong promise makes wrong verdicts; no promise is always right. */
+/** Describes how states grow. A wrong description causes wrong verdicts. */
 export interface Growth<State, Input, Output> {
-  /** Whether the operation may replace the state by one that has not grown out of it. */
+  /** Whether the operation may replace the state instead of extending it. */
   jumps(input: Input, output: Output | undefined): boolean;
-  /** False only if operations that do not jump never lead from this state to one in which this operation is legal. */
+  /**
+   * May return false only if no sequence of non-jumping operations leads from `state` to one in
+   * which this operation is legal.
+   */
   leadsTo(state: State, input: Input, output: Output | undefined): boolean;
 }
 
-/** `cas` is a successful one: it is legal exactly when the register holds `from`, and leaves `to`. */
+/** `cas` is a successful compare-and-set: legal iff the register holds `from`. */
 export type RegisterView<Value> =
   | { readonly kind: 'read'; readonly value: Value }
   | { readonly kind: 'write'; readonly value: Value }

@@ -1,9 +1,9 @@
 /**
- * Histories: what clients asked and what they learnt, and when.
+ * The operations of a history: each client's inputs and outputs, with their times.
  *
  *     client 1   |--- write 7 ---|
  *     client 2           |--- read -> 7 ---|
- *     client 3      |--- write 9 ................. (nobody knows: it may take effect at any later time, or never)
+ *     client 3      |--- write 9 ...............  indeterminate: may take effect later, or never
  */
 
 interface Called<Input> {
@@ -18,23 +18,23 @@ interface Called<Input> {
 /** Took effect exactly once, at some moment in [call, return]. */
 export interface CompletedOperation<Input, Output> extends Called<Input> {
   readonly kind: 'completed';
-  /** `undefined` when the answer tells nothing. */
+  /** Undefined if the response carries no information. */
   readonly output: Output | undefined;
   readonly return: number;
 }
 
-/** Took effect once at some moment after its call, or never. */
+/** Indeterminate: took effect once at some point after its call, or never. */
 export interface UnknownOperation<Input> extends Called<Input> {
   readonly kind: 'unknown';
 }
 
 /**
- * An interval. Intervals are closed: when one operation returns at the very time at which another is called, either may
- * come first. Operations that definitely did not happen do not belong in the history.
+ * Intervals are closed: if one operation returns exactly when another is called, either may come
+ * first. Omit operations that definitely failed.
  */
 export type Operation<Input, Output> = CompletedOperation<Input, Output> | UnknownOperation<Input>;
 
-/** The other form of a history, for those who have no clock: what happened, in order. */
+/** A history without timestamps is a sequence of these events. */
 export type Event<Input, Output> =
   | {
       readonly kind: 'call';
@@ -43,7 +43,7 @@ export type Event<Input, Output> =
       readonly input: Input;
     }
   | { readonly kind: 'return'; readonly id: string | number; readonly output: Output | undefined }
-  /** Did not happen. */
+  /** Definitely did not take effect. */
   | { readonly kind: 'failed'; readonly id: string | number }
-  /** Nobody will ever know. The same as never saying anything more about this id. */
+  /** Indeterminate. Equivalent to a call that never completes. */
   | { readonly kind: 'unknown'; readonly id: string | number };

@@ -1,4 +1,4 @@
-/** The page of a check as a file that the user names. */
+/** Writes a check's HTML report to the path that the user gave. */
 
 import { accessSync, constants, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -8,7 +8,7 @@ import { messageOf } from './unknown-values.ts';
 const problem = (file: string, why: string): string =>
   `${file}: the page cannot be written there (${why}). Allowed: a file in a folder that exists and may be written to.`;
 
-/** Throws BadInput for a place where no page can be, before a long check. */
+/** Throws BadInput if the path is not writable. Call it before a long check. */
 export function refuseUnwritable(file: string): void {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found?.isDirectory() === true) throw new BadInput(problem(file, 'it is a folder'));
@@ -19,15 +19,16 @@ export function refuseUnwritable(file: string): void {
   }
 }
 
-/** Undefined, or why there is no page, such as a full disk. */
+/** Returns an error message on failure, such as a full disk. */
 export function writePage(file: string, page: string): string | undefined {
   try {
     writeFileSync(file, page);
     return undefined;
   } catch (error) {
-    // Half a page is of no use. A page that could not be touched stays, and so does what is no file, such as a pipe.
-    const isHalf = (error as NodeJS.ErrnoException).syscall === 'write' && statSync(file).isFile();
-    if (isHalf) rmSync(file);
+    // Remove a partly written file, but not one that could not be opened, nor a pipe or device.
+    const isPartial =
+      (error as NodeJS.ErrnoException).syscall === 'write' && statSync(file).isFile();
+    if (isPartial) rmSync(file);
     return problem(file, messageOf(error));
   }
 }

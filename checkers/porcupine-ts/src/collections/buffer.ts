@@ -1,7 +1,7 @@
 /**
- * Queues and stacks in which every value is put at most once, with operations that found nothing and unknown outcomes.
- * Exact, unless somebody may have taken nobody knows what: then `ok` is proven by its order, and `illegal` is said only of
- * conflicts in which no such operation can have a part.
+ * The fast path for queues and stacks in which each value is put at most once. It is exact unless
+ * there are indeterminate takes. With those, it reports `ok` with a witness, and `illegal` only for
+ * a conflict that no such take could resolve.
  */
 
 import { PlainInterner } from '../intern.ts';
@@ -20,30 +20,30 @@ type Decided =
   | { readonly kind: 'illegal'; readonly conflict: readonly number[] }
   | { readonly kind: 'unsuited' };
 
-/** Whether all these values are taken by operations that are known to take them. */
+/** Whether each of these values has a completed take. */
 const areTaken = (l: Lifetimes, values: readonly number[], required: number): boolean =>
   values.every((v) => at(l.take, v) !== none && at(l.take, v) < required);
 
-/** A conflict proves something only if no unknown take can have a part in it. */
-function judged(s: Section, l: Lifetimes, verdict: BufferVerdict): Decided {
+/** Discards a conflict that an indeterminate take might resolve. */
+function keepIfCertain(s: Section, l: Lifetimes, verdict: BufferVerdict): Decided {
   if (verdict.kind === 'ok') return verdict;
   const isCertain = l.unknown.length === 0 || areTaken(l, verdict.values, s.required);
   return isCertain ? { kind: 'illegal', conflict: verdict.conflict } : { kind: 'unsuited' };
 }
 
 function decideSection(kind: 'queue' | 'stack', s: Section): Decided {
-  const filed = lifetimes(s);
-  if (filed.kind === 'unsuited') return filed;
-  if (filed.kind === 'conflict') return { kind: 'illegal', conflict: filed.conflict };
-  const l = filed.lifetimes;
-  if (kind === 'stack') return judged(s, l, decideStack(s.t, giveInStack(s.t, l)));
-  const given = giveInQueue(s.t, l, s.required);
-  if (given.kind === 'conflict') return { kind: 'illegal', conflict: given.conflict };
-  return judged(s, l, decideQueue(s.t, given.lifetimes));
+  const built = lifetimes(s);
+  if (built.kind === 'unsuited') return built;
+  if (built.kind === 'conflict') return { kind: 'illegal', conflict: built.conflict };
+  const l = built.lifetimes;
+  if (kind === 'stack') return keepIfCertain(s, l, decideStack(s.t, giveInStack(s.t, l)));
+  const assigned = giveInQueue(s.t, l, s.required);
+  if (assigned.kind === 'conflict') return { kind: 'illegal', conflict: assigned.conflict };
+  return keepIfCertain(s, l, decideQueue(s.t, assigned.lifetimes));
 }
 
-/** What the effects do; `undefined` if it cannot be said. */
-function doingsOf<State, Input, Output>(
+/** The action of each effect; undefined if one does not fit the shape. */
+function actionsOf<State, Input, Output>(
   p: Problem<State, Input, Output>,
   t: Timeline,
   shape: BufferShape<Input, Output>,
@@ -61,13 +61,13 @@ function doingsOf<State, Input, Output>(
 }
 
 /** The prefix up to the return of required operation number `required - 1`. */
-const section = (whole: Section, required: number): Section => ({
+const prefixOf = (whole: Section, required: number): Section => ({
   ...whole,
   required,
   until: required === 0 ? -1 : at(whole.t.return, required - 1),
 });
 
-class Buffer {
+class BufferCheck {
   readonly #kind: 'queue' | 'stack';
   readonly #whole: Section;
 
@@ -82,45 +82,48 @@ class Buffer {
       case 'unsuited':
         return decided;
       case 'ok':
-        return { kind: 'ok', order: this.#withNothing(decided.order) };
+        return { kind: 'ok', order: this.#withNoOps(decided.order) };
       case 'illegal':
         return this.#explain(decided.conflict);
     }
   }
 
-  /** The shortest prefix that is illegal: mostly the one up to the end of the conflict, so the steps down begin small. */
+  /**
+   * Finds the shortest illegal prefix. It usually ends with the conflict, so gallop down from
+   * there, then bisect.
+   */
   #explain(first: readonly number[]): ShapeVerdict {
     let conflict = first;
     let high = 0;
     for (const i of conflict) if (i < this.#whole.required) high = Math.max(high, i + 1);
     let low = 0;
     let step = 1;
-    let isBelow = false;
+    let isBisecting = false;
     while (low < high - 1) {
-      const middle = isBelow ? (low + high) >> 1 : Math.max(low + 1, high - step);
+      const middle = isBisecting ? (low + high) >> 1 : Math.max(low + 1, high - step);
       step *= 2;
       const found = this.#prefix(middle);
       if (found === undefined) {
         low = middle;
-        isBelow = true;
+        isBisecting = true;
       } else {
         high = middle;
         conflict = found;
       }
     }
-    const before = decideSection(this.#kind, section(this.#whole, high - 1));
-    const about = { kind: 'illegal' as const, blocked: high - 1, conflict };
-    return before.kind === 'ok' ? { ...about, before: before.order } : about;
+    const before = decideSection(this.#kind, prefixOf(this.#whole, high - 1));
+    const common = { kind: 'illegal' as const, blocked: high - 1, conflict };
+    return before.kind === 'ok' ? { ...common, before: before.order } : common;
   }
 
   /** The conflict in a prefix, if it is known to have one. */
   #prefix(required: number): readonly number[] | undefined {
-    const decided = decideSection(this.#kind, section(this.#whole, required));
+    const decided = decideSection(this.#kind, prefixOf(this.#whole, required));
     return decided.kind === 'illegal' ? decided.conflict : undefined;
   }
 
-  /** With the operations that tell nothing, each as soon as it is called. */
-  #withNothing(order: readonly number[]): readonly number[] {
+  /** Inserts each no-op into the order at its call. */
+  #withNoOps(order: readonly number[]): readonly number[] {
     const { t, doings } = this.#whole;
     const found: number[] = [];
     for (let i = 0; i < t.required; i += 1) {
@@ -128,18 +131,18 @@ class Buffer {
       if (doings[at(t.effect, i)]?.kind === 'nothing') found.push(i);
     }
     if (found.length === 0) return order;
-    const nothing = Int32Array.from(found);
-    sortByTimes(t, nothing, t.call);
+    const noOps = Int32Array.from(found);
+    sortByTimes(t, noOps, t.call);
     const all: number[] = [];
     let next = 0;
     for (const i of order) {
       t.tick();
-      for (; next < nothing.length && at(t.call, at(nothing, next)) < at(t.call, i); next += 1) {
-        all.push(at(nothing, next));
+      for (; next < noOps.length && at(t.call, at(noOps, next)) < at(t.call, i); next += 1) {
+        all.push(at(noOps, next));
       }
       all.push(i);
     }
-    for (; next < nothing.length; next += 1) all.push(at(nothing, next));
+    for (; next < noOps.length; next += 1) all.push(at(noOps, next));
     return all;
   }
 }
@@ -151,11 +154,11 @@ export function decideBuffer<State, Input, Output>(
 ): ShapeVerdict {
   const values = new PlainInterner<unknown>();
   for (const value of shape.initial) values.idOf(value);
-  // A value that is there twice from the beginning has no name.
+  // Values must be unique, including the initial ones.
   if (values.size < shape.initial.length) return { kind: 'unsuited' };
-  const doings = doingsOf(p, t, shape, values);
+  const doings = actionsOf(p, t, shape, values);
   if (doings === undefined) return { kind: 'unsuited' };
   const initial = shape.initial.length;
-  const about = { t, doings, initial, values: values.size };
-  return new Buffer(shape.kind, { ...about, required: t.required, until: Infinity }).decide();
+  const common = { t, doings, initial, values: values.size };
+  return new BufferCheck(shape.kind, { ...common, required: t.required, until: Infinity }).decide();
 }

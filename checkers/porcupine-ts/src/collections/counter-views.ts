@@ -1,4 +1,4 @@
-/** What the operations of a counter do. */
+/** Classifies a counter's effects as additions, reads and no-ops. */
 
 import type { Problem } from '../search/problem.ts';
 import type { CounterShape, CounterView } from '../shape.ts';
@@ -8,11 +8,11 @@ export interface CounterViews {
   readonly initial: number;
   /** By effect. */
   readonly views: readonly CounterView[];
-  /** All that are added. */
+  /** The distinct deltas. */
   readonly amounts: ReadonlySet<number>;
 }
 
-/** `undefined` where some operation cannot be said in these terms, or where sums are not exact: only the model knows what those are. */
+/** Undefined if an operation does not fit the shape, or if sums might not be safe integers. */
 export function counterViews<State, Input, Output>(
   p: Problem<State, Input, Output>,
   t: Timeline,

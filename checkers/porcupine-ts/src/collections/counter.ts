@@ -1,12 +1,14 @@
 /**
- * A counter to which only one amount is ever added: decided in O(n log n), unknown outcomes included.
+ * The fast path for counters. With a single delta it is exact and takes O(n log n), even with
+ * indeterminate additions.
  *
- * The number of additions done only grows. Nothing is done before somebody returns who needs it: an addition on its own
- * return, or as many as a read that returns needs, the open ones that return first before the others, unknown outcomes
- * last. This keeps the number as small as any linearization could, at every moment (proof in docs/algorithms.md), so a read
- * that asks for less, or for more than there are open, is impossible.
+ * Additions are linearized lazily: when they return, or when a returning read needs them. The
+ * earliest return goes first, indeterminate ones last. This keeps the count minimal over all
+ * linearizations (proof in docs/algorithms.md), so a read is illegal if it needs fewer additions
+ * than are applied, or more than were called.
  *
- * With several amounts it is subset sum, NP-complete. Then only the bounds are looked at: sound, not complete; `sums.ts` searches.
+ * With several deltas the problem is subset sum, which is NP-complete. Then only each read's bounds
+ * are checked, and `sums.ts` searches.
  */
 
 import { at } from '../search/ints.ts';
@@ -24,11 +26,11 @@ class UnitCounter {
   readonly #initial: number;
   readonly #unit: number;
   readonly #placed: Uint8Array;
-  /** Open additions that are not done; optional ones have the highest numbers. */
+  /** Open additions that are not linearized yet. Optional ones have the highest indices. */
   readonly #open = new Heap();
-  /** Open reads that are not done, by the number of additions that they saw. */
+  /** Open reads that are not linearized yet, by the number of additions that they observed. */
   readonly #waiting = new Map<number, number[]>();
-  #done = 0;
+  #applied = 0;
 
   constructor(t: Timeline, views: readonly CounterView[], initial: number, unit: number) {
     this.#t = t;
@@ -43,17 +45,17 @@ class UnitCounter {
     if (view.kind === 'nothing') this.#place(i);
     else if (view.kind === 'add') this.#open.push(i);
     else {
-      const seen = this.#seen(view.value);
-      if (seen === this.#done) this.#place(i);
-      else if (seen > this.#done) {
-        const list = this.#waiting.get(seen);
-        if (list === undefined) this.#waiting.set(seen, [i]);
+      const additions = this.#additionsFor(view.value);
+      if (additions === this.#applied) this.#place(i);
+      else if (additions > this.#applied) {
+        const list = this.#waiting.get(additions);
+        if (list === undefined) this.#waiting.set(additions, [i]);
         else list.push(i);
       }
     }
   }
 
-  /** False: impossible. */
+  /** Returns false if the operation cannot be linearized. */
   return(i: number): boolean {
     if (this.#placed[i] === 1) return true;
     const view = this.#view(i);
@@ -61,9 +63,9 @@ class UnitCounter {
       this.#add();
       return true;
     }
-    const seen = this.#seen(view.value);
-    if (!(seen > this.#done && seen <= this.#done + this.#open.size)) return false;
-    while (this.#done < seen) this.#add();
+    const additions = this.#additionsFor(view.value);
+    if (!(additions > this.#applied && additions <= this.#applied + this.#open.size)) return false;
+    while (this.#applied < additions) this.#add();
     return true;
   }
 
@@ -71,8 +73,8 @@ class UnitCounter {
     return this.#views[at(this.#t.effect, i)] as CounterView;
   }
 
-  /** How many additions; NaN if no number of them leads there. */
-  #seen(value: number): number {
+  /** The number of additions that yields this value; NaN if there is none. */
+  #additionsFor(value: number): number {
     const additions = (value - this.#initial) / this.#unit;
     return Number.isSafeInteger(additions) ? additions : Number.NaN;
   }
@@ -81,9 +83,9 @@ class UnitCounter {
     const next = this.#open.pop();
     if (next === undefined) throw new Error('an addition that is not done is open');
     this.#place(next);
-    this.#done += 1;
-    for (const reader of this.#waiting.get(this.#done) ?? []) this.#place(reader);
-    this.#waiting.delete(this.#done);
+    this.#applied += 1;
+    for (const reader of this.#waiting.get(this.#applied) ?? []) this.#place(reader);
+    this.#waiting.delete(this.#applied);
   }
 
   #place(i: number): void {
@@ -92,7 +94,9 @@ class UnitCounter {
   }
 }
 
-/** Sums over what was called or has returned by now, of positive and of negative amounts. */
+/**
+ * Bounds each read by running sums of the positive and negative deltas called and returned so far.
+ */
 class Bounds {
   readonly #atCall = new Map<number, readonly [least: number, most: number]>();
   #calledUp = 0;
@@ -107,7 +111,7 @@ class Bounds {
     this.#calledDown += Math.min(0, view.delta);
   }
 
-  /** False if no choice of the additions that overlap leads to what was read. */
+  /** Returns false if a read lies outside the range that the concurrent additions allow. */
   return(i: number, view: CounterView, initial: number): boolean {
     if (view.kind === 'add') {
       this.#returnedUp += Math.max(0, view.delta);
@@ -123,10 +127,10 @@ class Bounds {
 
 function decideBounds(t: Timeline, views: readonly CounterView[], initial: number): ShapeVerdict {
   const bounds = new Bounds();
-  const happens = events(t);
-  for (let position = 0; position < happens.length; position += 1) {
+  const eventAt = events(t);
+  for (let position = 0; position < eventAt.length; position += 1) {
     t.tick();
-    const event = at(happens, position);
+    const event = at(eventAt, position);
     if (event < 0) continue;
     const i = event < t.count ? event : event - t.count;
     const view = views[at(t.effect, i)] as CounterView;
@@ -137,10 +141,10 @@ function decideBounds(t: Timeline, views: readonly CounterView[], initial: numbe
 }
 
 function decideUnit(t: Timeline, counter: UnitCounter): ShapeVerdict {
-  const happens = events(t);
-  for (let position = 0; position < happens.length; position += 1) {
+  const eventAt = events(t);
+  for (let position = 0; position < eventAt.length; position += 1) {
     t.tick();
-    const event = at(happens, position);
+    const event = at(eventAt, position);
     if (event < 0) continue;
     if (event < t.count) counter.call(event);
     else if (!counter.return(event - t.count)) {

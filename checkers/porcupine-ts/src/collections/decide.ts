@@ -1,4 +1,4 @@
-/** Chooses the method for the shape of the object. */
+/** Dispatches to the fast path for the model's shape. */
 
 import type { FastVerdict } from '../fast-path.ts';
 import type { Problem } from '../search/problem.ts';
@@ -8,7 +8,10 @@ import { decideSet, decideToggle } from './set.ts';
 import { timeline } from './timeline.ts';
 import { proven, type ShapeVerdict } from './verdict.ts';
 
-/** Decides a partition without search, if the object has a shape and the history is in its class. Throws what `look` of the problem throws. */
+/**
+ * Returns `unsuited` unless the model has a shape whose fast path covers the history. Throws
+ * OutOfTime.
+ */
 export function decideShape<State, Input, Output>(
   p: Problem<State, Input, Output>,
 ): FastVerdict<State, Input, Output> {

@@ -1,23 +1,26 @@
-/** When a queue or a stack can have been empty: not strictly inside of any zone. */
+/**
+ * Finds when a queue or stack can have been empty: in the gaps between the values' zones (see
+ * `lifetimes.ts`).
+ */
 
 import { partitionPoint } from '../partition-point.ts';
 import { at } from '../search/ints.ts';
 import { type Lifetimes, operationsOf } from './lifetimes.ts';
 import { sortByTimes, type Timeline } from './timeline.ts';
 
-/** An operation that found nothing, with the earliest moment at which it can have. */
+/** A take that returned empty, with its earliest possible linearization point. */
 export interface Gap {
   readonly i: number;
   readonly time: number;
 }
 
 export type Gaps =
-  /** Ascending. */
+  /** Sorted by time. */
   | { readonly kind: 'gaps'; readonly gaps: readonly Gap[] }
-  /** These values cover all the time of an operation that found nothing. */
+  /** A violation: the zones of these values cover the whole interval of an empty take. */
   | { readonly kind: 'covered'; readonly empty: number; readonly values: readonly number[] };
 
-/** Values with a zone, by its beginning. */
+/** The values that have a zone, sorted by its start. */
 export function forward(t: Timeline, l: Lifetimes): Int32Array {
   const values: number[] = [];
   for (let v = 0; v < l.count; v += 1) {
@@ -30,13 +33,13 @@ export function forward(t: Timeline, l: Lifetimes): Int32Array {
 interface Cover {
   readonly from: number;
   readonly to: number;
-  /** Of the sorted values: the first one, and one past the last. */
+  /** Its range in the sorted values; `last` is exclusive. */
   readonly first: number;
   readonly last: number;
 }
 
-/** Zones that overlap, put together. */
-function covers(t: Timeline, l: Lifetimes, values: Int32Array): readonly Cover[] {
+/** Merges overlapping zones into disjoint covers. */
+function mergeZones(t: Timeline, l: Lifetimes, values: Int32Array): readonly Cover[] {
   const found: Cover[] = [];
   let first = 0;
   while (first < values.length) {
@@ -60,7 +63,10 @@ function coverAt(all: readonly Cover[], time: number): Cover | undefined {
   return all[low - 1];
 }
 
-/** As few of the values, which are sorted by zone, as overlap one another from `from` to `to`. */
+/**
+ * Greedily picks the fewest values whose zones cover `from` to `to`. `values` must be sorted by
+ * zone.
+ */
 export function chain(
   t: Timeline,
   l: Lifetimes,
@@ -85,11 +91,11 @@ export function chain(
   return chosen;
 }
 
-/** The earliest gap for each of the operations that found nothing. */
+/** Finds the earliest gap for each empty take. */
 export function gaps(t: Timeline, l: Lifetimes): Gaps {
   if (l.empties.length === 0) return { kind: 'gaps', gaps: [] };
   const values = forward(t, l);
-  const all = covers(t, l, values);
+  const all = mergeZones(t, l, values);
   const found: Gap[] = [];
   for (const i of l.empties) {
     t.tick();
@@ -113,7 +119,7 @@ export function gaps(t: Timeline, l: Lifetimes): Gaps {
   return { kind: 'gaps', gaps: found };
 }
 
-/** What a covered operation is in conflict with. */
+/** The conflict: the empty take, and the operations of the values that cover it. */
 export const coveredBy = (l: Lifetimes, empty: number, values: readonly number[]): number[] => [
   empty,
   ...operationsOf(l, values),

@@ -29,7 +29,7 @@ export class Heap {
     items[i] = item;
   }
 
-  /** The smallest, which is taken out; undefined when there is none. */
+  /** Removes and returns the minimum; undefined if the heap is empty. */
   pop(): number | undefined {
     const items = this.#items;
     if (items.length === 0) return undefined;

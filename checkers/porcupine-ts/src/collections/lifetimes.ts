@@ -1,45 +1,49 @@
 /**
- * The values of a queue or a stack, each put once and taken at most once, as two intervals.
+ * Pairs the put and the take of each value in a queue or stack. Each value is put once and taken at
+ * most once.
  *
- *     put    |------|f                                   f: where it has been put for certain
- *     take               s|-------|                      s: where it can be taken at the earliest
+ *     put    |------|f                    f: the return of the put
+ *     take               s|-------|       s: the call of the take
  *
- * If f < s the object must hold the value all the time from f to s: its zone. A value that is never taken counts as taken
- * at the end of time, together with all others of that kind.
+ * If f < s, the value must be present throughout [f, s], which is its zone. Values that are never
+ * taken count as taken concurrently at the end of time.
  */
 
 import { at } from '../search/ints.ts';
 import { never } from '../search/problem.ts';
 import { sortByTimes, type Timeline } from './timeline.ts';
 
-/** When what is never taken is taken; before `never`, and after everything else. */
+/** The end of time: after every event, but before `never`. */
 export const end = never - 1;
 
-/** No operation: a value that is there at first, or that nobody takes. */
+/** The missing put of an initial value, or the missing take of a value that stays. */
 export const none = -1;
 
-/** What an effect does, values numbered. */
+/** An effect, with its value interned. */
 export interface Doing {
   readonly kind: 'put' | 'take' | 'found-empty' | 'take-unknown' | 'nothing';
-  /** Of put and take. */
+  /** For `put` and `take` only. */
   readonly value: number;
 }
 
-/** The history up to a return: what returned by then is required, what was called by then is optional. */
+/**
+ * The history up to a return. Operations that returned by then are required; those still open are
+ * optional.
+ */
 export interface Section {
   readonly t: Timeline;
   readonly doings: readonly Doing[];
-  /** Values 0 .. initial - 1 are there at first, in this order. */
+  /** Values 0 .. initial - 1 are the initial contents, in order. */
   readonly initial: number;
   readonly values: number;
   /** Operations 0 .. required - 1 of the timeline are still required. */
   readonly required: number;
-  /** Operations called later are not there. */
+  /** Operations called after this time are excluded. */
   readonly until: number;
 }
 
 export interface Lifetimes {
-  /** How many values there are; what nobody needs is left out. */
+  /** The number of values, excluding optional puts that no take observed. */
   readonly count: number;
   readonly put: Int32Array;
   readonly take: Int32Array;
@@ -47,26 +51,26 @@ export interface Lifetimes {
   readonly putReturn: Int32Array;
   readonly takeCall: Int32Array;
   readonly takeReturn: Int32Array;
-  /** Required operations that found nothing. */
+  /** Required takes that returned empty. */
   readonly empties: readonly number[];
-  /** Optional operations that take something unknown, in the order of their calls. */
+  /** Indeterminate takes, in call order. */
   readonly unknown: readonly number[];
 }
 
 export type Filed =
   | { readonly kind: 'filed'; readonly lifetimes: Lifetimes }
-  /** Impossible together. */
+  /** These operations contradict each other. */
   | { readonly kind: 'conflict'; readonly conflict: readonly number[] }
   | { readonly kind: 'unsuited' };
 
-class Filing {
+class LifetimeBuilder {
   readonly #s: Section;
   readonly #put: Int32Array;
   readonly #take: Int32Array;
   readonly #empties: number[] = [];
   readonly #unknown: number[] = [];
-  /** Two that took the same value. */
-  #twice: readonly [number, number] | undefined;
+  /** Two required takes of the same value. */
+  #duplicateTakes: readonly [number, number] | undefined;
   #isUnsuited = false;
 
   constructor(s: Section) {
@@ -82,17 +86,20 @@ class Filing {
       if (at(t.call, i) <= until) this.#add(i, doings[at(t.effect, i)] as Doing);
     }
     if (this.#isUnsuited) return { kind: 'unsuited' };
-    if (this.#twice !== undefined) {
-      const put = at(this.#put, (doings[at(t.effect, this.#twice[0])] as Doing).value);
-      return { kind: 'conflict', conflict: [put, ...this.#twice].filter((i) => i !== none) };
+    if (this.#duplicateTakes !== undefined) {
+      const put = at(this.#put, (doings[at(t.effect, this.#duplicateTakes[0])] as Doing).value);
+      return {
+        kind: 'conflict',
+        conflict: [put, ...this.#duplicateTakes].filter((i) => i !== none),
+      };
     }
     return this.#lifetimes();
   }
 
-  #add(i: number, doing: Doing): void {
+  #add(i: number, action: Doing): void {
     const { required, initial } = this.#s;
     const isRequired = i < required;
-    switch (doing.kind) {
+    switch (action.kind) {
       case 'nothing':
         return;
       case 'found-empty':
@@ -103,21 +110,23 @@ class Filing {
         this.#unknown.push(i);
         return;
       case 'put':
-        if (at(this.#put, doing.value) !== none || doing.value < initial) this.#isUnsuited = true;
-        this.#put[doing.value] = i;
+        if (at(this.#put, action.value) !== none || action.value < initial) this.#isUnsuited = true;
+        this.#put[action.value] = i;
         return;
       case 'take':
-        this.#addTake(i, doing.value);
+        this.#addTake(i, action.value);
     }
   }
 
-  /** Operations come in the order of their returns, those without at the end. */
+  /**
+   * Takes arrive in return order, optional ones last. Among optional ones, keep the earliest call.
+   */
   #addTake(i: number, value: number): void {
     const { required, t } = this.#s;
     const other = at(this.#take, value);
     const isBetter = other >= required && at(t.call, i) < at(t.call, other);
     if (other === none || isBetter) this.#take[value] = i;
-    else if (i < required) this.#twice ??= [other, i];
+    else if (i < required) this.#duplicateTakes ??= [other, i];
   }
 
   #lifetimes(): Filed {
@@ -134,7 +143,7 @@ class Filing {
         if (isTaken) return { kind: 'conflict', conflict: [j] };
         continue;
       }
-      // A put that may never have happened, of a value that nobody saw, does no good.
+      // Assume that an unobserved optional put never happened.
       if (i >= required && !isTaken) continue;
       const called = v < initial ? 2 * (v - initial) : at(t.call, i);
       const returned = v < initial ? called + 1 : i < required ? at(t.return, i) : never;
@@ -154,9 +163,8 @@ class Filing {
   }
 }
 
-/** Collects what belongs to each value. */
-export const lifetimes = (s: Section): Filed => new Filing(s).file();
+export const lifetimes = (s: Section): Filed => new LifetimeBuilder(s).file();
 
-/** The operations of these values. */
+/** The puts and takes of these values. */
 export const operationsOf = (l: Lifetimes, values: readonly number[]): readonly number[] =>
   values.flatMap((v) => [at(l.put, v), at(l.take, v)]).filter((i) => i !== none);

@@ -1,11 +1,11 @@
 /**
- * A queue in which every value is put once: decided in O(n log n).
+ * Checks a queue with unique values in O(n log n).
  *
- * A value must be put and taken before another if its put returns before the other's is called, or its take before the
- * other's. The next value in line is any that nobody must precede in either way. If there is none, then the value whose put
- * returns first and the one whose take returns first contradict each other: one must be put first, the other taken first
- * (the pattern VOrd of Bouajjani, Emmi, Enea, Hamza 2015; the order of removal of Lee and Mathur 2025). An
- * operation that found nothing splits the values at a gap between zones into those before and those after it.
+ * Value a must precede b if a's put precedes b's put in real time, or a's take precedes b's take.
+ * The algorithm repeatedly removes a value without predecessors (Lee and Mathur 2025). If there is
+ * none, the value whose put returns first and the one whose take returns first violate FIFO order
+ * (the VOrd pattern of Bouajjani, Emmi, Enea and Hamza 2015). Each empty take splits the values
+ * into independent groups before and after its gap (see `gaps.ts`).
  */
 
 import { partitionPoint } from '../partition-point.ts';
@@ -16,17 +16,17 @@ import { sortByTimes, type Timeline } from './timeline.ts';
 
 export type BufferVerdict =
   | { readonly kind: 'ok'; readonly order: readonly number[] }
-  /** Impossible together. `values` are those that the conflict is about. */
+  /** `conflict` lists contradictory operations, and `values` their values. */
   | {
       readonly kind: 'illegal';
       readonly conflict: readonly number[];
       readonly values: readonly number[];
     };
 
-/** Values in groups: group k is between the gaps number k - 1 and k. */
+/** Group k holds the values between gaps k - 1 and k. */
 interface Groups {
   readonly of: Int32Array;
-  /** Group k has the places start[k] .. start[k + 1] - 1 of every sorted order. */
+  /** Group k occupies the indices start[k] .. start[k + 1] - 1 of every sorted array. */
   readonly start: Int32Array;
 }
 
@@ -43,7 +43,7 @@ function groups(t: Timeline, l: Lifetimes, found: readonly Gap[]): Groups {
   return { of, start };
 }
 
-/** Values group by group, each group by key. */
+/** Sorts the values by group, then by key. */
 function sorted(t: Timeline, keys: Int32Array, count: number, { of, start }: Groups): Int32Array {
   const order = new Int32Array(count);
   for (let v = 0; v < count; v += 1) order[v] = v;
@@ -60,24 +60,24 @@ function sorted(t: Timeline, keys: Int32Array, count: number, { of, start }: Gro
   return grouped;
 }
 
-const hasPut = 1;
-const hasTake = 2;
+const putReady = 1;
+const takeReady = 2;
 
-type Lined =
+type Ordering =
   | { readonly kind: 'line'; readonly line: readonly number[] }
   /** Two values that contradict each other. */
   | { readonly kind: 'pair'; readonly pair: readonly number[] };
 
-class Line {
+class QueueOrder {
   readonly #t: Timeline;
   readonly #l: Lifetimes;
   readonly #byPutCall: Int32Array;
   readonly #byPutReturn: Int32Array;
   readonly #byTakeCall: Int32Array;
   readonly #byTakeReturn: Int32Array;
-  /** Per value: in which ways nobody must precede it. */
+  /** Per value, one bit each for whether its put and its take have no remaining predecessor. */
   readonly #ready: Uint8Array;
-  readonly #gone: Uint8Array;
+  readonly #removed: Uint8Array;
 
   constructor(t: Timeline, l: Lifetimes, g: Groups) {
     this.#t = t;
@@ -87,48 +87,51 @@ class Line {
     this.#byTakeCall = sorted(t, l.takeCall, l.count, g);
     this.#byTakeReturn = sorted(t, l.takeReturn, l.count, g);
     this.#ready = new Uint8Array(l.count);
-    this.#gone = new Uint8Array(l.count);
+    this.#removed = new Uint8Array(l.count);
   }
 
-  /** The values of these places in line. */
-  order(start: number, stop: number): Lined {
+  /** Orders the values of the group at these indices. */
+  order(start: number, stop: number): Ordering {
     const { tick } = this.#t;
     const l = this.#l;
     const line: number[] = [];
     const open: number[] = [];
     let [put, take, firstPut, firstTake] = [start, start, start, start];
-    const mark = (v: number, way: number): void => {
-      this.#ready[v] = (this.#ready[v] as number) | way;
-      if (this.#ready[v] === (hasPut | hasTake)) open.push(v);
+    const mark = (v: number, condition: number): void => {
+      this.#ready[v] = (this.#ready[v] as number) | condition;
+      if (this.#ready[v] === (putReady | takeReady)) open.push(v);
     };
     while (line.length < stop - start) {
       tick();
-      while (this.#gone[at(this.#byPutReturn, firstPut)] === 1) firstPut += 1;
-      while (this.#gone[at(this.#byTakeReturn, firstTake)] === 1) firstTake += 1;
+      while (this.#removed[at(this.#byPutReturn, firstPut)] === 1) firstPut += 1;
+      while (this.#removed[at(this.#byTakeReturn, firstTake)] === 1) firstTake += 1;
       const putBy = at(this.#byPutReturn, firstPut);
       const takeBy = at(this.#byTakeReturn, firstTake);
       for (; put < stop; put += 1) {
         tick();
         const v = at(this.#byPutCall, put);
         if (at(l.putCall, v) > at(l.putReturn, putBy)) break;
-        mark(v, hasPut);
+        mark(v, putReady);
       }
       for (; take < stop; take += 1) {
         tick();
         const v = at(this.#byTakeCall, take);
         if (at(l.takeCall, v) > at(l.takeReturn, takeBy)) break;
-        mark(v, hasTake);
+        mark(v, takeReady);
       }
       const next = open.pop();
       if (next === undefined) return { kind: 'pair', pair: [putBy, takeBy] };
-      this.#gone[next] = 1;
+      this.#removed[next] = 1;
       line.push(next);
     }
     return { kind: 'line', line };
   }
 }
 
-/** Writes down the puts and takes of values in line, each as early as can be. The time at the end. */
+/**
+ * Appends the puts and takes of the ordered values to `order`, each as early as possible. Returns
+ * the last linearization point.
+ */
 function emit(
   t: Timeline,
   l: Lifetimes,
@@ -140,7 +143,7 @@ function emit(
   let takeTime = from;
   let taken = 0;
   const putTimes: number[] = [];
-  /** Takes what can be taken before this time. */
+  /** Emits the takes that can be linearized before this time. */
   const takeUntil = (time: number, upTo: number): void => {
     for (; taken < upTo; taken += 1) {
       t.tick();
@@ -170,7 +173,7 @@ export function decideQueue(t: Timeline, l: Lifetimes): BufferVerdict {
     return { kind: 'illegal', conflict: coveredBy(l, empty, values), values };
   }
   const g = groups(t, l, found.gaps);
-  const all = new Line(t, l, g);
+  const all = new QueueOrder(t, l, g);
   const order: number[] = [];
   let time = Number.NEGATIVE_INFINITY;
   for (let k = 0; k <= found.gaps.length; k += 1) {

@@ -1,7 +1,8 @@
 /**
- * Flags, and sets whose operations are about one element each: every element is a flag of its own, since what is
- * linearizable element by element is linearizable (Herlihy and Wing 1990, locality). A flag that the greedy method is not
- * certain about is searched alone: with two states and few kinds of operations that search is polynomial.
+ * The fast path for locks, flags and sets. By locality (Herlihy and Wing 1990), a set without full
+ * reads is checked as one boolean flag per element. If the greedy method of `toggle.ts` is
+ * inconclusive for a flag, that flag alone is searched, which is polynomial with two states and few
+ * effects.
  */
 
 import { PlainInterner } from '../intern.ts';
@@ -18,34 +19,34 @@ import type { ShapeVerdict } from './verdict.ts';
 
 const searchMemoryBytes = 64 * 2 ** 20;
 const searchStepsPerTick = 256;
-/** For one element; past it the whole object is searched, which can be paused. */
+/** Per element. Beyond it, fall back on the general search, which can be paused. */
 const searchStepsMax = 1_000_000;
 
-/** What each effect does to which flag; flags are numbered from 0. */
+/** Per effect: its flag (`owner`, numbered from 0) and its action. */
 interface Flags {
   readonly owner: Int32Array;
   readonly actions: readonly Action[];
-  /** Per flag: its value at first. */
+  /** Per flag. */
   readonly initial: readonly boolean[];
 }
 
 interface Found {
   readonly placements: Placements;
-  /** Flags that were given up without certainty. */
+  /** Flags for which the greedy method was inconclusive. */
   readonly doubtful: ReadonlySet<number>;
-  /** The operation that is certainly impossible. */
+  /** An operation that definitely cannot be linearized. */
   readonly blocked: number | undefined;
 }
 
-/** One pass over the events, up to the first certain impossibility. */
+/** One pass over the events, up to the first definite violation. */
 function greedy(t: Timeline, flags: Flags): Found {
   const placements = new Placements(t.count);
   const toggles = flags.initial.map((value) => new Toggle(value, placements));
   const doubtful = new Set<number>();
-  const happens = events(t);
-  for (let position = 0; position < happens.length; position += 1) {
+  const eventAt = events(t);
+  for (let position = 0; position < eventAt.length; position += 1) {
     t.tick();
-    const event = at(happens, position);
+    const event = at(eventAt, position);
     if (event < 0) continue;
     const i = event < t.count ? event : event - t.count;
     const effect = at(t.effect, i);
@@ -69,7 +70,7 @@ type Searched =
   | { readonly kind: 'gave-up' };
 
 /** The verdict of a search over these operations alone. */
-function searched<State, Input, Output>(
+function searchSubset<State, Input, Output>(
   p: Problem<State, Input, Output>,
   members: readonly number[],
 ): Searched {
@@ -87,7 +88,10 @@ function searched<State, Input, Output>(
   return { kind: 'gave-up' };
 }
 
-/** Puts orders of independent flags together: each operation at the first moment that its order allows. */
+/**
+ * Merges the linearizations of independent flags, giving each operation its earliest possible
+ * point.
+ */
 function merged(
   t: Timeline,
   { placements, doubtful }: Found,
@@ -134,7 +138,7 @@ function decideFlags<State, Input, Output>(
   }
   const orders: (readonly number[])[] = [];
   for (const list of members.values()) {
-    const verdict = searched(p, list);
+    const verdict = searchSubset(p, list);
     if (verdict.kind === 'illegal') return verdict;
     if (verdict.kind === 'gave-up') return { kind: 'unsuited' };
     orders.push(verdict.order);
@@ -164,7 +168,7 @@ export function decideToggle<State, Input, Output>(
 
 type ElementView = Exclude<SetView, { kind: 'read' } | { kind: 'nothing' }>;
 
-/** What it does to the flag of its element. */
+/** Translates a set operation into an action on its element's flag. */
 function elementAction(view: ElementView): Action {
   switch (view.kind) {
     case 'contains':
@@ -172,7 +176,7 @@ function elementAction(view: ElementView): Action {
     case 'add':
     case 'remove': {
       const to = view.kind === 'add';
-      // Without a difference it only saw what was there.
+      // An update that changed nothing acts as a read.
       if (view.changed === false) return { kind: 'see', value: to };
       return { kind: 'turn', to, isStrict: view.changed === true };
     }
@@ -193,13 +197,13 @@ function elementFlags(
     return flag;
   };
   for (const element of initialElements) initial[flagOf(element)] = true;
-  // Operations that tell nothing need a flag, too: one of their own.
-  const nobody = flagOf(Symbol('nobody'));
+  // No-ops need a flag too.
+  const dummyFlag = flagOf(Symbol('nobody'));
   const owner = new Int32Array(views.length);
   const actions = views.map((view, e): Action => {
     t.tick();
     if (view.kind === 'nothing' || view.kind === 'read') {
-      owner[e] = nobody;
+      owner[e] = dummyFlag;
       return { kind: 'nothing' };
     }
     owner[e] = flagOf(view.element);
@@ -208,7 +212,6 @@ function elementFlags(
   return { owner, actions, initial };
 }
 
-/** A set of elements. */
 export function decideSet<State, Input, Output>(
   p: Problem<State, Input, Output>,
   t: Timeline,

@@ -1,10 +1,10 @@
 /**
- * A set that only grows, with reads of all its elements: decided in time linear in what was read, after sorting.
+ * Checks a grow-only set with full reads. After sorting, it takes time linear in the elements read.
  *
- * What reads found must grow, so reads are ordered by how much they found, equal ones by call, and each must hold what the
- * one before it found. That order is forced, up to reads that are alike. Then every addition belongs between the last
- * read without its element and the first one with it, and the earliest moments that respect all calls either respect
- * all returns, or nothing does.
+ * The reads must form a chain under inclusion, so sorting by size (ties by call) forces their
+ * order, up to equal reads. Each addition belongs between the last read without its element and the
+ * first read with it. The history is linearizable iff the earliest schedule that respects all calls
+ * also respects all returns.
  */
 
 import { PlainInterner } from '../intern.ts';
@@ -19,13 +19,15 @@ interface Read {
 }
 
 interface Additions {
-  /** The one called first: enough for a read to find the element. */
+  /** The earliest called, which suffices to explain a read of the element. */
   first: number;
-  /** Required ones. */
   readonly required: number[];
 }
 
-/** The number of the first read that has each element; a read, if it lost an element that the one before it has. */
+/**
+ * Maps each element to the first read that contains it. If a read lacks an element of its
+ * predecessor, returns that read instead.
+ */
 function firstReads(reads: readonly Read[], tick: () => void): Map<number, number> | Read {
   const first = new Map<number, number>();
   for (const [k, read] of reads.entries()) {
@@ -44,7 +46,7 @@ class Snapshots {
   readonly #t: Timeline;
   readonly #reads: Read[] = [];
   readonly #additions = new Map<number, Additions>();
-  readonly #nothing: number[] = [];
+  readonly #noOps: number[] = [];
   readonly #elements = new PlainInterner<unknown>();
   readonly #initial: ReadonlySet<number>;
 
@@ -53,7 +55,7 @@ class Snapshots {
     this.#initial = new Set(initial.map((element) => this.#elements.idOf(element)));
   }
 
-  /** False: not in this class. */
+  /** Returns false unless the history has only plain additions, full reads and no-ops. */
   file(views: readonly SetView[]): boolean {
     const t = this.#t;
     const found = new Map<number, ReadonlySet<number>>();
@@ -61,13 +63,13 @@ class Snapshots {
       t.tick();
       const effect = at(t.effect, i);
       const view = views[effect] as SetView;
-      if (view.kind === 'nothing') this.#nothing.push(i);
+      if (view.kind === 'nothing') this.#noOps.push(i);
       else if (view.kind === 'read') {
-        const elements = found.get(effect) ?? this.#numbers(view.elements);
+        const elements = found.get(effect) ?? this.#intern(view.elements);
         found.set(effect, elements);
         this.#reads.push({ i, elements });
       } else if (view.kind === 'add' && view.changed === undefined) {
-        this.#file(i, this.#elements.idOf(view.element));
+        this.#recordAddition(i, this.#elements.idOf(view.element));
       } else return false;
     }
     const { call } = t;
@@ -75,7 +77,7 @@ class Snapshots {
     return true;
   }
 
-  #numbers(elements: readonly unknown[]): ReadonlySet<number> {
+  #intern(elements: readonly unknown[]): ReadonlySet<number> {
     const numbers = new Set<number>();
     for (const element of elements) {
       this.#t.tick();
@@ -84,7 +86,7 @@ class Snapshots {
     return numbers;
   }
 
-  /** Whether it found all that was there at first. */
+  /** Whether the read contains all initial elements. */
   #hasInitial({ elements }: Read): boolean {
     for (const element of this.#initial) {
       this.#t.tick();
@@ -103,7 +105,7 @@ class Snapshots {
     return this.#violation(before === undefined ? [firsts.i] : [before.i, firsts.i]);
   }
 
-  /** Finds out between which reads the additions belong. */
+  /** Assigns each addition to a position between two reads. */
   #place(firsts: ReadonlyMap<number, number>): ShapeVerdict {
     const reads = this.#reads;
     const { tick } = this.#t;
@@ -115,7 +117,7 @@ class Snapshots {
     };
     /** Additions between read k - 1 and read k. */
     const between: number[][] = Array.from({ length: reads.length + 1 }, () => []);
-    /** Those without which read k would not find what it found. */
+    /** Additions that must precede read k. */
     const needed: number[][] = Array.from({ length: reads.length }, () => []);
     for (const [element, k] of firsts) {
       tick();
@@ -128,13 +130,13 @@ class Snapshots {
     }
     for (const [element, { required }] of this.#additions) {
       tick();
-      const isThere = this.#initial.has(element);
-      if (isThere || !firsts.has(element)) add(between[isThere ? 0 : reads.length], required);
+      const isInitial = this.#initial.has(element);
+      if (isInitial || !firsts.has(element)) add(between[isInitial ? 0 : reads.length], required);
     }
     return this.#schedule(between, needed);
   }
 
-  /** Gives every operation its earliest moment. */
+  /** Gives every operation its earliest linearization point. */
   #schedule(
     between: readonly (readonly number[])[],
     needed: readonly (readonly number[])[],
@@ -147,9 +149,9 @@ class Snapshots {
       order.push(i);
       times[i] = time;
     };
-    for (const i of this.#nothing) put(i, at(call, i));
+    for (const i of this.#noOps) put(i, at(call, i));
     let time = -1;
-    /** The operation whose call is the present time, and the read that cannot come before it. */
+    /** Why `time` is this late: an operation called then, and the read that cannot precede it. */
     let reason: readonly number[] = [];
     for (const [k, read] of [...this.#reads, undefined].entries()) {
       for (const i of between[k] ?? []) {
@@ -166,18 +168,18 @@ class Snapshots {
       if (at(this.#t.return, read.i) < time) return this.#violation([read.i, ...reason]);
       put(read.i, time);
     }
-    // Those of one moment stay as they are here.
+    // The sort is stable, so ties keep this order.
     return { kind: 'ok', order: Array.from(sortByTimes(this.#t, Int32Array.from(order), times)) };
   }
 
-  /** These cannot be held together; at least one of them is required. */
+  /** At least one of the contradictory operations must be required. */
   #violation(involved: readonly number[]): ShapeVerdict {
     const conflict = [...new Set(involved)];
     const blocked = conflict.reduce((a, i) => (i < this.#t.required ? Math.max(a, i) : a), -1);
     return { kind: 'illegal', blocked, conflict };
   }
 
-  #file(i: number, element: number): void {
+  #recordAddition(i: number, element: number): void {
     const additions = this.#additions.get(element);
     const isRequired = i < this.#t.required;
     if (additions === undefined) {

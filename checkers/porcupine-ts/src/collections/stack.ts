@@ -1,11 +1,12 @@
 /**
- * A stack in which every value is pushed once: decided in O(n log n).
+ * Checks a stack with unique values in O(n log n), by decrease and conquer (Lee and Mathur 2025).
  *
- * A value whose push and pop overlap can come and go at once, in the way of nobody: leave it out. The others have zones. A
- * moment inside no zone splits the history in two. Where zones overlap one another without a gap, some value lies below
- * all others from before the first zone begins to after the last one ends; any value whose intervals allow that will do
- * (exchange argument in docs/algorithms.md), and if there is none the history is impossible. Take it away, and go on with
- * what is left of the component. (The idea of taking away values that decide nothing: Lee and Mathur 2025.)
+ * A value whose push and pop overlap can be pushed and popped back to back, so it is set aside. The
+ * others have zones (see `lifetimes.ts`), and overlapping zones form independent components. Each
+ * component needs a bottom value, pushed before its first zone starts and popped after its last
+ * zone ends. Any value whose intervals allow that will do (exchange argument in
+ * docs/algorithms.md); if there is none, the history is illegal. Remove the bottom and recurse on
+ * the rest.
  */
 
 import { partitionPoint } from '../partition-point.ts';
@@ -17,7 +18,7 @@ import { sortByTimes, type Timeline } from './timeline.ts';
 import { CountdownTree, SmallestTree } from './trees.ts';
 
 type Step =
-  /** To be ordered: what is left of these places. */
+  /** Order the remaining values in this index range. */
   | { readonly kind: 'component'; readonly from: number; readonly to: number }
   | { readonly kind: 'pop'; readonly place: number };
 
@@ -27,20 +28,23 @@ type Nested =
   /** Values that cannot be nested. */
   | { readonly kind: 'conflict'; readonly values: readonly number[] };
 
-class Nest {
+class Nesting {
   readonly #t: Timeline;
   readonly #l: Lifetimes;
-  /** Values with a zone, by its beginning. Their indices here are places. */
+  /**
+   * The values with a zone, sorted by its start. The trees use the same indices, and ignore removed
+   * values.
+   */
   readonly #values: Int32Array;
-  /** By place: the beginning of the zone of those that are left, Infinity for the others. */
-  readonly #left: SmallestTree;
-  /** By place: -(end of the zone) of those that are left. */
+  /** The start of each zone. */
+  readonly #zoneStart: SmallestTree;
+  /** The end of each zone, negated. */
   readonly #lastEnd: SmallestTree;
-  /** By place: the call of the push, of those that are left and were not yet called when their component began. */
+  /** The call of each push that is still too late for the bottom of its component. */
   readonly #notCalled: SmallestTree;
-  /** By place: -(return of the pop), of those that are left and can be pushed before everything in their component. */
+  /** The return of the pop, negated, for values whose push is early enough for the bottom. */
   readonly #lastReturn: SmallestTree;
-  /** By place: how many zones of those that are left hold the beginning of this one. */
+  /** How many other zones contain the start of each zone; 0 starts a component. */
   readonly #cover: CountdownTree;
 
   constructor(t: Timeline, l: Lifetimes, values: Int32Array) {
@@ -51,7 +55,7 @@ class Nest {
       t.look();
       return new SmallestTree(Float64Array.from(values, number));
     };
-    this.#left = tree((v) => at(l.putReturn, v));
+    this.#zoneStart = tree((v) => at(l.putReturn, v));
     this.#lastEnd = tree((v) => -at(l.takeCall, v));
     this.#notCalled = tree((v) => at(l.putCall, v));
     this.#lastReturn = tree(() => Infinity);
@@ -73,40 +77,40 @@ class Nest {
       if (bottom < 0) return { kind: 'conflict', values: this.#conflict(from, to) };
       tour.push(this.#value(bottom) + 1);
       open.push({ kind: 'pop', place: bottom });
-      this.#takeAway(bottom);
+      this.#remove(bottom);
       for (const part of this.#split(from, to)) open.push(part);
     }
     return { kind: 'tour', tour };
   }
 
-  #value(place: number): number {
-    return at(this.#values, place);
+  #value(index: number): number {
+    return at(this.#values, index);
   }
 
-  /** How many zones hold the beginning of each. */
+  /** The initial values of `#cover`. */
   #counts(): Int32Array {
     const counts = new Int32Array(this.#values.length + 1);
-    for (let place = 0; place < this.#values.length; place += 1) {
+    for (let index = 0; index < this.#values.length; index += 1) {
       this.#t.tick();
-      // It holds the beginnings of those after it, up to its end.
-      counts[place + 1] = at(counts, place + 1) + 1;
-      const past = this.#firstFrom(at(this.#l.takeCall, this.#value(place)));
+      // Difference array: this zone contains the starts of later zones, up to its end.
+      counts[index + 1] = at(counts, index + 1) + 1;
+      const past = this.#firstFrom(at(this.#l.takeCall, this.#value(index)));
       counts[past] = at(counts, past) - 1;
     }
-    for (let place = 1; place < counts.length; place += 1) {
-      counts[place] = at(counts, place) + at(counts, place - 1);
+    for (let index = 1; index < counts.length; index += 1) {
+      counts[index] = at(counts, index) + at(counts, index - 1);
     }
     return counts.subarray(0, this.#values.length);
   }
 
-  /** The first place whose zone begins at this time or later. */
+  /** The index of the first zone that starts at this time or later. */
   #firstFrom(time: number): number {
     return partitionPoint(this.#values.length, (i) => at(this.#l.putReturn, this.#value(i)) < time);
   }
 
-  /** Components among what is left of these places, the last one first. */
+  /** Splits the remaining values in this range into components, last first. */
   #split(from: number, to: number): Step[] {
-    const first = this.#left.firstAtMost(end, from, to);
+    const first = this.#zoneStart.firstAtMost(end, from, to);
     if (first < 0) return [];
     this.#cover.disable(first);
     const starts = [first];
@@ -122,34 +126,36 @@ class Nest {
       .reverse();
   }
 
-  /** A place that may lie below all others of this component; -1 for none. */
+  /** The index of a possible bottom of this component, or -1. */
   #bottom(from: number, to: number): number {
-    const begins = this.#left.get(from);
+    const begins = this.#zoneStart.get(from);
     for (;;) {
       this.#t.tick();
-      const place = this.#notCalled.firstAtMost(begins, from, to);
-      if (place < 0) break;
-      this.#notCalled.set(place, Infinity);
-      this.#lastReturn.set(place, -at(this.#l.takeReturn, this.#value(place)));
+      const index = this.#notCalled.firstAtMost(begins, from, to);
+      if (index < 0) break;
+      this.#notCalled.set(index, Infinity);
+      this.#lastReturn.set(index, -at(this.#l.takeReturn, this.#value(index)));
     }
     return this.#lastReturn.firstAtMost(this.#lastEnd.least(from, to), from, to);
   }
 
-  #takeAway(place: number): void {
-    for (const tree of [this.#left, this.#lastEnd, this.#notCalled, this.#lastReturn]) {
-      tree.set(place, Infinity);
+  #remove(index: number): void {
+    for (const tree of [this.#zoneStart, this.#lastEnd, this.#notCalled, this.#lastReturn]) {
+      tree.set(index, Infinity);
     }
-    this.#cover.disable(place);
-    const past = this.#firstFrom(at(this.#l.takeCall, this.#value(place)));
-    this.#cover.decrement(place + 1, past);
+    this.#cover.disable(index);
+    const past = this.#firstFrom(at(this.#l.takeCall, this.#value(index)));
+    this.#cover.decrement(index + 1, past);
   }
 
-  /** A chain of zones from the first to the last: none of them can lie below all others, either. */
+  /**
+   * A chain of zones that spans the component. It has no bottom either, so it is a counterexample.
+   */
   #conflict(from: number, to: number): readonly number[] {
     const others: number[] = [];
-    for (let place = from + 1; place < to; place += 1) {
+    for (let index = from + 1; index < to; index += 1) {
       this.#t.tick();
-      if (this.#left.get(place) < Infinity) others.push(this.#value(place));
+      if (this.#zoneStart.get(index) < Infinity) others.push(this.#value(index));
     }
     const first = this.#value(from);
     const ends = -this.#lastEnd.least(from, to);
@@ -157,13 +163,13 @@ class Nest {
   }
 }
 
-/** An operation of the final order and its moment. */
+/** An operation and its linearization point. */
 interface Timed {
   readonly i: number;
   readonly time: number;
 }
 
-/** Everything that cannot come and go at once, with the gaps in between. */
+/** Linearizes the values that have zones, with the empty takes in the gaps. */
 function withGaps(
   t: Timeline,
   l: Lifetimes,
@@ -200,8 +206,8 @@ function withGaps(
   return order;
 }
 
-/** Values that come and go at once, in the order of the first moments when both can be. */
-function atOnce(t: Timeline, l: Lifetimes): Int32Array {
+/** The values whose push and pop overlap, sorted by the start of the overlap. */
+function zonelessValues(t: Timeline, l: Lifetimes): Int32Array {
   const values: number[] = [];
   for (let v = 0; v < l.count; v += 1) {
     t.tick();
@@ -217,7 +223,7 @@ export function decideStack(t: Timeline, l: Lifetimes): BufferVerdict {
     const { empty, values } = found;
     return { kind: 'illegal', conflict: coveredBy(l, empty, values), values };
   }
-  const nested = new Nest(t, l, forward(t, l)).order();
+  const nested = new Nesting(t, l, forward(t, l)).order();
   if (nested.kind === 'conflict') {
     const { values } = nested;
     return { kind: 'illegal', conflict: operationsOf(l, values), values };
@@ -225,7 +231,7 @@ export function decideStack(t: Timeline, l: Lifetimes): BufferVerdict {
   const others = withGaps(t, l, nested.tour, found.gaps);
   const order: number[] = [];
   let k = 0;
-  for (const v of atOnce(t, l)) {
+  for (const v of zonelessValues(t, l)) {
     t.tick();
     for (; k < others.length && (others[k] as Timed).time <= at(l.takeCall, v); k += 1) {
       order.push((others[k] as Timed).i);

@@ -1,28 +1,28 @@
 /**
- * Which of several amounts add up to a sum, one choice after the other.
+ * Lazily enumerates the subsets of amounts that add up to a target.
  *
- * Whether the amounts from the jth on can add up to something is looked up in a row of bits, so that hardly any choice is begun in vain.
- * Sums stand in the row modulo its length. Where the amounts are too many or too large for a row that tells all sums apart, two sums may share
- * a bit, and more is tried.
+ * Backtracking is pruned by one bitset per suffix of the amounts, which holds the sums that the
+ * suffix can reach. Sums are stored modulo the bitset's size, so many or large amounts cause false
+ * positives, which only cost time.
  */
 
 export interface Amount {
-  /** Comes back in the choices. */
+  /** Identifies the amount in the yielded subsets. */
   readonly id: number;
   readonly delta: number;
-  /** Whether it is better left out. */
+  /** Subsets without this amount are preferred. */
   readonly isSpare: boolean;
 }
 
-const mostBitsPerRow = 2 ** 20;
-const mostBits = 2 ** 27;
+const maxBitsPerRow = 2 ** 20;
+const maxBits = 2 ** 27;
 const stepsPerPause = 32;
 
-/** What the amounts from the jth on can add up to. */
+/** The subset sums of each suffix of the amounts. */
 class Reachable {
-  /** For the last amount, the last two, and so on; first for none. */
+  /** Row k is the bitset for the last k amounts. */
   readonly #rows: Uint32Array[] = [];
-  /** The length of a row, a power of two, less one. */
+  /** The row size in bits, a power of two, minus one. */
   readonly #mask: number;
   readonly #least: Float64Array;
   readonly #most: Float64Array;
@@ -38,7 +38,7 @@ class Reachable {
       this.#most[j] = (this.#most[j + 1] as number) + Math.max(0, delta);
     }
     const range = (this.#most[0] as number) - (this.#least[0] as number) + 1;
-    const most = Math.min(mostBitsPerRow, mostBits / (count + 1));
+    const most = Math.min(maxBitsPerRow, maxBits / (count + 1));
     let bits = 32;
     while (bits < range && 2 * bits <= most) bits *= 2;
     this.#mask = bits - 1;
@@ -68,44 +68,45 @@ class Reachable {
   has(j: number, sum: number): boolean {
     if (sum < (this.#least[j] as number) || sum > (this.#most[j] as number)) return false;
     const bits = this.#mask + 1;
-    const place = ((sum % bits) + bits) % bits;
+    const bit = ((sum % bits) + bits) % bits;
     const row = this.#rows.at(-1 - j) as Uint32Array;
-    return ((row[place >>> 5] as number) & (1 << (place & 31))) !== 0;
+    return ((row[bit >>> 5] as number) & (1 << (bit & 31))) !== 0;
   }
 }
 
 /**
- * Ids of amounts that add up to `sum`: first the choices with few of the spare ones. With `needsSpare` only those with at least one. Of equal
- * amounts, those that stand first are taken. An `undefined` in between is a pause.
+ * Yields the ids of each subset that adds up to `sum`, preferring few optional amounts. With
+ * `needsOptional`, each has at least one. Of equal amounts, the earlier ones are used. Yields
+ * undefined to let the caller pause.
  */
 export function* choices(
   given: readonly Amount[],
   sum: number,
-  needsSpare: boolean,
+  needsOptional: boolean,
 ): Generator<readonly number[] | undefined> {
   const amounts = given.toSorted(
     (a, b) => Number(b.isSpare) - Number(a.isSpare) || a.delta - b.delta,
   );
   const count = amounts.length;
-  const spares = amounts.findIndex(({ isSpare }) => !isSpare);
-  const firstNeeded = spares < 0 ? count : spares;
+  const optionalCount = amounts.findIndex(({ isSpare }) => !isSpare);
+  const firstRequired = optionalCount < 0 ? count : optionalCount;
   const reachable = new Reachable(amounts);
   yield* reachable.build(amounts);
   if (!reachable.has(0, sum)) return;
 
   const isTaken = new Uint8Array(count);
-  /** 0: nothing tried, 1: left out, 2: taken. */
+  /** Per depth. 0: untried, 1: skipped, 2: taken. */
   const tried = new Uint8Array(count + 1);
   const left = new Float64Array(count + 1);
   left[0] = sum;
-  const isCut = (j: number): boolean =>
-    needsSpare && j === firstNeeded && !isTaken.subarray(0, j).includes(1);
+  const isPruned = (j: number): boolean =>
+    needsOptional && j === firstRequired && !isTaken.subarray(0, j).includes(1);
   let steps = 0;
   for (let j = 0; j >= 0; ) {
     steps += 1;
     if (steps % stepsPerPause === 0) yield undefined;
-    if (isCut(j) || j === count) {
-      if (!isCut(j)) yield amounts.filter((_, k) => isTaken[k] === 1).map(({ id }) => id);
+    if (isPruned(j) || j === count) {
+      if (!isPruned(j)) yield amounts.filter((_, k) => isTaken[k] === 1).map(({ id }) => id);
       j -= 1;
       continue;
     }
@@ -117,8 +118,9 @@ export function* choices(
       left[j + 1] = rest;
     } else {
       const before = amounts[j - 1];
-      const isAgain = before?.delta === delta && before.isSpare === isSpare && isTaken[j - 1] === 0;
-      if (tried[j] !== 2 || isAgain || !reachable.has(j + 1, rest - delta)) {
+      const isDuplicate =
+        before?.delta === delta && before.isSpare === isSpare && isTaken[j - 1] === 0;
+      if (tried[j] !== 2 || isDuplicate || !reachable.has(j + 1, rest - delta)) {
         isTaken[j] = 0;
         tried[j] = 0;
         j -= 1;

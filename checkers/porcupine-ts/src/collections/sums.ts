@@ -1,9 +1,10 @@
 /**
- * A counter to which several amounts are added: a search that asks which open additions lead to what a read found, not in which order they
- * happened. Complete; for histories with many unknown outcomes.
+ * A complete search for counters with several deltas and many indeterminate additions. Additions
+ * commute, so it searches for subsets that explain each read, not for orders.
  *
- * Nothing is done before somebody returns who needs it: an addition on its own return, or a choice of open ones that leads to what an open
- * read found. Operations without a known outcome are done last (why nothing is lost: docs/algorithms.md).
+ * It branches only when an operation returns that is not linearized yet: it applies that addition
+ * alone, or a subset of the open additions that satisfies an open read. Optional additions are
+ * tried last. docs/algorithms.md shows that this is complete.
  */
 
 import type { Explanation } from '../explanation.ts';
@@ -19,26 +20,26 @@ import { type CounterViews, counterViews } from './counter-views.ts';
 import { choices } from './subset-sums.ts';
 import { events, operations, type Timeline, timeline } from './timeline.ts';
 
-/** What is remembered of a place that has been tried takes so many bytes, and two for each operation in it. */
-const bytesPerPlace = 64;
+/** The estimated overhead of a cache entry, besides its key. */
+const bytesPerConfiguration = 64;
 
-/** A moment right before something returns, and what is done by then. */
-interface Place {
+/** The search state just before a return. */
+interface Configuration {
   readonly position: number;
   readonly sum: number;
-  /** Additions that have been called, must be done, and are not; by return where a choice is made. */
+  /** Required additions that are called but not applied. */
   readonly open: readonly number[];
-  /** Reads that have been called and have not found their number. */
+  /** Reads that are called but not linearized. */
   readonly waiting: readonly number[];
-  /** Additions without a known outcome that are done. */
+  /** The optional additions that are applied. */
   readonly used: readonly number[];
-  /** So many operations are in the order. */
+  /** The length of the linearization so far. */
   readonly ordered: number;
 }
 
-/** What can be done there, one way after the other; `undefined` is a pause. */
-interface Fork {
-  readonly place: Place;
+/** A configuration and its untried branches. The iterator yields undefined to pause. */
+interface ChoicePoint {
+  readonly place: Configuration;
   readonly ways: Iterator<readonly number[] | undefined>;
 }
 
@@ -47,20 +48,20 @@ class SumSearch {
   readonly #t: Timeline;
   readonly #views: readonly CounterView[];
   readonly #events: Int32Array;
-  /** Later ones may happen, or not. */
+  /** Operations from this index on are optional. */
   readonly #until: number;
   /** 1 if no amount is negative, -1 if all are, else 0. */
   readonly #direction: number;
-  /** Additions that may have happened, by call. */
-  readonly #spare: readonly number[];
+  /** The optional additions, in call order. */
+  readonly #optional: readonly number[];
   readonly #order: number[] = [];
-  readonly #forks: Fork[] = [];
-  readonly #tried = new Set<string>();
+  readonly #choicePoints: ChoicePoint[] = [];
+  readonly #visited = new Set<string>();
   #bytes = 0;
-  /** Undefined: the last fork says how it goes on. */
-  #place: Place | undefined;
+  /** Undefined while backtracking to the latest choice point. */
+  #current: Configuration | undefined;
 
-  /** Looks for an order of the first so many required operations, by return; later additions may be in it. */
+  /** Only the first `until` operations by return are required; later additions are optional. */
   constructor(t: Timeline, { views, initial }: CounterViews, until = t.required) {
     this.#t = t;
     this.#views = views;
@@ -69,13 +70,13 @@ class SumSearch {
     const deltas = views.flatMap((view) => (view.kind === 'add' ? [Math.sign(view.delta)] : []));
     const signs = new Set(deltas);
     this.#direction = signs.size === 1 ? (deltas[0] as number) : 0;
-    this.#spare = Array.from({ length: t.count - until }, (_, k) => until + k)
+    this.#optional = Array.from({ length: t.count - until }, (_, k) => until + k)
       .filter((i) => this.#view(i).kind === 'add')
       .sort((a, b) => at(t.call, a) - at(t.call, b));
-    this.#place = { position: 0, sum: initial, open: [], waiting: [], used: [], ordered: 0 };
+    this.#current = { position: 0, sum: initial, open: [], waiting: [], used: [], ordered: 0 };
   }
 
-  /** After `ok`, in numbers of the timeline. */
+  /** After `ok`: the linearization, as timeline indices. */
   order(): readonly number[] {
     return this.#order;
   }
@@ -85,16 +86,16 @@ class SumSearch {
     while (this.steps < end) {
       this.steps += 1;
       this.#t.tick();
-      if (this.#place !== undefined) {
-        if (this.#goOn(this.#place)) return 'ok';
+      if (this.#current !== undefined) {
+        if (this.#advance(this.#current)) return 'ok';
         continue;
       }
-      const fork = this.#forks.at(-1);
-      if (fork === undefined) return 'illegal';
-      const way = fork.ways.next();
-      if (way.done === true) this.#forks.pop();
-      else if (way.value !== undefined) this.#place = this.#after(fork.place, way.value);
-      if (this.#bytes > memoryLimitBytes) this.#forget();
+      const point = this.#choicePoints.at(-1);
+      if (point === undefined) return 'illegal';
+      const branch = point.ways.next();
+      if (branch.done === true) this.#choicePoints.pop();
+      else if (branch.value !== undefined) this.#current = this.#after(point.place, branch.value);
+      if (this.#bytes > memoryLimitBytes) this.#clearCache();
     }
     return 'paused';
   }
@@ -103,17 +104,20 @@ class SumSearch {
     return this.#views[at(this.#t.effect, i)] as CounterView;
   }
 
-  #forget(): void {
-    this.#tried.clear();
+  #clearCache(): void {
+    this.#visited.clear();
     this.#bytes = 0;
   }
 
-  /** Up to the next return of something that is not done; true at the end of the history. */
-  #goOn(from: Place): boolean {
+  /**
+   * Advances to the next return of an operation that is not linearized. Returns true at the end of
+   * the history.
+   */
+  #advance(from: Configuration): boolean {
     const { count } = this.#t;
     let { sum, open, waiting, position } = from;
     this.#order.length = from.ordered;
-    this.#place = undefined;
+    this.#current = undefined;
     for (; position < this.#events.length; position += 1) {
       this.steps += 1;
       const event = at(this.#events, position);
@@ -123,7 +127,7 @@ class SumSearch {
       if (event >= count) {
         if (!open.includes(i) && !waiting.includes(i)) continue;
         const ordered = this.#order.length;
-        this.#fork({ position, sum, open, waiting, used: from.used, ordered }, i);
+        this.#branch({ position, sum, open, waiting, used: from.used, ordered }, i);
         return false;
       }
       if (view.kind === 'add') open = [...open, i];
@@ -134,28 +138,28 @@ class SumSearch {
     return true;
   }
 
-  /** Whether the counter can never come back to this value. */
+  /** Whether a monotonic counter has already passed this value. */
   #isPast(value: number, sum: number): boolean {
     return (value - sum) * this.#direction < 0;
   }
 
-  #fork(place: Place, returning: number): void {
-    const { position, open, waiting, used } = place;
+  #branch(config: Configuration, returning: number): void {
+    const { position, open, waiting, used } = config;
     const key = `${position}:${open.join()}:${waiting.join()}:${used.join()}`;
-    if (this.#tried.has(key)) return;
-    this.#tried.add(key);
-    this.#bytes += bytesPerPlace + 2 * key.length;
-    this.#forks.push({ place, ways: this.#ways(place, returning) });
+    if (this.#visited.has(key)) return;
+    this.#visited.add(key);
+    this.#bytes += bytesPerConfiguration + 2 * key.length;
+    this.#choicePoints.push({ place: config, ways: this.#branches(config, returning) });
   }
 
-  /** Additions to be done next, so that `returning` can return now or one of the waiting reads finds its number. */
-  *#ways(place: Place, returning: number): Generator<readonly number[] | undefined> {
-    const { open, sum, used, position } = place;
+  /** Yields sets of additions that complete `returning` or satisfy a waiting read. */
+  *#branches(config: Configuration, returning: number): Generator<readonly number[] | undefined> {
+    const { open, sum, used, position } = config;
     const view = this.#view(returning);
-    const found = new Set(place.waiting.map((i) => (this.#view(i) as { value: number }).value));
+    const found = new Set(config.waiting.map((i) => (this.#view(i) as { value: number }).value));
     let goals = [...found];
     if (this.#direction !== 0) {
-      // The counter passes the nearest one first.
+      // A monotonic counter reaches the nearest value first.
       goals = goals.sort((a, b) => (a - b) * this.#direction).slice(0, 1);
     } else if (view.kind === 'read') {
       goals = [view.value, ...goals.filter((value) => value !== view.value)];
@@ -166,11 +170,11 @@ class SumSearch {
       .sort((a, b) => a - b)
       .map((id) => ({ id, delta: this.#delta(id), isSpare: false }));
     for (const goal of goals) yield* choices(needed, goal - sum, false);
-    const spare = this.#spare
+    const optional = this.#optional
       .filter((i) => at(this.#t.call, i) < position && !used.includes(i))
       .map((id) => ({ id, delta: this.#delta(id), isSpare: true }));
-    if (spare.length === 0) return;
-    for (const goal of goals) yield* choices([...needed, ...spare], goal - sum, true);
+    if (optional.length === 0) return;
+    for (const goal of goals) yield* choices([...needed, ...optional], goal - sum, true);
   }
 
   #delta(i: number): number {
@@ -178,8 +182,8 @@ class SumSearch {
     return view.kind === 'add' ? view.delta : 0;
   }
 
-  /** Undefined if a waiting read can no longer find its number. */
-  #after(from: Place, done: readonly number[]): Place | undefined {
+  /** Applies the additions. Undefined if they overshoot a waiting read. */
+  #after(from: Configuration, done: readonly number[]): Configuration | undefined {
     const sum = done.reduce((all, i) => all + this.#delta(i), from.sum);
     const value = (i: number): number => (this.#view(i) as { value: number }).value;
     if (from.waiting.some((i) => this.#isPast(value(i), sum))) return undefined;
@@ -198,7 +202,7 @@ class SumSearch {
   }
 }
 
-/** Decides a partition. */
+/** Adapts `SumSearch` to the interface that `check` schedules. */
 export class SumDecision<State, Input, Output> implements KnownSearch<State, Input, Output> {
   readonly conflict = undefined;
   readonly #p: Problem<State, Input, Output>;
@@ -240,7 +244,7 @@ export class SumDecision<State, Input, Output> implements KnownSearch<State, Inp
   }
 }
 
-/** `undefined` if the object is no counter, or its sums are not exact. */
+/** Undefined unless the model is a counter whose sums are safe integers. */
 export function sumDecision<State, Input, Output>(
   p: Problem<State, Input, Output>,
 ): SumDecision<State, Input, Output> | undefined {

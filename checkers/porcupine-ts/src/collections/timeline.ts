@@ -1,6 +1,6 @@
 /**
- * A partition as one list of operations over one clock: 0 .. required - 1 are the required ones in the order of their
- * returns, the others the optional ones.
+ * A partition as one list of operations, for the collection fast paths. Indices 0 .. required - 1
+ * are the required operations in return order; the rest are optional.
  */
 
 import { illegal } from '../model.ts';
@@ -16,21 +16,20 @@ export interface Timeline {
   readonly call: Int32Array;
   /** `never` for an optional operation. */
   readonly return: Int32Array;
-  /** To be called in every turn of a loop that can be long: looks at the clock now and then, and throws when it is time to stop. */
+  /** A throttled budget check, cheap enough for every loop iteration. Throws OutOfTime. */
   readonly tick: () => void;
-  /** The same, but looks at once. */
+  /** Checks the budget immediately. */
   readonly look: () => void;
 }
 
-const callsPerLook = 4096;
+const callsPerCheck = 4096;
 
-/** Calls `look` once in so many calls. */
-function counted(look: () => void): () => void {
-  let left = callsPerLook;
+function throttled(look: () => void): () => void {
+  let left = callsPerCheck;
   return () => {
     left -= 1;
     if (left > 0) return;
-    left = callsPerLook;
+    left = callsPerCheck;
     look();
   };
 }
@@ -50,29 +49,29 @@ export function timeline<State, Input, Output>(p: Problem<State, Input, Output>)
     effect.fill(at(p.classEffect, k), required + start, required + end);
   }
   const { look } = p;
-  return { required, count, effect, call, return: returned, tick: counted(look), look };
+  return { required, count, effect, call, return: returned, tick: throttled(look), look };
 }
 
-/** Sorts numbers by their times, stably and in place. */
+/** Sorts indices by their times, stably and in place. */
 export function sortByTimes(t: Timeline, numbers: Int32Array, times: Int32Array): Int32Array {
   sortByTime(numbers, new Float64Array(times), t.look);
   return numbers;
 }
 
-/** What happens when: by position, i for the call of operation i, `count` + i for its return, -1 for nothing. */
+/** The event at each position: i for the call of operation i, `count` + i for its return, or -1. */
 export function events(t: Timeline): Int32Array {
   let last = -1;
   for (let i = 0; i < t.count; i += 1) {
     t.tick();
     last = Math.max(last, at(t.call, i), i < t.required ? at(t.return, i) : -1);
   }
-  const happens = new Int32Array(last + 1).fill(-1);
+  const eventAt = new Int32Array(last + 1).fill(-1);
   for (let i = 0; i < t.count; i += 1) {
     t.tick();
-    happens[at(t.call, i)] = i;
-    if (i < t.required) happens[at(t.return, i)] = t.count + i;
+    eventAt[at(t.call, i)] = i;
+    if (i < t.required) eventAt[at(t.return, i)] = t.count + i;
   }
-  return happens;
+  return eventAt;
 }
 
 export function operation<State, Input, Output>(
@@ -95,8 +94,8 @@ export const operations = <State, Input, Output>(
   });
 
 /**
- * Takes the operations through the model in this order. The state at the end; `illegal` if the model refuses one, if the
- * order contradicts real time, or if one is there twice.
+ * Replays an order through the model and returns the final state. Returns `illegal` if the model
+ * rejects an operation, or the order violates real time or has a duplicate.
  */
 export function replay<State, Input, Output>(
   p: Problem<State, Input, Output>,

@@ -1,13 +1,14 @@
 /**
- * One flag that is turned on and off: decided in O(n log n), unknown outcomes included.
+ * Checks one boolean flag greedily in O(n log n), even with indeterminate operations.
  *
- * Turns that are only legal when they make a difference alternate. Nothing is done before somebody returns who needs it;
- * whoever sees the present value is served at once; a turn that is needed is taken from the open ones of that direction, the
- * one that returns first first, unknown outcomes last. Waiting loses nothing, since whatever could have been done earlier
- * is still open, and turns of one direction differ in nothing but their times (proof in docs/algorithms.md).
+ * A `turn` writes the flag and a `see` reads it. Strict writes must change the value, so they
+ * alternate. A read of the current value is linearized immediately. A write is linearized only when
+ * a returning operation needs it: earliest return first, indeterminate ones last. Delaying is safe,
+ * because writes of one value differ only in their intervals (proof in docs/algorithms.md).
  *
- * Turns that are legal anyway ("add", and no word on whether it was there) are counted as done as soon as they find their
- * value. That is exact while only one direction is ever turned to; otherwise an "impossible" is not certain.
+ * An unconditional write, such as an `add` that does not report a change, is linearized as soon as
+ * the flag has its value. That is exact if only one value is ever written; otherwise a failure is
+ * inconclusive.
  */
 
 import { Heap } from './heap.ts';
@@ -17,13 +18,13 @@ export type Action =
   | { readonly kind: 'turn'; readonly to: boolean; readonly isStrict: boolean }
   | { readonly kind: 'see'; readonly value: boolean };
 
-/** What has been done so far, by all toggles of a history, in order. */
+/** The linearization so far, shared by all flags of a history. */
 export class Placements {
   readonly order: number[] = [];
-  /** For each of `order`: the position of the event during which it was done. */
+  /** The event position at which each entry of `order` was linearized. */
   readonly times: number[] = [];
   readonly #placed: Uint8Array;
-  /** The position of the present event. */
+  /** The position of the current event. */
   now = 0;
 
   constructor(count: number) {
@@ -41,16 +42,16 @@ export class Placements {
   }
 }
 
-/** The open and undone operations about one value. */
+/** The open writes and waiting reads of one value. */
 class Side {
   readonly strict = new Heap();
   readonly free = new Heap();
   readonly optional: number[] = [];
   readonly waiting: number[] = [];
-  /** Somebody turned to it, or may have. */
+  /** Whether a write of this value has been called. */
   isTurnedTo = false;
 
-  /** The turn to use next. */
+  /** Removes and returns the write to linearize next. */
   next(): number | undefined {
     return this.strict.pop() ?? this.free.pop() ?? this.optional.pop();
   }
@@ -61,16 +62,16 @@ export class Toggle {
   readonly #off = new Side();
   readonly #on = new Side();
   #value: boolean;
-  #anyFree = false;
+  #hasUnconditional = false;
 
   constructor(value: boolean, placements: Placements) {
     this.#value = value;
     this.#placements = placements;
   }
 
-  /** Whether what this toggle calls impossible is. */
+  /** Whether a failure proves a violation. */
   get isCertain(): boolean {
-    return !(this.#anyFree && this.#off.isTurnedTo && this.#on.isTurnedTo);
+    return !(this.#hasUnconditional && this.#off.isTurnedTo && this.#on.isTurnedTo);
   }
 
   call(i: number, action: Action, isOptional: boolean): void {
@@ -93,25 +94,25 @@ export class Toggle {
       side.strict.push(i);
       return;
     }
-    this.#anyFree = true;
+    this.#hasUnconditional = true;
     if (action.to === this.#value) this.#placements.add(i);
     else side.free.push(i);
   }
 
-  /** False: impossible. */
+  /** Returns false if the operation cannot be linearized. */
   return(i: number, action: Action): boolean {
     if (this.#placements.has(i) || action.kind === 'nothing') return true;
-    if (action.kind === 'see') return this.#turn(action.value);
-    // It is the first to return of all open turns to this value: once the way is free it is the one that is taken.
-    if (action.to === this.#value && !this.#turn(!action.to)) return false;
-    return this.#turn(action.to);
+    if (action.kind === 'see') return this.#flipTo(action.value);
+    // Flip away first if necessary. This write returns earliest, so the flip back picks it.
+    if (action.to === this.#value && !this.#flipTo(!action.to)) return false;
+    return this.#flipTo(action.to);
   }
 
   #side(value: boolean): Side {
     return value ? this.#on : this.#off;
   }
 
-  #turn(to: boolean): boolean {
+  #flipTo(to: boolean): boolean {
     const side = this.#side(to);
     const next = side.next();
     if (next === undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * Operations with an unknown outcome that may have taken any value: whom to give them to. Every one of them is optional and
- * has no end, so a value that gets one is only freer than before.
+ * Assigns indeterminate takes to the values that they may have removed. Such a take is optional and
+ * never returns, so assigning one only relaxes a value's constraints.
  */
 
 import { partitionPoint } from '../partition-point.ts';
@@ -9,8 +9,8 @@ import { never } from '../search/problem.ts';
 import { type Lifetimes, none, operationsOf } from './lifetimes.ts';
 import { sortByTimes, type Timeline } from './timeline.ts';
 
-/** Values that are there for certain and that nobody is known to take. */
-function orphans(t: Timeline, l: Lifetimes): number[] {
+/** Values that were definitely put, but have no known take. */
+function untakenValues(t: Timeline, l: Lifetimes): number[] {
   const found: number[] = [];
   for (let v = 0; v < l.count; v += 1) {
     t.tick();
@@ -19,8 +19,8 @@ function orphans(t: Timeline, l: Lifetimes): number[] {
   return found;
 }
 
-/** The same lifetimes where these values are taken by these operations. */
-function given(
+/** Copies the lifetimes, with these takes assigned to these values. */
+function withTakes(
   t: Timeline,
   l: Lifetimes,
   pairs: readonly (readonly [value: number, by: number])[],
@@ -35,14 +35,14 @@ function given(
   return { ...l, take, takeCall, takeReturn };
 }
 
-/** Somebody who needs whatever was put before `call` to be taken before `return`. */
+/** A constraint: every value put before `call` must be taken before `return`. */
 interface Demand {
   readonly call: number;
   readonly return: number;
   readonly operations: readonly number[];
 }
 
-/** In the order of their calls: takes of values, about what was put before them, and operations that found nothing. */
+/** The constraints from taken values (by FIFO order) and from empty takes, sorted by `call`. */
 function demands(t: Timeline, l: Lifetimes, required: number): readonly Demand[] {
   const found: Demand[] = [];
   for (let v = 0; v < l.count; v += 1) {
@@ -62,7 +62,7 @@ function demands(t: Timeline, l: Lifetimes, required: number): readonly Demand[]
   });
 }
 
-/** For the return of a put: the demand called after it that returns first. */
+/** Maps the return time of a put to the applicable demand with the earliest deadline. */
 function mostUrgent(t: Timeline, all: readonly Demand[]): (put: number) => Demand | undefined {
   const first: Demand[] = [];
   let best: Demand | undefined;
@@ -80,18 +80,18 @@ function mostUrgent(t: Timeline, all: readonly Demand[]): (put: number) => Deman
 
 export type Given =
   | { readonly kind: 'given'; readonly lifetimes: Lifetimes }
-  /** There are too few of them for what is needed. */
+  /** There are too few indeterminate takes to meet the demands. */
   | { readonly kind: 'conflict'; readonly conflict: readonly number[] };
 
 /**
- * Queues: a value must be taken before one that was put after it is, and before anybody finds nothing after it was put.
- * Those values, the most urgent first, get the operations in the order of their calls. No other way could serve more.
+ * In a queue, a value must be taken before any later value, and before any later empty take.
+ * Matches values in deadline order with takes in call order, which is optimal.
  */
 export function giveInQueue(t: Timeline, l: Lifetimes, required: number): Given {
   if (l.unknown.length === 0) return { kind: 'given', lifetimes: l };
   const demandOn = mostUrgent(t, demands(t, l, required));
   const urgent: { readonly v: number; readonly demand: Demand }[] = [];
-  for (const v of orphans(t, l)) {
+  for (const v of untakenValues(t, l)) {
     t.tick();
     const demand = demandOn(at(l.putReturn, v));
     if (demand !== undefined) urgent.push({ v, demand });
@@ -115,13 +115,16 @@ export function giveInQueue(t: Timeline, l: Lifetimes, required: number): Given 
     }
     pairs.push([v, i]);
   }
-  return { kind: 'given', lifetimes: given(t, l, pairs) };
+  return { kind: 'given', lifetimes: withTakes(t, l, pairs) };
 }
 
-/** Stacks: a guess. First the values that vanish if they get one, then the others, in the order of their puts. */
+/**
+ * A heuristic. Prefers values whose push overlaps the take, which removes their zone, then the
+ * others in push order.
+ */
 export function giveInStack(t: Timeline, l: Lifetimes): Lifetimes {
   if (l.unknown.length === 0) return l;
-  const byPut = sortByTimes(t, Int32Array.from(orphans(t, l)), l.putReturn);
+  const byPut = sortByTimes(t, Int32Array.from(untakenValues(t, l)), l.putReturn);
   const pairs: [number, number][] = [];
   const spare: number[] = [];
   const left: number[] = [];
@@ -142,5 +145,5 @@ export function giveInStack(t: Timeline, l: Lifetimes): Lifetimes {
     const i = rest[k];
     if (i !== undefined) pairs.push([v, i]);
   }
-  return given(t, l, pairs);
+  return withTakes(t, l, pairs);
 }

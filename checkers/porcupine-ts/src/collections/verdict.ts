@@ -1,4 +1,7 @@
-/** What a method for one shape says, in numbers of a timeline, and how that becomes a proof. */
+/**
+ * The verdict of a collection fast path, in timeline indices, and its verification against the
+ * model.
+ */
 
 import type { FastVerdict } from '../fast-path.ts';
 import { illegal } from '../model.ts';
@@ -10,13 +13,19 @@ export type ShapeVerdict =
   | {
       readonly kind: 'illegal';
       readonly blocked: number;
-      /** Holds all that returned before `blocked`, which is the first, by return, that cannot be held as well. */
+      /**
+       * A linearization of everything that returned before `blocked`, if `blocked` is the first
+       * illegal operation.
+       */
       readonly before?: readonly number[];
       readonly conflict?: readonly number[];
     }
   | { readonly kind: 'unsuited' };
 
-/** Checks the orders by replaying them. What the model does not confirm is no verdict: then there will be a search. */
+/**
+ * Verifies the orders by replay. A witness that the model rejects yields `unsuited`, so the search
+ * takes over.
+ */
 export function proven<State, Input, Output>(
   p: Problem<State, Input, Output>,
   t: Timeline,
@@ -34,14 +43,14 @@ export function proven<State, Input, Output>(
     }
     case 'illegal': {
       const { before, conflict } = verdict;
-      const about = {
+      const violation = {
         kind: verdict.kind,
         blocked: operation(p, verdict.blocked),
         ...(conflict === undefined ? {} : { conflict: operations(p, t, conflict) }),
       };
       const state = before === undefined ? illegal : replay(p, t, before);
-      if (before === undefined || state === illegal) return about;
-      return { ...about, isExact: true, before: { order: operations(p, t, before), state } };
+      if (before === undefined || state === illegal) return violation;
+      return { ...violation, isExact: true, before: { order: operations(p, t, before), state } };
     }
   }
 }

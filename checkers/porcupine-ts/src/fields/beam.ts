@@ -1,7 +1,7 @@
 /**
- * A search over fields for a witness that does not go back step by step: it walks through the returns in order and keeps, at each of them,
- * a few positions. Of the ways to one position only that counts which used, and will need, the fewest operations of unknown outcome. Where
- * nothing goes on it goes back some way and keeps more. It says ok, with a witness, or nothing.
+ * Beam search over a multi-field object. At each return, it keeps the few configurations that have
+ * used, and will need, the fewest optional operations. At a dead end it retries from a checkpoint
+ * with a wider beam. It is incomplete: it can find a witness, but never a violation.
  */
 
 import { ints } from '../search/ints.ts';
@@ -11,29 +11,28 @@ import { Moves } from './moves.ts';
 import { Outlook } from './outlook.ts';
 import { Position } from './position.ts';
 
-/** Positions kept at a return at first, and at most. */
-const firstWidth = 4;
-const lastWidth = 1024;
+/** The beam width: configurations kept per return. */
+const initialWidth = 4;
+const maxWidth = 1024;
 const widening = 4;
-/** So many are looked at for each that is kept, if few get to a later return. */
-const looksPerKept = 16;
-/** Returns between the places that the search can go back to. */
-const returnsPerMark = 32;
-/** An estimate, of a step. */
+/** Caps the expansions at a level where few configurations reach a later return. */
+const expansionsPerWidth = 16;
+const returnsPerCheckpoint = 32;
+/** An estimate. */
 const bytesPerNode = 100;
 
-/** A step, and all before it. */
+/** One step of a partial linearization, linked to its predecessor. */
 interface Node {
   readonly before: Node | undefined;
   readonly length: number;
-  /** A required operation, or the number of them plus a class of optional ones. */
+  /** A required operation, or `#count` plus a class of optional operations. */
   readonly choice: number;
   readonly way: readonly Touch[];
-  /** How many operations of unknown outcome were used, and at least how many are still needed. */
+  /** The optional operations used so far, plus a lower bound on those still needed. */
   readonly cost: number;
 }
 
-/** The cheapest way to each position; undefined if it has been followed. */
+/** The cheapest path to each configuration; undefined once it has been expanded. */
 type Level = Map<string, Node | undefined>;
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
@@ -46,18 +45,18 @@ export class FieldBeam {
   readonly #moves: Moves;
   readonly #board: Board;
   readonly #position: Position;
-  /** The steps of the board. */
+  /** The steps currently applied to the board. */
   readonly #path: Node[] = [];
-  /** By the first operation that is not placed. */
+  /** The frontier, by the first operation that is not linearized. */
   #levels = new Map<number, Level>();
   #level = -1;
-  /** How many positions were found from this level at later ones, and how many were looked at. */
-  #gone = 0;
-  #looks = 0;
-  #width = firstWidth;
-  #marks: { readonly level: number; readonly levels: ReadonlyMap<number, Level> }[] = [];
-  /** How often in a row it went back, and from how far. */
-  #stuck = 0;
+  /** For the current level: configurations found at later levels, and nodes expanded. */
+  #successors = 0;
+  #expansions = 0;
+  #width = initialWidth;
+  #checkpoints: { readonly level: number; readonly levels: ReadonlyMap<number, Level> }[] = [];
+  /** Consecutive dead ends, and the furthest level at which one occurred. */
+  #retries = 0;
   #stuckAt = -1;
 
   constructor(layout: Layout) {
@@ -76,7 +75,9 @@ export class FieldBeam {
     return this.#outlooks.reduce((all, { bytes }) => all + bytes, bytesPerNode * this.steps);
   }
 
-  /** Goes on for about that many steps. `failed`: it will not find anything, in this memory. Throws what `tick` of the problem throws. */
+  /**
+   * Runs about this many steps. `failed`: the width or memory limit is reached. Throws OutOfTime.
+   */
   run(steps: number, memoryLimitBytes: number): 'ok' | 'failed' | 'paused' {
     const until = this.steps + steps;
     while (this.steps < until) {
@@ -84,7 +85,7 @@ export class FieldBeam {
       if (this.bytes > memoryLimitBytes) return 'failed';
       const node = this.#next();
       if (node !== undefined) this.#expand(node);
-      else if (!this.#goOn() && !this.#goBack()) return 'failed';
+      else if (!this.#nextLevel() && !this.#widenAndRetry()) return 'failed';
     }
     return 'paused';
   }
@@ -96,63 +97,68 @@ export class FieldBeam {
     return orderOf(this.#board);
   }
 
-  /** The cheapest position of this level; undefined if enough was done here. */
+  /** The cheapest unexpanded node of this level; undefined once the level's quota is used. */
   #next(): Node | undefined {
-    if (this.#gone >= this.#width || this.#looks >= looksPerKept * this.#width) return undefined;
+    if (this.#successors >= this.#width || this.#expansions >= expansionsPerWidth * this.#width)
+      return undefined;
     const level = this.#levels.get(this.#level) ?? new Map<string, undefined>();
     let best: readonly [string, Node] | undefined;
-    for (const [name, node] of level) {
-      if (node !== undefined && node.cost < (best?.[1].cost ?? Infinity)) best = [name, node];
+    for (const [key, node] of level) {
+      if (node !== undefined && node.cost < (best?.[1].cost ?? Infinity)) best = [key, node];
     }
     if (best === undefined) return undefined;
     level.set(best[0], undefined);
-    this.#looks += 1;
+    this.#expansions += 1;
     return best[1];
   }
 
-  /** To the next level; false if there is none. */
-  #goOn(): boolean {
+  /** Returns false if the frontier is empty. */
+  #nextLevel(): boolean {
     this.#levels.delete(this.#level);
     if (this.#levels.size === 0) return false;
     this.#begin(Math.min(...this.#levels.keys()));
-    if (this.#level < (this.#marks.at(-1)?.level ?? -returnsPerMark) + returnsPerMark) return true;
-    this.#marks.push({ level: this.#level, levels: copyOf(this.#levels) });
-    if (this.#level > this.#stuckAt + returnsPerMark) {
-      this.#stuck = 0;
-      this.#width = firstWidth;
+    if (
+      this.#level <
+      (this.#checkpoints.at(-1)?.level ?? -returnsPerCheckpoint) + returnsPerCheckpoint
+    )
+      return true;
+    this.#checkpoints.push({ level: this.#level, levels: copyOf(this.#levels) });
+    if (this.#level > this.#stuckAt + returnsPerCheckpoint) {
+      this.#retries = 0;
+      this.#width = initialWidth;
     }
     return true;
   }
 
   #begin(level: number): void {
     this.#level = level;
-    this.#gone = 0;
-    this.#looks = 0;
+    this.#successors = 0;
+    this.#expansions = 0;
   }
 
-  /** False when it went back far enough, often enough. */
-  #goBack(): boolean {
+  /** Backs up twice as far each time. Returns false beyond the maximum width. */
+  #widenAndRetry(): boolean {
     this.#width *= widening;
-    this.#stuck += 1;
+    this.#retries += 1;
     this.#stuckAt = Math.max(this.#stuckAt, this.#level);
-    const to = Math.max(0, this.#marks.length - 2 ** this.#stuck);
-    const mark = this.#marks[to];
-    if (mark === undefined || this.#width > lastWidth) return false;
-    this.#marks = this.#marks.slice(0, to + 1);
-    this.#levels = copyOf(mark.levels);
-    this.#begin(mark.level);
+    const to = Math.max(0, this.#checkpoints.length - 2 ** this.#retries);
+    const checkpoint = this.#checkpoints[to];
+    if (checkpoint === undefined || this.#width > maxWidth) return false;
+    this.#checkpoints = this.#checkpoints.slice(0, to + 1);
+    this.#levels = copyOf(checkpoint.levels);
+    this.#begin(checkpoint.level);
     return true;
   }
 
-  /** Of the position where the board stands. */
-  #file(node: Node): void {
+  /** Adds the board's configuration to the frontier, unless it has a cheaper path. */
+  #record(node: Node): void {
     const { first } = this.#board.window;
     this.#position.note();
-    const name = this.#position.words.join();
+    const key = this.#position.words.join();
     const level = this.#levels.get(first) ?? new Map<string, Node | undefined>();
-    const isNew = !level.has(name);
-    if (isNew && first > this.#level) this.#gone += 1;
-    if (isNew || node.cost < (level.get(name)?.cost ?? -Infinity)) level.set(name, node);
+    const isNew = !level.has(key);
+    if (isNew && first > this.#level) this.#successors += 1;
+    if (isNew || node.cost < (level.get(key)?.cost ?? -Infinity)) level.set(key, node);
     this.#levels.set(first, level);
   }
 
@@ -163,7 +169,7 @@ export class FieldBeam {
       ahead.push(one);
       one = one.before;
     }
-    while (this.#path.length > (one?.length ?? 0)) this.#takeBack();
+    while (this.#path.length > (one?.length ?? 0)) this.#undo();
     for (const step of ahead.reverse()) this.#step(step);
   }
 
@@ -173,7 +179,7 @@ export class FieldBeam {
     this.#path.push(node);
   }
 
-  #takeBack(): void {
+  #undo(): void {
     this.#board.takeBack();
     this.#path.pop();
   }
@@ -192,7 +198,7 @@ export class FieldBeam {
     this.#settle(from, this.#after(from, choice, way));
   }
 
-  /** Files the position after everything that changes nothing and is possible now, and goes back. */
+  /** Linearizes all enabled read-only operations, records the result, and undoes back to `from`. */
   #settle(from: Node, to: Node | undefined): void {
     let node = to;
     while (node !== undefined) {
@@ -200,25 +206,26 @@ export class FieldBeam {
       if (now === undefined) break;
       node = this.#after(node, now.j, now.way);
     }
-    if (node !== undefined) this.#file(node);
-    while (this.#path.length > from.length) this.#takeBack();
+    if (node !== undefined) this.#record(node);
+    while (this.#path.length > from.length) this.#undo();
   }
 
-  /** Undefined if there is no way on from there. */
+  /** Applies a step. Undefined if it is pruned. */
   #after(before: Node, choice: number, way: readonly Touch[]): Node | undefined {
     const board = this.#board;
     this.#layout.problem.tick();
     const needed = sum(board.costsBefore(way));
     const isOptional = choice >= this.#count;
     this.steps += 1;
-    const rough = { before, length: before.length + 1, choice, way, cost: 0 };
-    this.#step(rough);
+    const unscored = { before, length: before.length + 1, choice, way, cost: 0 };
+    this.#step(unscored);
     const more = sum(board.costs()) - needed;
     if (more === Infinity) return undefined;
-    const isVague = isOptional && more >= 0 && this.#moves.isStepping(choice - this.#count);
-    // Estimates can be wrong, so what seems to bring no field nearer to a good end is tried too when nothing else goes on.
-    if (isVague && this.#width === firstWidth) return undefined;
-    const node = { ...rough, cost: before.cost + more + (isOptional ? 1 : 0) };
+    const isUnpromising = isOptional && more >= 0 && this.#moves.isStepping(choice - this.#count);
+    // An optional step that lowers no estimate is tried only after a dead end, since estimates can
+    // be wrong.
+    if (isUnpromising && this.#width === initialWidth) return undefined;
+    const node = { ...unscored, cost: before.cost + more + (isOptional ? 1 : 0) };
     this.#path[this.#path.length - 1] = node;
     return node;
   }

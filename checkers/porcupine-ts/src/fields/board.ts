@@ -1,4 +1,7 @@
-/** Where a search over fields stands: what is placed, and what each field holds. Goes forward, and exactly back. */
+/**
+ * The mutable configuration of a field search, with undo: the operations linearized (placed) so
+ * far, and each field's state.
+ */
 
 import { at, copied, ints } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
@@ -8,7 +11,7 @@ import { Window } from '../search/window.ts';
 import type { Layout, Touch } from './layout.ts';
 import type { Outlook } from './outlook.ts';
 
-/** What a step changed in one field. */
+/** The undo record of one field. */
 interface Change {
   readonly touch: Touch;
   readonly state: number;
@@ -16,7 +19,7 @@ interface Change {
   readonly first: number;
 }
 
-/** A step, and what it takes to undo it. */
+/** A step and its undo record. */
 interface Step {
   /** A required operation, or the number of required operations plus a class of optional ones. */
   readonly choice: number;
@@ -31,14 +34,14 @@ interface Step {
 export class Board {
   readonly window: Window;
   readonly supply: Supply;
-  /** Per field: the number of its state. */
+  /** The state id of each field. */
   readonly held: Int32Array;
   readonly steps: Step[] = [];
   readonly #p: Problem<unknown, unknown, unknown>;
   readonly #layout: Layout;
   readonly #outlooks: readonly Outlook[];
 
-  /** At the beginning. Counts the classes of optional operations marked 1. The outlooks have nothing placed. */
+  /** Starts with nothing linearized, as the lookaheads must too. For `counted`, see `Supply`. */
   constructor(
     p: Problem<unknown, unknown, unknown>,
     layout: Layout,
@@ -53,23 +56,23 @@ export class Board {
     this.held = copied(layout.fields.map(({ transitions }) => transitions.initial()));
   }
 
-  /** Whether all of these can happen now. */
+  /** Whether all these field accesses are legal in the current state. */
   isPossible(way: readonly Touch[]): boolean {
     return way.every((touch) => this.next(touch) !== impossible);
   }
 
-  /** Whether this, which is possible, changes its field. */
+  /** Whether a legal access changes its field. */
   changes(touch: Touch): boolean {
     return this.next(touch) !== at(this.held, touch.field);
   }
 
-  /** The state that this leaves in its field, or `impossible`. */
+  /** The field's state after the access, or `impossible`. */
   next({ field, effect }: Touch): number {
     const { transitions } = this.#layout.fields[field] as Layout['fields'][number];
     return transitions.next(at(this.held, field), effect);
   }
 
-  /** Places a required operation that is open, in a way that is possible. */
+  /** Linearizes an open required operation, whose accesses must be legal. */
   place(j: number, way: readonly Touch[]): void {
     const { mark, first } = this.window;
     const changes = way.map((touch) => this.#change(touch));
@@ -78,7 +81,7 @@ export class Board {
     this.steps.push({ choice: j, operation, mark, first, overdrew: false, changes });
   }
 
-  /** Uses an optional operation of the class, which is possible. */
+  /** Linearizes an optional operation of class k, which must be legal. */
   use(k: number): void {
     const { mark, first, count, deadline } = this.window;
     const operation = this.supply.nextOperation(k);
@@ -87,24 +90,25 @@ export class Board {
     this.steps.push({ choice: count + k, operation, mark, first, overdrew, changes });
   }
 
-  /** Whether the latest step used an optional operation that there is not. */
+  /** Whether the latest step used more optional operations than its class has. */
   get hasOverdrawn(): boolean {
     return (this.steps[this.steps.length - 1] as Step).overdrew;
   }
 
   /**
-   * Per field that the latest step touched: with how few operations of unknown outcome it can come to a good end. Infinity: it cannot.
+   * For each field that the latest step accessed: the fewest optional operations needed to
+   * linearize the rest of its history, or Infinity if that is impossible.
    */
   costs(): readonly number[] {
     const { changes } = this.steps[this.steps.length - 1] as Step;
     return changes.map(({ touch, state }) => {
-      const isLeft = state !== at(this.held, touch.field);
-      if (isLeft && (this.#outlooks[touch.field] as Outlook).isMissed(state)) return Infinity;
+      const hasChanged = state !== at(this.held, touch.field);
+      if (hasChanged && (this.#outlooks[touch.field] as Outlook).isMissed(state)) return Infinity;
       return this.#costOf(touch.field);
     });
   }
 
-  /** The same before a step that touches these. */
+  /** The same costs, before a step with these accesses. */
   costsBefore(way: readonly Touch[]): readonly number[] {
     return way.map(({ field }) => this.#costOf(field));
   }
@@ -113,7 +117,6 @@ export class Board {
     return (this.#outlooks[field] as Outlook).cost(at(this.held, field));
   }
 
-  /** Takes back the latest step. */
   takeBack(): void {
     const { choice, mark, first, overdrew, changes } = this.steps.pop() as Step;
     const { count } = this.window;

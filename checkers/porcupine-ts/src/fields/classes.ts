@@ -1,6 +1,7 @@
 /**
- * Operations that do the same as far as anything can tell: values that no operation needs are one value. It is these classes that are
- * counted, so the fewer the better.
+ * Merges indistinguishable optional operations into classes, by treating all values that no
+ * operation observes as one. The search counts uses per class, so fewer classes mean fewer
+ * configurations.
  */
 
 import { none } from '../search/effects.ts';
@@ -8,25 +9,25 @@ import { at, copied } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
 import type { Field, Touch } from './layout.ts';
 
-/** Per effect of the field one that does the same as far as anything can tell. */
-function alike({ problem: { register, inputs } }: Field): readonly number[] {
+/** Maps each effect of the field to the first equivalent one. */
+function representatives({ problem: { register, inputs } }: Field): readonly number[] {
   if (register === undefined) return [...inputs.keys()];
   const needed = new Set(register.from);
   const first = new Map<string, number>();
   return inputs.map((_, effect) => {
     const to = at(register.to, effect);
     const isNeeded = to === none || needed.has(to);
-    const does = `${at(register.from, effect)} ${isNeeded ? to : 'any'}`;
-    const known = first.get(does);
+    const signature = `${at(register.from, effect)} ${isNeeded ? to : 'any'}`;
+    const known = first.get(signature);
     if (known !== undefined) return known;
-    first.set(does, effect);
+    first.set(signature, effect);
     return effect;
   });
 }
 
-/** Says the same of operations that do the same. */
+/** Returns a function that replaces each access's effect with its representative. */
 export function unified(fields: readonly Field[]): (way: readonly Touch[]) => readonly Touch[] {
-  const same = fields.map(alike);
+  const same = fields.map(representatives);
   return (way) =>
     way.map((touch) => ({
       ...touch,
@@ -34,7 +35,7 @@ export function unified(fields: readonly Field[]): (way: readonly Touch[]) => re
     }));
 }
 
-const nameOf = (way: readonly Touch[]): string =>
+const keyOf = (way: readonly Touch[]): string =>
   way
     .map(({ field, effect }) => `${field} ${effect}`)
     .sort()
@@ -45,19 +46,22 @@ export type Classes = Pick<
   'classEffect' | 'classStart' | 'optional' | 'optionalCall'
 >;
 
-/** The optional operations by what they do, which `wayOf` says of a class; those that do nothing are left out. */
+/**
+ * Regroups the optional operations by their accesses, which `wayOf` returns per old class. Drops
+ * those without any.
+ */
 export function regrouped(
   p: Classes,
   wayOf: (k: number) => readonly Touch[],
 ): { readonly classes: Classes; readonly ways: readonly (readonly Touch[])[] } {
   const members = Array.from(p.classEffect, (effect, k) => {
     const way = wayOf(k);
-    const name = nameOf(way);
-    const places = Array.from(
+    const name = keyOf(way);
+    const indices = Array.from(
       { length: at(p.classStart, k + 1) - at(p.classStart, k) },
       (_, i) => at(p.classStart, k) + i,
     );
-    return places.map((place) => ({ name, way, effect, call: at(p.optionalCall, place), place }));
+    return indices.map((place) => ({ name, way, effect, call: at(p.optionalCall, place), place }));
   }).flat();
   // Node 20 has no Map.groupBy.
   const byName = new Map<string, typeof members>();

@@ -1,4 +1,7 @@
-/** Decides a partition that consists of fields: each field alone at first, where that takes no search, then all together. */
+/**
+ * Checks a multi-field partition: first each field alone with the fast paths, then all together by
+ * search.
+ */
 
 import type { Explanation } from '../explanation.ts';
 import { decideFast } from '../fast-path.ts';
@@ -14,9 +17,9 @@ import { FieldSearch } from './search.ts';
 
 /** Steps for each operation after which the complete search counts as hard. */
 const easyStepsPerOperation = 4;
-/** It makes so many steps for each of the complete one. */
+/** Beam search steps per step of the complete search. */
 const beamStepsPerStep = 4;
-/** Of the memory so much is for the search that finds witnesses. */
+/** The beam search's fraction of the memory limit. */
 const beamShare = 0.25;
 
 export class FieldDecision<State, Input, Output> implements KnownSearch<State, Input, Output> {
@@ -25,7 +28,7 @@ export class FieldDecision<State, Input, Output> implements KnownSearch<State, I
   readonly #layout: Layout;
   readonly #search: FieldSearch;
   #isBegun = false;
-  /** Takes turns with the complete search when that turns out to be hard. */
+  /** Alternates with the complete search once that proves hard. */
   #beam: FieldBeam | undefined;
   #beamSteps = 0;
   #triesBeam = true;
@@ -48,10 +51,10 @@ export class FieldDecision<State, Input, Output> implements KnownSearch<State, I
     }
     const end = this.#search.run(steps, memoryLimitBytes - (this.#beam?.bytes ?? 0));
     if (end !== 'paused') return end;
-    return this.#find(steps, beamShare * memoryLimitBytes) ? 'ok' : 'paused';
+    return this.#runBeam(steps, beamShare * memoryLimitBytes) ? 'ok' : 'paused';
   }
 
-  #find(steps: number, memoryLimitBytes: number): boolean {
+  #runBeam(steps: number, memoryLimitBytes: number): boolean {
     const { length } = this.#p.required;
     if (!this.#triesBeam || this.#search.steps < easyStepsPerOperation * length) return false;
     this.#beam ??= new FieldBeam(this.#layout);
@@ -70,7 +73,7 @@ export class FieldDecision<State, Input, Output> implements KnownSearch<State, I
   }
 
   explanation(): Explanation<State, Input, Output> {
-    // What an answer shows tells nothing about a history that ends before it.
+    // A prefix must not use what later responses reveal about indeterminate operations.
     const fields = layout(this.#p, true) as Layout;
     return firstImpossible(this.#p, (until) => new FieldSearch(fields, until));
   }
@@ -89,7 +92,7 @@ export class FieldDecision<State, Input, Output> implements KnownSearch<State, I
   }
 }
 
-/** `undefined` if the object does not consist of fields, or some operation cannot be said in their terms. */
+/** Undefined if the model declares no fields, or cannot decompose some operation. */
 export function fieldDecision<State, Input, Output>(
   p: Problem<State, Input, Output>,
 ): FieldDecision<State, Input, Output> | undefined {

@@ -1,6 +1,7 @@
 /**
- * Operations of unknown outcome that are of no use any more: all that could need what they write is placed. Whether they were used does
- * not matter from then on, so positions that differ in that alone are one.
+ * An optional operation expires once every operation that could observe its write is linearized.
+ * Masking expired operations out of the cache key merges configurations that differ only in their
+ * use.
  */
 
 import { none } from '../search/effects.ts';
@@ -12,12 +13,12 @@ import { Once } from './once.ts';
 const nothing = ints(0);
 
 export class Expiry {
-  /** Per class: the last required operation that may need what it writes. */
+  /** Per class: the last required operation that may observe its write. */
   readonly #last: readonly number[];
   readonly #supply: Supply;
-  /** By the first operation that is not placed: ones for what matters. */
+  /** The mask of unexpired classes, by the first operation that is not linearized. */
   readonly #masks: Int32Array[] = [];
-  /** What matters of the latest position asked about. */
+  /** The supply's usage bits without the expired classes. */
   readonly bits: Int32Array;
 
   constructor(layout: Layout, supply: Supply) {
@@ -26,7 +27,7 @@ export class Expiry {
     this.#last = lastNeeds(layout);
   }
 
-  /** Notes in `bits` what matters of what is used, when `first` is the first required operation that is not placed. */
+  /** Recomputes `bits`. `first` is the first required operation that is not linearized. */
   note(first: number): void {
     this.#masks[first] ??= this.#maskAt(first);
     const mask = this.#masks[first];
@@ -48,7 +49,7 @@ export class Expiry {
 }
 
 function lastNeeds({ fields, optional, rank }: Layout): readonly number[] {
-  /** Per field, by value: the last required operation that needs it. */
+  /** Per field and value: the last required operation that observes it. */
   const last = fields.map(({ problem: p, origin }) => {
     const needs = new Map<number, number>();
     if (p.register === undefined) return undefined;
@@ -74,7 +75,7 @@ function lastNeeds({ fields, optional, rank }: Layout): readonly number[] {
       if (needing === undefined) return Infinity;
       return at(rank, origin[at(p.required, needing)] as number);
     });
-    // It can only be used when all that need the value are still to come.
+    // The only writer of a value must precede all its readers, so the earliest bound applies.
     const least = bound.reduce((a, b) => Math.min(a, b), Infinity);
     if (least < Infinity) return least;
     return way.reduce((latest, part) => Math.max(latest, lastOf(part)), -Infinity);

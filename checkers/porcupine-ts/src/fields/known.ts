@@ -1,16 +1,16 @@
-/** A table from a few integers to one small number. */
+/** A hash map from fixed-length integer tuples to integers. */
 
 import { at, finish, grown, ints, mix } from '../search/ints.ts';
 
-const firstCells = 256;
+const initialCells = 256;
 
 export class Known {
   readonly #keyWords: number;
-  /** Per entry: its value, its key. */
-  #entries = ints(firstCells);
+  /** Each entry is its value followed by its key. */
+  #entries = ints(initialCells);
   #count = 0;
-  /** One more than the number of an entry; open addressing. */
-  #cells = ints(firstCells);
+  /** Open addressing. A cell holds an entry's index plus one, or 0 if it is empty. */
+  #cells = ints(initialCells);
 
   constructor(keyWords: number) {
     this.#keyWords = keyWords;
@@ -20,7 +20,7 @@ export class Known {
     return 4 * (this.#entries.length + this.#cells.length);
   }
 
-  /** 0 for what is not known. */
+  /** Returns 0 for a missing key. */
   get(key: Int32Array): number {
     const entry = at(this.#cells, this.#cellOf(key));
     return entry === 0 ? 0 : at(this.#entries, (entry - 1) * (this.#keyWords + 1));
@@ -43,7 +43,7 @@ export class Known {
     if (2 * this.#count > this.#cells.length) this.#grow();
   }
 
-  /** Where the key is, or would be. */
+  /** The key's cell, or the empty cell where it belongs. */
   #cellOf(key: Int32Array, from = 0): number {
     let hash = 0;
     for (let i = 0; i < this.#keyWords; i += 1) hash = mix(hash, at(key, from + i));

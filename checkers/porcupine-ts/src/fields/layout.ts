@@ -1,4 +1,7 @@
-/** A partition as its fields: what each operation does to which of them, in numbers. */
+/**
+ * Decomposes a partition into one sub-history per field, and maps each operation to its field
+ * accesses.
+ */
 
 import type { FieldAlone, FieldPart, Fields, Model, Span } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -8,37 +11,37 @@ import { Transitions } from '../search/transitions.ts';
 import { regrouped, unified } from './classes.ts';
 import { narrowed, registerSpans } from './spans.ts';
 
-/** The operations on one field, as a history of their own. Inputs are parts, outputs are in them. */
+/** The history projected onto one field. Each input is a `FieldPart`, which includes the output. */
 export interface Field {
   readonly problem: Problem<unknown, FieldPart, undefined>;
   readonly transitions: Transitions<unknown, FieldPart, undefined>;
-  /** Per operation of its history: the index of the operation in the whole one. */
+  /** Maps its operations to their indices in the whole history. */
   readonly origin: readonly number[];
 }
 
 /** What an operation does to a field. */
 export interface Touch {
   readonly field: number;
-  /** In the numbers of the field. */
+  /** An effect id of the field's problem. */
   readonly effect: number;
-  /** As a required operation of the field; -1 if it is none. */
+  /** Its index among the field's required operations, or -1. */
   readonly place: number;
 }
 
 export interface Layout {
   readonly fields: readonly Field[];
-  /** Per required operation: the ways in which it can happen. */
+  /** Per required operation: its alternatives (`Fields.ways`), each a list of accesses. */
   readonly required: readonly (readonly (readonly Touch[])[])[];
-  /** All operations, with classes of optional ones that do the same as far as anything can tell. */
+  /** The whole partition, with equivalent optional operations merged (see `classes.ts`). */
   readonly problem: Problem<unknown, unknown, unknown>;
-  /** Per class: what it does. */
+  /** The accesses of each optional class. */
   readonly optional: readonly (readonly Touch[])[];
-  /** Per operation: its number as a required one; the number of all of them if it is none. */
+  /** Per operation: its index among the required ones, or their count if it is not required. */
   readonly rank: Int32Array;
 }
 
-/** The same model for inputs that carry the output. */
-function ofParts(model: Model<unknown, unknown, unknown>): Model<unknown, FieldPart, undefined> {
+/** Adapts a model to `FieldPart` inputs. */
+function partModel(model: Model<unknown, unknown, unknown>): Model<unknown, FieldPart, undefined> {
   const { growth } = model;
   return {
     init: () => model.init(),
@@ -68,14 +71,17 @@ function ofParts(model: Model<unknown, unknown, unknown>): Model<unknown, FieldP
 interface Row {
   readonly part: FieldPart;
   readonly index: number;
-  /** One of several ways, or of an operation that says nothing: what it does has a number, and nothing more. */
+  /**
+   * Part of a no-op, or of one of several alternatives: it gets an effect id, but is not required
+   * in its field.
+   */
   readonly isOnlyNumbered: boolean;
 }
 
-/** Files the parts of all operations under their fields; undefined if an operation cannot be said in parts. */
-class Filing<Input, Output> {
+/** Groups the parts of all operations by field. */
+class FieldSplitter<Input, Output> {
   readonly rows = new Map<string, Row[]>();
-  /** Per operation: for each part of each way the field, and the number of the row there. */
+  /** By operation, alternative and part: the field, and the row in it. */
   readonly ways: (readonly (readonly { field: string; row: number }[])[])[] = [];
   readonly #fields: Fields<Input, Output>;
 
@@ -83,19 +89,19 @@ class Filing<Input, Output> {
     this.#fields = fields;
   }
 
-  /** False if it cannot be said in parts. */
+  /** Returns false if the model cannot decompose the operation. */
   add(op: Operation<Input, Output>, index: number, isIdle: boolean): boolean {
     const isUnknown = op.kind === 'unknown';
     const ways = this.#fields.ways(op.input, isUnknown ? undefined : op.output, isUnknown);
     if (ways === undefined) return false;
     const isOnlyNumbered = isIdle || ways.length > 1;
     this.ways.push(
-      ways.map((way) => way.map((part) => this.#file({ part, index, isOnlyNumbered }))),
+      ways.map((way) => way.map((part) => this.#addRow({ part, index, isOnlyNumbered }))),
     );
     return true;
   }
 
-  #file(row: Row): { field: string; row: number } {
+  #addRow(row: Row): { field: string; row: number } {
     const { field } = row.part;
     const rows = this.rows.get(field);
     if (rows === undefined) this.rows.set(field, [row]);
@@ -103,8 +109,8 @@ class Filing<Input, Output> {
   }
 }
 
-/** The part of each operation of the field, and when it must have taken effect if that is known. */
-interface Told {
+/** A field's rows and model, with the inferred intervals of its indeterminate operations. */
+interface Projection {
   readonly rows: readonly Row[];
   readonly alone: FieldAlone;
   readonly spans: readonly (Span | undefined)[];
@@ -125,36 +131,36 @@ function historyOf(
   });
 }
 
-function tell(
+function project(
   name: string,
   fields: Pick<Fields<never, never>, 'alone'>,
   rows: readonly Row[],
   operations: readonly AnyOperation[],
   tick: () => void,
-): Told {
+): Projection {
   const parts = rows.map(({ part }) => part);
   const alone = fields.alone(name, historyOf(rows, parts, operations));
   if (alone.spans !== undefined) return { rows, alone, spans: alone.spans };
-  const p = problem(ofParts(alone.model), historyOf(rows, alone.parts, operations), tick);
+  const p = problem(partModel(alone.model), historyOf(rows, alone.parts, operations), tick);
   return { rows, alone, spans: registerSpans(p) };
 }
 
 function fieldOf(
-  { rows, alone }: Told,
+  { rows, alone }: Projection,
   operations: readonly AnyOperation[],
   tick: () => void,
 ): Field {
-  const p = problem(ofParts(alone.model), historyOf(rows, alone.parts, operations), tick);
+  const p = problem(partModel(alone.model), historyOf(rows, alone.parts, operations), tick);
   return { problem: p, transitions: new Transitions(p), origin: rows.map(({ index }) => index) };
 }
 
-/** The operations, of which those are completed that must have taken effect. */
-function settled<Input, Output>(
+/** Turns indeterminate operations whose effect was observed into completed ones. */
+function completeObserved<Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  told: readonly Told[],
+  projections: readonly Projection[],
 ): readonly Operation<Input, Output>[] {
   const spans = new Map<number, Span>();
-  for (const { rows, spans: own } of told) {
+  for (const { rows, spans: own } of projections) {
     for (const [i, span] of own.entries()) {
       const { index } = rows[i] as Row;
       if (span !== undefined) spans.set(index, narrowed(span, spans.get(index)));
@@ -168,47 +174,50 @@ function settled<Input, Output>(
 }
 
 /**
- * `undefined` if the model knows no fields, or cannot say what each operation does to them. Unless the history is to be cut short, what
- * an answer shows later counts as completed. Throws what `tick` throws.
+ * Undefined if the model declares no fields, or cannot decompose some operation. Observed
+ * indeterminate operations count as completed, except with `forPrefixes`: a prefix may end before the
+ * observation. Throws OutOfTime.
  */
 export function layout<State, Input, Output>(
   whole: Problem<State, Input, Output>,
-  isCut = false,
+  forPrefixes = false,
 ): Layout | undefined {
   const { fields } = whole.model;
   if (fields === undefined) return undefined;
-  const filing = new Filing(fields);
+  const splitter = new FieldSplitter(fields);
   const idle = new Set(whole.idle);
   for (const [index, op] of whole.operations.entries()) {
     whole.tick();
-    if (!filing.add(op, index, idle.has(index))) return undefined;
+    if (!splitter.add(op, index, idle.has(index))) return undefined;
   }
-  const told = Array.from(filing.rows, ([name, rows]) =>
-    tell(name, fields, rows, whole.operations, whole.look),
+  const projections = Array.from(splitter.rows, ([name, rows]) =>
+    project(name, fields, rows, whole.operations, whole.look),
   );
-  const operations = isCut ? whole.operations : settled(whole.operations, told);
-  const p = isCut ? whole : problem(whole.model, operations, whole.look);
-  const all = told.map((one) => fieldOf(one, operations, whole.look));
-  const numbers = new Map([...filing.rows.keys()].map((name, number) => [name, number]));
-  const touches = touching(filing.ways, numbers, all);
+  const operations = forPrefixes
+    ? whole.operations
+    : completeObserved(whole.operations, projections);
+  const p = forPrefixes ? whole : problem(whole.model, operations, whole.look);
+  const all = projections.map((one) => fieldOf(one, operations, whole.look));
+  const numbers = new Map([...splitter.rows.keys()].map((name, number) => [name, number]));
+  const accessesOf = accessLookup(splitter.ways, numbers, all);
   const rank = ints(p.operations.length).fill(p.required.length);
   for (let j = 0; j < p.required.length; j += 1) rank[at(p.required, j)] = j;
   const unify = unified(all);
   const { classes, ways } = regrouped(p, (k) =>
-    unify(touches(at(p.optional, at(p.classStart, k)))[0] ?? []),
+    unify(accessesOf(at(p.optional, at(p.classStart, k)))[0] ?? []),
   );
   return {
     problem: { ...p, ...classes } as unknown as Layout['problem'],
     rank,
     fields: all,
-    required: Array.from(p.required, (index) => touches(index).map(unify)),
+    required: Array.from(p.required, (index) => accessesOf(index).map(unify)),
     optional: ways,
   };
 }
 
-/** What each operation does, in numbers. */
-function touching(
-  ways: Filing<never, never>['ways'],
+/** Maps an operation's index to the accesses of each of its alternatives. */
+function accessLookup(
+  ways: FieldSplitter<never, never>['ways'],
   numbers: ReadonlyMap<string, number>,
   fields: readonly Field[],
 ): (index: number) => readonly (readonly Touch[])[] {

@@ -1,6 +1,6 @@
 /**
- * What a search over fields tries next: required operations by their returns, then operations of unknown outcome, of which only those
- * matter that bring a value to a field which is needed there next.
+ * Generates the candidate moves of a field search: required operations in return order, then the
+ * optional operations that write a value which is needed next.
  */
 
 import { none } from '../search/effects.ts';
@@ -16,41 +16,41 @@ interface Need {
   readonly value: number;
 }
 
-const nobody: readonly number[] = [];
+const noClasses: readonly number[] = [];
 
 export class Moves {
-  /** Classes that change a field which is no register. */
+  /** Classes that change a field which is not a register, so that their usefulness is unknown. */
   readonly stepping: readonly number[];
   readonly #p: Problem<unknown, unknown, unknown>;
   readonly #layout: Layout;
   readonly #outlooks: readonly Outlook[];
-  /** Per field, by value: the classes that leave it there. */
-  readonly #bringers: readonly ReadonlyMap<number, readonly number[]>[];
-  readonly #isStepping: readonly boolean[];
-  /** Effects, and then classes, met in the current walk carry the current stamp. */
-  readonly #met: Int32Array;
-  readonly #used: Int32Array;
+  /** Per field and value: the classes that write it. */
+  readonly #writers: readonly ReadonlyMap<number, readonly number[]>[];
+  readonly #isOpaque: readonly boolean[];
+  /** An effect or class was visited in the current scan if it has the current stamp. */
+  readonly #effectStamps: Int32Array;
+  readonly #classStamps: Int32Array;
   #stamp = 0;
 
   constructor(p: Problem<unknown, unknown, unknown>, layout: Layout, outlooks: readonly Outlook[]) {
     this.#p = p;
     this.#layout = layout;
     this.#outlooks = outlooks;
-    this.#bringers = bringers(layout);
-    this.#isStepping = layout.optional.map((way) =>
+    this.#writers = writersByValue(layout);
+    this.#isOpaque = layout.optional.map((way) =>
       way.some(({ field }) => layout.fields[field]?.problem.register === undefined),
     );
     this.stepping = [...layout.optional.keys()].filter((k) => this.isStepping(k));
-    this.#met = ints(p.inputs.length);
-    this.#used = ints(p.classEffect.length);
+    this.#effectStamps = ints(p.inputs.length);
+    this.#classStamps = ints(p.classEffect.length);
   }
 
-  /** Whether the class changes a field of which it is not known what is needed there. */
+  /** Whether class k is in `stepping`. */
   isStepping(k: number): boolean {
-    return this.#isStepping[k] === true;
+    return this.#isOpaque[k] === true;
   }
 
-  /** An open operation that changes nothing and is possible now, with the way in which it is; undefined if there is none. */
+  /** An open read-only operation that is legal now, with its legal alternative, if any. */
   readonlyNow(board: Board): { readonly j: number; readonly way: readonly Touch[] } | undefined {
     const { readonly, effect } = this.#p;
     const w = board.window;
@@ -62,7 +62,9 @@ export class Moves {
     return undefined;
   }
 
-  /** Required operations that are possible now; of those that do the same only the one that returns first. */
+  /**
+   * The required updates that are legal now. Of those with equal effects, only the first to return.
+   */
   required(board: Board): number[] {
     const w = board.window;
     const { readonly, effect } = this.#p;
@@ -70,8 +72,8 @@ export class Moves {
     this.#stamp += 1;
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
       const e = at(effect, j);
-      if (at(readonly, e) === 1 || at(this.#met, e) === this.#stamp) continue;
-      this.#met[e] = this.#stamp;
+      if (at(readonly, e) === 1 || at(this.#effectStamps, e) === this.#stamp) continue;
+      this.#effectStamps[e] = this.#stamp;
       const way = this.#layout.required[j]?.[0];
       if (way !== undefined && board.isPossible(way)) found.push(j);
     }
@@ -79,8 +81,8 @@ export class Moves {
   }
 
   /**
-   * Classes of optional operations that bring what some register needs next, or what one of these needs, and all that change another
-   * field.
+   * The legal optional classes that change a non-register field, or write a value that is needed
+   * next, directly or by another such class.
    */
   optional(board: Board): number[] {
     const found: number[] = [];
@@ -89,15 +91,15 @@ export class Moves {
       if (!board.supply.available(k, board.window.deadline)) continue;
       const way = this.#layout.optional[k] ?? [];
       if (!board.isPossible(way) || !way.some((touch) => board.changes(touch))) continue;
-      this.#used[k] = this.#stamp;
+      this.#classStamps[k] = this.#stamp;
       found.push(k);
     }
     const needs = this.#needs();
     for (const { field, value } of needs) {
       if (value === at(board.held, field)) continue;
-      for (const k of this.#bringers[field]?.get(value) ?? nobody) {
-        if (at(this.#used, k) === this.#stamp) continue;
-        this.#used[k] = this.#stamp;
+      for (const k of this.#writers[field]?.get(value) ?? noClasses) {
+        if (at(this.#classStamps, k) === this.#stamp) continue;
+        this.#classStamps[k] = this.#stamp;
         if (!board.supply.available(k, board.window.deadline)) continue;
         const way = this.#layout.optional[k] ?? [];
         if (board.isPossible(way)) found.push(k);
@@ -107,7 +109,7 @@ export class Moves {
     return found;
   }
 
-  /** What the operations that can be next in their fields have to find there. */
+  /** The values that each field's open operations must observe. */
   #needs(): Need[] {
     const needs: Need[] = [];
     for (const [field, { problem: p }] of this.#layout.fields.entries()) {
@@ -126,7 +128,10 @@ export class Moves {
   }
 }
 
-function bringers({ fields, optional }: Layout): readonly ReadonlyMap<number, readonly number[]>[] {
+function writersByValue({
+  fields,
+  optional,
+}: Layout): readonly ReadonlyMap<number, readonly number[]>[] {
   const all = fields.map(() => new Map<number, number[]>());
   optional.forEach((way, k) => {
     for (const { field, effect } of way) {

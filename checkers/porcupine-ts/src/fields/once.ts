@@ -1,4 +1,7 @@
-/** Values of a register that come once: when the register leaves one of them, all that need it must have had it. */
+/**
+ * Tracks register values that have a single writer. Such a value cannot recur, so all its readers
+ * must be linearized before it is overwritten.
+ */
 
 import { none, type RegisterEffects } from '../search/effects.ts';
 import { at, ints } from '../search/ints.ts';
@@ -10,13 +13,13 @@ type Flat = Pick<
   'effect' | 'effectOf' | 'register' | 'required'
 >;
 
-const nobody: readonly number[] = [];
+const noReaders: readonly number[] = [];
 
 export class Once {
-  /** Per value that comes once: the required operations that need it. */
-  readonly #needing = new Map<number, number[]>();
+  /** Per such value: the required operations that observe it. */
+  readonly #readers = new Map<number, number[]>();
 
-  /** Asks for the first so many required operations alone. */
+  /** Considers only the first `until` required operations. */
   constructor(p: Flat, until = p.required.length) {
     const { register } = p;
     if (register === undefined) return;
@@ -24,20 +27,20 @@ export class Once {
     for (let j = 0; j < until; j += 1) {
       const value = at(register.from, at(p.effect, j));
       if (value === none || at(writers, value) !== 1) continue;
-      const known = this.#needing.get(value);
-      if (known === undefined) this.#needing.set(value, [j]);
+      const known = this.#readers.get(value);
+      if (known === undefined) this.#readers.set(value, [j]);
       else known.push(j);
     }
   }
 
-  /** The last operation that needs this value, which comes once; undefined if it does not, or nothing needs it. */
+  /** Undefined if the value has several writers or no reader. */
   lastNeeding(value: number): number | undefined {
-    return this.#needing.get(value)?.at(-1);
+    return this.#readers.get(value)?.at(-1);
   }
 
-  /** Whether another operation than j still needs the value, which does not come back. */
+  /** Whether the value is unique and has a reader other than j that is not linearized yet. */
   isNeeded(value: number, { first, placed }: Window, j = -1): boolean {
-    for (const one of this.#needing.get(value) ?? nobody) {
+    for (const one of this.#readers.get(value) ?? noReaders) {
       if (one >= first && one !== j && at(placed, one) === 0) return true;
     }
     return false;

@@ -1,6 +1,8 @@
 /**
- * Whether a field alone can still come to a good end: a search through its own history, as if there were any number of every
- * operation of unknown outcome. What is hopeless here is hopeless in the whole history. Each question is answered once.
+ * Per-field lookahead: a memoized search that linearizes the rest of one field's history, with an
+ * unlimited supply of every optional operation. This is a relaxation, so a dead end here is one for
+ * the whole history. The number of optional operations that it needs is the heuristic cost of a
+ * configuration.
  */
 
 import { type GrowthLookahead, growthLookahead } from '../search/growth.ts';
@@ -13,20 +15,20 @@ import type { Field } from './layout.ts';
 import { Once } from './once.ts';
 import { type Reach, reachOf } from './reach.ts';
 
-/** Some reads say little: that something was refused. */
+/** More than one, because some reads, such as a failed cas, constrain little. */
 const readsAhead = 8;
-/** Costs as they are kept: 0 says that nothing is. */
-const knownAs = (cost: number): number => (cost === Infinity ? -1 : cost + 1);
-const costOf = (known: number): number => (known === -1 ? Infinity : known - 1);
+/** The memo table reserves 0 for a missing entry. */
+const encodeCost = (cost: number): number => (cost === Infinity ? -1 : cost + 1);
+const decodeCost = (cached: number): number => (cached === -1 ? Infinity : cached - 1);
 
 const firstWord = 0;
 const stateWord = 1;
 const bitsWord = 2;
 
-/** A state that does not matter. */
-const noMatter = -1;
+/** Stands for all states that no operation can observe next. */
+const irrelevant = -1;
 
-/** What operations of unknown outcome need, and those that can happen in several ways. */
+/** The values observed by optional operations, and by those with several alternatives. */
 function observed({
   register,
   required,
@@ -38,17 +40,20 @@ function observed({
   return new Set(others.map((effect) => at(register.from, effect)));
 }
 
-/** A place in the search: what was placed to get there, and what can be next. */
-interface Visit {
+/** A frame of the depth-first search. */
+interface Frame {
   readonly state: number;
-  /** By three: a required operation, the state that it leaves, and how many optional operations that takes at least. */
+  /**
+   * Candidate moves as triples: a required operation, the resulting state, and the fewest optional
+   * operations that it needs.
+   */
   readonly next: number[];
   tried: number;
-  /** Whether `next` has all that can be next after optional operations. */
+  /** Whether `next` includes the moves that need optional operations first. */
   isPrepared: boolean;
-  /** The least number of optional operations that is known to lead from here to a good end. */
+  /** The lowest cost found so far to complete the field from here. */
   cost: number;
-  /** Where the window was before the operation that led here, which took so many optional ones. */
+  /** The move that led here: its operation, the window's undo data, and its cost. */
   readonly placed: number;
   readonly mark: number;
   readonly first: number;
@@ -56,60 +61,60 @@ interface Visit {
 }
 
 const nextWords = 3;
-/** A question that takes more steps has the best answer that was found. */
+/** The step budget of a query, after which it returns the best cost found. */
 const stepsPerOperation = 4;
-const leastSteps = 1000;
-/** Of the states that optional operations bring about for one operation, so many are looked at. */
-const mostPrepared = 4;
-/** More than any: there may be a good end that was not looked for. */
+const minSteps = 1000;
+/** The most successor states via optional operations that are tried per required operation. */
+const maxOptionalSuccessors = 4;
+/** High but finite: the search was truncated, so a completion may exist. */
 const unknownCost = 1 << 20;
 
 export class Outlook {
-  /** What is placed of the field's required operations. Whoever places them asks here. */
+  /** The field's linearized operations. `Board` keeps it in step with the main search. */
   readonly window: Window;
   steps = 0;
   readonly #field: Field;
-  /** So many of the field's required operations have to be placed. */
+  /** The number of required operations to linearize. */
   readonly #until: number;
-  readonly #known: Known;
+  readonly #memo: Known;
   readonly #key: Int32Array;
   readonly #reach: Reach;
-  readonly #once: Once;
-  /** Of a register: values that something other than its required operations may need. */
+  readonly #unique: Once;
+  /** For a register: the values that operations other than the required ones may observe. */
   readonly #observed: ReadonlySet<number> | undefined;
   readonly #growth: GrowthLookahead | undefined;
-  /** What can be had for that is not looked for at less. */
-  readonly #good: number;
+  /** At or below this cost, optional moves are not tried in order to improve it. */
+  readonly #acceptableCost: number;
   readonly #supply: Supply;
-  /** Effects met while looking for what can be next carry the current stamp. */
+  /** An effect was visited in the current scan if it has the current stamp. */
   readonly #stamps: Int32Array;
   #stamp = 0;
 
-  /** The good end: the first so many of the field's required operations are placed. */
+  /** The goal is to linearize the field's first `until` required operations. */
   constructor(field: Field, until: number) {
     const { problem: p, transitions } = field;
     this.#field = field;
     this.#until = until;
     this.window = new Window(p);
     this.#key = ints(bitsWord + this.window.bits.length);
-    this.#known = new Known(this.#key.length);
+    this.#memo = new Known(this.#key.length);
     this.#reach = reachOf(p, transitions);
-    this.#once = new Once(p, until);
+    this.#unique = new Once(p, until);
     const isWhole = until === p.required.length;
     this.#growth = isWhole ? growthLookahead(p, transitions, readsAhead) : undefined;
-    this.#good = p.register === undefined ? unknownCost - 1 : 0;
+    this.#acceptableCost = p.register === undefined ? unknownCost - 1 : 0;
     this.#supply = new Supply(p, ints(p.classEffect.length));
     this.#stamps = ints(p.inputs.length);
     this.#observed = observed(p);
   }
 
   get bytes(): number {
-    return this.#known.bytes;
+    return this.#memo.bytes;
   }
 
   /**
-   * The state, or -1 if it does not matter which it is: the next operation that takes effect here needs another, or none. States of
-   * other things than registers always matter.
+   * The state for cache keys: -1 for a register value that no operation can observe next. Other
+   * states are unchanged.
    */
   thatMatters(state: number): number {
     if (this.#observed === undefined || this.#observed.has(state)) return state;
@@ -119,70 +124,71 @@ export class Outlook {
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
       if (at(from, at(p.effect, j)) === state) return state;
     }
-    if (this.#once.isNeeded(state, w)) return state;
-    return noMatter;
+    if (this.#unique.isNeeded(state, w)) return state;
+    return irrelevant;
   }
 
-  /** Whether the state is still needed, after what is placed, and does not come back. */
+  /** Whether the value cannot recur and still has a reader to linearize. */
   isMissed(state: number): boolean {
-    return this.#once.isNeeded(state, this.window);
+    return this.#unique.isNeeded(state, this.window);
   }
 
   /**
-   * With how few operations of unknown outcome the field can come to a good end from this state, after what is placed; Infinity only if
-   * it cannot.
+   * The fewest optional operations needed to complete the field from this state and the current
+   * window. Infinity only if that is impossible.
    */
   cost(state: number): number {
     if (this.window.first >= this.#until) return 0;
-    const known = this.#recall(state);
-    if (known !== 0) return costOf(known);
-    const enough = this.steps + leastSteps + stepsPerOperation * this.window.count;
-    const path = [this.#visit(state, -1, 0, 0, 0)];
+    const cached = this.#lookUp(state);
+    if (cached !== 0) return decodeCost(cached);
+    const stepLimit = this.steps + minSteps + stepsPerOperation * this.window.count;
+    const path = [this.#newFrame(state, -1, 0, 0, 0)];
     for (;;) {
-      const visit = path[path.length - 1] as Visit;
-      if (this.steps > enough) visit.cost = Math.min(visit.cost, unknownCost);
-      else if (visit.tried < visit.next.length && visit.cost > 0) {
-        this.#goOn(visit, path);
+      const frame = path[path.length - 1] as Frame;
+      if (this.steps > stepLimit) frame.cost = Math.min(frame.cost, unknownCost);
+      else if (frame.tried < frame.next.length && frame.cost > 0) {
+        this.#tryNext(frame, path);
         continue;
-      } else if (!visit.isPrepared && visit.cost > this.#good) {
-        this.#prepare(visit);
+      } else if (!frame.isPrepared && frame.cost > this.#acceptableCost) {
+        this.#addOptionalMoves(frame);
         continue;
       }
-      this.#note(visit.state, visit.cost);
+      this.#memoize(frame.state, frame.cost);
       path.pop();
       const before = path[path.length - 1];
-      if (before === undefined) return visit.cost;
-      this.window.unplace(visit.placed, visit.mark, visit.first);
-      before.cost = Math.min(before.cost, visit.cost + visit.taken);
+      if (before === undefined) return frame.cost;
+      this.window.unplace(frame.placed, frame.mark, frame.first);
+      before.cost = Math.min(before.cost, frame.cost + frame.taken);
     }
   }
 
-  /** Tries the next operation. */
-  #goOn(visit: Visit, path: Visit[]): void {
+  #tryNext(frame: Frame, path: Frame[]): void {
     const w = this.window;
-    const [j, state, taken] = visit.next.slice(visit.tried) as [number, number, number];
-    visit.tried += nextWords;
-    if (taken >= visit.cost) return;
+    const [j, state, taken] = frame.next.slice(frame.tried) as [number, number, number];
+    frame.tried += nextWords;
+    if (taken >= frame.cost) return;
     const { mark, first } = w;
     w.place(j);
     this.steps += 1;
-    const known = w.first >= this.#until ? knownAs(0) : this.#recall(state);
-    if (known === 0) {
-      path.push(this.#visit(state, j, mark, first, taken));
+    const cached = w.first >= this.#until ? encodeCost(0) : this.#lookUp(state);
+    if (cached === 0) {
+      path.push(this.#newFrame(state, j, mark, first, taken));
       return;
     }
     w.unplace(j, mark, first);
-    visit.cost = Math.min(visit.cost, costOf(known) + taken);
+    frame.cost = Math.min(frame.cost, decodeCost(cached) + taken);
   }
 
-  #visit(state: number, placed: number, mark: number, first: number, taken: number): Visit {
+  #newFrame(state: number, placed: number, mark: number, first: number, taken: number): Frame {
     this.#field.problem.tick();
     const next: number[] = [];
     const isPrepared = this.#isHopeless(state) || this.#findNext(state, next);
     return { state, next, tried: 0, isPrepared, cost: Infinity, placed, mark, first, taken };
   }
 
-  /** What can be next at once. Returns whether nothing else has to be tried. */
+  /**
+   * Adds the moves that need no optional operation. Returns true if one is forced: a legal read.
+   */
   #findNext(state: number, next: number[]): boolean {
     const { problem: p, transitions } = this.#field;
     const w = this.window;
@@ -197,45 +203,45 @@ export class Outlook {
         next.push(j, to, 0);
         return true;
       }
-      if (to !== impossible && (to === state || !this.#once.isNeeded(state, w, j))) {
+      if (to !== impossible && (to === state || !this.#unique.isNeeded(state, w, j))) {
         next.push(j, to, 0);
       }
     }
     return false;
   }
 
-  /** Adds what can be next after optional operations. */
-  #prepare(visit: Visit): void {
-    const { state, next } = visit;
+  /** Adds the moves that optional operations enable. */
+  #addOptionalMoves(frame: Frame): void {
+    const { state, next } = frame;
     const w = this.window;
-    visit.isPrepared = true;
+    frame.isPrepared = true;
     this.#reach.begin(state, w.deadline, this.#growth && this.#isHopeless);
     let { isWhole } = this.#reach;
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
-      if (this.#once.isNeeded(state, w, j)) continue;
-      const most = next.length + nextWords * mostPrepared;
+      if (this.#unique.isNeeded(state, w, j)) continue;
+      const most = next.length + nextWords * maxOptionalSuccessors;
       this.#reach.after(at(this.#field.problem.effect, j), (to, steps) => {
         if (next.length < most) next.push(j, to, steps);
         else isWhole = false;
       });
     }
-    if (!isWhole) visit.cost = Math.min(visit.cost, unknownCost);
+    if (!isWhole) frame.cost = Math.min(frame.cost, unknownCost);
   }
 
   readonly #isHopeless = (state: number): boolean =>
     this.#growth?.isHopeless(this.window, this.#supply, state) === true;
 
-  #recall(state: number): number {
-    this.#point(state);
-    return this.#known.get(this.#key);
+  #lookUp(state: number): number {
+    this.#setKey(state);
+    return this.#memo.get(this.#key);
   }
 
-  #note(state: number, cost: number): void {
-    this.#point(state);
-    this.#known.set(this.#key, knownAs(cost));
+  #memoize(state: number, cost: number): void {
+    this.#setKey(state);
+    this.#memo.set(this.#key, encodeCost(cost));
   }
 
-  #point(state: number): void {
+  #setKey(state: number): void {
     const { bits, first } = this.window;
     this.#key[firstWord] = first;
     this.#key[stateWord] = this.thatMatters(state);

@@ -1,15 +1,17 @@
-/** A position of a search over fields in numbers, without the operations of unknown outcome that were used to get there. */
+/**
+ * Encodes a field search's configuration as a cache key, excluding the optional operations used.
+ */
 
 import { at, ints } from '../search/ints.ts';
 import type { Board } from './board.ts';
 import type { Outlook } from './outlook.ts';
 
-/** Where things stand; what is placed comes after them. */
+/** The key is the window's `first`, the fields' states, then the window's bits. */
 export const firstWord = 0;
-const heldWord = 1;
+const statesWord = 1;
 
 export class Position {
-  /** Of the latest `note`. */
+  /** Valid after `note`. */
   readonly words: Int32Array;
   readonly #board: Board;
   readonly #outlooks: readonly Outlook[];
@@ -17,16 +19,16 @@ export class Position {
   constructor(outlooks: readonly Outlook[], board: Board) {
     this.#board = board;
     this.#outlooks = outlooks;
-    this.words = ints(heldWord + outlooks.length + board.window.bits.length);
+    this.words = ints(statesWord + outlooks.length + board.window.bits.length);
   }
 
-  /** Notes where the board stands. */
+  /** Encodes the board's current configuration. */
   note(): void {
     const { window, held } = this.#board;
     this.words[firstWord] = window.first;
     for (const [field, outlook] of this.#outlooks.entries()) {
-      this.words[heldWord + field] = outlook.thatMatters(at(held, field));
+      this.words[statesWord + field] = outlook.thatMatters(at(held, field));
     }
-    this.words.set(window.bits, heldWord + held.length);
+    this.words.set(window.bits, statesWord + held.length);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What operations of unknown outcome can make of one field before a given moment, if there are enough of them: in which states it can
- * be when another operation needs it.
+ * The states of one field that optional operations can reach before a deadline, given an unlimited
+ * supply of each.
  */
 
 import { none, type RegisterEffects } from '../search/effects.ts';
@@ -8,19 +8,22 @@ import { at, ints } from '../search/ints.ts';
 import { never, type Problem } from '../search/problem.ts';
 import { impossible, type Transitions } from '../search/transitions.ts';
 
-/** More states are not looked for. */
-const mostStates = 32;
+/** Exploration is truncated beyond this. */
+const maxStates = 32;
 
-/** Asked about one state at a time. */
+/** Call `begin`, then query with `after`. */
 export interface Reach {
-  /** False if the state can become more than is known. */
+  /** False if the exploration was truncated. */
   readonly isWhole: boolean;
   /**
-   * From now on it is about this state, and optional operations called before `deadline`. States that are hopeless, if it is known which
-   * ones are after what is placed, lead nowhere.
+   * Starts from `state`, with the optional operations called before `deadline`. Skips states for
+   * which `isHopeless` holds.
    */
   begin(state: number, deadline: number, isHopeless?: (state: number) => boolean): void;
-  /** Tells which states the effect leaves when optional operations come first, and at least how many. */
+  /**
+   * Reports each state that the effect can produce after optional operations, with a lower bound on
+   * their number.
+   */
   after(effect: number, found: (to: number, steps: number) => void): void;
 }
 
@@ -31,15 +34,15 @@ type Flat = Pick<
   'classEffect' | 'classStart' | 'optionalCall' | 'register'
 >;
 
-/** Of a register: each value counts alone, whatever was there before. */
+/** For registers, where reachability can be precomputed per value. */
 class RegisterReach implements Reach {
   readonly isWhole = true;
   #state = 0;
   #deadline = 0;
   readonly #register: RegisterEffects<unknown>;
-  /** Per value: from when on it can be there, whatever the field held. */
+  /** Per value: the earliest time at which it is reachable from any state. */
   readonly #since: Int32Array;
-  /** Classes that need a value, and their first calls. */
+  /** The cas classes, with their first calls. */
   readonly #swaps: readonly { readonly from: number; readonly to: number; readonly call: number }[];
 
   constructor(p: Flat, register: RegisterEffects<unknown>) {
@@ -50,7 +53,7 @@ class RegisterReach implements Reach {
       to: at(register.to, effect),
       call: at(p.optionalCall, at(p.classStart, k)),
     }));
-    for (const { from, to, call } of all) if (from === none) this.#bring(to, call);
+    for (const { from, to, call } of all) if (from === none) this.#relax(to, call);
     this.#swaps = all.filter(({ from }) => from !== none);
     while (this.#swaps.some((one) => this.#follow(one)));
   }
@@ -64,22 +67,22 @@ class RegisterReach implements Reach {
     const { from, to } = this.#register;
     const need = at(from, effect);
     if (need === none || need === this.#state) return;
-    if (at(this.#since, need) >= this.#deadline && !this.#isSwapped(need)) return;
+    if (at(this.#since, need) >= this.#deadline && !this.#isReachableByCas(need)) return;
     found(at(to, effect) === none ? need : at(to, effect), 1);
   }
 
-  #bring(value: number, call: number): boolean {
+  #relax(value: number, call: number): boolean {
     if (call >= at(this.#since, value)) return false;
     this.#since[value] = call;
     return true;
   }
 
   #follow({ from, to, call }: { from: number; to: number; call: number }): boolean {
-    return this.#bring(to, Math.max(call, at(this.#since, from)));
+    return this.#relax(to, Math.max(call, at(this.#since, from)));
   }
 
-  /** Whether a chain of swaps leads from one value to the other. */
-  #isSwapped(need: number): boolean {
+  /** Whether a chain of cas operations leads from the start state to `need`. */
+  #isReachableByCas(need: number): boolean {
     const swaps = this.#swaps.filter(({ call }) => call < this.#deadline);
     const reached = new Set([this.#state]);
     for (const value of reached) {
@@ -90,21 +93,23 @@ class RegisterReach implements Reach {
   }
 }
 
-/** What optional operations make of a state. */
 interface Reached {
-  /** By state: how many steps it takes. In the order in which they are found. */
+  /** The distance of each reachable state, in order of discovery. */
   readonly steps: ReadonlyMap<number, number>;
-  /** False if there is more. */
+  /** False if truncated. */
   readonly isWhole: boolean;
 }
 
-/** Of anything else: one step after the other. */
-class SteppedReach implements Reach {
+/** Breadth-first search, for other models. */
+class GeneralReach implements Reach {
   readonly #p: Flat;
   readonly #transitions: Steps;
   #reached: Reached = { steps: new Map(), isWhole: true };
-  /** By how many classes there are, then by state; not if it matters what is placed. */
-  readonly #known: Map<number, Reached>[] = [];
+  /**
+   * By number of available classes, then by state. Unused with pruning, which depends on the
+   * window.
+   */
+  readonly #cache: Map<number, Reached>[] = [];
 
   constructor(p: Flat, transitions: Steps) {
     this.#p = p;
@@ -121,8 +126,8 @@ class SteppedReach implements Reach {
       this.#reached = this.#from(state, classes, isHopeless);
       return;
     }
-    this.#known[classes] ??= new Map();
-    const known = this.#known[classes];
+    this.#cache[classes] ??= new Map();
+    const known = this.#cache[classes];
     this.#reached = known.get(state) ?? this.#from(state, classes, () => false);
     known.set(state, this.#reached);
   }
@@ -134,9 +139,9 @@ class SteppedReach implements Reach {
         const to = this.#transitions.next(one, at(this.#p.classEffect, k));
         if (to !== impossible && !steps.has(to) && !isHopeless(to)) steps.set(to, count + 1);
       }
-      if (steps.size > mostStates) break;
+      if (steps.size > maxStates) break;
     }
-    const isWhole = steps.size <= mostStates;
+    const isWhole = steps.size <= maxStates;
     steps.delete(state);
     return { steps, isWhole };
   }
@@ -163,4 +168,4 @@ class SteppedReach implements Reach {
 }
 
 export const reachOf = (p: Flat, transitions: Steps): Reach =>
-  p.register === undefined ? new SteppedReach(p, transitions) : new RegisterReach(p, p.register);
+  p.register === undefined ? new GeneralReach(p, transitions) : new RegisterReach(p, p.register);

@@ -1,10 +1,11 @@
 /**
- * Depth-first search over an object that consists of fields, for histories with many operations of unknown outcome.
+ * A complete depth-first search over a multi-field object, for histories with many indeterminate
+ * (optional) operations.
  *
- * - A step after which one of the fields alone has no good end is taken back at once, see `outlook.ts`.
- * - An operation of unknown outcome is used only where it brings a value that is needed next, see `moves.ts`.
- * - An operation that changes nothing and is possible now is placed now.
- * - Operations of unknown outcome are not counted at first if there are several that do the same, see `supply.ts`.
+ * - A step is pruned if some field alone can no longer be linearized (`outlook.ts`).
+ * - An optional operation is used only if it writes a value that is needed next (`moves.ts`).
+ * - A legal read-only operation is linearized immediately.
+ * - Equivalent optional operations start with an unlimited supply (`search/supply.ts`).
  */
 
 import { at, ints } from '../search/ints.ts';
@@ -15,18 +16,18 @@ import { Moves } from './moves.ts';
 import { Outlook } from './outlook.ts';
 import { Tried } from './tried.ts';
 
-/** Overdrawing a class is worse than using so many others. */
+/** The penalty for using more operations of a class than it has. */
 const overdrawnCost = 1000;
 
-/** What is tried at one place. */
-interface Place {
-  /** Required operations, then the number of required operations plus classes of optional ones. */
+/** The candidate moves of one configuration. */
+interface Frame {
+  /** A required operation, or the number of required operations plus an optional class. */
   readonly choices: number[];
   tried: number;
   hasOptional: boolean;
 }
 
-const nothingElse = (): Place => ({ choices: [], tried: 0, hasOptional: true });
+const forcedFrame = (): Frame => ({ choices: [], tried: 0, hasOptional: true });
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
 
@@ -37,17 +38,19 @@ export class FieldSearch {
   readonly #outlooks: readonly Outlook[];
   readonly #moves: Moves;
   readonly #counted: Int32Array;
-  /** So many required operations have to be placed. */
+  /** The number of required operations to linearize. */
   readonly #until: number;
   #board: Board;
-  #tried: Tried;
-  #places: Place[] = [];
+  #visited: Tried;
+  #frames: Frame[] = [];
   #isEntering = true;
-  /** Whether operations of unknown outcome are tried that bring no field nearer to a good end, and whether some were left out. */
-  #isWide = false;
-  #isCut = false;
+  /** Whether optional moves that lower no field's cost are tried, and whether any were skipped. */
+  #isExhaustive = false;
+  #hasPruned = false;
 
-  /** Looks for an order of the first so many required operations, by return; later ones may be in it. */
+  /**
+   * Linearizes the first `until` required operations by return; the order may include later ones.
+   */
   constructor(layout: Layout, until = layout.problem.required.length) {
     this.#p = layout.problem;
     this.#layout = layout;
@@ -59,20 +62,20 @@ export class FieldSearch {
     });
     this.#moves = new Moves(this.#p, layout, this.#outlooks);
     this.#counted = ints(layout.optional.length);
-    // Of an endless supply there would be ever new states.
+    // An unlimited supply of these could generate infinitely many states.
     for (const k of this.#moves.stepping) this.#counted[k] = 1;
     this.#board = this.#newBoard();
-    this.#tried = new Tried(this.#layout, this.#outlooks, this.#board);
+    this.#visited = new Tried(this.#layout, this.#outlooks, this.#board);
   }
 
   get bytes(): number {
-    return this.#outlooks.reduce((sum, { bytes }) => sum + bytes, this.#tried.bytes);
+    return this.#outlooks.reduce((sum, { bytes }) => sum + bytes, this.#visited.bytes);
   }
 
-  /** Goes on for so many steps. Throws what the model and `tick` of the problem throw. */
+  /** Runs this many steps. Throws OutOfTime and the model's exceptions. */
   run(steps: number, memoryLimitBytes: number): Progress {
     const end = this.steps + steps;
-    if (this.bytes > memoryLimitBytes) this.#tried.forget();
+    if (this.bytes > memoryLimitBytes) this.#visited.forget();
     while (this.steps < end) {
       this.steps += 1;
       this.#p.tick();
@@ -89,7 +92,7 @@ export class FieldSearch {
 
   #enter(): Progress {
     const board = this.#board;
-    if (board.steps.length === 0 && !this.#isAnyHope()) return 'illegal';
+    if (board.steps.length === 0 && !this.#isEveryFieldFeasible()) return 'illegal';
     if (board.window.first >= this.#until) {
       if (!board.supply.overdrawn) return 'ok';
       this.#refine(board.supply.overdrawnClasses());
@@ -98,38 +101,37 @@ export class FieldSearch {
     const now = this.#moves.readonlyNow(board);
     if (now !== undefined) {
       board.place(now.j, now.way);
-      this.#places.push(nothingElse());
+      this.#frames.push(forcedFrame());
       return 'paused';
     }
     this.#isEntering = false;
-    if (this.#tried.covers()) return this.#retreat();
+    if (this.#visited.covers()) return this.#backtrack();
     const choices = this.#moves.required(board);
-    this.#places.push({ choices: this.#sorted(choices), tried: 0, hasOptional: false });
+    this.#frames.push({ choices: this.#sorted(choices), tried: 0, hasOptional: false });
     return 'paused';
   }
 
-  /** Whether each field alone has a good end. */
-  #isAnyHope(): boolean {
+  #isEveryFieldFeasible(): boolean {
     return this.#outlooks.every((outlook, i) => outlook.cost(at(this.#board.held, i)) < Infinity);
   }
 
   #proceed(): Progress {
-    const place = this.#places[this.#places.length - 1];
-    if (place === undefined) return this.#exhausted();
+    const frame = this.#frames[this.#frames.length - 1];
+    if (frame === undefined) return this.#exhausted();
     const board = this.#board;
     const { count } = board.window;
-    if (place.tried === place.choices.length) {
-      if (place.hasOptional) {
-        this.#places.pop();
-        return this.#retreat();
+    if (frame.tried === frame.choices.length) {
+      if (frame.hasOptional) {
+        this.#frames.pop();
+        return this.#backtrack();
       }
-      place.hasOptional = true;
+      frame.hasOptional = true;
       const optional = this.#moves.optional(board).map((k) => count + k);
-      for (const choice of this.#sorted(optional)) place.choices.push(choice);
+      for (const choice of this.#sorted(optional)) frame.choices.push(choice);
       return 'paused';
     }
-    const choice = place.choices[place.tried] as number;
-    place.tried += 1;
+    const choice = frame.choices[frame.tried] as number;
+    frame.tried += 1;
     this.#step(choice);
     this.#isEntering = true;
     return 'paused';
@@ -147,7 +149,7 @@ export class FieldSearch {
     return (choice < count ? required[choice]?.[0] : optional[choice - count]) ?? [];
   }
 
-  /** Those after which each field alone has a good end; first those that leave the least to operations of unknown outcome. */
+  /** Drops the infeasible moves, and sorts the rest by cost. */
   #sorted(choices: readonly number[]): number[] {
     const rated = choices.map((choice) => ({ choice, cost: this.#costOf(choice) }));
     return rated
@@ -156,7 +158,7 @@ export class FieldSearch {
       .map(({ choice }) => choice);
   }
 
-  /** By how much more a choice leaves to operations of unknown outcome; Infinity if it is not to be tried. */
+  /** The change in the number of optional operations still needed; Infinity prunes the move. */
   #costOf(choice: number): number {
     const board = this.#board;
     const before = board.costsBefore(this.#wayOf(choice));
@@ -166,37 +168,40 @@ export class FieldSearch {
     board.takeBack();
     const cost = sum(after) - sum(before);
     const k = choice - board.window.count;
-    const isVague = k >= 0 && this.#moves.isStepping(k) && !this.#isWide;
-    if (cost === Infinity || !isVague || after.some((one, i) => one < (before[i] as number))) {
+    const isUnpromising = k >= 0 && this.#moves.isStepping(k) && !this.#isExhaustive;
+    if (
+      cost === Infinity ||
+      !isUnpromising ||
+      after.some((one, i) => one < (before[i] as number))
+    ) {
       return cost + overdrawn;
     }
-    this.#isCut = true;
+    this.#hasPruned = true;
     return Infinity;
   }
 
-  /** Takes back the step that led here. */
-  #retreat(): Progress {
-    if (this.#places.length === 0) return this.#exhausted();
+  #backtrack(): Progress {
+    if (this.#frames.length === 0) return this.#exhausted();
     this.#board.takeBack();
     return 'paused';
   }
 
-  /** Nothing is left to try. If something was left out, everything is tried. */
+  /** If the heuristic skipped moves, restarts without it before concluding `illegal`. */
   #exhausted(): Progress {
-    if (!this.#isCut) return 'illegal';
-    this.#isWide = true;
-    this.#isCut = false;
+    if (!this.#hasPruned) return 'illegal';
+    this.#isExhaustive = true;
+    this.#hasPruned = false;
     this.#refine([]);
     return 'paused';
   }
 
-  /** Starts again and counts these classes too. */
+  /** Restarts, with the supply of these classes limited too. */
   #refine(overdrawn: readonly number[]): void {
     for (const k of overdrawn) this.#counted[k] = 1;
     while (this.#board.steps.length > 0) this.#board.takeBack();
     this.#board = this.#newBoard();
-    this.#tried = new Tried(this.#layout, this.#outlooks, this.#board);
-    this.#places = [];
+    this.#visited = new Tried(this.#layout, this.#outlooks, this.#board);
+    this.#frames = [];
     this.#isEntering = true;
   }
 

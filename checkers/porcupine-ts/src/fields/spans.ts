@@ -1,6 +1,6 @@
 /**
- * Operations of unknown outcome that must have taken effect, as an answer shows a value that only they write: they are as good as
- * completed ones, and there is little time in which they can have been.
+ * Infers intervals for indeterminate writes. If a read observed a value that only one such write
+ * produces, that write took effect, and can be treated as completed within a narrow interval.
  */
 
 import type { Span } from '../model.ts';
@@ -15,47 +15,52 @@ type AnyOperation = Operation<unknown, unknown>;
 export const returnOf = (op: AnyOperation): number =>
   op.kind === 'completed' ? op.return : Infinity;
 
-/** Of the operations on a register those that need a value, and the one that writes it if there is one only. */
-interface Tenure {
+/** The readers and writers of one register value. `writer` is meaningful if there is only one. */
+interface ValueUse {
   writers: number;
   writer: number;
   readonly readers: number[];
 }
 
-/** What both have in common; of times that contradict each other the later one, so that no search finds an order that keeps them. */
+/**
+ * The intersection of two intervals. Disjoint ones yield the later start, so that the search still
+ * finds the contradiction.
+ */
 export function narrowed(a: Span, b: Span | undefined): Span {
   if (b === undefined) return a;
   const call = Math.max(a.call, b.call);
   return { call, return: Math.max(call, Math.min(a.return, b.return)) };
 }
 
-/** Per operation on a register: when it must have taken effect, if that is known of one with an unknown outcome. */
+/** Per operation: its inferred interval, if it is an observed indeterminate write. */
 export function registerSpans(
   p: Pick<Problem<unknown, unknown, unknown>, 'effectOf' | 'operations' | 'register' | 'required'>,
 ): readonly (Span | undefined)[] {
   const spans: (Span | undefined)[] = p.operations.map(() => undefined);
   const { register } = p;
   if (register === undefined) return spans;
-  const tenures = Array.from({ length: register.values.size }, (_, value): Tenure => {
+  const uses = Array.from({ length: register.values.size }, (_, value): ValueUse => {
     return { writers: value === register.initial ? 1 : 0, writer: none, readers: [] };
   });
   const required = new Set(p.required);
   for (const [i, effect] of p.effectOf.entries()) {
-    const written = tenures[at(register.to, effect)];
+    const written = uses[at(register.to, effect)];
     if (written !== undefined) {
       written.writers += 1;
       written.writer = i;
     }
-    if (required.has(i)) tenures[at(register.from, effect)]?.readers.push(i);
+    if (required.has(i)) uses[at(register.from, effect)]?.readers.push(i);
   }
-  const over = overBefore(Array.from(p.required, (i) => p.operations[i] as AnyOperation));
-  for (const { writers, writer, readers } of tenures) {
+  const latestCallBefore = latestCallLookup(
+    Array.from(p.required, (i) => p.operations[i] as AnyOperation),
+  );
+  for (const { writers, writer, readers } of uses) {
     const op = p.operations[writer];
     if (writers !== 1 || readers.length === 0 || op?.kind !== 'unknown') continue;
-    const seen = readers.map((i) => p.operations[i] as AnyOperation);
-    const lastCall = seen.reduce((latest, one) => Math.max(latest, one.call), -Infinity);
-    const firstReturn = seen.reduce((first, one) => Math.min(first, returnOf(one)), Infinity);
-    const call = over(lastCall, seen);
+    const reads = readers.map((i) => p.operations[i] as AnyOperation);
+    const lastCall = reads.reduce((latest, one) => Math.max(latest, one.call), -Infinity);
+    const firstReturn = reads.reduce((first, one) => Math.min(first, returnOf(one)), Infinity);
+    const call = latestCallBefore(lastCall, reads);
     spans[writer] = {
       call: Math.max(op.call, call),
       return: Math.max(op.call, call, firstReturn),
@@ -64,20 +69,20 @@ export function registerSpans(
   return spans;
 }
 
-/** Finds the latest call of those that had returned before a moment, without some. */
-function overBefore(
+/** Returns a lookup of the latest call among the operations that returned before a time. */
+function latestCallLookup(
   byReturn: readonly AnyOperation[],
-): (time: number, but: readonly AnyOperation[]) => number {
-  return (time, but) => {
+): (time: number, excluded: readonly AnyOperation[]) => number {
+  return (time, excluded) => {
     let latest = -Infinity;
-    // The one with the latest call is among the last to return, or overlaps with one of them.
+    // It is usually among the last to return. Missing it only widens the interval.
     for (
-      let n = countBefore(byReturn, time) - 1, looks = 0;
-      n >= 0 && looks < 16;
-      n -= 1, looks += 1
+      let n = countBefore(byReturn, time) - 1, scanned = 0;
+      n >= 0 && scanned < 16;
+      n -= 1, scanned += 1
     ) {
       const op = byReturn[n] as AnyOperation;
-      if (!but.includes(op)) latest = Math.max(latest, op.call);
+      if (!excluded.includes(op)) latest = Math.max(latest, op.call);
     }
     return latest;
   };

@@ -1,4 +1,4 @@
-/** Positions of a search over fields that need not be tried again. */
+/** The cache of configurations that a field search has visited. */
 
 import { gates } from '../search/gates.ts';
 import { Seen } from '../search/seen.ts';
@@ -14,10 +14,9 @@ export class Tried {
   readonly #position: Position;
   readonly #seen: Seen;
   readonly #expiry: Expiry;
-  /** Made when memory is short. */
+  /** Quiescent points, computed at the first eviction. */
   #gates: Int32Array | undefined;
 
-  /** Is asked about positions of this board alone. */
   constructor(layout: Layout, outlooks: readonly Outlook[], board: Board) {
     const { problem: p } = layout;
     this.#board = board;
@@ -32,14 +31,14 @@ export class Tried {
     return this.#seen.bytes;
   }
 
-  /** True if the position need not be tried; otherwise it counts as tried from now on. */
+  /** Whether a visited configuration dominates the board's. If not, records the board's. */
   covers(): boolean {
     this.#position.note();
     this.#expiry.note(this.#board.window.first);
     return this.#seen.covers(this.#position.words, this.#expiry.bits);
   }
 
-  /** Forgets about half. */
+  /** Evicts about half of the entries. */
   forget(): void {
     this.#gates ??= gates(this.#layout.problem);
     this.#seen.forget(firstWord, this.#gates, this.#board.window.first);

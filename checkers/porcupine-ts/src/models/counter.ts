@@ -1,4 +1,4 @@
-/** A number that is added to and read. */
+/** The model of a counter. */
 
 import { callText } from '../call-text.ts';
 import { illegal, type Model } from '../model.ts';
@@ -7,7 +7,7 @@ export type CounterInput =
   /** `delta` may be negative. */
   { readonly kind: 'add'; readonly delta: number } | { readonly kind: 'read' };
 
-/** What a read found. */
+/** The value read. */
 export type CounterOutput = number;
 
 const describe = (input: CounterInput, output: CounterOutput | undefined): string =>

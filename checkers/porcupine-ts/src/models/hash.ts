@@ -1,6 +1,6 @@
-/** Hashes of values for the states of the models shipped here. */
+/** String hashing for the states of the built-in models. */
 
-/** 32 bits of a text (FNV-1a, public domain). */
+/** Based on 32-bit FNV-1a (public domain). */
 export function textHash(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i += 1) {

@@ -1,4 +1,4 @@
-/** Many independent objects of one kind. */
+/** Lifts a model to many independent objects, identified by key. */
 
 import type { Fields, Growth, Model, PartitionKey } from '../model.ts';
 import { wrapped } from '../shape.ts';
@@ -20,7 +20,7 @@ const fieldsOf = <Input, Output>(fields: Fields<Input, Output>): Fields<Keyed<In
   ways: ({ input }, output, isUnknown) => fields.ways(input, output, isUnknown),
 });
 
-/** One object per key, each as `model` says. They are decided one by one. */
+/** One instance of `model` per key. Each key is checked as its own partition. */
 export const keyed = <State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Keyed<Input>, Output> => ({

@@ -1,4 +1,7 @@
-/** A store of texts by key: get, put, append, and compare and set. Every key is an object of its own. */
+/**
+ * The model of a key-value store of strings, with get, put, append and compare-and-set. Keys are
+ * independent.
+ */
 
 import { callText } from '../call-text.ts';
 import { illegal, type Model, type PartitionKey } from '../model.ts';
@@ -18,7 +21,7 @@ export type KvInput =
 
 export type KvOutput =
   | { readonly kind: 'value'; readonly value: string }
-  /** Whether a cas found what it expected. */
+  /** Whether a cas succeeded. */
   | { readonly kind: 'swapped'; readonly swapped: boolean };
 
 const step = (state: string, input: KvInput, output: KvOutput | undefined) => {
@@ -69,7 +72,7 @@ const view = (
   }
 };
 
-/** Keys that were never written hold `init`, the empty text unless told otherwise. */
+/** Keys that were never written hold `init`, by default the empty string. */
 export const kv = (init = ''): Model<string, KvInput, KvOutput> => ({
   name: 'kv',
   init: () => init,

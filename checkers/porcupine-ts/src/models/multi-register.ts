@@ -1,4 +1,4 @@
-/** Several registers that are read and written together, all at one moment. */
+/** The model of several registers with atomic read-write transactions. */
 
 import { callText } from '../call-text.ts';
 import { type FieldPart, illegal, type Model } from '../model.ts';
@@ -6,7 +6,7 @@ import { casRegister } from './register.ts';
 import { same, show } from './values.ts';
 
 export type MultiRegisterStep<Value> =
-  /** In an input `value` means nothing; in an output it is what was read, `undefined` when that is not known. */
+  /** `value` is ignored in an input. In an output it is the value read, or undefined if unknown. */
   | { readonly kind: 'read'; readonly name: string; readonly value?: Value | undefined }
   | { readonly kind: 'write'; readonly name: string; readonly value: Value };
 
@@ -23,34 +23,43 @@ const describe = <Value>(steps: MultiRegisterTransaction<Value>, reads: boolean)
   return callText(['txn', parts.join(', ')]);
 };
 
-const seen = { kind: 'swapped', swapped: true } as const;
+const casSucceeded = { kind: 'swapped', swapped: true } as const;
 
-/** What a transaction does to one register, as one operation: `undefined` if it contradicts itself, nothing if it does nothing. */
+/**
+ * Collapses a transaction's steps on one register into at most one read, write or cas. Undefined if
+ * they are internally inconsistent.
+ */
 function partOf<Value>(
   field: string,
   steps: MultiRegisterTransaction<Value>,
 ): readonly FieldPart[] | undefined {
-  let found: { readonly value: Value } | undefined;
-  let held: { readonly value: Value } | undefined;
+  let initialRead: { readonly value: Value } | undefined;
+  let current: { readonly value: Value } | undefined;
   let writes = false;
   for (const step of steps) {
     if (step.name !== field) continue;
     if (step.kind === 'write') {
-      held = { value: step.value };
+      current = { value: step.value };
       writes = true;
     } else if (step.value !== undefined) {
-      if (held !== undefined && !same(held.value, step.value)) return undefined;
-      held ??= found = { value: step.value };
+      if (current !== undefined && !same(current.value, step.value)) return undefined;
+      current ??= initialRead = { value: step.value };
     }
   }
-  if (held === undefined) return [];
+  if (current === undefined) return [];
   if (!writes) {
-    return [{ field, input: { kind: 'read' }, output: { kind: 'value', value: held.value } }];
+    return [{ field, input: { kind: 'read' }, output: { kind: 'value', value: current.value } }];
   }
-  if (found === undefined) {
-    return [{ field, input: { kind: 'write', value: held.value }, output: undefined }];
+  if (initialRead === undefined) {
+    return [{ field, input: { kind: 'write', value: current.value }, output: undefined }];
   }
-  return [{ field, input: { kind: 'cas', from: found.value, to: held.value }, output: seen }];
+  return [
+    {
+      field,
+      input: { kind: 'cas', from: initialRead.value, to: current.value },
+      output: casSucceeded,
+    },
+  ];
 }
 
 function waysOf<Value>(steps: MultiRegisterTransaction<Value>): readonly (readonly FieldPart[])[] {
@@ -63,7 +72,10 @@ function waysOf<Value>(steps: MultiRegisterTransaction<Value>): readonly (readon
   return [parts];
 }
 
-/** Reads and writes of one transaction happen in order, at one moment. A name that was never written reads as `missing`. */
+/**
+ * A transaction's steps execute atomically, in order. A register that was never written reads as
+ * `missing`.
+ */
 export const multiRegister = <Value>(
   init: MultiRegisterState<Value>,
   missing: Value,
@@ -79,8 +91,8 @@ export const multiRegister = <Value>(
     for (const s of output ?? input) {
       if (s.kind === 'write') after = { ...after, [s.name]: s.value };
       else if (output !== undefined && s.value !== undefined) {
-        const held = Object.hasOwn(after, s.name) ? after[s.name] : missing;
-        if (!same(held, s.value)) return illegal;
+        const current = Object.hasOwn(after, s.name) ? after[s.name] : missing;
+        if (!same(current, s.value)) return illegal;
       }
     }
     return after;

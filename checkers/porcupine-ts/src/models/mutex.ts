@@ -1,10 +1,13 @@
-/** A lock that one holds at a time. */
+/** The model of a mutex. */
 
 import { illegal, type Model } from '../model.ts';
 
 export type MutexInput = { readonly kind: 'acquire' } | { readonly kind: 'release' };
 
-/** Acquiring a held lock and releasing a free one cannot happen: an attempt that was turned away did not happen. */
+/**
+ * Acquiring a held lock and releasing a free one are illegal, so omit rejected attempts from the
+ * history.
+ */
 export const mutex = (heldAtFirst = false): Model<boolean, MutexInput, undefined> => ({
   name: 'mutex',
   init: () => heldAtFirst,

@@ -1,26 +1,26 @@
-/** Objects that may do one of several things, made into models by the power-set construction. */
+/** Determinizes a nondeterministic model by the power-set construction. */
 
 import { canonical } from '../canonical.ts';
 import { illegal, type Model } from '../model.ts';
 import { textHash } from './hash.ts';
 import { show } from './values.ts';
 
-/** As a `Model`, but an operation may lead to any of several states. */
+/** Like `Model`, but an operation may lead to any of several states. */
 export interface NondeterministicModel<State, Input, Output>
   extends Pick<
     Model<State, Input, Output>,
     'name' | 'partition' | 'equal' | 'hash' | 'describe' | 'describeState'
   > {
-  /** The states that a fresh object may be in; at least one. */
+  /** The possible initial states; at least one. */
   init(): readonly State[];
   /**
-   * All states that the object may be in after `input` took effect in `state` and answered `output` (`undefined`: whatever
-   * it could have answered); none if that cannot be. Must not change `state`.
+   * All possible states after `input` returned `output` (undefined: any output); empty if that is
+   * illegal. Must not mutate `state`.
    */
   step(state: State, input: Input, output: Output | undefined): readonly State[];
 }
 
-/** Keeps one of several equal states. */
+/** Set operations on states, under the model's equality. */
 class Distinct<State> {
   readonly #buckets = new Map<number | string, State[]>();
   readonly #equal: (a: State, b: State) => boolean;
@@ -29,7 +29,7 @@ class Distinct<State> {
   constructor(model: Pick<NondeterministicModel<State, never, never>, 'equal' | 'hash'>) {
     const isPlain = model.equal === undefined && model.hash === undefined;
     this.#equal = model.equal?.bind(model) ?? ((a, b) => canonical(a) === canonical(b));
-    // With `equal` alone nothing is known about hashes: one bucket for all.
+    // A custom `equal` without `hash` forces a single bucket.
     this.#hash = model.hash?.bind(model) ?? (isPlain ? canonical : () => 0);
   }
 
@@ -47,12 +47,12 @@ class Distinct<State> {
     return distinct;
   }
 
-  /** Both without repetition. */
+  /** Set equality. Neither list may have duplicates. */
   same(a: readonly State[], b: readonly State[]): boolean {
     return a.length === b.length && this.of([...a, ...b]).length === a.length;
   }
 
-  /** The same for every order. */
+  /** Independent of the order. */
   hash(states: readonly State[]): number {
     let sum = states.length;
     for (const state of states) sum = (sum + textHash(String(this.#hash(state)))) | 0;
@@ -61,9 +61,9 @@ class Distinct<State> {
 }
 
 /**
- * The deterministic model whose states are the sets of states that the object may be in. An operation is legal if it is
- * legal in one of them, and leads to all states that it may lead to from there. Some choice of moves explains an order of
- * operations iff that order is legal here, so verdicts are exact; a step costs as many steps as there are states.
+ * Returns the deterministic model whose states are sets of possible states. An order of operations
+ * is legal there iff some sequence of choices explains it, so verdicts are exact. A step costs one
+ * original step per state in the set.
  */
 export function nondeterministic<State, Input, Output>(
   model: NondeterministicModel<State, Input, Output>,

@@ -1,4 +1,4 @@
-/** First in, first out. */
+/** The model of a FIFO queue. */
 
 import { callText } from '../call-text.ts';
 import { canonical } from '../canonical.ts';
@@ -11,19 +11,18 @@ export type QueueInput<Value> =
   | { readonly kind: 'enqueue'; readonly value: Value }
   | { readonly kind: 'dequeue' };
 
-/** What a dequeue answered. */
+/** The result of a dequeue or pop. */
 export type TakeOutput<Value> =
   | { readonly kind: 'value'; readonly value: Value }
-  /** There was nothing to take. */
   | { readonly kind: 'empty' };
 
-/** Multiplies the hash for each place in the queue; odd, so that it has an inverse modulo 2^32. */
+/** The base of the rolling hash. It is odd, so it has an inverse modulo 2^32. */
 const base = 0x01000193;
 const inverse = 0x359c449b;
 
 /**
- * An immutable queue. Versions that continue one another share one array, to which only the newest appends, so that both
- * operations take constant time in a straight line of versions.
+ * A persistent queue. Successive versions share one array, to which only the newest appends, so
+ * both operations take constant time unless versions branch.
  */
 export class QueueState<Value> {
   readonly #log: Value[];
@@ -31,7 +30,7 @@ export class QueueState<Value> {
   readonly #to: number;
   /** `base` to the power of the length. */
   readonly #power: number;
-  /** Of the values in their order. */
+  /** A rolling hash of the values. */
   readonly hash: number;
 
   private constructor(log: Value[], from: number, to: number, power: number, hash: number) {
@@ -65,7 +64,7 @@ export class QueueState<Value> {
     return new QueueState(log, from, log.length, Math.imul(this.#power, base), hash);
   }
 
-  /** Without its first value; the queue is not empty. */
+  /** The queue must not be empty. */
   dequeue(): QueueState<Value> {
     const first = textHash(canonical(this.first));
     const hash = Math.imul(this.hash - first, inverse);
@@ -82,13 +81,13 @@ export class QueueState<Value> {
     return true;
   }
 
-  /** The first to be taken first. */
+  /** From front to back. */
   values(): Value[] {
     return this.#log.slice(this.#from, this.#to);
   }
 }
 
-/** What a dequeue or a pop does, for the methods without search. */
+/** The fast path's view of a dequeue or pop. */
 export const viewOfTake = (output: TakeOutput<unknown> | undefined): BufferView => {
   if (output === undefined) return { kind: 'take-unknown' };
   return output.kind === 'empty' ? { kind: 'found-empty' } : { kind: 'take', value: output.value };
@@ -100,8 +99,8 @@ export const describeTake = (output: TakeOutput<unknown> | undefined): string | 
 };
 
 /**
- * A queue that holds `init` at first. A dequeue answers the first value or `empty`; one with an unknown answer takes the
- * first value if there is one.
+ * A queue with the initial contents `init`. A dequeue returns the first value or `empty`. One with
+ * an unknown result removes the first value, if any.
  */
 export const queue = <Value>(
   init: readonly Value[] = [],

@@ -1,4 +1,4 @@
-/** One value that is read, written, and compared and set. */
+/** The models of a read-write register and a compare-and-set register. */
 
 import { callText } from '../call-text.ts';
 import { illegal, type Model, type RegisterView } from '../model.ts';
@@ -14,7 +14,7 @@ export type CasRegisterInput<Value> =
 
 export type RegisterOutput<Value> =
   | { readonly kind: 'value'; readonly value: Value }
-  /** Whether a cas found what it expected. */
+  /** Whether a cas succeeded. */
   | { readonly kind: 'swapped'; readonly swapped: boolean };
 
 export type CasRegisterModel<Value> = Model<Value, CasRegisterInput<Value>, RegisterOutput<Value>>;
@@ -69,7 +69,9 @@ const describe = <Value>(
   }
 };
 
-/** A register that starts as `init` and can be read, written, and compared and set. Values are plain data. */
+/**
+ * A register with read, write and compare-and-set, which starts as `init`. Values are plain data.
+ */
 export const casRegister = <Value>(init: Value): CasRegisterModel<Value> => ({
   name: 'cas-register',
   init: () => init,
@@ -85,7 +87,7 @@ export const casRegister = <Value>(init: Value): CasRegisterModel<Value> => ({
     (input.kind === 'read' && output?.kind !== 'value') ||
     (input.kind === 'cas' && output?.kind !== 'swapped'),
   asRegister: view,
-  // It is its only field: the search over fields is the one for many unknown outcomes.
+  // Declaring a single field enables the field search, which handles many indeterminate operations.
   fields: {
     alone: (_, history) => ({
       model: casRegister(init),

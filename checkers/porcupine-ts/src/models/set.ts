@@ -1,4 +1,4 @@
-/** Elements that are added, removed, looked for, and read all together. */
+/** The model of a set, with add, remove, contains and full reads. */
 
 import { callText } from '../call-text.ts';
 import { canonical } from '../canonical.ts';
@@ -9,16 +9,16 @@ import { show } from './values.ts';
 
 export type SetInput<Value> =
   | { readonly kind: 'add' | 'remove' | 'contains'; readonly value: Value }
-  /** All elements at one moment. */
+  /** An atomic read of all elements. */
   | { readonly kind: 'read' };
 
 export type SetOutput<Value> =
-  /** Whether an add or a remove made a difference. */
+  /** Whether an add or a remove changed the set. */
   | { readonly kind: 'changed'; readonly changed: boolean }
   | { readonly kind: 'contains'; readonly contains: boolean }
   | { readonly kind: 'elements'; readonly elements: readonly Value[] };
 
-/** Where the elements of a version are: in the table, or as a difference to another version. */
+/** A version either owns the table, or is a diff against another version. */
 type Content<Value> =
   | { readonly kind: 'table'; readonly table: Map<unknown, Value> }
   | {
@@ -29,21 +29,25 @@ type Content<Value> =
       readonly to: SetState<Value>;
     };
 
-/** The same for equal elements: numbers and the like are their own names, all else has a text, which spares them one. */
-function nameOf(value: unknown): unknown {
-  const isItsName =
+/**
+ * Equal elements have equal keys. Numbers and booleans are their own keys, which saves encoding
+ * them.
+ */
+function tableKey(value: unknown): unknown {
+  const isOwnKey =
     typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean';
-  return isItsName ? value : canonical(value);
+  return isOwnKey ? value : canonical(value);
 }
 
 /**
- * An immutable set of values, compared by contents. Versions share one table, which belongs to the version asked last; the
- * others know how they differ (Baker 1991, shallow binding). So steps from version to version take constant time.
+ * A persistent set, compared by contents. The most recently accessed version owns a shared table,
+ * and the others are diffs (shallow binding, Baker 1991). Moving to an adjacent version takes
+ * constant time.
  */
 export class SetState<Value> {
   #content: Content<Value>;
   readonly size: number;
-  /** The same for every order in which the elements came. */
+  /** Independent of insertion order. */
   readonly hash: number;
 
   private constructor(table: Map<unknown, Value>, hash: number) {
@@ -53,19 +57,19 @@ export class SetState<Value> {
   }
 
   static of<Value>(values: readonly Value[]): SetState<Value> {
-    const elements = new Map(values.map((value) => [nameOf(value), value]));
+    const elements = new Map(values.map((value) => [tableKey(value), value]));
     let hash = 0;
     for (const value of elements.values()) hash = (hash + textHash(canonical(value))) | 0;
     return new SetState(elements, hash);
   }
 
   has(value: Value): boolean {
-    return this.#table().has(nameOf(value));
+    return this.#table().has(tableKey(value));
   }
 
-  /** With the value, or without it. The same object if that is nothing new. */
+  /** Adds or removes the value. Returns `this` if nothing changes. */
   set(value: Value, isThere: boolean): SetState<Value> {
-    const name = nameOf(value);
+    const name = tableKey(value);
     const table = this.#table();
     if (table.has(name) === isThere) return this;
     if (isThere) table.set(name, value);
@@ -84,12 +88,12 @@ export class SetState<Value> {
     return names.every((name) => table.has(name));
   }
 
-  /** Whether these are its elements, in any order, however often. */
+  /** Whether these are exactly its elements, ignoring order and duplicates. */
   isExactly(values: readonly Value[]): boolean {
     const table = this.#table();
     const names = new Set<unknown>();
     for (const value of values) {
-      const name = nameOf(value);
+      const name = tableKey(value);
       if (!table.has(name)) return false;
       names.add(name);
     }
@@ -101,11 +105,11 @@ export class SetState<Value> {
   }
 
   #table(): Map<unknown, Value> {
-    return SetState.#bring(this);
+    return SetState.#reroot(this);
   }
 
-  /** Brings the table to a version. */
-  static #bring<Value>(here: SetState<Value>): Map<unknown, Value> {
+  /** Moves the table to this version by reversing the diffs on the path. */
+  static #reroot<Value>(here: SetState<Value>): Map<unknown, Value> {
     const path: SetState<Value>[] = [];
     let version = here;
     while (version.#content.kind === 'difference') {
@@ -182,13 +186,13 @@ function view<Value>(input: SetInput<Value>, output: SetOutput<Value> | undefine
   }
 }
 
-/** Different for different elements. */
+/** Each element is its own partition. */
 const keyOf = (value: unknown): PartitionKey =>
   typeof value === 'string' || typeof value === 'number' ? value : `\0${canonical(value)}`;
 
 /**
- * A set that holds `init` at first. Elements are plain data. Without reads of all elements every element is decided on its
- * own.
+ * A set of plain data with the initial elements `init`. Without full reads, each element is checked
+ * independently.
  */
 export const set = <Value>(
   init: readonly Value[] = [],

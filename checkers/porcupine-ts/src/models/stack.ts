@@ -1,4 +1,4 @@
-/** Last in, first out. */
+/** The model of a LIFO stack. */
 
 import { callText } from '../call-text.ts';
 import { canonical } from '../canonical.ts';
@@ -14,7 +14,7 @@ export type StackInput<Value> =
 /** An immutable stack: its top and the stack below. */
 export interface StackState<Value> {
   readonly size: number;
-  /** Of the values in their order. */
+  /** An order-dependent hash of the values. */
   readonly hash: number;
   readonly top: { readonly value: Value; readonly below: StackState<Value> } | undefined;
 }
@@ -31,7 +31,7 @@ function of<Value>(values: readonly Value[]): StackState<Value> {
   return state;
 }
 
-/** Stacks that grew out of one share what is below: the walk mostly ends there. */
+/** Related stacks share their tail, so the comparison usually ends early. */
 function equal<Value>(a: StackState<Value>, b: StackState<Value>): boolean {
   if (a.hash !== b.hash || a.size !== b.size) return false;
   let [one, other] = [a, b];
@@ -44,7 +44,7 @@ function equal<Value>(a: StackState<Value>, b: StackState<Value>): boolean {
   return true;
 }
 
-/** The values of a stack, the one at the bottom first. */
+/** From bottom to top. */
 export function stackValues<Value>(state: StackState<Value>): Value[] {
   const values: Value[] = [];
   for (let { top } = state; top !== undefined; { top } = top.below) values.push(top.value);
@@ -52,8 +52,8 @@ export function stackValues<Value>(state: StackState<Value>): Value[] {
 }
 
 /**
- * A stack that holds `init` at first, the last of it on top. A pop answers the top or `empty`; one with an unknown answer
- * takes the top if there is one.
+ * A stack with the initial contents `init`, last on top. A pop returns the top or `empty`. One with
+ * an unknown result removes the top, if any.
  */
 export const stack = <Value>(
   init: readonly Value[] = [],

@@ -1,4 +1,4 @@
-/** Equality of the values that clients write, for the models shipped here. */
+/** Equality and formatting of values for the built-in models. */
 
 import { canonical } from '../canonical.ts';
 
@@ -8,8 +8,8 @@ export const same = (a: unknown, b: unknown): boolean =>
   (typeof a === 'object' && typeof b === 'object' && canonical(a) === canonical(b)) ||
   (Number.isNaN(a) && Number.isNaN(b));
 
-/** For people: JSON where it says it, strings in quotes. */
+/** Formats a value as JSON where possible. */
 export const show = (value: unknown): string => JSON.stringify(value) ?? String(value);
 
-/** Keys that are texts need no quotes. */
+/** Omits the quotes of string keys. */
 export const showKey = (key: unknown): string => show(key).replace(/^"(.*)"$/, '$1');
