@@ -1,4 +1,4 @@
-/** Splits a history into the parts that are decided on their own, and refuses what is not a history. */
+/** Validates a history and splits it into independent partitions. */
 
 import type { Model, PartitionKey } from './model.ts';
 import type { Operation } from './operation.ts';
@@ -26,9 +26,9 @@ function validate(op: Operation<unknown, unknown>, index: number): void {
 }
 
 /**
- * Parts in the order in which their keys appear; one part without a key when the model has no partition, or when an
- * operation is about all keys.
- * Throws RangeError for an impossible interval, and whatever `tick` throws.
+ * Returns the partitions in order of first appearance. There is a single one, without a key, if the
+ * model has no `partition` or an operation accesses all keys. Throws RangeError for an invalid
+ * interval, and propagates exceptions from `tick`.
  */
 export function partitions<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -41,7 +41,7 @@ export function partitions<State, Input, Output>(
   return Array.from(parts, ([key, operations]) => ({ key, operations }));
 }
 
-/** Files every operation under its key; false if some operation has none. */
+/** Groups the operations by key. Returns false if one has no key. */
 function split<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],

@@ -1,9 +1,9 @@
-/** Text from a history, a file name or a log, made harmless for terminals and readers. */
+/** Escapes untrusted text, from histories, file names or logs, for safe display. */
 
 /** Control characters (so every ANSI escape), line separators, and format characters, which hide or reorder what is around them. */
 const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** As an escape of JSON, one for each half of a character that takes two. */
+/** One JSON `\u` escape per UTF-16 code unit. */
 export const visible = (char: string): string =>
   char
     .split('')
@@ -13,9 +13,9 @@ export const visible = (char: string): string =>
 /** Safe to print on a terminal: one line, no escape sequence, nothing invisible. Lone surrogates become U+FFFD. */
 export const plain = (text: string): string => text.toWellFormed().replace(invisible, visible);
 
-/** The same for a text of several lines: its line breaks stay. */
+/** Like `plain`, but keeps line breaks. */
 export const plainLines = (text: string): string => text.split('\n').map(plain).join('\n');
 
-/** A document that says the same to whatever reads JSON, and is harmless on a terminal. */
+/** JSON that parses to the same value and is safe to print on a terminal. */
 export const plainJson = (value: unknown): string =>
   plainLines(JSON.stringify(value, null, 2) ?? 'null');

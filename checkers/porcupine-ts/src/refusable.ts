@@ -1,11 +1,13 @@
-/** Whether a history can show a violation at all: some answer in it has to be one that the object could have refused. */
+/**
+ * Detects vacuous histories: a violation needs at least one operation that the model could reject.
+ */
 
 import type { Model } from './model.ts';
 import type { Operation } from './operation.ts';
 
 /**
- * Whether the answer could have been wrong: whether there is a state in which the model refuses it. A plain write always succeeds,
- * a read that reports a value does not. False only where the model promises it (`blind`, `total`), and for unknown outcomes.
+ * Whether the model might reject this operation in some state, as it may a read but not a plain
+ * write. False only for indeterminate operations and those hinted `blind` or `total`.
  */
 export function isRefusable<State, Input, Output>(
   model: Model<State, Input, Output>,

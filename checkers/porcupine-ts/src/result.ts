@@ -1,37 +1,46 @@
-/** What `check` is told and what it answers. */
+/** The options and results of `check`. */
 
 import type { PartitionKey } from './model.ts';
 import type { Operation } from './operation.ts';
 
-/** `unknown` means that a limit was reached first. It is neither good nor bad news. */
+/** `unknown` is inconclusive: a limit was reached first. */
 export type Verdict = 'ok' | 'illegal' | 'unknown';
 
 export interface CheckOptions {
-  /** Past it the answer is `unknown`. Default: no limit. Integer or fraction of ms, above 0. */
+  /**
+   * After this time the verdict is `unknown`. Must be positive, and may be fractional. Default: no
+   * limit.
+   */
   readonly timeLimitMs?: number;
   /**
-   * How much the search may remember, in bytes. A search that has filled it forgets and goes on: slower, never wrong.
-   * Default 512 MiB, at least 1 MiB.
+   * The size of the search's caches. Reaching it causes evictions, which cost time but never affect
+   * the verdict. Default 512 MiB, at least 1 MiB.
    */
   readonly memoryLimitBytes?: number;
   /**
-   * Whether to go on with the other partitions after one turned out illegal. Default false: the rest stays `unknown`. `'cheap'`: until
-   * all have got what it got, so that everything that takes near-linear time is decided, and no search goes on for long. True: until
-   * all are decided. `checkInWorkers` ends the other threads unless it is true.
+   * Whether to continue after one partition is found illegal. By default, the rest stay `unknown`.
+   * `'cheap'` finishes the current round, so that every partition gets the fast paths but no long
+   * search. True checks them all. `checkInWorkers` stops the other threads unless it is true.
    */
   readonly exhaustive?: boolean | 'cheap';
-  /** Uses nothing of the model but init, step, equal, hash and partition. For measuring and for cross-checks. Default false. */
+  /**
+   * Uses only the model's init, step, equal, hash and partition, for benchmarks and cross-checks.
+   * Default false.
+   */
   readonly ignoreHints?: boolean;
-  /** Called now and then, at most about every 100 ms. */
+  /** Called at most about every 100 ms. */
   readonly onProgress?: (progress: Progress) => void;
   /**
-   * Gives up as `unknown` once it is aborted. `check` looks at `aborted` wherever it looks at the clock (it blocks, so
-   * no timer or event can abort it meanwhile, but `onProgress` can); `checkInWorkers` stops at once.
+   * Aborts the check with `unknown`. `check` polls it along with the time limit; since `check`
+   * blocks, `onProgress` can abort it but a timer cannot. `checkInWorkers` stops immediately.
    */
   readonly signal?: StopSignal;
 }
 
-/** What is needed of an `AbortSignal`, so that these types need neither those of Node nor those of a browser. */
+/**
+ * The subset of `AbortSignal` that is used, so that these types depend on neither Node's nor the
+ * DOM's.
+ */
 export interface StopSignal {
   readonly aborted: boolean;
   readonly addEventListener?: (type: 'abort', listener: () => void) => void;
@@ -49,8 +58,8 @@ export interface Progress {
 /** Why a partition is `unknown`: a limit, the signal, or another partition was illegal already and `exhaustive` was not true. */
 export type UnknownReason = 'time-limit' | 'aborted' | 'another-partition-is-illegal';
 
-interface Judged<Input, Output> {
-  /** What the model's `partition` said; absent without one. */
+interface PartitionBase<Input, Output> {
+  /** The result of the model's `partition`, if it has one. */
   readonly key?: PartitionKey;
   /** All operations of this partition, in the order given. */
   readonly operations: readonly Operation<Input, Output>[];
@@ -58,32 +67,38 @@ interface Judged<Input, Output> {
   readonly steps: number;
 }
 
-export interface OkPartition<Input, Output> extends Judged<Input, Output> {
+export interface OkPartition<Input, Output> extends PartitionBase<Input, Output> {
   readonly verdict: 'ok';
   /** Every completed operation, and those unknown ones that had to take effect, in an order the model accepts. */
   readonly linearization: readonly Operation<Input, Output>[];
 }
 
-/** Where the verdict is much cheaper than its reasons, these are worked out when they are read: `blocked` and what goes with it. */
-export interface IllegalPartition<State, Input, Output> extends Judged<Input, Output> {
+/**
+ * `blocked`, `statesBefore` and `partialLinearizations` may be computed on first access, because
+ * they can cost much more than the verdict.
+ */
+export interface IllegalPartition<State, Input, Output> extends PartitionBase<Input, Output> {
   readonly verdict: 'illegal';
   /**
-   * Orders that the model accepts and that go as far as any can; the longest first. At least one, perhaps empty; of a register
-   * with up to 10 000 operations up to nine, which are looked for when this is read.
+   * Maximal orders that the model accepts, longest first. There is at least one, possibly empty. A
+   * register with up to 10 000 operations has up to nine.
    */
   readonly partialLinearizations: readonly (readonly Operation<Input, Output>[])[];
   /**
-   * No order can hold this operation together with all that returned before it. The first such operation by return, unless
-   * finding that one would have taken a long search.
+   * An operation that cannot be linearized together with everything that returned before it. It is
+   * the first such operation by return, unless finding that would take a long search.
    */
   readonly blocked: Operation<Input, Output>;
-  /** States that the object can have been in where `blocked` should have taken effect; some of them, when there are many. */
+  /**
+   * The possible states at the point where `blocked` should have taken effect; a sample, if there
+   * are many.
+   */
   readonly statesBefore: readonly State[];
-  /** A few operations that cannot be held together, where the method that found out knows them. */
+  /** A small set of operations that contradict each other, if the algorithm found one. */
   readonly conflict?: readonly Operation<Input, Output>[];
 }
 
-export interface UnknownPartition<Input, Output> extends Judged<Input, Output> {
+export interface UnknownPartition<Input, Output> extends PartitionBase<Input, Output> {
   readonly verdict: 'unknown';
   readonly reason: UnknownReason;
   /** How far the search got: the longest accepted orders it has seen, the longest first. */

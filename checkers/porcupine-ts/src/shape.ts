@@ -1,25 +1,26 @@
 /**
- * Objects for which there are methods that need no search: what an operation does, said in the terms of the method.
+ * Shapes: the standard data types that have a fast path. A shape's `view` translates a model's
+ * operations to that type.
  *
- * A shape is a promise about the whole model: `step` is legal exactly when the object of that shape could have answered so,
- * and leaves what it would leave. A wrong shape makes wrong verdicts; no shape is always right.
+ * A shape is a hint about the whole model, whose `step` must behave exactly like the type. Omitting
+ * it is always safe, but a wrong one causes wrong verdicts.
  */
 
-/** Legal in every state, changes nothing: an observation that tells nothing. */
+/** A no-op: always legal and read-only, such as a read without a result. */
 interface Nothing {
   readonly kind: 'nothing';
 }
 
-/** A lock or a flag: it can only be changed to what it is not. */
+/** A lock or a boolean flag. */
 export type ToggleView =
   | Nothing
-  /** Legal if it is not `to` yet. */
+  /** Legal only if the current value is not `to`. */
   | { readonly kind: 'flip'; readonly to: boolean }
   | { readonly kind: 'see'; readonly value: boolean };
 
 export type SetView =
   | Nothing
-  /** `changed`: whether it made a difference; undefined when it did not say. */
+  /** `changed`: whether the set changed; undefined if that was not reported. */
   | {
       readonly kind: 'add' | 'remove';
       readonly element: unknown;
@@ -39,20 +40,23 @@ export type BufferView =
   | { readonly kind: 'put'; readonly value: unknown }
   | { readonly kind: 'take'; readonly value: unknown }
   | { readonly kind: 'found-empty' }
-  /** Takes the next value, whatever it is; nothing if there is none. */
+  /** A take with an unknown result: removes the next value, if any. */
   | { readonly kind: 'take-unknown' };
 
-/** A text. The initial one counts as put before everything else. */
+/** A string. Its initial value counts as a put that precedes everything. */
 export type TextView =
   | Nothing
   /** A read. */
   | { readonly kind: 'value'; readonly value: string }
   | { readonly kind: 'put'; readonly value: string }
   | { readonly kind: 'append'; readonly value: string }
-  /** A successful one: legal exactly when the text is `from`, and leaves `to`. */
+  /** A successful cas: legal iff the string is `from`. */
   | { readonly kind: 'cas'; readonly from: string; readonly to: string };
 
-/** `view` is undefined for what cannot be said in these terms: then the partition is searched. */
+/**
+ * In every shape, `view` returns undefined for an operation that does not fit. The partition is
+ * then searched.
+ */
 export interface ToggleShape<Input, Output> {
   readonly kind: 'toggle';
   readonly initial: boolean;
@@ -81,7 +85,10 @@ export interface BufferShape<Input, Output> {
 export interface TextShape<Input, Output> {
   readonly kind: 'text';
   readonly initial: string;
-  /** With `isUnknown`, of an operation with an unknown outcome: what it does if it takes effect and changes something. */
+  /**
+   * With `isUnknown`, the operation is indeterminate: describe the case in which it changes the
+   * state.
+   */
   view(input: Input, output: Output | undefined, isUnknown: boolean): TextView | undefined;
 }
 
@@ -92,7 +99,7 @@ export type Shape<Input, Output> =
   | CounterShape<Input, Output>
   | BufferShape<Input, Output>;
 
-/** The same shape for inputs that are wrapped in something. */
+/** Adapts a shape to wrapped inputs. */
 export function wrapped<Outer, Input, Output>(
   shape: Shape<Input, Output>,
   unwrap: (outer: Outer) => Input,

@@ -1,4 +1,4 @@
-/** An illegal partition: what takes long to find out about it is found out when somebody reads it. */
+/** The result for an illegal partition, whose expensive fields are computed lazily. */
 
 import type { Explanation } from './explanation.ts';
 import type { PartitionKey } from './model.ts';
@@ -8,15 +8,16 @@ import type { IllegalPartition } from './result.ts';
 
 type Order<Input, Output> = readonly Operation<Input, Output>[];
 
-/** Each is asked whenever the field is read. */
+/** Called on every access to the corresponding fields. */
 export interface Reasons<State, Input, Output> {
   readonly explanation: () => Explanation<State, Input, Output>;
   readonly orders: () => readonly Order<Input, Output>[];
 }
 
 /**
- * The late fields are its own, so that a copy has them, and all violations share their getters: objects with getters of their own
- * would each get a hidden class of its own, which takes the engine long to make, and longer to get rid of.
+ * The lazy fields are own properties, so that copies include them. All instances share the getters:
+ * per-instance getters would give each its own hidden class, which is slow to create and to
+ * collect.
  */
 export class Violation<State, Input, Output> implements IllegalPartition<State, Input, Output> {
   readonly verdict = 'illegal';
@@ -43,7 +44,7 @@ export class Violation<State, Input, Output> implements IllegalPartition<State, 
     Object.defineProperty(this, 'partialLinearizations', Violation.#orders);
     Object.defineProperty(this, 'blocked', Violation.#blocked);
     Object.defineProperty(this, 'statesBefore', Violation.#states);
-    // As plain as all other results: it is equal to a copy.
+    // A plain object like the other results, so that it deep-equals its copy.
     Object.setPrototypeOf(this, Object.prototype);
   }
 

@@ -1,61 +1,68 @@
-/** Operations that append the same text, in the order of their returns: which of them can have taken effect in a span of time? */
+/**
+ * An interval index over operations that append the same string, sorted by return. Finds those that
+ * overlap a time span.
+ */
 
 import { partitionPoint } from '../partition-point.ts';
 import { at, ints } from '../search/ints.ts';
 
 export class Alike {
-  readonly #those: Int32Array;
+  readonly #operations: Int32Array;
   readonly #call: Int32Array;
   readonly #return: Int32Array;
-  /** By place in the order: the earliest call from there on. */
-  readonly #leastCall: Int32Array;
-  /** By place: the next one from there on that is not taken, or a step on the way to it. */
+  /** The earliest call in each suffix. */
+  readonly #minCall: Int32Array;
+  /** Union-find links to the next index that is not taken. */
   readonly #next: Int32Array;
 
-  constructor(those: readonly number[], call: Int32Array, returned: Int32Array) {
-    this.#those = Int32Array.from(those);
+  constructor(operations: readonly number[], call: Int32Array, returned: Int32Array) {
+    this.#operations = Int32Array.from(operations);
     this.#call = call;
     this.#return = returned;
-    this.#leastCall = ints(those.length);
-    this.#next = Int32Array.from({ length: those.length + 1 }, (_, place) => place);
+    this.#minCall = ints(operations.length);
+    this.#next = Int32Array.from({ length: operations.length + 1 }, (_, index) => index);
     let least = Infinity;
-    for (let place = those.length - 1; place >= 0; place -= 1) {
-      least = Math.min(least, at(call, at(this.#those, place)));
-      this.#leastCall[place] = least;
+    for (let index = operations.length - 1; index >= 0; index -= 1) {
+      least = Math.min(least, at(call, at(this.#operations, index)));
+      this.#minCall[index] = least;
     }
   }
 
-  /** All that returned after one time and were called before another. */
+  /** The operations that returned after `before` and were called before `after`. */
   between(before: number, after: number): readonly number[] {
     const found: number[] = [];
-    for (let place = this.#placeAfter(before); this.#goesOn(place, after); place += 1) {
-      const i = at(this.#those, place);
+    for (
+      let index = this.#firstReturningAfter(before);
+      this.#hasCandidatesFrom(index, after);
+      index += 1
+    ) {
+      const i = at(this.#operations, index);
       if (at(this.#call, i) < after) found.push(i);
     }
     return found;
   }
 
-  /** The first of them to return that was not taken yet. */
+  /** Takes the first of those by return that is still free. */
   take(before: number, after: number): number | undefined {
-    let place = this.#free(this.#placeAfter(before));
-    while (this.#goesOn(place, after)) {
-      const i = at(this.#those, place);
+    let index = this.#nextFree(this.#firstReturningAfter(before));
+    while (this.#hasCandidatesFrom(index, after)) {
+      const i = at(this.#operations, index);
       if (at(this.#call, i) < after) {
-        this.#next[place] = place + 1;
+        this.#next[index] = index + 1;
         return i;
       }
-      place = this.#free(place + 1);
+      index = this.#nextFree(index + 1);
     }
     return undefined;
   }
 
-  #goesOn(place: number, after: number): boolean {
-    return place < this.#those.length && at(this.#leastCall, place) < after;
+  #hasCandidatesFrom(index: number, after: number): boolean {
+    return index < this.#operations.length && at(this.#minCall, index) < after;
   }
 
-  #free(place: number): number {
+  #nextFree(index: number): number {
     const next = this.#next;
-    let found = place;
+    let found = index;
     while (at(next, found) !== found) {
       next[found] = at(next, at(next, found));
       found = at(next, found);
@@ -63,11 +70,10 @@ export class Alike {
     return found;
   }
 
-  /** The place of the first that returned after this. */
-  #placeAfter(before: number): number {
+  #firstReturningAfter(before: number): number {
     return partitionPoint(
-      this.#those.length,
-      (i) => at(this.#return, at(this.#those, i)) <= before,
+      this.#operations.length,
+      (i) => at(this.#return, at(this.#operations, i)) <= before,
     );
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Who appended what to what. Where several operations append the same, times leave fewer: an append was called before anything later in the text
- * returned, and returned after everything earlier was called, and appended once. If that leaves a choice, one is guessed.
+ * Determines which operation produced each observed prefix of a string. If several append the same
+ * suffix, real time narrows the choice: an append overlaps the time between what precedes and what
+ * follows it, and takes effect once. Any remaining ambiguity is resolved by a guess.
  */
 
 import { at, ints } from '../search/ints.ts';
@@ -10,13 +11,15 @@ import { lost } from '../search/texts.ts';
 import { Alike } from './alike.ts';
 import { initially, type Spelling, unspelled } from './spelling.ts';
 
-/** Nobody has been found yet. */
 export const nobody = -1;
 
-/** Pairs of a state and an operation that may have made it. With more of them, to choose one by one would take too long. */
+/**
+ * With more (state, candidate) pairs, constraint propagation is too slow, and the assignment is
+ * greedy.
+ */
 const pairsMax = 100_000;
 
-/** Per state. */
+/** Per state: it was produced later than `before` and earlier than `after`. */
 interface Spans {
   readonly before: Int32Array;
   readonly after: Int32Array;
@@ -27,36 +30,36 @@ interface Candidates {
   readonly those: readonly number[];
 }
 
-/** The puts and appends of a history, and what is seen of them. */
+/** The puts, appends and reads of a history. */
 export interface TextOperations {
   readonly count: number;
   readonly text: TextEffects;
   readonly spelling: Spelling;
-  /** Per operation; calls and returns also of the initial text. */
+  /** Per operation. `call` and `return` have an extra entry for the initial value. */
   readonly effect: Int32Array;
   readonly call: Int32Array;
   readonly return: Int32Array;
-  /** Puts and appends, by effect: the first, and per operation the next; `nobody` at the end. */
+  /** Linked lists of the puts and appends of each effect, terminated by `nobody`. */
   readonly firstOf: Int32Array;
   readonly nextOf: Int32Array;
-  /** Looks at the clock. */
+  /** Throws OutOfTime. */
   readonly look: () => void;
 }
 
-/** What appended each of the texts that were needed, in the part of a history up to a return. */
+/** Assigns a producer to each state that the reads in a prefix of the history depend on. */
 export class Appends {
   readonly #t: TextOperations;
   readonly #required: number;
   readonly #end: number;
-  /** Needed states, each after those that it came about from. */
+  /** Those states, each after its predecessors. */
   readonly #needed: number[] = [];
   readonly #isNeeded: Int32Array;
   /** Per state: the earliest return and the latest call of its readers. */
   readonly #firstReturn: Int32Array;
   readonly #lastCall: Int32Array;
-  /** Per state: the operation that put it or appended last. */
+  /** Per state: the put or append that produced it. */
   readonly by: Int32Array;
-  /** Per operation: the state that it was needed to make. */
+  /** Per operation: the state that it is assigned to. */
   readonly made: Int32Array;
   isGuess = false;
 
@@ -85,7 +88,9 @@ export class Appends {
     return this.#assign();
   }
 
-  /** Whether it can have come about. */
+  /**
+   * Marks a state and its predecessors as needed. Returns false if no operations can produce it.
+   */
   #need(state: number): boolean {
     const { by, from } = this.#t.spelling;
     const needed = this.#needed;
@@ -96,7 +101,7 @@ export class Appends {
       needed.push(s);
       if (at(from, s) === lost) break;
     }
-    // What came first belongs first.
+    // Reverse the new entries, so that predecessors come first.
     for (let high = needed.length - 1; low < high; low += 1, high -= 1) {
       const later = needed[low] as number;
       needed[low] = needed[high] as number;
@@ -105,7 +110,7 @@ export class Appends {
     return true;
   }
 
-  /** The first one, from there on in the list of an effect, that had been called. */
+  /** The first operation in the list from `start` on that belongs to the prefix. */
   #nextOf(start: number): number {
     let i = start;
     while (i !== nobody && i >= this.#required && at(this.#t.call, i) > this.#end) {
@@ -116,7 +121,7 @@ export class Appends {
 
   #assign(): 'found' | 'illegal' {
     const { by } = this.#t.spelling;
-    const open: number[] = [];
+    const ambiguous: number[] = [];
     for (const state of this.#needed) {
       const effect = at(by, state);
       if (effect === initially) continue;
@@ -124,28 +129,31 @@ export class Appends {
       if (one === nobody) return 'illegal';
       const isOnly = this.#nextOf(at(this.#t.nextOf, one)) === nobody;
       const isPutHere = at(this.#t.spelling.from, state) === lost;
-      // What was put again can be seen again, so that no choice among puts is sure.
+      // A value that is put twice can be observed twice, so choosing one put is always a guess.
       if (isPutHere && !isOnly) this.isGuess = true;
-      if (!isOnly) open.push(state);
-      else if (!this.#give(state, one)) return 'illegal';
+      if (!isOnly) ambiguous.push(state);
+      else if (!this.#bind(state, one)) return 'illegal';
     }
-    return open.length === 0 || this.#choose(open) ? 'found' : 'illegal';
+    return ambiguous.length === 0 || this.#choose(ambiguous) ? 'found' : 'illegal';
   }
 
-  /** False if the operation was needed already. */
-  #give(state: number, i: number): boolean {
+  /** Returns false if the operation is already assigned. */
+  #bind(state: number, i: number): boolean {
     if (at(this.made, i) !== lost) return false;
     this.made[i] = state;
     this.by[state] = i;
     return true;
   }
 
-  /** Narrows down who appended; false if nobody is left for some state. */
-  #choose(open: readonly number[]): boolean {
+  /**
+   * Propagates forced assignments, and guesses when there are none. Returns false if a state has no
+   * candidate left.
+   */
+  #choose(ambiguous: readonly number[]): boolean {
     const spans = this.#spans();
-    const alike = this.#alike(open);
-    let left = this.#candidates(open, spans, alike);
-    if (left === undefined) return this.#guess(open, spans, alike);
+    const indexes = this.#indexByEffect(ambiguous);
+    let left = this.#candidates(ambiguous, spans, indexes);
+    if (left === undefined) return this.#assignGreedily(ambiguous, spans, indexes);
     while (left.length > 0) {
       this.#t.look();
       left = left.map(({ state, those }) => ({
@@ -153,28 +161,33 @@ export class Appends {
         those: those.filter((i) => at(this.made, i) === lost),
       }));
       if (left.some(({ those }) => those.length === 0)) return false;
-      let sure = left.filter(({ those }) => those.length === 1);
-      if (sure.length === 0) {
+      let forced = left.filter(({ those }) => those.length === 1);
+      if (forced.length === 0) {
         this.isGuess = true;
-        sure = left.slice(0, 1);
+        forced = left.slice(0, 1);
       }
-      for (const { state, those } of sure) if (!this.#give(state, those[0] as number)) return false;
+      for (const { state, those } of forced)
+        if (!this.#bind(state, those[0] as number)) return false;
       left = left.filter(({ state }) => at(this.by, state) === nobody);
     }
     return true;
   }
 
-  /** One after the other gets the first that returned. */
-  #guess(open: readonly number[], spans: Spans, alike: ReadonlyMap<number, Alike>): boolean {
+  /** Gives each state its free candidate that returns first. */
+  #assignGreedily(
+    ambiguous: readonly number[],
+    spans: Spans,
+    indexes: ReadonlyMap<number, Alike>,
+  ): boolean {
     this.isGuess = true;
-    return open.every((state) => {
-      const those = alike.get(at(this.#t.spelling.by, state));
+    return ambiguous.every((state) => {
+      const those = indexes.get(at(this.#t.spelling.by, state));
       const i = those?.take(at(spans.before, state), at(spans.after, state));
-      return i !== undefined && this.#give(state, i);
+      return i !== undefined && this.#bind(state, i);
     });
   }
 
-  /** After what and before what each state came about. */
+  /** Bounds when each state was produced, in a forward and a backward pass. */
   #spans(): Spans {
     const { spelling: spelled, call, return: returned } = this.#t;
     const { from, states } = spelled;
@@ -198,11 +211,11 @@ export class Appends {
     return { before, after };
   }
 
-  /** By effect: who can have made some of the states. */
-  #alike(open: readonly number[]): ReadonlyMap<number, Alike> {
+  /** Indexes the possible producers of these states. */
+  #indexByEffect(ambiguous: readonly number[]): ReadonlyMap<number, Alike> {
     const { call, return: returned, firstOf, nextOf, spelling: spelled } = this.#t;
     const found = new Map<number, Alike>();
-    for (const state of open) {
+    for (const state of ambiguous) {
       const effect = at(spelled.by, state);
       if (found.has(effect)) continue;
       const those: number[] = [];
@@ -213,20 +226,23 @@ export class Appends {
     return found;
   }
 
-  /** Per state those that times allow, the likeliest first: of appends the first to return, of puts the last. Undefined: they are too many. */
+  /**
+   * The candidates that real time allows for each state, likeliest first: the earliest append, or
+   * the latest put. Undefined if there are too many.
+   */
   #candidates(
-    open: readonly number[],
+    ambiguous: readonly number[],
     { before, after }: Spans,
-    alike: ReadonlyMap<number, Alike>,
+    indexes: ReadonlyMap<number, Alike>,
   ): Candidates[] | undefined {
     const { spelling: spelled, text } = this.#t;
     const found: Candidates[] = [];
     let pairs = 0;
-    for (const state of open) {
+    for (const state of ambiguous) {
       const effect = at(spelled.by, state);
-      const those = alike.get(effect)?.between(at(before, state), at(after, state)) ?? [];
+      const those = indexes.get(effect)?.between(at(before, state), at(after, state)) ?? [];
       const isPutHere = at(text.kind, effect) === isPut;
-      // A put makes one state only, so that these pairs are never more than the operations.
+      // A put produces only one state, so its pairs are at most linear in number.
       if (!isPutHere) pairs += those.length;
       if (pairs > pairsMax) return undefined;
       found.push({ state, those: isPutHere ? those.toReversed() : those });

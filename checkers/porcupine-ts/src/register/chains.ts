@@ -1,11 +1,11 @@
 /**
- * One register whose observed values have one source each: decided in O(n log n).
+ * Checks a register in O(n log n) if every observed value has a single writer (its source).
  *
- * A cas links the value it replaced to the one it left, so that values form chains, each beginning with a write or with the
- * initial value, and each held in one stretch of time. A chain is possible by itself if its links can be put in order. The
- * history is linearizable iff all chains are and their zones go together: forward zones are disjoint and no backward zone
- * lies inside a forward one. Optional operations whose values nobody needs do no good and are left out; those whose values
- * are needed are required, without a return.
+ * A cas links its old value to its new one, so values form chains that start at a write or the
+ * initial value. Each chain is contiguous in any linearization. The history is linearizable iff
+ * every chain respects real time, forward zones are disjoint, and no backward zone lies inside a
+ * forward zone (see `zones.ts`). Optional operations are dropped unless their value was observed;
+ * then they are required, without a return.
  */
 
 import { at, ints } from '../search/ints.ts';
@@ -14,10 +14,10 @@ import { type Prefix, type Sources, several } from './sources.ts';
 import { isCas, isRead, none, operationsPerLook } from './view.ts';
 import { disjoint, type Zone, zoneAt } from './zones.ts';
 
-/** `order` holds operations of the register history. */
+/** `order` holds indices into the `RegisterHistory`. */
 export type ChainVerdict =
   | { readonly kind: 'ok'; readonly order: readonly number[] }
-  /** `isRough`: by a sound rejection of what is outside of the class, and not by an exact method. */
+  /** `isRough`: found by the incomplete checks of `rejections.ts`. */
   | { readonly kind: 'illegal'; readonly isRough?: true }
   | { readonly kind: 'unsuited' };
 
@@ -27,7 +27,7 @@ class Chains {
   readonly #p: Prefix;
   readonly #sources: Sources;
   readonly #initial: number;
-  /** Per operation that left a value: the cas that replaced it. */
+  /** Per writer: the cas that replaced its value. */
   readonly #next: Int32Array;
   readonly #roots: number[] = [];
   readonly #forward: Zone[] = [];
@@ -46,11 +46,11 @@ class Chains {
     let linked = 0;
     for (let i = 0; i < this.#roots.length; i += 1) {
       if (i % operationsPerLook === 0) this.#p.h.look();
-      const length = this.#measure(this.#roots[i] as number);
+      const length = this.#addZone(this.#roots[i] as number);
       if (length === undefined) return illegal;
       linked += length;
     }
-    // What no root leads to goes round in a circle.
+    // Links that no root reaches form a cycle.
     if (linked < links) return illegal;
     const zones = disjoint(this.#forward, this.#p.h.look);
     if (zones === undefined) return illegal;
@@ -61,7 +61,10 @@ class Chains {
     return { kind: 'ok', order: this.#order(zones) };
   }
 
-  /** Finds roots and links; their number, or `undefined` when two replaced the same value. */
+  /**
+   * Builds the chains and returns the number of links; undefined if two cas operations replaced the
+   * same value.
+   */
   #link(): number | undefined {
     const { h, required, end } = this.#p;
     const { source, needed } = this.#sources;
@@ -69,8 +72,8 @@ class Chains {
     for (let i = 0; i <= h.count; i += 1) {
       if (i % operationsPerLook === 0) h.look();
       if (at(h.call, i) > end || at(h.kind, i) === isRead) continue;
-      const isThere = i < required || i === this.#initial || at(needed, at(h.to, i)) === 1;
-      if (!isThere) continue;
+      const tookEffect = i < required || i === this.#initial || at(needed, at(h.to, i)) === 1;
+      if (!tookEffect) continue;
       if (at(h.kind, i) !== isCas) {
         this.#roots.push(i);
         continue;
@@ -83,8 +86,11 @@ class Chains {
     return links;
   }
 
-  /** Follows a chain and files its zone; the number of its links, or `undefined` if it has no order. */
-  #measure(root: number): number | undefined {
+  /**
+   * Records a chain's zone and returns its number of links; undefined if the chain violates real
+   * time.
+   */
+  #addZone(root: number): number | undefined {
     const { h, required } = this.#p;
     let f = Infinity;
     let s = -1;
@@ -93,7 +99,7 @@ class Chains {
     let length = 0;
     for (let i = root; i !== none; i = at(this.#next, i)) {
       const value = at(h.to, i);
-      // A value that nobody needs may have several sources, and no readers.
+      // An unobserved value may have several writers, and has no readers.
       const isObserved = at(this.#sources.source, value) === i;
       const returned = i < required || i === this.#initial ? at(h.return, i) : Infinity;
       const firstRead = isObserved ? at(this.#sources.firstReturn, value) : Infinity;
@@ -111,11 +117,11 @@ class Chains {
     return length;
   }
 
-  /** Chains one after the other, each at its zone, a backward one as early as it may. */
+  /** The witness: the chains in zone order, with each writer followed by its readers. */
   #order(zones: readonly Zone[]): readonly number[] {
     const { head, next } = this.#readers();
     const { look } = this.#p.h;
-    const placed = this.#placed(zones);
+    const placed = this.#sortedRoots(zones);
     const order: number[] = [];
     for (let n = 0; n < placed.length; n += 1) {
       if (n % operationsPerLook === 0) look();
@@ -127,8 +133,8 @@ class Chains {
     return order;
   }
 
-  /** The first operations of all chains, in the order of the chains. */
-  #placed(zones: readonly Zone[]): Int32Array {
+  /** The chains' roots in zone order. A backward zone goes as early as possible. */
+  #sortedRoots(zones: readonly Zone[]): Int32Array {
     const { look } = this.#p.h;
     const count = this.#forward.length + this.#backward.length;
     const time = new Float64Array(this.#initial + 1);
@@ -150,7 +156,7 @@ class Chains {
     return owners;
   }
 
-  /** The readers of what each operation left, in the order of their calls: lists that begin at `head`. */
+  /** Each writer's readers in call order, as linked lists that start at `head`. */
   #readers(): { readonly head: Int32Array; readonly next: Int32Array } {
     const { h, required } = this.#p;
     const head = ints(h.count + 1).fill(none);
@@ -169,7 +175,7 @@ class Chains {
   }
 }
 
-/** Exact where every needed value has one source, else unsuited. */
+/** Exact if every observed value has a single writer, otherwise `unsuited`. */
 export function decideChains(p: Prefix, found: Sources): ChainVerdict {
   for (let value = 0; value < p.h.values; value += 1) {
     if (at(found.needed, value) === 1 && at(found.source, value) === several) {

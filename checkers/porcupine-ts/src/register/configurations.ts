@@ -1,17 +1,18 @@
 /**
- * What a register can have come to: its value, and which of the open operations have taken effect.
+ * The configurations of the register beam search (`walk.ts`): the register's value, and the status
+ * of each open operation.
  *
- * An open operation is *done*, *covered* or pending. Covered are writes of which it does not matter any more whether they take effect,
- * because there was a moment since their call at which nobody would have noticed; they can still be used.
+ * An open operation is pending, *done* (linearized) or *covered*. A write is covered if it could
+ * already have taken effect unobserved, so it no longer has to be linearized, but still may be.
  */
 
 import { at, grown, ints } from '../search/ints.ts';
 import type { Open } from './open.ts';
 
-/** Before the sets: */
+/** Offsets of the header words, which precede the bitsets. */
 export const valueWord = 0;
 export const trailWord = 1;
-/** 1 right after a step that was in vain if an overwrite comes next. */
+/** 1 if the last step was not observed, so that an overwrite next would make it redundant. */
 export const vainWord = 2;
 export const setsStart = 3;
 
@@ -21,12 +22,15 @@ export function bitsIn(word: number): number {
   return Math.imul((bits + (bits >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
-/** A list of configurations, each `stride` words of `data`: the words above, what is done, what is covered, used optional ones by class. */
+/**
+ * A packed list of configurations. Each has `stride` words: the header, the done set, the covered
+ * set, and a use count per optional class.
+ */
 export class Configurations {
   readonly stride: number;
   readonly #words: number;
   data: Int32Array<ArrayBuffer>;
-  /** The less, the more a configuration is likely to lead on. */
+  /** Heuristic costs; lower is more promising. */
   costs = new Float64Array(16);
   size = 0;
 
@@ -36,7 +40,7 @@ export class Configurations {
     this.data = ints(16 * this.stride);
   }
 
-  /** Where the sets of a configuration begin. */
+  /** The offset in `data` of a configuration's done set. Likewise for the next two. */
   done(index: number): number {
     return index * this.stride + setsStart;
   }
@@ -49,7 +53,7 @@ export class Configurations {
     return index * this.stride + setsStart + 2 * this.#words;
   }
 
-  /** Adds a copy of a configuration, perhaps of another list; its index. */
+  /** Appends a copy of a configuration from any list, and returns its index. */
   add(from: Configurations, index: number): number {
     const to = this.size;
     this.size = to + 1;
@@ -58,7 +62,6 @@ export class Configurations {
     return to;
   }
 
-  /** The same configurations as another list. */
   become(other: Configurations): void {
     this.size = 0;
     for (let i = 0; i < other.size; i += 1) this.add(other, i);
@@ -73,7 +76,7 @@ export class Configurations {
     if (index !== this.size) this.#copy(this, this.size, index);
   }
 
-  /** The one that is least likely to lead on. */
+  /** The index with the highest cost. */
   worst(): number {
     let worst = 0;
     for (let i = 1; i < this.size; i += 1) {
@@ -100,8 +103,9 @@ export class Configurations {
 }
 
 /**
- * Whether whatever can follow configuration b can follow a: the same value, at least the same reads done, exactly the same swaps,
- * and every write the same or covered. Optional operations are not looked at.
+ * Whether every continuation of b[k] is one of a[i]: a has the same value, a superset of the reads
+ * done, the same cas operations done, and every write equal or covered. Ignores optional
+ * operations.
  */
 export function isAsFree(
   open: Open,

@@ -1,20 +1,25 @@
 /**
- * The same value, written again much later, is another value: nobody who finds it can have found the first.
+ * Renames a value that is written repeatedly, where real time shows that its readers cannot confuse
+ * the writes. More values then have a single writer, as `chains.ts` needs.
  *
- * An operation s that leaves v can have been found by those who were called before D(s), the first return of any operation that was called
- * when s had returned and finds or leaves something else: by then v was there no more, or was there again. So s lasts from its call to
- * D(s), those that find v from their calls to their returns, and where nothing lasts v can change its name.
+ * For a write s of v, let D(s) be the earliest return of an operation that was called after s
+ * returned and reads or writes another value. Operations called after D(s) cannot observe s. So v
+ * is live from each write's call to its D, and during each of its reads. Every maximal live range
+ * (epoch) gets a fresh name.
  */
 
 import { at, ints } from '../search/ints.ts';
 import { never } from '../search/problem.ts';
 import { isCas, none, operationsPerLook, type RegisterHistory } from './view.ts';
 
-/** Per place in the order of calls: the first return of what was called there or later, and the first of what touches another value. */
-class Returns {
+/**
+ * For each suffix of the operations in call order: the earliest return, and the earliest that
+ * involves a different value.
+ */
+class EarliestReturns {
   readonly #h: RegisterHistory;
   readonly #first: Int32Array;
-  /** The only value that the first of them touches; `none` if it is two. */
+  /** The value of the operation with the earliest return; `none` for a cas, which has two. */
   readonly #value: Int32Array;
   readonly #other: Int32Array;
 
@@ -30,9 +35,9 @@ class Returns {
     }
   }
 
-  /** The first return from that place on of an operation that touches something else than the value. */
-  ofOthers(place: number, value: number): number {
-    return at(at(this.#value, place) === value ? this.#other : this.#first, place);
+  /** The earliest return in this suffix of an operation that involves another value. */
+  ofOthers(index: number, value: number): number {
+    return at(at(this.#value, index) === value ? this.#other : this.#first, index);
   }
 
   #add(n: number, j: number): void {
@@ -50,8 +55,8 @@ class Returns {
   }
 }
 
-/** All operations in the order of their calls, the imaginary first write first. */
-function called(h: RegisterHistory): Int32Array {
+/** All operations, starting with the virtual write of the initial value. */
+function inCallOrder(h: RegisterHistory): Int32Array {
   const { byCall, call, count, required } = h;
   const optional = Array.from({ length: count - required }, (_, i) => required + i).sort(
     (a, b) => at(call, a) - at(call, b),
@@ -71,13 +76,13 @@ function called(h: RegisterHistory): Int32Array {
   return all;
 }
 
-/** When each operation can be found no more, if it leaves something. */
-function ends(h: RegisterHistory): Int32Array {
+/** D(s) for each write and cas. */
+function visibilityEnds(h: RegisterHistory): Int32Array {
   const { byCall, call, to, count, required, return: returned } = h;
-  const returns = new Returns(h);
+  const returns = new EarliestReturns(h);
   const end = ints(count + 1).fill(never);
-  const endOf = (i: number, place: number): void => {
-    if (at(to, i) !== none) end[i] = returns.ofOthers(place, at(to, i));
+  const endOf = (i: number, index: number): void => {
+    if (at(to, i) !== none) end[i] = returns.ofOthers(index, at(to, i));
   };
   endOf(count, 0);
   let place = 0;
@@ -88,24 +93,24 @@ function ends(h: RegisterHistory): Int32Array {
   return end;
 }
 
-/** The same history with new names: an order is possible there iff it is possible here. */
+/** The renamed history, which is linearizable iff the original is. */
 export function toldApart(h: RegisterHistory): RegisterHistory {
-  const end = ends(h);
+  const end = visibilityEnds(h);
   const from = ints(h.count + 1).fill(none);
   const to = ints(h.count + 1).fill(none);
-  /** Per value: its latest name, and until when that lasts. */
+  /** Per value: its current name, and the end of that epoch. */
   const name = ints(h.values).fill(none);
   const until = ints(h.values).fill(none);
   let values = 0;
-  const nameAt = (value: number, start: number, lasts: number): number => {
+  const nameAt = (value: number, start: number, liveUntil: number): number => {
     if (start > at(until, value) || at(name, value) === none) {
       name[value] = values;
       values += 1;
     }
-    until[value] = Math.max(at(until, value), lasts);
+    until[value] = Math.max(at(until, value), liveUntil);
     return at(name, value);
   };
-  for (const i of called(h)) {
+  for (const i of inCallOrder(h)) {
     const start = at(h.call, i);
     if (at(h.from, i) !== none) from[i] = nameAt(at(h.from, i), start, at(h.return, i));
     if (at(h.to, i) !== none) to[i] = nameAt(at(h.to, i), start, at(end, i));

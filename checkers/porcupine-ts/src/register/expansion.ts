@@ -1,8 +1,11 @@
 /**
- * How a configuration can come to one in which an operation that returns is done: the shortest ways first.
+ * Generates successors for the register beam search: a breadth-first search from one configuration
+ * to those in which a returning operation (the target) is linearized. `configurations.ts` defines
+ * done and covered; a swap is a successful cas.
  *
- * Each shortcut is an exchange, see docs/algorithms.md: of open operations with the same effect the one that returns first is placed,
- * optional ones last; and what changes the value in vain, for nobody saw it, is not placed right before an overwrite.
+ * Two reductions apply (exchange arguments in docs/algorithms.md). Of open operations with equal
+ * effects, only the first to return is tried, optional ones last. An unobserved write is never
+ * directly followed by an overwrite.
  */
 
 import { at, ints } from '../search/ints.ts';
@@ -20,8 +23,9 @@ import type { Trail } from './trail.ts';
 import { isWrite, none, type RegisterHistory } from './view.ts';
 
 /**
- * What it costs that an open read or swap is not done, a write not covered, a write used up, an optional operation used, and
- * that nobody is there to bring a value that is needed. Found by trial; they decide only what is kept.
+ * Heuristic weights for a pending read or swap, an uncovered write, a used write, a used optional
+ * operation, and a needed value without a writer. Tuned empirically; they only affect what the beam
+ * keeps.
  */
 const undoneCost = 1;
 const uncoveredCost = 0.1;
@@ -29,7 +33,7 @@ const spentCost = 0.3;
 const optionalCost = 2;
 const deficitCost = 2.5;
 
-/** What one run may try. */
+/** The bounds of one `run`. */
 export interface Limits {
   readonly limit: number;
   readonly costLimit: number;
@@ -37,7 +41,7 @@ export interface Limits {
 }
 
 export class Expansion {
-  /** Of the latest run. */
+  /** Steps of the latest `run`. */
   steps = 0;
   readonly #p: Problem<unknown, unknown, unknown>;
   readonly #h: RegisterHistory;
@@ -49,14 +53,14 @@ export class Expansion {
   readonly #found: Configurations;
   readonly #scratch: Configurations;
   #target = 0;
-  /** The one that returns was covered, and is to be used. */
-  #isLast = false;
+  /** The target is already covered, so only linearizing it yields a new configuration. */
+  #wasCovered = false;
   #time = 0;
   #limit = 0;
   #costLimit = 0;
-  /** What it costs to use one of a class: less where there are many. */
+  /** The cost of using an optional operation, per class. Large classes are cheaper. */
   readonly #classCost: Float64Array;
-  /** Values that open writes leave, and those writes. */
+  /** The candidate operations, one per written value. */
   readonly #choices: Int32Array;
   #choiceCount = 0;
 
@@ -83,7 +87,10 @@ export class Expansion {
     });
   }
 
-  /** Tries up to `limit` configurations; those in which operation j is done and that cost less than `costLimit`. The list is reused. */
+  /**
+   * Explores up to `limit` configurations, and returns those that let j return and cost less than
+   * `costLimit`. The returned list is reused.
+   */
   run(
     from: Configurations,
     index: number,
@@ -103,18 +110,18 @@ export class Expansion {
     queue.data[vainWord] = 0;
     const slot = at(this.#slot, j);
     const isCovered = (at(queue.data, queue.covered(0) + (slot >> 5)) >>> (slot & 31)) & 1;
-    this.#isLast = isCovered === 1;
+    this.#wasCovered = isCovered === 1;
     for (let head = 0; head < queue.size && this.steps < limit; head += 1) {
       this.#swaps(head);
-      const isVain = at(queue.data, head * queue.stride + vainWord) === 1;
+      const afterUnobserved = at(queue.data, head * queue.stride + vainWord) === 1;
       const coversMore = this.#hasUncovered(head);
-      if (!isVain) this.#writes(head, coversMore);
-      if (usesOptional) this.#optional(head, isVain, coversMore);
+      if (!afterUnobserved) this.#writes(head, coversMore);
+      if (usesOptional) this.#optional(head, afterUnobserved, coversMore);
     }
     return this.#found;
   }
 
-  /** Open swaps that find their value. */
+  /** Tries the open swaps that expect the current value. */
   #swaps(head: number): void {
     const queue = this.#queue;
     const open = this.#open;
@@ -149,12 +156,12 @@ export class Expansion {
     return false;
   }
 
-  /** Notes, for each value but one, the operation among these that leaves it and returns first. */
-  #choose(slots: number, word: number, but: number): void {
+  /** For each written value except `excluded`, keeps the operation in `slots` that returns first. */
+  #choose(slots: number, word: number, excluded: number): void {
     for (let left = slots; left !== 0; left &= left - 1) {
       const j = at(this.#open.holder, 32 * word + (31 - Math.clz32(left & -left)));
       const to = at(this.#h.to, j);
-      if (to === but) continue;
+      if (to === excluded) continue;
       let known = 0;
       while (known < this.#choiceCount && at(this.#h.to, at(this.#choices, known)) !== to)
         known += 1;
@@ -165,22 +172,22 @@ export class Expansion {
   }
 
   #tryChoices(head: number): void {
-    // Those that bring what is needed come first.
+    // First try the target itself, and writers of the value that it needs.
     for (let c = 0; c < this.#choiceCount; c += 1) {
       const j = at(this.#choices, c);
-      if (this.#brings(j)) this.#place(head, j, none);
+      if (this.#enablesTarget(j)) this.#place(head, j, none);
     }
     for (let c = 0; c < this.#choiceCount; c += 1) {
       const j = at(this.#choices, c);
-      if (!this.#brings(j)) this.#place(head, j, none);
+      if (!this.#enablesTarget(j)) this.#place(head, j, none);
     }
   }
 
-  #brings(j: number): boolean {
+  #enablesTarget(j: number): boolean {
     return j === this.#target || at(this.#h.to, j) === at(this.#h.from, this.#target);
   }
 
-  #optional(head: number, isVain: boolean, coversMore: boolean): void {
+  #optional(head: number, afterUnobserved: boolean, coversMore: boolean): void {
     const { classEffect, classStart, register } = this.#p;
     if (register === undefined || classEffect.length === 0) return;
     const queue = this.#queue;
@@ -191,7 +198,8 @@ export class Expansion {
       const effect = at(classEffect, k);
       const from = at(register.from, effect);
       const to = at(register.to, effect);
-      if (from === none ? isVain || (to === value && !coversMore) : from !== value) continue;
+      if (from === none ? afterUnobserved || (to === value && !coversMore) : from !== value)
+        continue;
       if (this.#isOpen(head, from, to)) continue;
       this.#place(head, this.#h.required + at(classStart, k) + used, k);
     }
@@ -214,7 +222,9 @@ export class Expansion {
     return false;
   }
 
-  /** Places operation i, of class k if it is optional; files what comes of it. */
+  /**
+   * Linearizes operation i, of class k if it is optional, and records the resulting configuration.
+   */
   #place(head: number, i: number, k: number): void {
     if (this.steps >= this.#limit) return;
     const scratch = this.#scratch;
@@ -231,26 +241,26 @@ export class Expansion {
       data[cell] = at(data, cell) | (1 << (at(this.#slot, i) & 31));
     }
     data[valueWord] = to;
-    let isSeen = false;
+    let isObserved = false;
     for (let w = 0; w < open.words; w += 1) {
       const done = at(data, scratch.done(c) + w);
       const seen = at(open.readsOf, to * open.words + w) & ~done;
-      isSeen ||= seen !== 0;
+      isObserved ||= seen !== 0;
       data[scratch.done(c) + w] = done | seen;
       const own = overwrites ? at(open.writes, w) : at(open.writesOf, to * open.words + w);
       const covered = scratch.covered(c) + w;
       data[covered] = (at(data, covered) | own) & ~done;
     }
-    // A swap that had to be placed is not in vain.
-    const isInVain = (overwrites || k !== none) && !isSeen;
-    data[vainWord] = isInVain ? 1 : 0;
+    // A required swap is never redundant.
+    const isUnobserved = (overwrites || k !== none) && !isObserved;
+    data[vainWord] = isUnobserved ? 1 : 0;
     const isDone = this.#isTargetIn(scratch.done(c));
-    // It could be left alone, or else be used after all.
-    const isReached = isDone || (!this.#isLast && this.#isTargetIn(scratch.covered(c)));
-    if (isInVain && !isReached && overwrites && !this.#hasSwap(to)) return;
+    // A newly covered target may return as it is, but the search also continues to linearize it.
+    const isReached = isDone || (!this.#wasCovered && this.#isTargetIn(scratch.covered(c)));
+    if (isUnobserved && !isReached && overwrites && !this.#hasSwap(to)) return;
     this.steps += 1;
-    const leadsOn = !isDone && !this.#isKnown();
-    if (!isReached && !leadsOn) return;
+    const shouldExpand = !isDone && !this.#isDominated();
+    if (!isReached && !shouldExpand) return;
     data[trailWord] = this.#trail.add(at(data, trailWord), i, this.#time);
     if (isReached) {
       const slot = at(this.#slot, this.#target);
@@ -258,16 +268,16 @@ export class Expansion {
       scratch.costs[c] = cost;
       if (cost < this.#costLimit) this.#found.add(scratch, c);
     }
-    if (leadsOn) this.#queue.add(scratch, c);
+    if (shouldExpand) this.#queue.add(scratch, c);
   }
 
-  /** Whether the operation that returns is among the done (or the covered) ones. */
+  /** Whether the target is in the bitset at this offset. */
   #isTargetIn(set: number): boolean {
     const slot = at(this.#slot, this.#target);
     return (at(this.#scratch.data, set + (slot >> 5)) & (1 << (slot & 31))) !== 0;
   }
 
-  /** Whether anything can come of the value. */
+  /** Whether an open or optional swap expects this value. */
   #hasSwap(value: number): boolean {
     const { data } = this.#scratch;
     const open = this.#open;
@@ -284,22 +294,22 @@ export class Expansion {
     return false;
   }
 
-  #isKnown(): boolean {
+  #isDominated(): boolean {
     const queue = this.#queue;
     const value = at(this.#scratch.data, valueWord);
-    const isVain = at(this.#scratch.data, vainWord);
+    const afterUnobserved = at(this.#scratch.data, vainWord);
     for (let i = 0; i < queue.size; i += 1) {
       const start = i * queue.stride;
       if (at(queue.data, start + valueWord) !== value) continue;
-      if (at(queue.data, start + vainWord) > isVain) continue;
+      if (at(queue.data, start + vainWord) > afterUnobserved) continue;
       if (isAsFree(this.#open, queue, i, this.#scratch, 0)) return true;
     }
     return false;
   }
 
   /**
-   * What does not matter once an operation has returned, the one with that bit, costs nothing. Past the limit it is only known to be
-   * no less.
+   * The heuristic cost, ignoring the returning operation's bit. A result of `limit` or more is only
+   * a lower bound.
    */
   cost(
     list: Configurations,
@@ -328,7 +338,7 @@ export class Expansion {
     return cost < limit ? cost + deficitCost * this.#deficit(list, index) : cost;
   }
 
-  /** How many times more values are needed than there is somebody to bring them, by what is open now. */
+  /** By how much the open operations' demand for values exceeds the open writes of those values. */
   #deficit(list: Configurations, index: number): number {
     const { data } = list;
     const open = this.#open;
@@ -337,17 +347,17 @@ export class Expansion {
     for (let i = 0; i < open.wantedCount; i += 1) {
       const value = at(open.wanted, i);
       let needed = 0;
-      let brought = value === held ? 1 : 0;
+      let supplied = value === held ? 1 : 0;
       let reads = 0;
       for (let w = 0; w < open.words; w += 1) {
         const undone = ~at(data, list.done(index) + w);
         const cell = value * open.words + w;
         needed += bitsIn(at(open.swapsFrom, cell) & undone);
-        brought += bitsIn((at(open.writesOf, cell) | at(open.swapsTo, cell)) & undone);
+        supplied += bitsIn((at(open.writesOf, cell) | at(open.swapsTo, cell)) & undone);
         reads |= at(open.readsOf, cell) & undone;
       }
       if (needed === 0 && reads !== 0) needed = 1;
-      if (needed > brought) missing += needed - brought;
+      if (needed > supplied) missing += needed - supplied;
     }
     return missing;
   }

@@ -1,9 +1,12 @@
-/** The required operations that are open at a moment, as sets of bits, one bit for each slot. */
+/**
+ * The currently open required operations of a register, as bitsets over slots (see
+ * `search/slots.ts`).
+ */
 
 import { at, ints } from '../search/ints.ts';
 import { isRead, isWrite, type RegisterHistory } from './view.ts';
 
-/** Sets of slots take `words` words; those by value lie one after the other. */
+/** Each bitset has `words` words. The per-value sets (`readsOf` and so on) are concatenated. */
 export class Open {
   readonly words: number;
   /** Per slot: the operation; -1 if it is free. */
@@ -15,12 +18,15 @@ export class Open {
   readonly writesOf: Int32Array;
   readonly swapsFrom: Int32Array;
   readonly swapsTo: Int32Array;
-  /** Values that open operations need to find, in no order; `wantedCount` of them. */
+  /**
+   * The first `wantedCount` entries are the values that open reads and swaps must observe,
+   * unordered.
+   */
   readonly wanted: Int32Array;
   wantedCount = 0;
-  /** Per value: how many need it, and where it is in `wanted`. */
-  readonly #wants: Int32Array;
-  readonly #place: Int32Array;
+  /** Per value: how many operations need it, and its index in `wanted`. */
+  readonly #demand: Int32Array;
+  readonly #wantedIndex: Int32Array;
   readonly #h: RegisterHistory;
   readonly #slot: Int32Array;
 
@@ -37,11 +43,11 @@ export class Open {
     this.swapsFrom = ints(h.values * this.words);
     this.swapsTo = ints(h.values * this.words);
     this.wanted = ints(slots);
-    this.#wants = ints(h.values);
-    this.#place = ints(h.values);
+    this.#demand = ints(h.values);
+    this.#wantedIndex = ints(h.values);
   }
 
-  /** An operation is called, or returns. */
+  /** Adds an operation at its call, or removes it at its return. */
   toggle(j: number): void {
     const { kind, from, to } = this.#h;
     const slot = at(this.#slot, j);
@@ -57,18 +63,18 @@ export class Open {
   }
 
   #want(value: number, change: number): void {
-    const before = at(this.#wants, value);
-    this.#wants[value] = before + change;
+    const before = at(this.#demand, value);
+    this.#demand[value] = before + change;
     if (before === 0) {
       this.wanted[this.wantedCount] = value;
-      this.#place[value] = this.wantedCount;
+      this.#wantedIndex[value] = this.wantedCount;
       this.wantedCount += 1;
     } else if (before + change === 0) {
       this.wantedCount -= 1;
       const last = at(this.wanted, this.wantedCount);
-      const place = at(this.#place, value);
-      this.wanted[place] = last;
-      this.#place[last] = place;
+      const index = at(this.#wantedIndex, value);
+      this.wanted[index] = last;
+      this.#wantedIndex[last] = index;
     }
   }
 
@@ -79,7 +85,7 @@ export class Open {
     byValue[value * this.words + word] = at(byValue, value * this.words + word) ^ bit;
   }
 
-  /** Back to an earlier moment, by what `holder` was then. */
+  /** Restores the state from an earlier copy of `holder`. */
   restore(earlier: Int32Array): void {
     for (const j of this.holder) if (j >= 0) this.toggle(j);
     for (const j of earlier) if (j >= 0) this.toggle(j);

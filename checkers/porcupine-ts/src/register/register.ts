@@ -1,4 +1,7 @@
-/** The near-linear methods for partitions that are one register, and what they have to say. */
+/**
+ * The fast path for registers and appendable strings: picks the algorithm, verifies its witness,
+ * and locates the first violation.
+ */
 
 import type { FastVerdict, FastViolation } from '../fast-path.ts';
 import { lazily } from '../lazily.ts';
@@ -21,20 +24,23 @@ type Explanation<State, Input, Output> = Pick<
   'blocked' | 'before' | 'isExact'
 >;
 
-/** Of up to so many operations an exact verdict is explained when somebody asks: that takes several times as long as the verdict. */
-const mostLateOperations = 10_000;
+/**
+ * Up to this size, an exact verdict is explained lazily, because that costs several times as much
+ * as the verdict.
+ */
+const maxLazyOperations = 10_000;
 
 /** The verdict on the first `required` operations of a register. */
 export function decidePrefix(h: RegisterHistory, required: number): ChainVerdict {
   const p = prefix(h, required);
-  const found = sources(p);
-  if (found === undefined) return { kind: 'illegal' };
-  const verdict = decideChains(p, found);
+  const observed = sources(p);
+  if (observed === undefined) return { kind: 'illegal' };
+  const verdict = decideChains(p, observed);
   if (verdict.kind !== 'unsuited') return verdict;
-  return isRejected(p, found) ? { kind: 'illegal', isRough: true } : verdict;
+  return isRejected(p, observed) ? { kind: 'illegal', isRough: true } : verdict;
 }
 
-/** Several values may have several sources. */
+/** Also accepts values with several writers. */
 const registerDecider = (h: RegisterHistory): Decider => ({
   required: h.required,
   decide: (required) => decidePrefix(h, required),
@@ -57,12 +63,12 @@ class Register<State, Input, Output> {
       case 'unsuited':
         return verdict;
       case 'illegal':
-        return verdict.isRough === true || this.#decider.required > mostLateOperations
+        return verdict.isRough === true || this.#decider.required > maxLazyOperations
           ? { kind: 'illegal', ...this.#explain() }
-          : this.#late();
+          : this.#lazyViolation();
       case 'ok': {
         const order = this.#indices(verdict.order);
-        // The order is the proof. It is cheap to check, and so it is.
+        // Verifying the witness is cheap, so always do it.
         return replay(this.#p, order) === illegal
           ? { kind: 'unsuited' }
           : { kind: 'ok', linearization: this.#operations(order) };
@@ -70,8 +76,7 @@ class Register<State, Input, Output> {
     }
   }
 
-  /** Explained when it is read. */
-  #late(): FastVerdict<State, Input, Output> {
+  #lazyViolation(): FastVerdict<State, Input, Output> {
     const explanation = lazily(() => this.#explain());
     return {
       kind: 'illegal',
@@ -121,14 +126,14 @@ class Register<State, Input, Output> {
 }
 
 /**
- * Whether several operations can have written a value that somebody found, and none that was found has nobody who wrote it. Then no method
- * here is exact.
+ * Whether every observed value has a writer and some have several, in which case no fast path is
+ * exact.
  */
 function isAmbiguous(
   { required, effect, classEffect, classStart }: Problem<unknown, unknown, unknown>,
   { from, to, initial, values }: RegisterEffects<unknown>,
 ): boolean {
-  const found = ints(values.size);
+  const observed = ints(values.size);
   const writers = ints(values.size);
   const add = (value: number, count: number): void => {
     if (value !== none) writers[value] = at(writers, value) + count;
@@ -137,14 +142,14 @@ function isAmbiguous(
   for (let j = 0; j < required.length; j += 1) {
     const e = at(effect, j);
     add(at(to, e), 1);
-    if (at(from, e) !== none) found[at(from, e)] = 1;
+    if (at(from, e) !== none) observed[at(from, e)] = 1;
   }
   for (let k = 0; k < classEffect.length; k += 1) {
     add(at(to, at(classEffect, k)), at(classStart, k + 1) - at(classStart, k));
   }
   let most = 0;
-  for (let value = 0; value < found.length; value += 1) {
-    if (at(found, value) === 0) continue;
+  for (let value = 0; value < observed.length; value += 1) {
+    if (at(observed, value) === 0) continue;
     if (at(writers, value) === 0) return false;
     most = Math.max(most, at(writers, value));
   }
@@ -152,18 +157,19 @@ function isAmbiguous(
 }
 
 /**
- * Decides a partition without search, if it can. Of an `easy` one what could only be refused, and not explained, is not looked at. Throws what
- * `tick`, called now and then, throws.
+ * Tries the register fast paths. If the partition is `easy` to search, skips those that can only
+ * refute it without a good explanation. Propagates exceptions from `tick`.
  */
 export function decideRegister<State, Input, Output>(
   p: Problem<State, Input, Output>,
   tick: () => void,
   easy = false,
 ): FastVerdict<State, Input, Output> {
-  const isUnclear = p.register !== undefined && isAmbiguous(p, p.register);
-  if (easy && isUnclear) return { kind: 'unsuited' };
+  const hasDuplicates = p.register !== undefined && isAmbiguous(p, p.register);
+  if (easy && hasDuplicates) return { kind: 'unsuited' };
   const h = registerHistory(p);
-  const decider = h === undefined ? textDecider(p) : registerDecider(isUnclear ? toldApart(h) : h);
+  const decider =
+    h === undefined ? textDecider(p) : registerDecider(hasDuplicates ? toldApart(h) : h);
   if (decider === undefined) return { kind: 'unsuited' };
   tick();
   return new Register(p, decider, tick).decide();

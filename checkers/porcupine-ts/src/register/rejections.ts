@@ -1,7 +1,8 @@
 /**
- * One register in which values may have several sources: NP-complete in general, but most violations show in the values
- * that have one source. Each of those is held in one stretch of time, which must hold its forward zone; so two such zones
- * may not overlap, and nothing that saw or left another value may lie inside. O(n log n); says illegal or nothing.
+ * Sound but incomplete O(n log n) checks for a register with repeated values, where the general
+ * problem is NP-complete. Most violations involve a value with a single writer. The register must
+ * hold such a value throughout its forward zone (see `zones.ts`), so two such zones cannot overlap,
+ * and no operation on another value can lie inside one.
  */
 
 import { at, ints } from '../search/ints.ts';
@@ -9,14 +10,14 @@ import type { Prefix, Sources } from './sources.ts';
 import { isCas, isRead, none, operationsPerLook } from './view.ts';
 import { disjoint, type Zone, zoneAt } from './zones.ts';
 
-/** The stretches of the values that have one source and are needed. */
+/** The forward zones of the observed values that have a single writer. */
 function zonesOf(p: Prefix, found: Sources): Zone[] {
   const { h, required } = p;
   const first = found.firstReturn.slice();
   const last = found.lastCall.slice();
   for (let j = 0; j < required; j += 1) {
     if (j % operationsPerLook === 0) h.look();
-    // A cas found its value still there: that is the end of the stretch.
+    // A cas observes the old value, which extends that value's zone.
     if (at(h.kind, j) !== isCas) continue;
     const from = at(h.from, j);
     last[from] = Math.max(at(last, from), at(h.call, j));
@@ -34,10 +35,10 @@ function zonesOf(p: Prefix, found: Sources): Zone[] {
 }
 
 /** Whether operation j can take effect while the register holds `value` throughout. */
-const leavesAlone = (p: Prefix, j: number, value: number): boolean =>
+const isReadOf = (p: Prefix, j: number, value: number): boolean =>
   at(p.h.kind, j) === isRead && at(p.h.from, j) === value;
 
-/** The earliest time at which each value can have been there: the first call of a source. */
+/** The earliest call of a writer of each value. */
 function firstPossible(p: Prefix): Int32Array {
   const { h, end } = p;
   const first = ints(h.values).fill(0x7fffffff);
@@ -61,7 +62,7 @@ export function isRejected(p: Prefix, found: Sources): boolean {
     if (from !== none && at(possible, from) > at(h.return, j)) return true;
     const zone = zoneAt(zones, at(h.call, j));
     if (zone === undefined || at(h.return, j) >= zone.s) continue;
-    if (j !== at(found.source, zone.owner) && !leavesAlone(p, j, zone.owner)) return true;
+    if (j !== at(found.source, zone.owner) && !isReadOf(p, j, zone.owner)) return true;
   }
   return false;
 }

@@ -1,17 +1,20 @@
-/** Who wrote what was observed. */
+/** Finds the writer (source) of each observed register value. */
 
 import { at, ints } from '../search/ints.ts';
 import { isCas, isRead, none, operationsPerLook, type RegisterHistory } from './view.ts';
 
-/** Several operations could have written it. */
+/** Marks a value with more than one possible writer. */
 export const several = -2;
 
-/** The part of a history up to a return: what returned by then is required, what else was called by then is optional. */
+/**
+ * The history up to a return. Operations that returned by then are required; those still open are
+ * optional.
+ */
 export interface Prefix {
   readonly h: RegisterHistory;
   /** Required operations 0 .. required - 1 of `h` are still required. */
   readonly required: number;
-  /** Operations called later are not there. */
+  /** Operations called after this time are excluded. */
   readonly end: number;
 }
 
@@ -24,7 +27,7 @@ export const prefix = (h: RegisterHistory, required: number): Prefix => ({
 export interface Sources {
   /** Per value: the only operation that can have written it, `none`, or `several`. */
   readonly source: Int32Array;
-  /** Per value: 1 if it must have been held at some time. */
+  /** Per value: 1 if the register must have held it at some time. */
   readonly needed: Int32Array;
   /** Per value: the earliest return and the latest call of those that read it (a cas counts as a write). */
   readonly firstReturn: Int32Array;
@@ -33,18 +36,18 @@ export interface Sources {
 
 const endless = 0x7fffffff;
 
-/** Sources of all values and what is needed; `undefined` when something needed cannot have been there: illegal. */
+/** Undefined if a needed value has no writer, which is a violation. */
 export function sources(p: Prefix): Sources | undefined {
   const { h, required, end } = p;
   const source = ints(h.values).fill(none);
   const needed = ints(h.values);
   const firstReturn = ints(h.values).fill(endless);
   const lastCall = ints(h.values).fill(-1);
-  const open: number[] = [];
+  const worklist: number[] = [];
   const need = (value: number): void => {
     if (at(needed, value) === 1) return;
     needed[value] = 1;
-    open.push(value);
+    worklist.push(value);
   };
   for (let i = 0; i <= h.count; i += 1) {
     if (i % operationsPerLook === 0) h.look();
@@ -61,10 +64,10 @@ export function sources(p: Prefix): Sources | undefined {
     const to = at(h.to, i);
     source[to] = at(source, to) === none ? i : several;
   }
-  for (let value = open.pop(); value !== undefined; value = open.pop()) {
+  for (let value = worklist.pop(); value !== undefined; value = worklist.pop()) {
     const i = at(source, value);
     if (i === none) return undefined;
-    // If the only source is a cas, then what it replaced was there, too.
+    // If the only writer is a cas, its expected value is needed too.
     if (i >= 0 && at(h.kind, i) === isCas) need(at(h.from, i));
   }
   return { source, needed, firstReturn, lastCall };

@@ -1,8 +1,8 @@
 /**
- * How the texts that were seen can have come about: what was put first, and what was appended to it.
+ * Parses each observed string into the put and the appends that produced it.
  *
- * If nothing that is put or appended is the beginning of anything else that is, a text can be spelled in one way only. Then
- * every text seen is a place on a path that begins with a put (or with the initial text) and takes one append per step.
+ * If the written fragments (`Parts`) form a prefix code, the parse is unique. Each observed string
+ * then lies on one path, which starts at a put or the initial value and has one append per step.
  */
 
 import { at, grown, ints } from '../search/ints.ts';
@@ -10,89 +10,94 @@ import { none } from '../search/parts.ts';
 import type { TextEffects } from '../search/text-effects.ts';
 import { lost } from '../search/texts.ts';
 
-/** No effect: the text is the initial one. */
+/** In `by`: the state is the initial value. */
 export const initially = -2;
-/** Nothing spells this text. */
+/** In `by`: no sequence of operations produces the state. */
 export const unspelled = -1;
 
-/** Per state (see `Places`): by which effect its text came about, `initially` or `unspelled`; and from which state, if appended. */
+/** Per state (see `Places`): the effect that produced it, and for an append the previous state. */
 export interface Spelling {
   readonly by: Int32Array;
   readonly from: Int32Array;
   readonly states: number;
-  /** What could have been put first could also have been appended to the initial text. */
+  /**
+   * The parse is ambiguous: a first fragment could have been put, or appended to the empty initial
+   * value.
+   */
   readonly isGuess: boolean;
 }
 
-const noteWords = 3;
+const recordWords = 3;
 
-class Speller {
+class Parser {
   readonly #text: TextEffects;
   #isGuess = false;
-  /** A state, the effect that it came about by, and the state before, one after the other. */
-  #notes: Int32Array<ArrayBuffer>;
-  #noted = 0;
+  /** Triples of state, effect and previous state. */
+  #records: Int32Array<ArrayBuffer>;
+  #recordsLength = 0;
 
   constructor(text: TextEffects) {
     this.#text = text;
-    this.#notes = ints(noteWords * (text.places.count + text.parts.texts.length));
+    this.#records = ints(recordWords * (text.places.count + text.parts.texts.length));
   }
 
-  /** `undefined` if two parts are taken for each other. */
+  /** Undefined after a hash collision between fragments. */
   spell(): Spelling | undefined {
     const { initial, places } = this.#text;
-    if (initial !== lost) this.#note(initial, initially, lost);
-    for (let i = 0; i < places.longest.length; i += 1) if (!this.#spellOne(i)) return undefined;
+    if (initial !== lost) this.#record(initial, initially, lost);
+    for (let i = 0; i < places.longest.length; i += 1) if (!this.#parseOne(i)) return undefined;
     const states = places.count;
     const by = ints(states).fill(unspelled);
     const from = ints(states);
-    for (let i = 0; i < this.#noted; i += noteWords) {
-      const state = at(this.#notes, i);
-      by[state] = at(this.#notes, i + 1);
-      from[state] = at(this.#notes, i + 2);
+    for (let i = 0; i < this.#recordsLength; i += recordWords) {
+      const state = at(this.#records, i);
+      by[state] = at(this.#records, i + 1);
+      from[state] = at(this.#records, i + 2);
     }
     return { by, from, states, isGuess: this.#isGuess };
   }
 
-  #note(state: number, effect: number, before: number): void {
-    const i = this.#noted;
-    this.#noted = i + noteWords;
-    this.#notes = grown(this.#notes, this.#noted);
-    this.#notes[i] = state;
-    this.#notes[i + 1] = effect;
-    this.#notes[i + 2] = before;
+  #record(state: number, effect: number, before: number): void {
+    const i = this.#recordsLength;
+    this.#recordsLength = i + recordWords;
+    this.#records = grown(this.#records, this.#recordsLength);
+    this.#records[i] = state;
+    this.#records[i + 1] = effect;
+    this.#records[i + 2] = before;
   }
 
-  /** One of the longest texts, as far as it goes: nothing spells what is beyond. False if that is another text. */
-  #spellOne(longest: number): boolean {
+  /**
+   * Parses one maximal observed string as far as possible. Returns false after a hash collision.
+   */
+  #parseOne(longest: number): boolean {
     const { initial, initialText, parts, places } = this.#text;
     const whole = places.longest[longest] as string;
     const isInitial = whole.startsWith(initialText);
     let state: number = isInitial ? initial : lost;
-    let spelled = isInitial ? initialText : '';
-    while (spelled.length < whole.length) {
-      const done = spelled.length;
+    let parsed = isInitial ? initialText : '';
+    while (parsed.length < whole.length) {
+      const done = parsed.length;
       const part = parts.partAt(whole, done);
       if (part === none) break;
-      // Only what comes first can have been put, and an append needs something before it.
+      // Only the first fragment can come from a put, and an append needs a previous state.
       const put = done === 0 ? (parts.puts[part] as number) : none;
       const append = state === lost ? none : (parts.appends[part] as number);
       if (put !== none && append !== none) this.#isGuess = true;
       const effect = put === none ? append : put;
       if (effect === none) break;
       const before = put === none ? state : lost;
-      spelled += parts.texts[part] as string;
-      state = places.beginning(longest, spelled.length);
-      this.#note(state, effect, before);
+      parsed += parts.texts[part] as string;
+      state = places.beginning(longest, parsed.length);
+      this.#record(state, effect, before);
     }
-    return whole.startsWith(spelled);
+    return whole.startsWith(parsed);
   }
 }
 
-/** `undefined` if there can be several ways. */
+/** Undefined if the parse might not be unique. */
 export function spelling(text: TextEffects): Spelling | undefined {
   const { initialText, parts } = text;
-  // The initial text was put by an imaginary operation.
+  // The initial value counts as a virtual put, so a real put of it is ambiguous.
   if (initialText !== '' && parts.puts[parts.add(initialText)] !== none) return undefined;
-  return parts.haveOneSpelling() ? new Speller(text).spell() : undefined;
+  return parts.haveOneSpelling() ? new Parser(text).spell() : undefined;
 }

@@ -1,11 +1,11 @@
 /**
- * A partition that is one text, as a history of a register, where the texts seen tell who appended what to what.
+ * Reduces a string with put, append and get to a register, which `chains.ts` can check.
  *
- * With one spelling for every text (see `spelling.ts`) and each of its appends known, an append that somebody saw is a cas from
- * the text before to the text after. One that nobody saw can only have come between the last sight of one text and the next
- * put, or its part would be seen: it is a write of what nobody reads. So the chains of `chains.ts` decide.
+ * Given a unique parse of each observed string (`spelling.ts`), an observed append is a cas from
+ * the previous string to the next. An unobserved append must lie between the last read of a string
+ * and the next put, so it is a write of a value that is never read.
  *
- * Where `appends.ts` had to guess who appended what, ok is proven by its order, and illegal is not said.
+ * If `appends.ts` had to guess, a witness still proves `ok`, but a failure is inconclusive.
  */
 
 import { at, ints } from '../search/ints.ts';
@@ -22,7 +22,7 @@ import { isCas, isRead, isWrite, none, type RegisterHistory } from './view.ts';
 const illegal: ChainVerdict = { kind: 'illegal' };
 const unsuited: ChainVerdict = { kind: 'unsuited' };
 
-/** Operations 0 .. required - 1 are the required ones in the order of their returns, the others the optional ones. */
+/** Operations 0 .. required - 1 are the required ones in return order; the rest are optional. */
 class TextHistory implements Decider, TextOperations {
   readonly required: number;
   readonly count: number;
@@ -36,9 +36,9 @@ class TextHistory implements Decider, TextOperations {
   readonly #byCall: Int32Array;
   readonly look: () => void;
 
-  constructor(p: Problem<unknown, unknown, unknown>, text: TextEffects, spelled: Spelling) {
+  constructor(p: Problem<unknown, unknown, unknown>, text: TextEffects, derivation: Spelling) {
     this.text = text;
-    this.spelling = spelled;
+    this.spelling = derivation;
     this.required = p.required.length;
     this.count = this.required + p.optional.length;
     this.#byCall = p.byCall;
@@ -125,10 +125,10 @@ class TextHistory implements Decider, TextOperations {
   }
 }
 
-/** `undefined` when it cannot be told who appended what to what. */
+/** Undefined if the history has a cas, or its strings have no unique parse. */
 export function textDecider(p: Problem<unknown, unknown, unknown>): Decider | undefined {
   const { text } = p;
   if (text === undefined || text.kind.includes(isSwap)) return undefined;
-  const spelled = spelling(text);
-  return spelled === undefined ? undefined : new TextHistory(p, text, spelled);
+  const derivation = spelling(text);
+  return derivation === undefined ? undefined : new TextHistory(p, text, derivation);
 }

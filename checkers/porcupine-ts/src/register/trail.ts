@@ -1,8 +1,10 @@
 /**
- * What a walk placed, and the order that follows from it.
+ * The beam search's paths as a tree of parent pointers, and the reconstruction of a linearization
+ * from one.
  *
- * A walk notes only what changes the register. Where reads and hidden writes go is found afterwards: a read where its value is
- * there while it is open, a write there as well, where it changes nothing, or right before something that overwrites it.
+ * A path records only the operations that change the register. The others are inserted afterwards:
+ * a read or covered write where the register holds its value, or a covered write just before an
+ * overwrite.
  */
 
 import { at, grown, ints } from '../search/ints.ts';
@@ -18,12 +20,12 @@ export class Trail {
     return this.#length;
   }
 
-  /** Forgets all notes from that one on. */
+  /** Discards the entries from this index on. */
   cut(length: number): void {
     this.#length = length;
   }
 
-  /** Notes that an operation was placed at a time; the number of the note. */
+  /** Records that an operation was linearized at `time`, and returns the entry's index. */
   add(parent: number, operation: number, time: number): number {
     const next = this.#length;
     if (next === this.#parent.length) {
@@ -39,8 +41,8 @@ export class Trail {
   }
 
   /**
-   * The operations up to this note with all others of the first `required`, in the order in which they take effect;
-   * `undefined` if one of them fits nowhere.
+   * The path to entry `last`, completed with the rest of the first `required` operations. Undefined
+   * if one of them fits nowhere.
    */
   order(last: number, h: RegisterHistory, required: number): Int32Array | undefined {
     let length = 0;
@@ -54,17 +56,20 @@ export class Trail {
       times[length] = at(this.#time, i);
     }
     h.look();
-    return new Filling(h, path, times, required).order();
+    return new OrderBuilder(h, path, times, required).order();
   }
 }
 
-/** Fills an order that changes the register with what does not. */
-class Filling {
+/** Inserts the reads and covered writes into a path. */
+class OrderBuilder {
   readonly #h: RegisterHistory;
   readonly #path: Int32Array;
   readonly #times: Int32Array;
   readonly #required: number;
-  /** Per gap, before the step of that number: what finds its value there, then what is overwritten; lists by `#next`. */
+  /**
+   * Two linked lists per gap before a step: operations that match the current value, then writes
+   * that the step overwrites.
+   */
   readonly #head: Int32Array;
   readonly #tail: Int32Array;
   readonly #next: Int32Array;
@@ -112,7 +117,7 @@ class Filling {
     return order;
   }
 
-  /** The list that it belongs to, from that step on. */
+  /** The first list in which operation j fits, from step `from` on. */
   #gap(j: number, from: number): number | undefined {
     const { kind, to, return: returned } = this.#h;
     const canBeHidden = at(kind, j) === isWrite;

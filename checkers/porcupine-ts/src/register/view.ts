@@ -1,4 +1,7 @@
-/** A partition seen as one register: every operation is a read, a write or a successful cas of numbered values. */
+/**
+ * A partition as a register history: every operation is a read, a write or a successful cas of
+ * interned values.
+ */
 
 import { none } from '../search/effects.ts';
 import { at, ints } from '../search/ints.ts';
@@ -11,29 +14,29 @@ export const isWrite = 1;
 export const isCas = 2;
 
 /**
- * Operations 0 .. required - 1 are the required ones in the order of their returns, the others the optional ones. The one
- * after the last is the imaginary write of the initial value, before everything else.
+ * Operations 0 .. required - 1 are the required ones in return order; the rest are optional. Index
+ * `count` is a virtual write of the initial value, which precedes everything.
  */
 export interface RegisterHistory {
   readonly required: number;
   readonly count: number;
   readonly values: number;
   readonly kind: Int32Array;
-  /** The value that it needs to find; `none` for a write. */
+  /** The value observed; `none` for a write. */
   readonly from: Int32Array;
-  /** The value that it leaves; `none` for a read. A cas from a value to itself is a read. */
+  /** The value written; `none` for a read. A cas from a value to itself is a read. */
   readonly to: Int32Array;
   readonly call: Int32Array;
   readonly return: Int32Array;
   /** Required operations in the order of their calls. */
   readonly byCall: Int32Array;
-  /** To be called by long loops after so many operations; throws when it is time to stop. */
+  /** Long loops call this every `operationsPerLook` operations. Throws OutOfTime. */
   readonly look: () => void;
 }
 
 export const operationsPerLook = 16_384;
 
-/** `undefined` when the model does not say of every operation what it does to a register. */
+/** Undefined unless every operation has a register view. */
 export function registerHistory(
   p: Problem<unknown, unknown, unknown>,
 ): RegisterHistory | undefined {

@@ -1,9 +1,10 @@
 /**
- * A register of which values are written again and again: a walk through the events that keeps a few configurations.
+ * Beam search for a register with repeated values. It walks through the events and keeps a few
+ * configurations (see `configurations.ts`).
  *
- * Nothing is placed before it must be: only when an operation returns that is not done, those are placed that make it possible. What
- * reads the value that is there is done at once. It says ok, with an order as the proof, or nothing. Where no configuration is left it
- * goes back some way and keeps more.
+ * Linearization is just in time: writes are applied only when a returning operation needs them, and
+ * reads of the current value immediately. If the beam runs empty, it retries from a checkpoint with
+ * a wider one. It is incomplete: it can find a witness, but never a violation.
  */
 
 import type { Operation } from '../operation.ts';
@@ -23,35 +24,34 @@ import {
   registerHistory,
 } from './view.ts';
 
-/** Configurations kept at first, so many that it counts as hard, and at most. */
-const firstWidth = 3;
+/** The beam width: initially, above which the search counts as hard, and at most. */
+const initialWidth = 3;
 const hardWidth = 512;
-const lastWidth = 4096;
+const maxWidth = 4096;
 const growth = 3;
-/** Words that a list of configurations may take, if that is enough for `hardWidth` of them. */
-const mostWords = 2 ** 19;
-/** Configurations tried from each, by how many are kept; fewer where nothing has to be done. */
+/** The beam's memory limit, which is exceeded only to reach `hardWidth`. */
+const maxWords = 2 ** 19;
+/** The expansion limit per configuration grows with the width. It is lower for a covered write. */
 const triesPerKept = 1;
-const leastTries = 12;
-const mostTries = 256;
-/** Orders told where none goes on. */
-const mostOrders = 8;
+const minTries = 12;
+const maxTries = 256;
+/** Partial linearizations reported at a dead end. */
+const maxOrders = 8;
 const shareIfCovered = 0.1;
-/** After so many steps it is hard, and after so many times more it is given up. */
+/** The search counts as hard after this many steps, and gives up after a multiple of them. */
 const stepsPerOperation = 100;
-const leastSteps = 20_000;
-const timesMore = 4;
-/** Events between the places that it can go back to. */
-const eventsPerMark = 24;
-/** As far as it ever goes back: each time it keeps more it goes twice as far. */
-const marksKept = 32;
+const minSteps = 20_000;
+const giveUpFactor = 4;
+const eventsPerCheckpoint = 24;
+/** Bounds how far it can back up. Each retry backs up twice as far. */
+const checkpointsKept = 32;
 
 const isCall = 0;
 const isReturn = 1;
 const isOptional = 2;
 
-/** A place that it can go back to; used again when it is far behind, since a long history has very many. */
-class Mark {
+/** Pooled, because a long history needs very many. */
+class Checkpoint {
   event = 0;
   trailLength = 0;
   readonly open: Int32Array;
@@ -65,7 +65,7 @@ class Mark {
   }
 }
 
-/** By position in time: 4 * operation (or class) + what happens; `none` where nothing does. */
+/** The event at each position, as 4 * (operation or class) + kind, or `none`. */
 function eventsOf(p: Problem<unknown, unknown, unknown>): Int32Array {
   let last = p.return.length === 0 ? -1 : at(p.return, p.return.length - 1);
   for (const call of p.optionalCall) last = Math.max(last, call);
@@ -95,19 +95,19 @@ export class Walk {
   readonly #expansion: Expansion;
   /** Per class: optional operations called so far. */
   readonly #called: Int32Array;
-  #now: Configurations;
+  #beam: Configurations;
   #next: Configurations;
-  /** Among the next ones, when they are enough: the one to replace. */
+  /** The entry of `#next` to evict once it is full. */
   #worst = 0;
   #event = 0;
-  #width = firstWidth;
-  readonly #lastWidth: number;
-  /** It had to keep very many. */
+  #width = initialWidth;
+  readonly #maxWidth: number;
+  /** Whether the width has exceeded `hardWidth`. */
   isHard = false;
-  readonly #marks: Mark[] = [];
-  readonly #spareMarks: Mark[] = [];
+  readonly #checkpoints: Checkpoint[] = [];
+  readonly #checkpointPool: Checkpoint[] = [];
   #stuckAt = -1;
-  #stuck = 0;
+  #retries = 0;
 
   constructor(p: Problem<unknown, unknown, unknown>, h: RegisterHistory) {
     this.#tick = p.tick;
@@ -118,44 +118,48 @@ export class Walk {
     this.#open = new Open(h, slot, count);
     const classes = p.classEffect.length;
     this.#called = ints(classes);
-    this.#now = new Configurations(this.#open.words, classes);
-    const most = Math.floor(mostWords / this.#now.stride);
-    this.#lastWidth = Math.max(hardWidth, Math.min(lastWidth, most));
+    this.#beam = new Configurations(this.#open.words, classes);
+    const most = Math.floor(maxWords / this.#beam.stride);
+    this.#maxWidth = Math.max(hardWidth, Math.min(maxWidth, most));
     this.#next = new Configurations(this.#open.words, classes);
     this.#expansion = new Expansion(p, h, slot, this.#open, this.#called, this.#trail);
-    this.#now.add(this.#now, 0);
-    this.#now.data[valueWord] = at(h.to, h.count);
-    this.#now.data[trailWord] = none;
+    this.#beam.add(this.#beam, 0);
+    this.#beam.data[valueWord] = at(h.to, h.count);
+    this.#beam.data[trailWord] = none;
   }
 
-  /** Goes on for about that many steps. `failed`: it will not find anything. */
+  /** Runs about this many steps. `failed`: the maximum width was not enough. */
   run(steps: number): 'ok' | 'failed' | 'paused' {
     const until = this.steps + steps;
     while (this.#event < this.#events.length) {
       if (this.steps >= until) return 'paused';
-      if (this.#event % eventsPerMark === 0) this.#mark();
+      if (this.#event % eventsPerCheckpoint === 0) this.#saveCheckpoint();
       this.steps += 1;
       const event = at(this.#events, this.#event);
       const what = event & 3;
       if (what === isOptional) this.#called[event >> 2] = at(this.#called, event >> 2) + 1;
       else if (what === isCall) this.#call(event >> 2);
-      else if (what === isReturn && !this.#return(event >> 2) && !this.#goBack()) return 'failed';
+      else if (what === isReturn && !this.#return(event >> 2) && !this.#widenAndRetry())
+        return 'failed';
       this.#event += 1;
     }
     return 'ok';
   }
 
-  /** After `ok`: the operations in the order in which they take effect; `undefined` if that cannot be. */
+  /** After `ok`: the linearization; undefined if it cannot be reconstructed. */
   order(): Int32Array | undefined {
-    return this.#trail.order(at(this.#now.data, trailWord), this.#h, this.#h.required);
+    return this.#trail.order(at(this.#beam.data, trailWord), this.#h, this.#h.required);
   }
 
-  /** After `failed`: the operation that could not be placed when it returned, and orders of all that returned before. */
+  /**
+   * After `failed`: the operation that could not return, and linearizations of everything that
+   * returned before it.
+   */
   stopped(): { readonly blocked: number; readonly orders: readonly Int32Array[] } {
     const blocked = at(this.#events, this.#event) >> 2;
     const orders: Int32Array[] = [];
-    for (let i = 0; i < this.#now.size && orders.length < mostOrders; i += 1) {
-      const last = at(this.#now.data, i * this.#now.stride + trailWord);
+    for (let i = 0; i < this.#beam.size && orders.length < maxOrders; i += 1) {
+      const last = at(this.#beam.data, i * this.#beam.stride + trailWord);
       const order = this.#trail.order(last, this.#h, blocked);
       if (order !== undefined) orders.push(order);
     }
@@ -167,59 +171,59 @@ export class Walk {
     this.#open.toggle(j);
     if (at(kind, j) !== isRead && at(kind, j) !== isWrite) return;
     const value = at(kind, j) === isRead ? at(from, j) : at(to, j);
-    const now = this.#now;
+    const beam = this.#beam;
     const word = at(this.#slot, j) >> 5;
     const bit = 1 << (at(this.#slot, j) & 31);
-    for (let i = 0; i < now.size; i += 1) {
-      if (at(now.data, i * now.stride + valueWord) !== value) continue;
-      const cell = (at(kind, j) === isRead ? now.done(i) : now.covered(i)) + word;
-      now.data[cell] = at(now.data, cell) | bit;
+    for (let i = 0; i < beam.size; i += 1) {
+      if (at(beam.data, i * beam.stride + valueWord) !== value) continue;
+      const cell = (at(kind, j) === isRead ? beam.done(i) : beam.covered(i)) + word;
+      beam.data[cell] = at(beam.data, cell) | bit;
     }
   }
 
   /** False if no configuration is left. */
   #return(j: number): boolean {
-    const now = this.#now;
+    const beam = this.#beam;
     const word = at(this.#slot, j) >> 5;
     const bit = 1 << (at(this.#slot, j) & 31);
     const next = this.#next;
     next.size = 0;
     let isAllDone = true;
-    for (let i = 0; i < now.size && isAllDone; i += 1) {
-      // What is covered can be left alone, or used for the last time.
-      isAllDone = (at(now.data, now.done(i) + word) & bit) !== 0;
+    for (let i = 0; i < beam.size && isAllDone; i += 1) {
+      // A covered write does not count: this is the last chance to linearize it.
+      isAllDone = (at(beam.data, beam.done(i) + word) & bit) !== 0;
     }
     if (isAllDone) {
-      this.#clear(now, word, ~bit);
+      this.#clear(beam, word, ~bit);
       this.#open.toggle(j);
       return true;
     }
-    for (let i = 0; i < now.size; i += 1) {
-      const served = at(now.data, now.done(i) + word) | at(now.data, now.covered(i) + word);
+    for (let i = 0; i < beam.size; i += 1) {
+      const served = at(beam.data, beam.done(i) + word) | at(beam.data, beam.covered(i) + word);
       if ((served & bit) === 0) continue;
-      now.costs[i] = this.#expansion.cost(now, i, word, bit, Infinity);
-      this.#keep(now, i);
+      beam.costs[i] = this.#expansion.cost(beam, i, word, bit, Infinity);
+      this.#keep(beam, i);
     }
-    const usesOptional = this.#width > firstWidth;
+    const usesOptional = this.#width > initialWidth;
     this.#expand(j, word, bit, usesOptional);
     if (next.size === 0 && !usesOptional) this.#expand(j, word, bit, true);
     if (next.size === 0) return false;
     this.#open.toggle(j);
     this.#clear(next, word, ~bit);
-    this.#now = next;
-    this.#next = now;
+    this.#beam = next;
+    this.#next = beam;
     return true;
   }
 
   #expand(j: number, word: number, bit: number, usesOptional: boolean): void {
-    const now = this.#now;
-    const full = Math.min(triesPerKept * this.#width + leastTries, mostTries);
-    for (let i = 0; i < now.size; i += 1) {
-      if ((at(now.data, now.done(i) + word) & bit) !== 0) continue;
-      const isLast = (at(now.data, now.covered(i) + word) & bit) !== 0;
+    const beam = this.#beam;
+    const full = Math.min(triesPerKept * this.#width + minTries, maxTries);
+    for (let i = 0; i < beam.size; i += 1) {
+      if ((at(beam.data, beam.done(i) + word) & bit) !== 0) continue;
+      const isCovered = (at(beam.data, beam.covered(i) + word) & bit) !== 0;
       this.#tick();
-      const found = this.#expansion.run(now, i, j, this.#event, {
-        limit: isLast ? Math.ceil(full * shareIfCovered) : full,
+      const found = this.#expansion.run(beam, i, j, this.#event, {
+        limit: isCovered ? Math.ceil(full * shareIfCovered) : full,
         costLimit: this.#costLimit(),
         usesOptional,
       });
@@ -236,12 +240,12 @@ export class Walk {
     }
   }
 
-  /** What costs as much is not kept. */
+  /** Only cheaper configurations can enter the next beam. */
   #costLimit(): number {
     return this.#next.size < this.#width ? Infinity : (this.#next.costs[this.#worst] as number);
   }
 
-  /** Adds it to the next ones, unless it is no better than one of them or than all of enough. */
+  /** Adds a configuration to the next beam, unless it is dominated or too costly. */
   #keep(from: Configurations, index: number): void {
     const next = this.#next;
     const cost = from.costs[index] as number;
@@ -261,45 +265,46 @@ export class Walk {
     if (next.size === this.#width) this.#worst = next.worst();
   }
 
-  #mark(): void {
-    if (this.#marks.length === 2 * marksKept) {
-      this.#spareMarks.push(...this.#marks.splice(0, marksKept));
+  #saveCheckpoint(): void {
+    if (this.#checkpoints.length === 2 * checkpointsKept) {
+      this.#checkpointPool.push(...this.#checkpoints.splice(0, checkpointsKept));
     }
     const open = this.#open;
-    const mark =
-      this.#spareMarks.pop() ?? new Mark(open.holder.length, open.words, this.#called.length);
-    mark.event = this.#event;
-    mark.trailLength = this.#trail.length;
-    mark.open.set(open.holder);
-    mark.called.set(this.#called);
-    mark.configurations.become(this.#now);
-    this.#marks.push(mark);
-    if (this.#event > this.#stuckAt + eventsPerMark && this.#stuck > 0) {
-      this.#stuck = 0;
-      this.#width = firstWidth;
+    const checkpoint =
+      this.#checkpointPool.pop() ??
+      new Checkpoint(open.holder.length, open.words, this.#called.length);
+    checkpoint.event = this.#event;
+    checkpoint.trailLength = this.#trail.length;
+    checkpoint.open.set(open.holder);
+    checkpoint.called.set(this.#called);
+    checkpoint.configurations.become(this.#beam);
+    this.#checkpoints.push(checkpoint);
+    if (this.#event > this.#stuckAt + eventsPerCheckpoint && this.#retries > 0) {
+      this.#retries = 0;
+      this.#width = initialWidth;
     }
   }
 
-  /** False when it went back far enough, often enough. */
-  #goBack(): boolean {
+  /** Returns false beyond the maximum width. */
+  #widenAndRetry(): boolean {
     this.#width *= growth;
-    if (this.#width > this.#lastWidth) return false;
+    if (this.#width > this.#maxWidth) return false;
     if (this.#width > hardWidth) this.isHard = true;
-    this.#stuck += 1;
+    this.#retries += 1;
     this.#stuckAt = Math.max(this.#stuckAt, this.#event);
-    const to = Math.max(0, this.#marks.length - 2 ** this.#stuck);
-    const mark = this.#marks[to] as Mark;
-    this.#event = mark.event - 1;
-    this.#trail.cut(mark.trailLength);
-    this.#open.restore(mark.open);
-    this.#called.set(mark.called);
-    this.#now.become(mark.configurations);
-    this.#spareMarks.push(...this.#marks.splice(to));
+    const to = Math.max(0, this.#checkpoints.length - 2 ** this.#retries);
+    const checkpoint = this.#checkpoints[to] as Checkpoint;
+    this.#event = checkpoint.event - 1;
+    this.#trail.cut(checkpoint.trailLength);
+    this.#open.restore(checkpoint.open);
+    this.#called.set(checkpoint.called);
+    this.#beam.become(checkpoint.configurations);
+    this.#checkpointPool.push(...this.#checkpoints.splice(to));
     return true;
   }
 }
 
-/** A walk over one partition whose answer can be believed. */
+/** Wraps a `Walk` with a step limit, and verifies its witness. */
 export class Walker<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #h: RegisterHistory;
@@ -310,10 +315,10 @@ export class Walker<State, Input, Output> {
     this.#p = p;
     this.#h = h;
     this.#walk = new Walk(p, h);
-    this.#easySteps = stepsPerOperation * p.required.length + leastSteps;
+    this.#easySteps = stepsPerOperation * p.required.length + minSteps;
   }
 
-  /** It may find something, and it may be that something else does sooner. */
+  /** Whether the general search should get turns too. */
   get isHard(): boolean {
     return this.#walk.isHard || this.steps > this.#easySteps;
   }
@@ -322,10 +327,12 @@ export class Walker<State, Input, Output> {
     return this.#walk.steps;
   }
 
-  /** Goes on for about that many steps: an order, `paused`, or `failed`, which means nothing. */
+  /**
+   * Runs about this many steps. Returns a witness, `paused`, or `failed`, which is inconclusive.
+   */
   run(steps: number): readonly Operation<Input, Output>[] | 'failed' | 'paused' {
     const end = this.#walk.run(steps);
-    if (end === 'paused') return this.steps < timesMore * this.#easySteps ? 'paused' : 'failed';
+    if (end === 'paused') return this.steps < giveUpFactor * this.#easySteps ? 'paused' : 'failed';
     const order = end === 'ok' ? this.#walk.order() : undefined;
     if (order === undefined) return 'failed';
     const { optional, required } = this.#p;
@@ -336,15 +343,18 @@ export class Walker<State, Input, Output> {
       if (isPlaced[i] === 1) return 'failed';
       isPlaced[i] = 1;
     }
-    // The order is the proof. It is cheap to check, and so it is.
+    // Verifying the witness is cheap, so always do it.
     const missing = isPlaced.indexOf(0);
-    const isWhole = missing === -1 || missing >= count;
-    if (!isWhole || !this.#isAccepted(order)) return 'failed';
+    const isComplete = missing === -1 || missing >= count;
+    if (!isComplete || !this.#isAccepted(order)) return 'failed';
     this.#p.look();
     return this.#operations(order);
   }
 
-  /** Several orders of all that returned before an operation which none of them can hold; none if it got stuck elsewhere. */
+  /**
+   * Linearizations of everything that returned before `blocked`; empty unless the walk fails
+   * exactly there.
+   */
   before(
     blocked: Operation<Input, Output>,
     steps: number,
@@ -368,7 +378,7 @@ export class Walker<State, Input, Output> {
     return ordered;
   }
 
-  /** Whether a register allows the order, and real time. */
+  /** Whether the order respects register semantics and real time. */
   #isAccepted(order: Int32Array): boolean {
     const { from, to, call, return: returned, count } = this.#h;
     let held = at(to, count);

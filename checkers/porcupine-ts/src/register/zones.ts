@@ -1,9 +1,10 @@
 /**
- * Stretches of time that belong to one value, or to one chain of values.
+ * The zone of a register value, or of a chain of values (Gibbons and Korach 1997; Golab, Li and
+ * Shah 2011).
  *
- * Let f be the first return and s the last call of all operations that touch it. With f < s it must have been held all the
- * time from f to s: a forward zone. Otherwise all its operations overlap at every point of [s, f] and it fits at any one of
- * them: a backward zone (Gibbons and Korach 1997; zones as in Golab et al.).
+ * Let f be the first return and s the last call of its operations. If f < s, the register must hold
+ * it throughout [f, s]: a forward zone. Otherwise all its operations overlap in [s, f], and it fits
+ * at any one point there: a backward zone.
  */
 
 import { partitionPoint } from '../partition-point.ts';
@@ -15,11 +16,11 @@ export interface Zone {
   readonly f: number;
   /** Last call. */
   readonly s: number;
-  /** Whose it is. */
+  /** The value, or the root of the chain. */
   readonly owner: number;
 }
 
-/** Forward zones in the order of time; `undefined` if two overlap. Throws what `look`, called now and then, throws. */
+/** Sorts forward zones by time; undefined if two overlap. Throws OutOfTime. */
 export function disjoint(forward: readonly Zone[], look: () => void): readonly Zone[] | undefined {
   const order = ints(forward.length);
   const times = new Float64Array(forward.length);

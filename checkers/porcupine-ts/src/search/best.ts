@@ -1,4 +1,7 @@
-/** The furthest that a search has come, kept at a cost in proportion to the search itself. */
+/**
+ * Records the longest partial linearization of a search. It copies the path lazily and
+ * incrementally, in amortized constant time per step.
+ */
 
 import { at, grown, ints } from './ints.ts';
 
@@ -6,24 +9,24 @@ import { at, grown, ints } from './ints.ts';
 const maxStates = 16;
 
 export class Best {
-  /** The `first` of the furthest accepted order. */
+  /** The highest `Window.first` reached. */
   first = -1;
   /** Indices in `operations`, in order. */
   #path = ints(64);
   #length = 0;
-  /** Up to here the current path is the kept one. */
+  /** The length of the prefix that the saved path shares with the current one. */
   #common = 0;
-  /** So much of the current path is better than the kept one, which is not yet brought up to date; 0 if nothing is. */
-  #better = 0;
+  /** The length of a better prefix of the current path that is not saved yet, or 0. */
+  #pendingDepth = 0;
   readonly #states = ints(maxStates);
   #stateCount = 0;
 
-  /** The search is at an accepted order of `depth` steps that reaches `first`, in this state. */
+  /** Reports a legal path of `depth` steps that reaches `first` in this state. */
   reach(first: number, state: number, depth: number): void {
     if (first < this.first) return;
     if (first > this.first) {
       this.first = first;
-      this.#better = depth;
+      this.#pendingDepth = depth;
       this.#stateCount = 0;
     }
     if (this.#stateCount === maxStates) return;
@@ -32,13 +35,13 @@ export class Best {
     this.#stateCount += 1;
   }
 
-  /** The search is about to shorten its path from `depth` to `depth - 1`, or to stop. */
+  /** Call before the search undoes the step at `depth`, or stops. */
   retreat(path: Int32Array, depth: number): void {
-    if (this.#better > 0) this.#copy(path, this.#better);
+    if (this.#pendingDepth > 0) this.#copy(path, this.#pendingDepth);
     if (depth - 1 < this.#common) this.#common = depth - 1;
   }
 
-  /** The search begins again from the empty path; what it had reached stays. */
+  /** Call when the search restarts. The saved path is kept. */
   restart(): void {
     this.#common = 0;
   }
@@ -52,13 +55,13 @@ export class Best {
     return this.#states.slice(0, this.#stateCount);
   }
 
-  /** The same states under other numbers. */
+  /** Replaces the state ids after they were compacted. */
   renumber(states: Int32Array): void {
     this.#states.set(states);
   }
 
   #copy(path: Int32Array, depth: number): void {
-    this.#better = 0;
+    this.#pendingDepth = 0;
     this.#path = grown(this.#path, depth);
     for (let i = this.#common; i < depth; i += 1) this.#path[i] = at(path, i);
     this.#length = depth;

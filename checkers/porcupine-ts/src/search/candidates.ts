@@ -1,15 +1,18 @@
-/** What a search tries next, and in which order: required operations by their returns, then optional ones. */
+/**
+ * Enumerates the moves of the general search: required operations in return order, then classes of
+ * optional ones.
+ */
 
 import { at, ints } from './ints.ts';
 import type { Position } from './position.ts';
 import type { Problem } from './problem.ts';
 import { impossible, type Transitions } from './transitions.ts';
 
-/** What was found: a required operation, a class of optional ones, or nothing. */
+/** The results of `find`. */
 export const foundNothing = 0;
 export const foundRequired = 1;
 export const foundOptional = 2;
-/** Using that class once more would overdraw it without end: it must be counted. */
+/** This class could be overdrawn indefinitely, so it must be counted (see `supply.ts`). */
 export const foundEndless = 3;
 export type Found = 0 | 1 | 2 | 3;
 
@@ -19,7 +22,10 @@ export class Candidates<State, Input, Output> {
   to = 0;
   readonly #p: Problem<State, Input, Output>;
   readonly #transitions: Transitions<State, Input, Output>;
-  /** Effects met in the current walk over the candidates carry the current stamp; then those met in what cannot be hidden. */
+  /**
+   * An effect was visited in the current scan if it has the current stamp. The second half is for
+   * operations that cannot be hidden.
+   */
   readonly #stamps: Int32Array;
   #stamp = 0;
 
@@ -29,7 +35,7 @@ export class Candidates<State, Input, Output> {
     this.#stamps = ints(2 * p.inputs.length);
   }
 
-  /** An open operation that changes nothing and is legal now; -1 if there is none. */
+  /** An open read-only operation that is legal now, or -1. */
   readonlyNow(position: Position): number {
     const { readonly, effect } = this.#p;
     const w = position.window;
@@ -42,21 +48,21 @@ export class Candidates<State, Input, Output> {
     return -1;
   }
 
-  /** The next one after the cursor: the choice that was tried last, negative if none was. */
+  /** Finds the move after `cursor`, which is the last choice tried, or negative at the start. */
   find(position: Position, cursor: number): Found {
     if (this.#findRequired(position, cursor)) return foundRequired;
     return this.#findOptional(position, Math.max(0, cursor - position.window.count + 1));
   }
 
-  /** Notes the effects of all, for `#findOptional`. */
+  /** Also stamps each effect, which `#findOptional` relies on. */
   #findRequired(position: Position, cursor: number): boolean {
     const w = position.window;
     this.#stamp += 1;
-    let beyond = cursor < 0;
+    let isPastCursor = cursor < 0;
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
       const effect = at(this.#p.effect, j);
-      const again = this.#isMet(position, j, effect);
-      if (beyond && !again && !this.#superfluous(position, effect)) {
+      const isRedundant = this.#isSymmetric(position, j, effect);
+      if (isPastCursor && !isRedundant && !this.#superfluous(position, effect)) {
         const to = this.#transitions.next(position.state, effect);
         if (to !== impossible) {
           this.choice = j;
@@ -64,28 +70,29 @@ export class Candidates<State, Input, Output> {
           return true;
         }
       }
-      if (j === cursor) beyond = true;
+      if (j === cursor) isPastCursor = true;
     }
     return false;
   }
 
   /**
-   * Whether one with this effect that returns earlier is among the candidates, so that it can trade places with j; notes j. They
-   * cannot trade if that one can be hidden before an overwrite that is placed, j cannot, and neither is an overwrite itself.
+   * Symmetry reduction: whether an earlier-returning candidate has j's effect, so that the two are
+   * interchangeable. They are not if only the earlier one can be hidden (see `order.ts`) and they
+   * are not blind writes. Also stamps j.
    */
-  #isMet(position: Position, j: number, effect: number): boolean {
+  #isSymmetric(position: Position, j: number, effect: number): boolean {
     const { total, blind, inputs } = this.#p;
     const isExposed =
       at(total, effect) === 1 &&
       at(blind, effect) === 0 &&
       at(position.window.callIndex, j) >= position.covered;
     const own = isExposed ? inputs.length + effect : effect;
-    const isMet =
+    const isSymmetric =
       at(this.#stamps, inputs.length + effect) === this.#stamp ||
       (!isExposed && at(this.#stamps, effect) === this.#stamp);
     this.#stamps[effect] = this.#stamp;
     this.#stamps[own] = this.#stamp;
-    return isMet;
+    return isSymmetric;
   }
 
   /** Optional candidates from class `from` on. */
@@ -100,18 +107,21 @@ export class Candidates<State, Input, Output> {
       if (to === impossible || (to === state && !this.#coversMore(position, effect))) continue;
       this.choice = k;
       this.to = to;
-      // Without a required operation in between, an endless supply could go on to ever new states: count it.
+      // An unlimited supply could generate new states forever without linearizing a required
+      // operation.
       return stack.runOf(count + k, count) >= supply.size(k) ? foundEndless : foundOptional;
     }
     return foundNothing;
   }
 
-  /** Though it leaves the state as it is, an overwrite may be of use: others can be hidden before it from now on. */
+  /**
+   * A blind write of the current state is still useful if more operations can be hidden before it.
+   */
   #coversMore(position: Position, effect: number): boolean {
     return at(this.#p.blind, effect) === 1 && position.covered < position.window.mark;
   }
 
-  /** An optional operation right before an overwrite would have been in vain. */
+  /** Whether the effect would overwrite the previous step and make it redundant. */
   #superfluous(position: Position, effect: number): boolean {
     return position.dirty && at(this.#p.blind, effect) === 1;
   }

@@ -1,4 +1,4 @@
-/** What operations do, as numbers: operations that do the same have the same number. */
+/** Interns operations as effects: operations that behave identically share an effect id. */
 
 import type { Interner } from '../intern.ts';
 import type { Model } from '../model.ts';
@@ -14,34 +14,37 @@ const operationsPerTick = 8192;
 /** No value. */
 export const none = -1;
 
-/** Every effect as that of a register: reads find `from`, writes leave `to`, a cas does both. Values are numbers. */
+/**
+ * The effects as register operations on value ids: a read observes `from`, a write stores `to`, and
+ * a cas does both.
+ */
 export interface RegisterEffects<State> {
   /** Per effect; `none` for a write. */
   readonly from: Int32Array;
-  /** Per effect; `none` for a read, and for a cas that leaves what it finds. */
+  /** Per effect; `none` for a read, and for a cas from a value to itself. */
   readonly to: Int32Array;
   readonly values: Interner<State>;
   readonly initial: number;
 }
 
 export interface Effects<State, Input, Output> {
-  /** Per operation. */
+  /** The effect of each operation. */
   readonly of: Int32Array;
-  /** Per effect: an operation that has it. Operations with equal input and output have the same effect. */
+  /** A representative input and output per effect. */
   readonly inputs: readonly Input[];
   readonly outputs: readonly (Output | undefined)[];
-  /** 1 where the model promised it. */
+  /** The model's hints per effect, as 0 or 1. */
   readonly readonly: Int32Array;
   readonly blind: Int32Array;
   /** Legal in every state. */
   readonly total: Int32Array;
-  /** Only if the model says of every operation what it does to a register. */
+  /** Set if every operation has a register view. */
   readonly register: RegisterEffects<State> | undefined;
-  /** Only if the model says of every operation what it does to a text. */
+  /** Set if every operation fits the `text` shape. */
   readonly text: TextEffects | undefined;
 }
 
-/** What is known of effects because they are those of a register. */
+/** Derives the hints from register semantics. */
 export function registerPromises({
   from,
   to,
@@ -53,16 +56,16 @@ export function registerPromises({
   const blind = ints(from.length);
   const total = ints(from.length);
   for (let e = 0; e < from.length; e += 1) {
-    const isFree = at(from, e) === none;
+    const isUnconditional = at(from, e) === none;
     const changes = at(to, e) !== none;
     if (!changes) readonly[e] = 1;
-    if (isFree && changes) blind[e] = 1;
-    if (isFree) total[e] = 1;
+    if (isUnconditional && changes) blind[e] = 1;
+    if (isUnconditional) total[e] = 1;
   }
   return { readonly, blind, total };
 }
 
-/** Sees a partition as one register. */
+/** Interns effects through the model's `asRegister`. */
 class RegisterReader<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #values: Interner<State>;
@@ -77,7 +80,7 @@ class RegisterReader<State, Input, Output> {
     this.#values = stateInterner(model);
   }
 
-  /** `undefined` when some operation is not one of a register. */
+  /** Undefined if some operation has no register view. */
   read(
     operations: readonly Operation<Input, Output>[],
     tick: () => void,
@@ -107,7 +110,7 @@ class RegisterReader<State, Input, Output> {
     const output = isUnknown ? undefined : op.output;
     const view = this.#model.asRegister?.(op.input, output, isUnknown);
     if (view === undefined) {
-      // Whether something happened that changes nothing, and that nobody can refuse, does not matter.
+      // A read-only operation that is indeterminate or always legal is a no-op.
       const isIdle =
         this.#model.readonly?.(op.input, output) === true &&
         (isUnknown || this.#model.total?.(op.input, output) === true);
@@ -134,11 +137,11 @@ class RegisterReader<State, Input, Output> {
   }
 }
 
-/** Room for what the inputs and outputs of a short history consist of. */
+/** Initial table capacities, sized for short histories. */
 const pairsPerOperation = 4;
 const firstPairs = 128;
 
-function anyEffects<State, Input, Output>(
+function genericEffects<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   tick: () => void,
@@ -171,7 +174,7 @@ function anyEffects<State, Input, Output>(
   return { of, inputs, outputs, readonly, blind, total, register: undefined, text: undefined };
 }
 
-/** Throws what `tick`, called now and then, throws. */
+/** Propagates exceptions from `tick`. */
 export function effects<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -185,5 +188,5 @@ export function effects<State, Input, Output>(
     const found = new RegisterReader(model).read(operations, tick);
     if (found !== undefined) return found;
   }
-  return anyEffects(model, operations, tick);
+  return genericEffects(model, operations, tick);
 }

@@ -1,10 +1,9 @@
 /**
- * Objects of few states: everything that can ever become of one is gone through, so that what each effect does is known, and neither
- * promised nor guessed.
+ * Derives exact hints for a model with few states, by enumerating its state space.
  *
- * A state is reached by any effects in any order, each as often as one likes. Those are more states than a history can lead to, so what
- * holds in all of them holds wherever a search comes. If every effect looks at one value, or leaves one, or both, the object is a
- * register, whatever its model is called.
+ * Applying all effects in any order and any number of times over-approximates the states that the
+ * history can reach, so a property of all these states holds throughout the search. If every effect
+ * acts as a read, write or cas, the model is treated as a register.
  */
 
 import { illegal } from '../model.ts';
@@ -13,25 +12,28 @@ import { at, ints } from './ints.ts';
 import { type Problem, problem } from './problem.ts';
 import { stateInterner } from './states.ts';
 
-/** Steps of the model for each operation: fewer than most searches take. Objects of more states are searched as they are. */
+/**
+ * The budget of model steps, which is less than most searches take. Beyond it, no hints are
+ * derived.
+ */
 const stepsPerOperation = 4;
 
-/** In a row: the effect cannot happen. */
+/** Marks an illegal transition. */
 const impossible = -1;
 
-/** Per state and effect: the state that it leaves, or `impossible`. */
+/** The transition table, by state and effect. */
 interface Table<State> {
   readonly rows: readonly Int32Array[];
   readonly states: RegisterEffects<State>['values'];
 }
 
-/** `undefined` if there are too many states, or if the model throws. Throws what `tick` throws. */
+/** Undefined if there are too many states or the model throws. Throws OutOfTime. */
 function tableOf<State, Input, Output>(p: Problem<State, Input, Output>): Table<State> | undefined {
   const { model, inputs, outputs } = p;
   const states = stateInterner(model);
-  const mostStates = (stepsPerOperation * p.operations.length) / inputs.length;
+  const maxStates = (stepsPerOperation * p.operations.length) / inputs.length;
   const rows: Int32Array[] = [];
-  const leave = (state: State, effect: number): number => {
+  const successor = (state: State, effect: number): number => {
     const after = model.step(state, inputs[effect] as Input, outputs[effect]);
     return after === illegal ? impossible : states.idOf(after);
   };
@@ -46,60 +48,69 @@ function tableOf<State, Input, Output>(p: Problem<State, Input, Output>): Table<
     for (let e = 0; e < row.length; e += 1) {
       p.tick();
       try {
-        row[e] = leave(state, e);
+        row[e] = successor(state, e);
       } catch {
-        // In no real order need it ever be asked that.
+        // No real order may ever reach this transition, so the exception is not the model's fault.
         return undefined;
       }
-      if (states.size > mostStates) return undefined;
+      if (states.size > maxStates) return undefined;
     }
     rows.push(row);
   }
   return { rows, states };
 }
 
-/** What one effect does, taken over all states. */
-interface Doing {
+/** In how many states an effect is legal, and how many it changes. */
+interface EffectSummary {
   legal: number;
   changing: number;
-  /** The last state in which it is legal, and in which it changes something. */
+  /** The last such state of each kind. */
   legalIn: number;
   changingIn: number;
-  /** Whether it leaves the same state wherever it is legal. */
+  /** Whether it always yields the same state. */
   isOne: boolean;
 }
 
-function doingOf(rows: readonly Int32Array[], effect: number): Doing {
-  const doing: Doing = { legal: 0, changing: 0, legalIn: none, changingIn: none, isOne: true };
-  let left = none;
+function summarize(rows: readonly Int32Array[], effect: number): EffectSummary {
+  const summary: EffectSummary = {
+    legal: 0,
+    changing: 0,
+    legalIn: none,
+    changingIn: none,
+    isOne: true,
+  };
+  let result = none;
   for (let state = 0; state < rows.length; state += 1) {
     const to = at(rows[state] as Int32Array, effect);
     if (to === impossible) continue;
-    doing.legal += 1;
-    doing.legalIn = state;
-    doing.isOne &&= left === none || left === to;
-    left = to;
+    summary.legal += 1;
+    summary.legalIn = state;
+    summary.isOne &&= result === none || result === to;
+    result = to;
     if (to === state) continue;
-    doing.changing += 1;
-    doing.changingIn = state;
+    summary.changing += 1;
+    summary.changingIn = state;
   }
-  return doing;
+  return summary;
 }
 
 type Move = Readonly<Record<'from' | 'to', number>>;
 
-/** As that of a register; `undefined` if it is none. What is only `optional` need not be used where it changes nothing. */
+/**
+ * The equivalent register operation, if any. For an effect that is only ever `optional`, states
+ * that it does not change can be ignored.
+ */
 function moveOf(rows: readonly Int32Array[], effect: number, optional: boolean): Move | undefined {
-  const { legal, changing, legalIn, changingIn, isOne } = doingOf(rows, effect);
-  const leftBy = (state: number): number => at(rows[state] as Int32Array, effect);
+  const { legal, changing, legalIn, changingIn, isOne } = summarize(rows, effect);
+  const successorOf = (state: number): number => at(rows[state] as Int32Array, effect);
   const isTotal = legal === rows.length;
   if (changing === 0 && (isTotal || optional)) return { from: none, to: none };
-  if (isTotal && isOne) return { from: none, to: leftBy(legalIn) };
-  if (legal === 1) return { from: legalIn, to: changing === 0 ? none : leftBy(legalIn) };
-  return optional && changing === 1 ? { from: changingIn, to: leftBy(changingIn) } : undefined;
+  if (isTotal && isOne) return { from: none, to: successorOf(legalIn) };
+  if (legal === 1) return { from: legalIn, to: changing === 0 ? none : successorOf(legalIn) };
+  return optional && changing === 1 ? { from: changingIn, to: successorOf(changingIn) } : undefined;
 }
 
-/** `undefined` if it is none. */
+/** Undefined if the model does not behave as a register. */
 function registerOf<State>(
   { rows, states }: Table<State>,
   p: Problem<State, unknown, unknown>,
@@ -119,13 +130,12 @@ function registerOf<State>(
   return { from, to, values: states, initial: 0 };
 }
 
-/** What holds of each effect in every state. */
-function knownOf<State>({ rows }: Table<State>, count: number) {
+function hintsOf<State>({ rows }: Table<State>, count: number) {
   const readonly = ints(count);
   const blind = ints(count);
   const total = ints(count);
   for (let e = 0; e < count; e += 1) {
-    const { legal, changing, isOne } = doingOf(rows, e);
+    const { legal, changing, isOne } = summarize(rows, e);
     if (changing === 0) readonly[e] = 1;
     if (legal < rows.length) continue;
     total[e] = 1;
@@ -134,19 +144,19 @@ function knownOf<State>({ rows }: Table<State>, count: number) {
   return { readonly, blind, total };
 }
 
-/** Whether something is known now to say nothing, so that it can be left out. */
+/** Whether the new hints reveal a no-op, which can be removed from the problem. */
 function anyIdle(
   p: Problem<unknown, unknown, unknown>,
-  known: Pick<Problem<unknown, unknown, unknown>, 'readonly' | 'total'>,
+  hints: Pick<Problem<unknown, unknown, unknown>, 'readonly' | 'total'>,
 ): boolean {
   for (let e = 0; e < p.inputs.length; e += 1) {
-    const isIdle = at(known.readonly, e) === 1 && at(known.total, e) === 1;
+    const isIdle = at(hints.readonly, e) === 1 && at(hints.total, e) === 1;
     if (isIdle && (at(p.readonly, e) === 0 || at(p.total, e) === 0)) return true;
   }
   return false;
 }
 
-/** The problem with all that can be known of it; `undefined` if it has too many states. Throws what `look` of the problem throws. */
+/** The problem with the derived hints; undefined if there are too many states. Throws OutOfTime. */
 export function explored<State, Input, Output>(
   p: Problem<State, Input, Output>,
 ): Problem<State, Input, Output> | undefined {
@@ -155,8 +165,8 @@ export function explored<State, Input, Output>(
   p.look();
   const { inputs, outputs, effectOf: of } = p;
   const register = registerOf(table, p);
-  const known = register === undefined ? knownOf(table, inputs.length) : registerPromises(register);
-  if (!anyIdle(p, known)) return { ...p, ...known, register };
-  const effects = { of, inputs, outputs, ...known, register, text: undefined };
+  const hints = register === undefined ? hintsOf(table, inputs.length) : registerPromises(register);
+  if (!anyIdle(p, hints)) return { ...p, ...hints, register };
+  const effects = { of, inputs, outputs, ...hints, register, text: undefined };
   return problem(p.model, p.operations, p.look, effects);
 }

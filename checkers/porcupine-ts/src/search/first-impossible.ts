@@ -1,4 +1,7 @@
-/** Which operation cannot be: found by searches for orders of more and more of a history that has none. */
+/**
+ * Locates the first operation that cannot be linearized, by bisecting over prefixes of an illegal
+ * history.
+ */
 
 import type { Explanation } from '../explanation.ts';
 import { illegal } from '../model.ts';
@@ -8,7 +11,7 @@ import type { Problem } from './problem.ts';
 import { replay } from './replay.ts';
 import type { Progress } from './search.ts';
 
-/** A search that takes longer counts as if it had found an order: then a later operation may be blamed. */
+/** A prefix that takes longer is assumed linearizable, so a later operation may be blamed. */
 const stepsPerSearch = 50_000;
 
 export interface PartialSearch {
@@ -17,17 +20,14 @@ export interface PartialSearch {
   order(): Int32Array;
 }
 
-/**
- * Of a partition that is illegal. `begin` makes a search for an order of the first `until` required operations, which leaves the others out.
- * Throws what `tick` of the problem throws.
- */
+/** `begin` creates a search for the first `until` required operations. Throws OutOfTime. */
 export function firstImpossible<State, Input, Output>(
   p: Problem<State, Input, Output>,
   begin: (until: number) => PartialSearch,
 ): Explanation<State, Input, Output> {
   let order: Int32Array = new Int32Array(0);
   let ordered = 0;
-  /** So many can be held together, as far as is known, and so many cannot. */
+  /** The longest prefix not known to be illegal, and the shortest known to be. */
   let possible = 0;
   let impossible = p.required.length;
   while (possible + 1 < impossible) {

@@ -1,8 +1,9 @@
 /**
- * Looking ahead where states grow step by step, as texts do that are appended to.
+ * Lookahead pruning for states that grow monotonically, such as strings under append.
  *
- * A state that does not lead to what a read saw, must be replaced before the read returns, by an operation that jumps. When
- * nobody is left to jump to a state that leads there, there is no way on.
+ * If the current state cannot grow into what an upcoming read observed, a *jump* (an operation that
+ * replaces the state, such as a put) must come first. If no suitable jump is left, the
+ * configuration is a dead end.
  */
 
 import { none } from './effects.ts';
@@ -13,36 +14,36 @@ import { isGet, isPut, isSwap, type TextEffects } from './text-effects.ts';
 import { impossible, type Transitions } from './transitions.ts';
 import type { Window } from './window.ts';
 
-/** So many jumps are looked at before it is assumed that one will do. */
-const maxLooks = 64;
-/** More pairs of a state and an effect are not remembered. */
-const maxKnown = 1_000_000;
+/** Beyond this many, assume that a suitable jump exists. */
+const maxJumpsScanned = 64;
+/** The cache limit, in (state, effect) pairs. */
+const maxCached = 1_000_000;
 /** An estimate. */
 const bytesPerPair = 40;
 
-/** How states grow, in numbers. */
-interface Growing {
+/** The model's `Growth`, over state and effect ids. */
+interface GrowthRelation {
   jumps(effect: number): boolean;
-  /** False only if operations that do not jump never lead from the state to one in which the effect is legal. */
+  /** False only if the effect cannot become legal from this state without a jump. */
   leadsTo(state: number, effect: number): boolean;
-  /** The numbers of states mean something else from now on. */
+  /** Call when states are renumbered. */
   forget(): void;
-  /** A guess at the memory held. */
+  /** Estimated memory use. */
   readonly bytes: number;
 }
 
-/** How states grow, by the number of the effect: promised by the model, or guessed. As `Growth` of the model. */
+/** `Growth` over effect ids, from the model's hint or inferred by `guess.ts`. */
 export interface EffectGrowth<State> {
   jumps(effect: number): boolean;
   leadsTo(state: State, effect: number): boolean;
 }
 
-class ModelGrowth<State, Input, Output> implements Growing {
+class ModelGrowth<State, Input, Output> implements GrowthRelation {
   readonly #effects: number;
   readonly #growth: EffectGrowth<State>;
   readonly #tick: () => void;
   readonly #transitions: Transitions<State, Input, Output>;
-  /** By state and effect: whether the one leads to the other. */
+  /** Caches `leadsTo` by state and effect. */
   #leads = new Map<number, boolean>();
 
   constructor(
@@ -66,7 +67,7 @@ class ModelGrowth<State, Input, Output> implements Growing {
     if (known !== undefined) return known;
     this.#tick();
     const leads = this.#growth.leadsTo(this.#transitions.state(state), effect);
-    if (this.#leads.size >= maxKnown) this.#leads.clear();
+    if (this.#leads.size >= maxCached) this.#leads.clear();
     this.#leads.set(key, leads);
     return leads;
   }
@@ -80,8 +81,8 @@ class ModelGrowth<State, Input, Output> implements Growing {
   }
 }
 
-/** Of a text: what was seen begins with what is there. */
-class TextGrowth implements Growing {
+/** For strings: the state must be a prefix of what was observed. */
+class TextGrowth implements GrowthRelation {
   readonly bytes = 0;
   readonly #text: TextEffects;
 
@@ -103,23 +104,23 @@ class TextGrowth implements Growing {
   forget(): void {}
 }
 
-/** `undefined` if nothing is promised. */
-function growing<State, Input, Output>(
+/** Undefined without a growth hint. */
+function growthRelation<State, Input, Output>(
   p: Problem<State, Input, Output>,
   transitions: Transitions<State, Input, Output>,
-): Growing | undefined {
+): GrowthRelation | undefined {
   if (p.text !== undefined) return new TextGrowth(p.text);
   const { growth } = p;
   return growth === undefined ? undefined : new ModelGrowth(p, growth, transitions);
 }
 
-/** Looks at so many reads that are not open yet. `undefined` if the model promises nothing about growth. */
+/** `reads` is the number of upcoming reads to check. Undefined without a growth hint. */
 export function growthLookahead<State, Input, Output>(
   p: Problem<State, Input, Output>,
   transitions: Transitions<State, Input, Output>,
   reads = 1,
 ): GrowthLookahead | undefined {
-  const growth = growing(p, transitions);
+  const growth = growthRelation(p, transitions);
   return growth === undefined ? undefined : new GrowthLookahead(p, growth, transitions, reads);
 }
 
@@ -139,7 +140,7 @@ type Flat = Pick<
 
 export class GrowthLookahead {
   readonly #p: Flat;
-  readonly #growth: Growing;
+  readonly #growth: GrowthRelation;
   readonly #reads: number;
   readonly #transitions: Pick<Transitions<never, never, never>, 'next' | 'initial'>;
   /** Per effect: 1 if it jumps. */
@@ -147,14 +148,16 @@ export class GrowthLookahead {
   /** Required operations that jump, in the order of their calls. */
   readonly #jumpers: Int32Array;
   readonly #optionalJumpers: readonly number[];
-  /** Per required operation: the first read at or after it, in the order of returns; the number of all if there is none. */
+  /**
+   * Per required operation: the next read in return order, or the operation count if there is none.
+   */
   readonly #nextRead: Int32Array;
-  /** Per effect: the state that it jumps to, `none` if that depends. Emptied when states get new numbers. */
-  #landing: (number | undefined)[] = [];
+  /** Per effect: the state that it jumps to, or `none` if that depends on the previous state. */
+  #jumpTargets: (number | undefined)[] = [];
 
   constructor(
     p: Flat,
-    growth: Growing,
+    growth: GrowthRelation,
     transitions: Pick<Transitions<never, never, never>, 'next' | 'initial'>,
     reads: number,
   ) {
@@ -177,26 +180,26 @@ export class GrowthLookahead {
     }
   }
 
-  /** A guess at the memory held. */
+  /** Estimated memory use. */
   get bytes(): number {
     return this.#growth.bytes;
   }
 
-  /** The numbers of states mean something else from now on. */
+  /** Call when states are renumbered. */
   forget(): void {
     this.#growth.forget();
-    this.#landing = [];
+    this.#jumpTargets = [];
   }
 
-  /** Whether some open operation, or one of the next reads, waits in vain. */
+  /** Whether an open operation or an upcoming read can no longer become legal. */
   isHopeless(w: Window, supply: Supply, state: number): boolean {
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
-      if (this.#waitsInVain(j, w, supply, state)) return true;
+      if (this.#isUnsatisfiable(j, w, supply, state)) return true;
     }
     let next = at(this.#nextRead, w.first);
     for (let left = this.#reads; left > 0 && next < w.count; ) {
       if (at(w.placed, next) === 0) {
-        if (this.#waitsInVain(next, w, supply, state)) return true;
+        if (this.#isUnsatisfiable(next, w, supply, state)) return true;
         left -= 1;
       }
       next = at(this.#nextRead, next + 1);
@@ -204,20 +207,20 @@ export class GrowthLookahead {
     return false;
   }
 
-  #waitsInVain(j: number, w: Window, supply: Supply, state: number): boolean {
+  #isUnsatisfiable(j: number, w: Window, supply: Supply, state: number): boolean {
     const effect = at(this.#p.effect, j);
     if (at(this.#p.total, effect) === 1 || this.#growth.leadsTo(state, effect)) return false;
     const returned = at(this.#p.return, j);
-    if (this.#isJumpLeft(j, effect, returned, w)) return false;
+    if (this.#hasEnablingJump(j, effect, returned, w)) return false;
     for (const k of this.#optionalJumpers) {
-      if (supply.available(k, returned) && this.#feeds(at(this.#p.classEffect, k), effect)) {
+      if (supply.available(k, returned) && this.#enables(at(this.#p.classEffect, k), effect)) {
         return false;
       }
     }
     return true;
   }
 
-  #isJumpLeft(j: number, effect: number, returned: number, w: Window): boolean {
+  #hasEnablingJump(j: number, effect: number, returned: number, w: Window): boolean {
     let low = 0;
     let high = this.#jumpers.length;
     while (low < high) {
@@ -225,28 +228,28 @@ export class GrowthLookahead {
       if (at(this.#p.call, at(this.#jumpers, middle)) < returned) low = middle + 1;
       else high = middle;
     }
-    const stop = Math.max(0, low - maxLooks);
+    const stop = Math.max(0, low - maxJumpsScanned);
     for (let i = low - 1; i >= stop; i -= 1) {
       const jumper = at(this.#jumpers, i);
       if (jumper < w.first || jumper === j || at(w.placed, jumper) === 1) continue;
-      if (this.#feeds(at(this.#p.effect, jumper), effect)) return true;
+      if (this.#enables(at(this.#p.effect, jumper), effect)) return true;
     }
     return stop > 0;
   }
 
-  /** Whether what it jumps to leads to what the effect needs. */
-  #feeds(jump: number, effect: number): boolean {
-    const landing = this.#landingOf(jump);
-    return landing === none || this.#growth.leadsTo(landing, effect);
+  /** Whether the effect can become legal after this jump. */
+  #enables(jump: number, effect: number): boolean {
+    const target = this.#targetOf(jump);
+    return target === none || this.#growth.leadsTo(target, effect);
   }
 
-  #landingOf(jump: number): number {
-    const known = this.#landing[jump];
+  #targetOf(jump: number): number {
+    const known = this.#jumpTargets[jump];
     if (known !== undefined) return known;
     const isBlind = at(this.#p.blind, jump) === 1;
     const state = isBlind ? this.#transitions.next(this.#transitions.initial(), jump) : none;
-    const landing = state === impossible ? none : state;
-    this.#landing[jump] = landing;
-    return landing;
+    const target = state === impossible ? none : state;
+    this.#jumpTargets[jump] = target;
+    return target;
   }
 }

@@ -1,8 +1,8 @@
 /**
- * What a model seems to be, judged by a few of its steps: for models that promise nothing.
+ * Infers likely hints for a model that declares few, by sampling each effect in a few states.
  *
- * Guesses prune a search for a witness. A witness is replayed through the model before anybody believes it, so a wrong guess costs
- * the witness and never the verdict; that nothing was found with the help of guesses means nothing.
+ * Inferred hints only prune the speculative search (`hunch.ts`), whose witness is verified by
+ * replay. A wrong hint can therefore lose a witness, but never cause a wrong verdict.
  */
 
 import type { Interner } from '../intern.ts';
@@ -15,40 +15,40 @@ import { candidateStates, extendsState, isSequence } from './sequences.ts';
 import { stateInterner } from './states.ts';
 import type { Transitions } from './transitions.ts';
 
-/** Every effect is tried in so many states. */
+/** The sample size. */
 const maxStates = 6;
-/** Evidence of so many states is enough to guess from. */
-const fewestStates = 3;
+/** With fewer states, nothing is inferred. */
+const minStates = 3;
 
-/** Different states. */
+/** Marks an effect whose resulting state varies. */
 const differing = -2;
 
-/** What the tries of one effect had in common. */
-interface Tried {
+/** How one effect behaved in the sampled states. */
+interface Sample {
   legal: number;
   refused: number;
   changed: number;
-  /** The state that all of them left; `none` at first, `differing` once they did. */
+  /** The common resulting state; `none` before the first, or `differing`. */
   left: number;
-  /** Some left a state that does not begin with the one before. */
+  /** Whether some result did not extend its previous state. */
   jumped: boolean;
 }
 
-const untried = (): Tried => ({ legal: 0, refused: 0, changed: 0, left: none, jumped: false });
+const emptySample = (): Sample => ({ legal: 0, refused: 0, changed: 0, left: none, jumped: false });
 
 export class Guess<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #states: readonly State[];
-  readonly #numbers: Interner<State>;
+  readonly #interner: Interner<State>;
   readonly #initial: State;
-  readonly #tried: Tried[] = [];
-  /** Per effect: the only state in which it seems to be legal, if it told. */
+  readonly #samples: Sample[] = [];
+  /** Per effect: the only state in which it appears to be legal, if known. */
   readonly #targets: (State | undefined)[] = [];
 
-  /** Judges by some of the states that `transitions` has met so far. Throws what the model throws. */
+  /** Samples the states that `transitions` has seen so far. Propagates the model's exceptions. */
   constructor(p: Problem<State, Input, Output>, transitions: Transitions<State, Input, Output>) {
     this.#p = p;
-    this.#numbers = stateInterner(p.model);
+    this.#interner = stateInterner(p.model);
     this.#initial = p.model.init();
     const { known } = transitions;
     const count = Math.min(maxStates, known);
@@ -56,25 +56,28 @@ export class Guess<State, Input, Output> {
     this.#states = Array.from({ length: count }, (_, i) => transitions.state(Math.round(i * step)));
   }
 
-  /** Effects looked at so far. */
+  /** Effects sampled so far. */
   get steps(): number {
-    return this.#tried.length;
+    return this.#samples.length;
   }
 
-  /** Looks at that many effects more; true when it has seen all. Throws what the model throws. */
+  /**
+   * Samples this many more effects, and returns true when all are done. Propagates the model's
+   * exceptions.
+   */
   run(effects: number): boolean {
     const count = this.#p.inputs.length;
-    const until = Math.min(count, this.#tried.length + effects);
-    for (let effect = this.#tried.length; effect < until; effect += 1) {
-      this.#tried.push(this.#try(effect));
+    const until = Math.min(count, this.#samples.length + effects);
+    for (let effect = this.#samples.length; effect < until; effect += 1) {
+      this.#samples.push(this.#sample(effect));
       this.#targets.push(this.#targetOf(effect));
     }
     return until === count;
   }
 
-  /** The problem as it seems to be; `undefined` if nothing is gained over what the model promised. */
+  /** The problem with the inferred hints; undefined if they add nothing to the declared ones. */
   problem(): Problem<State, Input, Output> | undefined {
-    if (this.#states.length < fewestStates) return undefined;
+    if (this.#states.length < minStates) return undefined;
     const growth = this.#p.growth ?? this.#growth();
     const readonly = this.#flags(this.#p.readonly, ({ changed }) => changed === 0);
     const blind = this.#flags(
@@ -89,40 +92,42 @@ export class Guess<State, Input, Output> {
     return isBetter ? { ...this.#p, readonly, blind, total, growth } : undefined;
   }
 
-  #flags(promised: Int32Array, seems: (tried: Tried) => boolean): Int32Array {
-    const flags = ints(promised.length);
+  #flags(declared: Int32Array, infer: (sample: Sample) => boolean): Int32Array {
+    const flags = ints(declared.length);
     for (let e = 0; e < flags.length; e += 1) {
-      flags[e] = at(promised, e) === 1 || seems(this.#tried[e] ?? untried()) ? 1 : 0;
+      flags[e] = at(declared, e) === 1 || infer(this.#samples[e] ?? emptySample()) ? 1 : 0;
     }
     return flags;
   }
 
-  #try(effect: number): Tried {
-    const tried = untried();
+  #sample(effect: number): Sample {
+    const sample = emptySample();
     const { model, inputs, outputs, tick } = this.#p;
     for (const before of this.#states) {
       tick();
       const after = model.step(before, inputs[effect] as Input, outputs[effect]);
       if (after === illegal) {
-        tried.refused += 1;
+        sample.refused += 1;
         continue;
       }
-      const to = this.#numbers.idOf(after);
-      tried.legal += 1;
-      tried.left = tried.left === none || tried.left === to ? to : differing;
-      if (to === this.#numbers.idOf(before)) continue;
-      tried.changed += 1;
-      tried.jumped ||= !extendsState(after, before);
+      const to = this.#interner.idOf(after);
+      sample.legal += 1;
+      sample.left = sample.left === none || sample.left === to ? to : differing;
+      if (to === this.#interner.idOf(before)) continue;
+      sample.changed += 1;
+      sample.jumped ||= !extendsState(after, before);
     }
-    return tried;
+    return sample;
   }
 
-  /** A state named by the effect in which it is legal, if it is refused elsewhere. */
+  /**
+   * For a read-like effect: a value in its output or input that is a state in which it is legal.
+   */
   #targetOf(effect: number): State | undefined {
-    const tried = this.#tried[effect];
+    const sample = this.#samples[effect];
     const { model, inputs, outputs } = this.#p;
     const initial = this.#initial;
-    if (tried === undefined || tried.legal > 1 || tried.refused === 0 || !isSequence(initial)) {
+    if (sample === undefined || sample.legal > 1 || sample.refused === 0 || !isSequence(initial)) {
       return undefined;
     }
     const input = inputs[effect] as Input;
@@ -133,10 +138,10 @@ export class Guess<State, Input, Output> {
 
   #growth(): EffectGrowth<State> | undefined {
     const targets = this.#targets;
-    const growing = this.#tried.filter(({ changed, jumped }) => changed > 0 && !jumped).length;
+    const growing = this.#samples.filter(({ changed, jumped }) => changed > 0 && !jumped).length;
     if (growing === 0 || !targets.some((target) => target !== undefined)) return undefined;
     return {
-      jumps: (effect) => this.#tried[effect]?.jumped === true,
+      jumps: (effect) => this.#samples[effect]?.jumped === true,
       leadsTo: (state, effect) => {
         const target = targets[effect];
         return target === undefined || extendsState(target, state);
@@ -145,7 +150,7 @@ export class Guess<State, Input, Output> {
   }
 }
 
-/** A model may refuse a state that it has never been in by throwing. */
+/** The model may throw on a made-up state. */
 function isLegal<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,

@@ -1,46 +1,50 @@
-/** A search that trusts guesses about the model. It says ok, with an order that is to be replayed, or nothing. */
+/**
+ * A speculative search, pruned by inferred hints (see `guess.ts`). The caller must verify its
+ * witness, and its failure is inconclusive.
+ */
 
 import { Guess } from './guess.ts';
 import type { Problem } from './problem.ts';
 import { Search } from './search.ts';
 import type { Transitions } from './transitions.ts';
 
-/** It gives up after so many steps for each operation, and some. */
+/** The step budget: this many per operation, plus a constant. */
 const stepsPerOperation = 200;
-const leastSteps = 20_000;
+const minSteps = 20_000;
 
 export class Hunch<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #transitions: Transitions<State, Input, Output>;
   readonly #maxSteps: number;
-  /** Whoever looks at the clock wants to stop. */
+  /** Set if `tick` threw, to distinguish that from the model's exceptions. */
   #isStopped = false;
-  #guess: Guess<State, Input, Output> | undefined;
+  #inference: Guess<State, Input, Output> | undefined;
   #search: Search<State, Input, Output> | undefined;
 
-  /** Guesses from the states that `transitions` has met by the first `run`. */
+  /** Hints are inferred from the states that `transitions` has seen by the first `run`. */
   constructor(p: Problem<State, Input, Output>, transitions: Transitions<State, Input, Output>) {
     this.#p = { ...p, tick: () => this.#tick(p.tick) };
     this.#transitions = transitions;
-    this.#maxSteps = leastSteps + stepsPerOperation * p.required.length;
+    this.#maxSteps = minSteps + stepsPerOperation * p.required.length;
   }
 
   get steps(): number {
-    return (this.#guess?.steps ?? 0) + (this.#search?.steps ?? 0);
+    return (this.#inference?.steps ?? 0) + (this.#search?.steps ?? 0);
   }
 
-  /** A guess at the memory held. */
+  /** Estimated memory use. */
   get bytes(): number {
     return this.#search?.bytes ?? 0;
   }
 
-  /** Goes on for about that many steps. `failed`: it will not find anything. Throws what `tick` of the problem throws. */
+  /** Runs about this many steps. `failed`: it has given up. Throws OutOfTime. */
   run(steps: number, memoryLimitBytes: number): 'ok' | 'failed' | 'paused' {
     try {
       return this.#run(steps, memoryLimitBytes);
     } catch (error) {
       if (this.#isStopped) throw error;
-      // What a model does not expect is tried here first, and maybe only here: the complete search goes on.
+      // Speculation may try transitions that the model does not expect. Leave it to the complete
+      // search.
       return 'failed';
     }
   }
@@ -58,11 +62,11 @@ export class Hunch<State, Input, Output> {
 
   #run(steps: number, memoryLimitBytes: number): 'ok' | 'failed' | 'paused' {
     if (this.#search === undefined) {
-      this.#guess ??= new Guess(this.#p, this.#transitions);
-      if (!this.#guess.run(steps)) return 'paused';
-      const seems = this.#guess.problem();
-      if (seems === undefined) return 'failed';
-      this.#search = new Search(seems);
+      this.#inference ??= new Guess(this.#p, this.#transitions);
+      if (!this.#inference.run(steps)) return 'paused';
+      const hinted = this.#inference.problem();
+      if (hinted === undefined) return 'failed';
+      this.#search = new Search(hinted);
     }
     const end = this.#search.run(steps, memoryLimitBytes);
     return end === 'illegal' || (end === 'paused' && this.steps > this.#maxSteps) ? 'failed' : end;

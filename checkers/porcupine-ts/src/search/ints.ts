@@ -1,32 +1,31 @@
-/** Flat integer arrays: the only data structure the search walks. */
+/** Allocation and hashing helpers for the flat integer arrays that the search uses. */
 
 /** The element at an index that is known to exist. */
 export const at = (array: Int32Array, index: number): number => array[index] as number;
 
 /**
- * Small arrays are cut from larger ones: a memory area of its own costs more than most arrays of a short history are worth.
- * An area lives as long as any of its arrays.
+ * Small arrays are sliced from a shared slab, because allocating a buffer for each would dominate
+ * the check of a short history. A slab lives as long as any of its arrays.
  */
-const areaLength = 16_384;
-const ownAreaLength = 1024;
-const nothing = new Int32Array(0);
-let area = nothing;
+const slabLength = 16_384;
+const maxPooledLength = 1024;
+const empty = new Int32Array(0);
+let slab = empty;
 let used = 0;
 
 /** A new array of zeros. */
 export function ints(length: number): Int32Array<ArrayBuffer> {
-  if (length === 0) return nothing;
-  if (length > ownAreaLength) return new Int32Array(length);
-  if (used + length > area.length) {
-    area = new Int32Array(areaLength);
+  if (length === 0) return empty;
+  if (length > maxPooledLength) return new Int32Array(length);
+  if (used + length > slab.length) {
+    slab = new Int32Array(slabLength);
     used = 0;
   }
-  const array = area.subarray(used, used + length);
+  const array = slab.subarray(used, used + length);
   used += length;
   return array;
 }
 
-/** A new array of these. */
 export function copied(values: readonly number[]): Int32Array<ArrayBuffer> {
   const array = ints(values.length);
   for (let i = 0; i < values.length; i += 1) array[i] = values[i] as number;
@@ -49,7 +48,7 @@ export function mix(hash: number, value: number): number {
   return (Math.imul((h << 13) | (h >>> 19), 5) + 0xe6546b64) | 0;
 }
 
-/** Every bit of the result depends on every bit of the hash. */
+/** MurmurHash3's finalizer. */
 export function finish(hash: number): number {
   let h = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);

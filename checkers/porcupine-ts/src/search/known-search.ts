@@ -1,4 +1,4 @@
-/** A complete search that knows what kind of object it is, for histories that are hard for the one that does not. */
+/** A complete search specialized for one data type, used when the general search proves hard. */
 
 import type { Explanation } from '../explanation.ts';
 import type { Operation } from '../operation.ts';
@@ -6,9 +6,9 @@ import type { Progress } from './search.ts';
 
 export interface KnownSearch<State, Input, Output> {
   readonly steps: number;
-  /** A few operations that cannot be held together, if they are known after `illegal`. */
+  /** After `illegal`: a small set of contradictory operations, if known. */
   readonly conflict: readonly Operation<Input, Output>[] | undefined;
-  /** Goes on for so many steps. Throws what the model and `tick` of the problem throw. */
+  /** Runs this many steps. Throws OutOfTime and the model's exceptions. */
   run(steps: number, memoryLimitBytes: number): Progress;
   /** After `ok`. */
   linearization(): readonly Operation<Input, Output>[];

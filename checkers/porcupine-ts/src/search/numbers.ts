@@ -1,57 +1,58 @@
 /**
- * Numbers for values of any kind: equal numbers only for equal values. Two equal objects may get different numbers, if their
- * fields are in different orders; that costs the search some symmetry, never the verdict. Texts are looked up, not copied.
+ * Assigns ids to arbitrary values by hash-consing, without copying strings. Equal ids imply equal
+ * values. Equal objects with different field orders may get different ids, which loses some
+ * symmetry reduction but never affects the verdict.
  */
 
 import { canonical } from '../canonical.ts';
 import { PairTable } from './pairs.ts';
 
-/** The beginnings of all objects, of all arrays, and of what is neither. */
+/** Seed ids for objects, arrays and everything else. */
 const objects = 0;
 const arrays = 1;
 const others = 2;
 
-/** Parts of values between two looks at the clock: a value can be as large as a history. */
+/** Check the budget within a value too, since one can be as large as a history. */
 const partsPerTick = 8192;
 
-/** Equal to nothing, not even to itself. */
-const nothing = Number.NaN;
+/** A sentinel that never compares equal. */
+const noValue = Number.NaN;
 
-/** Some names of fields in a row. Most objects of a history have the same ones. */
-class Names {
+/** A trie node for a sequence of field names. Most objects in a history have the same sequence. */
+class FieldTrie {
   readonly number: number;
-  /** The value that the last of them had the latest time, and its number. */
-  latestValue: unknown = nothing;
+  /** A one-entry cache of this field's latest value and its id. */
+  latestValue: unknown = noValue;
   latestNumber = 0;
   #latest: string | undefined;
-  #afterLatest: Names = this;
-  /** All that came after it, once there are several. */
-  #after: Map<string, Names> | undefined;
+  #latestChild: FieldTrie = this;
+  /** Allocated only once there are several children. */
+  #children: Map<string, FieldTrie> | undefined;
 
   constructor(number: number) {
     this.number = number;
   }
 
-  /** With one more; `fresh` is called for the number of a row that is new. */
-  with(name: string, fresh: () => number): Names {
-    if (name === this.#latest) return this.#afterLatest;
+  /** The child for this name. `fresh` supplies the id of a new one. */
+  with(name: string, fresh: () => number): FieldTrie {
+    if (name === this.#latest) return this.#latestChild;
     if (this.#latest !== undefined) {
-      this.#after ??= new Map([[this.#latest, this.#afterLatest]]);
+      this.#children ??= new Map([[this.#latest, this.#latestChild]]);
     }
-    let after = this.#after?.get(name);
+    let after = this.#children?.get(name);
     if (after === undefined) {
-      after = new Names(fresh());
-      this.#after?.set(name, after);
+      after = new FieldTrie(fresh());
+      this.#children?.set(name, after);
     }
     this.#latest = name;
-    this.#afterLatest = after;
+    this.#latestChild = after;
     return after;
   }
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What its own fields with names say everything about. */
+/** Whether the object is fully described by its own string-keyed fields. */
 const isPlain = (value: object): value is Fields =>
   Object.getPrototypeOf(value) === Object.prototype &&
   Object.getOwnPropertySymbols(value).length === 0;
@@ -61,20 +62,20 @@ export class Numbers {
   #parts = 0;
   readonly #primitives = new Map<unknown, number>();
   readonly #pairs: PairTable;
-  readonly #noNames = new Names(objects);
+  readonly #root = new FieldTrie(objects);
   readonly #tick: () => void;
   readonly #fresh = (): number => {
     this.#count += 1;
     return this.#count - 1;
   };
 
-  /** With room for so many different pairs at first. `tick` is called now and then. */
+  /** `pairs` is the initial capacity. */
   constructor(tick: () => void, pairs: number) {
     this.#tick = tick;
     this.#pairs = new PairTable(pairs);
   }
 
-  /** Throws what `tick` throws. */
+  /** Propagates exceptions from `tick`. */
   of(value: unknown): number {
     this.#parts += 1;
     if (this.#parts % partsPerTick === 0) this.#tick();
@@ -89,24 +90,24 @@ export class Numbers {
     return isPlain(value) ? this.#object(value) : this.#other(value);
   }
 
-  /** The number of two things together. */
+  /** The id of a pair of ids. */
   pair(first: number, second: number): number {
     const number = this.#pairs.numberOf(first, second, this.#count);
     if (number === this.#count) this.#count += 1;
     return number;
   }
 
-  /** The fields one after the other, and then their names. */
+  /** Folds the field values, then pairs the result with the field names. */
   #object(value: Fields): number {
-    let names = this.#noNames;
+    let names = this.#root;
     let number = objects;
     for (const name in value) {
       names = names.with(name, this.#fresh);
       const field = value[name];
-      // Many have the same kind, or are about the same key.
+      // Consecutive operations often have the same kind or key.
       if (field !== names.latestValue) {
         names.latestNumber = this.of(field);
-        names.latestValue = typeof field === 'object' ? nothing : field;
+        names.latestValue = typeof field === 'object' ? noValue : field;
       }
       number = this.pair(number, names.latestNumber);
     }

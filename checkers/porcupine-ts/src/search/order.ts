@@ -1,19 +1,21 @@
 /**
- * Overwrites that nobody sees.
+ * Hidden operations: updates that are overwritten before anything observes them.
  *
- * A required operation that is legal in every state (`total`: an overwrite, an append) can be put right before any overwrite
- * (`blind`) that takes effect while it is open: nothing comes between the two, so it changes nothing. The search makes use of it backwards in time. Once an overwrite has been
- * placed, every other such one that was open then can be *hidden* before it, later, for free, without a change of state. So one
- * is placed in the open only for somebody to see what it writes, or because nothing hides it; and it is kept, to be
- * of use, until it must return. That it fits there: what was placed before had been called before anything unplaced
- * returned, and what was not yet placed returned after everything open had been called.
+ * An always-legal (`total`) operation can be linearized directly before any blind write that takes
+ * effect while it is open, where it has no visible effect. The search does this retroactively. It
+ * keeps the operation available until it must return, and then *hides* it before the latest blind
+ * write, without changing the state. So it linearizes one visibly only if it is observed or cannot
+ * be hidden.
+ *
+ * This respects real time: everything before the blind write was called before the hidden operation
+ * returned, and everything after it returns after that operation was called.
  */
 
 import { at, ints } from './ints.ts';
 
 /**
- * The operations of a path in the order in which they take effect. A hidden one is written as its complement and belongs right
- * before the latest overwrite.
+ * Converts a search path to a linearization. A hidden operation is stored as its bitwise
+ * complement, and moves to just before the latest overwrite.
  */
 export function unfolded(
   path: Int32Array,
@@ -36,7 +38,7 @@ export function unfolded(
   return order.subarray(0, length);
 }
 
-/** By the place of an overwrite in the path: what is hidden before it. */
+/** The hidden operations, by the index of their overwrite in the path. */
 function hiddenBefore(
   path: Int32Array,
   isOverwrite: (operation: number) => boolean,

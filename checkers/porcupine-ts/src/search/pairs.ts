@@ -1,9 +1,9 @@
-/** Numbers for pairs of numbers. */
+/** A hash table that interns pairs of integers. */
 
 import { at, finish, ints, mix } from './ints.ts';
 
-const fewestPairs = 8;
-/** Words of a cell: the pair, and one more than its number, so that 0 is a free cell. */
+const minPairs = 8;
+/** A cell holds the pair and its id plus one; 0 marks an empty cell. */
 const cellWords = 3;
 const secondWord = 1;
 const numberWord = 2;
@@ -14,15 +14,15 @@ export class PairTable {
   #mask: number;
   #size = 0;
 
-  /** With room for so many before it has to grow. */
-  constructor(pairs = fewestPairs) {
-    // Twice as many, rounded up to a power of two.
-    const cells = 2 << (32 - Math.clz32(Math.max(fewestPairs, pairs) - 1));
+  /** `pairs` is the initial capacity. */
+  constructor(pairs = minPairs) {
+    // A power of two, for a load factor of at most one half.
+    const cells = 2 << (32 - Math.clz32(Math.max(minPairs, pairs) - 1));
     this.#cells = ints(cellWords * cells);
     this.#mask = cells - 1;
   }
 
-  /** The number of the pair, which is `fresh` if the pair is new. Numbers are not negative. */
+  /** The pair's id. A new pair gets `fresh`, which must not be negative. */
   numberOf(first: number, second: number, fresh: number): number {
     const cell = this.#cell(first, second);
     const cells = this.#cells;
@@ -36,16 +36,16 @@ export class PairTable {
     return fresh;
   }
 
-  /** Where the pair is or belongs. */
+  /** The pair's cell, or the empty cell where it belongs. */
   #cell(first: number, second: number): number {
     const cells = this.#cells;
     const mask = this.#mask;
-    let place = finish(mix(first, second)) & mask;
+    let index = finish(mix(first, second)) & mask;
     for (;;) {
-      const cell = cellWords * place;
+      const cell = cellWords * index;
       if (at(cells, cell + numberWord) === 0) return cell;
       if (at(cells, cell) === first && at(cells, cell + secondWord) === second) return cell;
-      place = (place + 1) & mask;
+      index = (index + 1) & mask;
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * The searches of one partition, in turns: one that is complete, and for hard ones whose model promised little also one that trusts guesses
- * about it.
+ * Runs the general search on one partition. If that proves hard and the model has few hints,
+ * interleaves a speculative search with inferred hints.
  */
 
 import { illegal } from '../model.ts';
@@ -11,25 +11,25 @@ import type { Problem } from './problem.ts';
 import { replay } from './replay.ts';
 import { type Progress, Search } from './search.ts';
 
-/** When the search that guesses gets a turn. */
+/** The schedule of the speculative search. */
 export interface Turns {
-  /** Steps beyond the least possible after which the complete search counts as hard. */
+  /** The complete search counts as hard after this many steps, beyond four per operation. */
   readonly hardAfterSteps: number;
-  /** It makes one step for so many of the complete one. */
+  /** Steps of the complete search per speculative step. */
   readonly stepsPerStep: number;
 }
 
 const defaultTurns: Turns = { hardAfterSteps: 2000, stepsPerStep: 1 };
-/** Of the memory so much is for the search that guesses. */
-const hunchShare = 0.25;
+/** The speculative search's fraction of the memory limit. */
+const speculativeShare = 0.25;
 
 export class Portfolio<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #search: Search<State, Input, Output>;
   readonly #turns: Turns;
-  #hunch: Hunch<State, Input, Output> | undefined;
-  #hunchSteps = 0;
-  #triesHunch: boolean;
+  #speculative: Hunch<State, Input, Output> | undefined;
+  #speculativeSteps = 0;
+  #maySpeculate: boolean;
   #isOk = false;
   #witness: readonly Operation<Input, Output>[] | undefined;
 
@@ -37,46 +37,46 @@ export class Portfolio<State, Input, Output> {
     this.#p = p;
     this.#search = new Search(p);
     this.#turns = turns;
-    this.#triesHunch = p.text === undefined && p.register === undefined;
+    this.#maySpeculate = p.text === undefined && p.register === undefined;
   }
 
   get steps(): number {
-    return this.#search.steps + this.#hunchSteps;
+    return this.#search.steps + this.#speculativeSteps;
   }
 
-  /** Goes on for about that many steps of each. */
+  /** Runs about this many steps of each search. */
   run(steps: number, memoryLimitBytes: number): Progress {
-    const end = this.#search.run(steps, memoryLimitBytes - (this.#hunch?.bytes ?? 0));
+    const end = this.#search.run(steps, memoryLimitBytes - (this.#speculative?.bytes ?? 0));
     if (end !== 'paused') {
       this.#isOk = end === 'ok';
       return end;
     }
     const { hardAfterSteps, stepsPerStep } = this.#turns;
     const isHard = this.#search.steps > 4 * this.#p.required.length + hardAfterSteps;
-    if (!this.#triesHunch || !isHard) return 'paused';
+    if (!this.#maySpeculate || !isHard) return 'paused';
     const share = Math.ceil(steps / stepsPerStep);
-    if (!this.#find(share, hunchShare * memoryLimitBytes)) return 'paused';
+    if (!this.#speculate(share, speculativeShare * memoryLimitBytes)) return 'paused';
     this.#isOk = true;
     return 'ok';
   }
 
-  #find(steps: number, memoryLimitBytes: number): boolean {
-    this.#hunch ??= new Hunch(this.#p, this.#search.transitions);
-    const hunch = this.#hunch;
-    const got = hunch.run(steps, memoryLimitBytes);
-    this.#hunchSteps = hunch.steps;
+  #speculate(steps: number, memoryLimitBytes: number): boolean {
+    this.#speculative ??= new Hunch(this.#p, this.#search.transitions);
+    const speculative = this.#speculative;
+    const got = speculative.run(steps, memoryLimitBytes);
+    this.#speculativeSteps = speculative.steps;
     if (got === 'paused') return false;
-    this.#triesHunch = false;
-    this.#hunch = undefined;
+    this.#maySpeculate = false;
+    this.#speculative = undefined;
     if (got === 'failed') return false;
-    const order = hunch.order();
-    // The order is the proof. It is cheap to check, and so it is.
+    const order = speculative.order();
+    // Inferred hints may be wrong, so the witness must be verified.
     if (!this.#isWitness(order)) return false;
     this.#witness = Array.from(order, (i) => this.#p.operations[i] as Operation<Input, Output>);
     return true;
   }
 
-  /** The longest accepted order so far; all of it after `ok`. */
+  /** The longest partial linearization so far; complete after `ok`. */
   order(): readonly Operation<Input, Output>[] {
     return withIdle(this.#p, this.#witness ?? this.#search.order(), this.#isOk);
   }
@@ -86,12 +86,12 @@ export class Portfolio<State, Input, Output> {
     return this.#search.blocked();
   }
 
-  /** After `illegal`: states in which `blocked` was tried in vain. */
+  /** After `illegal`: states in which `blocked` was rejected. */
   statesBefore(): readonly State[] {
     return this.#search.statesBefore();
   }
 
-  /** Whether the order holds everything required, nothing twice, in real time, and the model accepts it. */
+  /** Whether the order has every required operation, no duplicates, and passes replay. */
   #isWitness(order: Int32Array): boolean {
     const p = this.#p;
     const placed = new Set(order);

@@ -1,4 +1,7 @@
-/** Where a search stands: what is placed, in which order, and the state that it leaves. Goes forward, and exactly back. */
+/**
+ * The mutable configuration of the general search, with undo: the operations linearized (placed) so
+ * far, and the resulting state.
+ */
 
 import { at } from './ints.ts';
 import type { Problem } from './problem.ts';
@@ -6,41 +9,47 @@ import { afterDirty, forced, hidden, overdrew, Stack } from './stack.ts';
 import { Supply } from './supply.ts';
 import { Window } from './window.ts';
 
-/** A stack begins no larger than for so many steps. */
-const firstStackSteps = 1024;
+const maxInitialStack = 1024;
 
 export class Position {
   readonly window: Window;
   readonly supply: Supply;
   readonly stack: Stack;
-  /** The number of the state. */
+  /** The state id. */
   state: number;
-  /** The step before was in vain if an overwrite comes next: it was optional, or an overwrite that this one could hide. */
+  /**
+   * Whether a blind write next would make the previous step redundant, because that was optional or
+   * could be hidden.
+   */
   dirty = false;
-  /** Of the operations in the order of their calls, so many were called when the latest overwrite was placed. */
+  /**
+   * How many operations had been called at the latest blind write. Only those can be hidden (see
+   * `order.ts`).
+   */
   covered = 0;
   readonly #p: Problem<unknown, unknown, unknown>;
 
-  /** At the beginning, in this state. Counts the classes of optional operations marked 1. */
+  /** Starts with nothing linearized. For `counted`, see `Supply`. */
   constructor(p: Problem<unknown, unknown, unknown>, counted: Int32Array, state: number) {
     this.#p = p;
     this.window = new Window(p);
     this.supply = new Supply(p, counted);
-    this.stack = new Stack(Math.min(this.window.count + 8, firstStackSteps));
+    this.stack = new Stack(Math.min(this.window.count + 8, maxInitialStack));
     this.state = state;
   }
 
-  /** Everything required is placed, and there were as many optional operations as were used. */
+  /** Whether all required operations are linearized, and no optional class is overdrawn. */
   get isEnd(): boolean {
     return this.window.first === this.window.count && !this.supply.overdrawn;
   }
 
-  /** Places a required operation that is open and leads to this state. */
+  /** Linearizes the open required operation j, which leads to state `to`. */
   place(j: number, to: number, flags: number): void {
     const w = this.window;
     this.#push(at(this.#p.required, j), j, flags);
     const effect = at(this.#p.effect, j);
-    // What is called only when `first` has been placed could not have come before it.
+    // Linearizing `first` opens new operations, which could not have preceded it, so that step is
+    // never redundant.
     const isChoice = (flags & forced) === 0 && j !== w.first;
     this.dirty = isChoice && at(this.#p.total, effect) === 1;
     if (at(this.#p.blind, effect) === 1) this.covered = w.mark;
@@ -48,7 +57,7 @@ export class Position {
     this.state = to;
   }
 
-  /** Places the operation that must return next where nobody sees it, if an overwrite was placed while it was open. */
+  /** Hides the next operation to return, if it is total and was open at the latest blind write. */
   hide(): boolean {
     const w = this.window;
     const j = w.first;
@@ -59,7 +68,7 @@ export class Position {
     return true;
   }
 
-  /** Uses an optional operation of the class. */
+  /** Linearizes an optional operation of class k. */
   use(k: number, to: number): void {
     const w = this.window;
     const operation = this.supply.nextOperation(k);
@@ -70,7 +79,9 @@ export class Position {
     this.state = to;
   }
 
-  /** Takes back the latest step: its choice and its flags can be read from the stack until the next one. */
+  /**
+   * Undoes the latest step. Its choice and flags stay readable on the stack until the next step.
+   */
   takeBack(): void {
     const { stack, window: w } = this;
     stack.depth -= 1;

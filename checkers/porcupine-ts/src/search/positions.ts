@@ -1,9 +1,12 @@
-/** The one order of all events of a partition, and sorting by time without comparisons of objects. */
+/**
+ * Ranks all calls and returns of a partition in one total order, using a merge sort on typed
+ * arrays.
+ */
 
 import type { Operation } from '../operation.ts';
 import { at, ints } from './ints.ts';
 
-/** No earlier than any call and no later than any return. */
+/** Later than every event: the return of an operation that never returns. */
 export const never = 0x7fffffff;
 
 export interface Positions {
@@ -16,7 +19,7 @@ export interface Positions {
   readonly return: Int32Array;
 }
 
-/** Runs of so many are sorted by insertion: histories are almost in order already. */
+/** Runs of this length use insertion sort, since histories are almost sorted. */
 const runLength = 16;
 
 function sortRuns(order: Int32Array, time: Float64Array): void {
@@ -35,10 +38,10 @@ function sortRuns(order: Int32Array, time: Float64Array): void {
   }
 }
 
-/** Merges two sorted neighbours, in place where they are in order already. */
+/** Merges two adjacent sorted runs, without copying if they are already in order. */
 function merge(
   order: Int32Array,
-  spare: Int32Array,
+  buffer: Int32Array,
   time: Float64Array,
   start: number,
   middle: number,
@@ -46,31 +49,31 @@ function merge(
 ): void {
   let right = middle;
   const first = time[at(order, middle)] as number;
-  // What is not later than everything on the right stays where it is.
+  // Skip the prefix of the left run that is already in place.
   let left = start;
   if ((time[at(order, middle - 1)] as number) <= first) return;
   while ((time[at(order, left)] as number) <= first) left += 1;
-  for (let i = left; i < middle; i += 1) spare[i] = at(order, i);
+  for (let i = left; i < middle; i += 1) buffer[i] = at(order, i);
   let to = left;
   while (left < middle && right < end) {
-    const takeLeft = (time[at(spare, left)] as number) <= (time[at(order, right)] as number);
-    order[to] = takeLeft ? at(spare, left) : at(order, right);
+    const takeLeft = (time[at(buffer, left)] as number) <= (time[at(order, right)] as number);
+    order[to] = takeLeft ? at(buffer, left) : at(order, right);
     if (takeLeft) left += 1;
     else right += 1;
     to += 1;
   }
   for (; left < middle; left += 1) {
-    order[to] = at(spare, left);
+    order[to] = at(buffer, left);
     to += 1;
   }
 }
 
-/** Merges of so many are looked at one by one. */
+/** Check the budget after each merge of at least this size. */
 const elementsPerTick = 65_536;
 
 /**
- * Sorts indices by time, stably and in place. O(n log n), and about O(n) for what is almost in order. Throws what `tick`, called
- * now and then, throws.
+ * Sorts indices by time, stably and in place: O(n log n), and about O(n) for almost sorted input.
+ * Propagates exceptions from `tick`.
  */
 export function sortByTime(order: Int32Array, time: Float64Array, tick: () => void): void {
   let sorted = true;
@@ -82,10 +85,10 @@ export function sortByTime(order: Int32Array, time: Float64Array, tick: () => vo
   sortRuns(order, time);
   tick();
   if (order.length <= runLength) return;
-  const spare = ints(order.length);
+  const buffer = ints(order.length);
   for (let width = runLength; width < order.length; width *= 2) {
     for (let start = 0; start + width < order.length; start += 2 * width) {
-      merge(order, spare, time, start, start + width, Math.min(start + 2 * width, order.length));
+      merge(order, buffer, time, start, start + width, Math.min(start + 2 * width, order.length));
       if (width >= elementsPerTick) tick();
     }
     tick();
@@ -93,14 +96,14 @@ export function sortByTime(order: Int32Array, time: Float64Array, tick: () => vo
 }
 
 /**
- * Times of short histories, for the next one to use again: they are needed for a moment only, in which nobody else is called, who could
- * begin another check.
+ * Shared buffers for short histories. No callback runs while they are in use, so a nested check
+ * cannot overwrite them.
  */
 const scratchLength = 4096;
 const scratch = [new Float64Array(scratchLength), new Float64Array(scratchLength)] as const;
-const nobody = (): void => {};
+const noop = (): void => {};
 
-/** Where every event stands in the one order of all events: by time, calls before returns, then as they are listed. */
+/** Ranks events by time. Ties put calls before returns, and then keep the input order. */
 export function positions(
   operations: readonly Operation<unknown, unknown>[],
   tick: () => void,
@@ -108,7 +111,7 @@ export function positions(
   const n = operations.length;
   const isShort = n <= scratchLength;
   const [callTime, returnTime] = isShort ? scratch : [new Float64Array(n), new Float64Array(n)];
-  const look = isShort ? nobody : tick;
+  const look = isShort ? noop : tick;
   const byCall = ints(n);
   const completed = ints(n);
   let count = 0;

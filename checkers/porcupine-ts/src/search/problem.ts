@@ -1,4 +1,7 @@
-/** One partition as flat arrays: what must be placed, what may be placed, and when. */
+/**
+ * Compiles a partition into the flat arrays that all algorithms use. Completed operations are
+ * *required* in a linearization; indeterminate ones are *optional*.
+ */
 
 import { paced } from '../budget.ts';
 import type { Growth, Model } from '../model.ts';
@@ -17,14 +20,14 @@ export { never } from './positions.ts';
 export interface Problem<State, Input, Output> extends Omit<Effects<State, Input, Output>, 'of'> {
   readonly model: Model<State, Input, Output>;
   readonly operations: readonly Operation<Input, Output>[];
-  /** To be called at every step of the model and now and then elsewhere; throws when it is time to stop. */
+  /** A throttled budget check, for every model step and other hot loops. Throws OutOfTime. */
   readonly tick: () => void;
-  /** The same for what takes a millisecond or so between two calls. */
+  /** The unthrottled check, for calls about a millisecond apart. */
   readonly look: () => void;
 
   /** Per operation: its effect. */
   readonly effectOf: Int32Array;
-  /** How states grow, if the model says that they do. */
+  /** The model's growth hint, if any. */
   readonly growth: EffectGrowth<State> | undefined;
 
   /** Per required operation: its index in `operations`, its effect, its call and return. */
@@ -34,10 +37,13 @@ export interface Problem<State, Input, Output> extends Omit<Effects<State, Input
   readonly return: Int32Array;
   /** Required operations in the order of their calls. */
   readonly byCall: Int32Array;
-  /** Completed operations that are left out: legal in every state, and they change nothing. By return. */
+  /** Completed no-ops (read-only and always legal), in return order. The search skips them. */
   readonly idle: Int32Array;
 
-  /** Per class of optional operations (unknown outcome, same effect), in the order of their first calls. */
+  /**
+   * The effect of each class, in order of first call. A class is the optional operations with one
+   * effect.
+   */
   readonly classEffect: Int32Array;
   /** Class k has the members optional[classStart[k] .. classStart[k + 1] - 1], in the order of their calls. */
   readonly classStart: Int32Array;
@@ -58,47 +64,47 @@ function byEffect<State, Input, Output>(
   };
 }
 
-/** Operations between two looks at the clock. */
+/** Operations between budget checks. */
 const operationsPerTick = 65_536;
-/** A pass over fewer takes no time. */
+/** A pass over fewer operations takes negligible time. */
 const shortOperations = 4096;
-const nobody = (): void => {};
+const noop = (): void => {};
 
-/** For passes over the operations, which call nobody else: looks at the clock if that is worth it. */
+/** The budget check for linear passes, which short histories skip. */
 export const betweenPasses = (count: number, look: () => void): (() => void) =>
-  count > shortOperations ? look : nobody;
+  count > shortOperations ? look : noop;
 
-/** In `rank`: what is not required because its outcome is unknown, and because it says nothing. */
+/** Values of `rank` for indeterminate operations and no-ops. */
 const isUnknown = 0;
 const isIdle = -1;
 
 type Empty = Problem<never, never, never>;
 
-/** The optional operations by class; those that change nothing can be left out. */
+/** Groups the optional operations into classes by counting sort. Drops the read-only ones. */
 function classes(
   of: Int32Array,
   { byCall, byReturn, call }: Positions,
   rank: Int32Array,
   readonly: Int32Array,
 ): Pick<Empty, 'classEffect' | 'classStart' | 'optional' | 'optionalCall'> {
-  /** Per effect: how many there are, then the place of the next. */
-  const places = ints(byReturn.length < byCall.length ? readonly.length : 0);
+  /** Per effect: first its count, then its next free offset. */
+  const offsets = ints(byReturn.length < byCall.length ? readonly.length : 0);
   const isOptional = (i: number): boolean =>
     at(rank, i) === isUnknown && at(readonly, at(of, i)) === 0;
   const found: number[] = [];
-  for (let n = 0; n < byCall.length && places.length > 0; n += 1) {
+  for (let n = 0; n < byCall.length && offsets.length > 0; n += 1) {
     const i = at(byCall, n);
     if (!isOptional(i)) continue;
     const e = at(of, i);
-    if (at(places, e) === 0) found.push(e);
-    places[e] = at(places, e) + 1;
+    if (at(offsets, e) === 0) found.push(e);
+    offsets[e] = at(offsets, e) + 1;
   }
   const classStart = ints(found.length + 1);
   let count = 0;
   for (let k = 0; k < found.length; k += 1) {
     const e = found[k] as number;
-    const size = at(places, e);
-    places[e] = count;
+    const size = at(offsets, e);
+    offsets[e] = count;
     count += size;
     classStart[k + 1] = count;
   }
@@ -107,22 +113,22 @@ function classes(
   for (let n = 0; n < byCall.length && count > 0; n += 1) {
     const i = at(byCall, n);
     if (!isOptional(i)) continue;
-    const place = at(places, at(of, i));
-    places[at(of, i)] = place + 1;
-    optional[place] = i;
-    optionalCall[place] = at(call, i);
+    const offset = at(offsets, at(of, i));
+    offsets[at(of, i)] = offset + 1;
+    optional[offset] = i;
+    optionalCall[offset] = at(call, i);
   }
   return { classEffect: copied(found), classStart, optional, optionalCall };
 }
 
-/** The completed operations: those that are required, which are numbered in this order, and those that say nothing. */
+/** Splits the completed operations into required ones and no-ops, in return order. */
 function completed(
   of: Int32Array,
-  where: Positions,
+  eventOrder: Positions,
   isIdleEffect: (effect: number) => boolean,
   tick: () => void,
 ): Pick<Empty, 'required' | 'return' | 'idle'> {
-  const { byReturn } = where;
+  const { byReturn } = eventOrder;
   const required = ints(byReturn.length);
   const returned = ints(byReturn.length);
   const idle = ints(byReturn.length);
@@ -135,7 +141,7 @@ function completed(
       continue;
     }
     required[count] = i;
-    returned[count] = at(where.return, n);
+    returned[count] = at(eventOrder.return, n);
     count += 1;
   }
   return {
@@ -145,11 +151,14 @@ function completed(
   };
 }
 
-/** The required operations, in `rank` one more than their numbers. */
+/**
+ * The effects and calls of the required operations. Also sets each one's `rank` to its index plus
+ * one.
+ */
 function intervals(
   required: Int32Array,
   of: Int32Array,
-  where: Positions,
+  eventOrder: Positions,
   rank: Int32Array,
   tick: () => void,
 ): Pick<Empty, 'effect' | 'call' | 'byCall'> {
@@ -161,13 +170,13 @@ function intervals(
     const i = at(required, j);
     rank[i] = j + 1;
     effect[j] = at(of, i);
-    call[j] = at(where.call, i);
+    call[j] = at(eventOrder.call, i);
   }
   tick();
   const byCall = ints(count);
   let next = 0;
   for (let n = 0; n < of.length; n += 1) {
-    const r = at(rank, at(where.byCall, n));
+    const r = at(rank, at(eventOrder.byCall, n));
     if (r <= 0) continue;
     byCall[next] = r - 1;
     next += 1;
@@ -176,8 +185,8 @@ function intervals(
 }
 
 /**
- * Flattens the operations of one partition, with what their effects are known to be, if they are. Takes O(n log n). Throws what `tick`,
- * called now and then, throws.
+ * Compiles a partition in O(n log n), reusing the `known` effects if given. Propagates exceptions
+ * from `tick`.
  */
 export function problem<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -187,7 +196,7 @@ export function problem<State, Input, Output>(
 ): Problem<State, Input, Output> {
   tick();
   const pass = betweenPasses(operations.length, tick);
-  const where = positions(operations, pass);
+  const eventOrder = positions(operations, pass);
   const found = known ?? effects(model, operations, pass);
   const { of, inputs, outputs, readonly, blind, total, register, text } = found;
   pass();
@@ -199,8 +208,8 @@ export function problem<State, Input, Output>(
     return: returned,
     idle,
   } = anyIdle
-    ? completed(of, where, isIdleEffect, pass)
-    : { required: where.byReturn, return: where.return, idle: ints(0) };
+    ? completed(of, eventOrder, isIdleEffect, pass)
+    : { required: eventOrder.byReturn, return: eventOrder.return, idle: ints(0) };
   const rank = ints(of.length);
   for (let n = 0; n < idle.length; n += 1) rank[at(idle, n)] = isIdle;
   pass();
@@ -220,8 +229,8 @@ export function problem<State, Input, Output>(
     growth: byEffect(model.growth, inputs, outputs),
     required,
     return: returned,
-    ...intervals(required, of, where, rank, pass),
+    ...intervals(required, of, eventOrder, rank, pass),
     idle,
-    ...classes(of, where, rank, readonly),
+    ...classes(of, eventOrder, rank, readonly),
   };
 }

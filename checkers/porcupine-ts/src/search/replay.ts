@@ -1,9 +1,12 @@
-/** Orders are proven by playing them through the model. */
+/** Verifies a linearization by replaying it through the model. */
 
 import { type Illegal, illegal } from '../model.ts';
 import type { Problem } from './problem.ts';
 
-/** The state after an order of indices in `operations`; `illegal` if the model or real time refuses it. Throws what `tick` throws. */
+/**
+ * The state after these indices of `operations`; `illegal` if the order violates the model or real
+ * time. Throws OutOfTime.
+ */
 export function replay<State, Input, Output>(
   { model, operations, tick }: Pick<Problem<State, Input, Output>, 'model' | 'operations' | 'tick'>,
   order: ArrayLike<number>,
@@ -14,10 +17,10 @@ export function replay<State, Input, Output>(
     tick();
     const op = operations[order[i] as number];
     if (op === undefined) return illegal;
-    const isDone = op.kind === 'completed';
-    if (isDone && op.return < lastCall) return illegal;
+    const isCompleted = op.kind === 'completed';
+    if (isCompleted && op.return < lastCall) return illegal;
     lastCall = Math.max(lastCall, op.call);
-    const after = model.step(state, op.input, isDone ? op.output : undefined);
+    const after = model.step(state, op.input, isCompleted ? op.output : undefined);
     if (after === illegal) return illegal;
     state = after;
   }

@@ -1,14 +1,17 @@
 /**
- * Depth-first search for a linearization (Wing and Gong 1993, with the memory of tried configurations of Lowe 2017) over
- * windows, see `window.ts`. Iterative and resumable; a pure function of its problem.
+ * The general search: depth-first search for a linearization (Wing and Gong 1993) with a cache of
+ * visited configurations (Lowe 2017), over a sliding window (`window.ts`). It is iterative,
+ * resumable and deterministic.
  *
- * What keeps it small, each an exchange argument on a linearization that uses the fewest optional operations:
- * - An operation that changes nothing and is legal now is placed now (needs the model's promise `readonly`).
- * - Of open operations with equal effect the one that returns first goes first, optional ones last.
- * - An optional operation that leaves the state as it is, or right before one that overwrites the state whatever it is
- *   (`blind`), is superfluous. A required overwrite right before another one is hidden, see `order.ts`.
- * - What cannot end well is given up at once, see `growth.ts`.
- * - Candidates are tried in the order of their returns, optional ones last: witnesses are found early.
+ * Its reductions rest on exchange arguments about a linearization with the fewest optional
+ * operations:
+ * - A legal `readonly` operation is linearized immediately.
+ * - Of open operations with equal effects, only the first to return is tried, optional ones last.
+ * - An optional operation is skipped if it changes nothing or directly precedes a `blind` write. A
+ *   required one there is hidden (`order.ts`).
+ * - Lookahead prunes dead ends (`growth.ts`).
+ *
+ * Candidates are tried in return order, optional ones last, which tends to find a witness early.
  */
 
 import { illegal } from '../model.ts';
@@ -34,11 +37,11 @@ import { Tried } from './tried.ts';
 /** `paused`: out of steps, call again. */
 export type Progress = 'ok' | 'illegal' | 'paused';
 
-/** Steps between looks at the memory. */
+/** Steps between memory checks. */
 const stepsPerLook = 256;
-/** After an illegal verdict the search may go on this long to make its explanation exact. */
+/** Extra steps after an illegal verdict, to make the explanation exact. */
 const explanationSteps = 20_000;
-/** Steps beyond the least possible after which a search is not easy. */
+/** Lookahead starts after this many steps, beyond one per operation. */
 const lookaheadAfterSteps = 256;
 /** The cursor before anything has been tried. */
 const atStart = -1;
@@ -54,47 +57,47 @@ export class Search<State, Input, Output> {
   readonly #best = new Best();
   readonly #anyReadonly: boolean;
   readonly #anyBlind: boolean;
-  readonly #stepsPerLook: number;
-  #nextLook: number;
-  /** 1 for the classes of optional operations that are counted. */
+  readonly #stepsPerCheck: number;
+  #nextCheck: number;
+  /** 1 for the optional classes whose supply is limited (see `supply.ts`). */
   readonly #counted: Int32Array;
   #position: Position;
-  #tried: Tried;
-  /** True in a configuration just reached, false when it is to try what comes after `#cursor`. */
+  #visited: Tried;
+  /** True on reaching a new configuration; false when resuming after `#cursor`. */
   #entering = true;
   #cursor = atStart;
-  /** The furthest `first` that any order reached, overdrawn or not, and what it overdrew. */
+  /** The highest `first` that any path reached, and the classes that this path overdrew. */
   #furthest = -1;
   #furthestOverdrew: readonly number[] = [];
-  /** Set once the verdict is illegal and only the explanation is sought: give up at this step. */
+  /** Once the verdict is illegal: the step at which to stop refining the explanation. */
   #explainUntil = Infinity;
   #blocked = -1;
   #growth: GrowthLookahead | undefined;
   #looksAhead = false;
   #memoryLimitBytes = Infinity;
 
-  /** Looks at the memory after every so many steps. Throws what the model and `tick` of the problem throw. */
+  /** Checks its memory every `everySteps` steps. Throws OutOfTime and the model's exceptions. */
   constructor(p: Problem<State, Input, Output>, everySteps = stepsPerLook) {
     this.#p = p;
-    this.#stepsPerLook = everySteps;
-    this.#nextLook = everySteps;
+    this.#stepsPerCheck = everySteps;
+    this.#nextCheck = everySteps;
     this.transitions = new Transitions(p);
     this.#candidates = new Candidates(p, this.transitions);
     this.#anyReadonly = p.readonly.includes(1);
     this.#anyBlind = p.blind.includes(1);
     this.#counted = ints(p.classEffect.length);
     this.#position = new Position(p, this.#counted, this.transitions.initial());
-    this.#tried = new Tried(p, this.#position);
+    this.#visited = new Tried(p, this.#position);
   }
 
-  /** A guess at the memory held. */
+  /** Estimated memory use. */
   get bytes(): number {
-    return this.#tried.bytes + this.transitions.bytes + (this.#growth?.bytes ?? 0);
+    return this.#visited.bytes + this.transitions.bytes + (this.#growth?.bytes ?? 0);
   }
 
   /**
-   * Goes on for so many steps. What it does at which step does not depend on how they are asked for. Throws what the model and
-   * `tick` of the problem throw; then it is good for nothing but `order`.
+   * Runs this many steps; how they are sliced does not affect the search. Throws OutOfTime and the
+   * model's exceptions, after which only `order` may be called.
    */
   run(steps: number, memoryLimitBytes: number): Progress {
     this.#memoryLimitBytes = memoryLimitBytes;
@@ -102,22 +105,22 @@ export class Search<State, Input, Output> {
     while (this.steps < until) {
       const end = this.#entering ? this.#enter() : this.#proceed();
       if (end !== 'paused') return end;
-      if (this.steps < this.#nextLook) continue;
-      this.#nextLook = this.steps + this.#stepsPerLook;
+      if (this.steps < this.#nextCheck) continue;
+      this.#nextCheck = this.steps + this.#stepsPerCheck;
       if (this.steps >= this.#explainUntil) return 'illegal';
-      this.#look();
+      this.#periodicCheck();
     }
     return 'paused';
   }
 
-  /** The longest accepted order so far; all of it after `ok`. */
+  /** The longest partial linearization so far; complete after `ok`. */
   order(): readonly Operation<Input, Output>[] {
     const order: Operation<Input, Output>[] = [];
     for (const i of this.ids()) order.push(this.#operation(i));
     return order;
   }
 
-  /** The same as indices in `operations`. */
+  /** `order`, as indices in `operations`. */
   ids(): Int32Array {
     const { path, depth } = this.#position.stack;
     const done = this.#position.isEnd;
@@ -132,7 +135,7 @@ export class Search<State, Input, Output> {
     return this.#operation(at(this.#p.required, this.#blocked));
   }
 
-  /** After `illegal`: states in which `blocked` was tried in vain. */
+  /** After `illegal`: states in which `blocked` was rejected. */
   statesBefore(): readonly State[] {
     if (this.#best.first !== this.#blocked) return [];
     if (this.#p.text !== undefined) {
@@ -164,11 +167,11 @@ export class Search<State, Input, Output> {
     if (this.#anyReadonly && this.#placeReadonly()) return 'paused';
     this.#entering = false;
     this.#cursor = atStart;
-    const isOver = this.#isHopeless() || this.#tried.covers(this.#position);
-    return isOver ? this.#retreat() : this.#proceed();
+    const isPruned = this.#isHopeless() || this.#visited.covers(this.#position);
+    return isPruned ? this.#backtrack() : this.#proceed();
   }
 
-  /** Tries the next candidate after the cursor, or gives up on this configuration. */
+  /** Tries the next candidate after the cursor, or backtracks. */
   #proceed(): Progress {
     this.steps += 1;
     const position = this.#position;
@@ -178,7 +181,7 @@ export class Search<State, Input, Output> {
     }
     const candidates = this.#candidates;
     const found = candidates.find(position, this.#cursor);
-    if (found === foundNothing) return this.#retreat();
+    if (found === foundNothing) return this.#backtrack();
     const { choice, to } = candidates;
     if (found === foundRequired) position.place(choice, to, 0);
     else if (found === foundOptional) position.use(choice, to);
@@ -187,7 +190,7 @@ export class Search<State, Input, Output> {
     return 'paused';
   }
 
-  /** Places one operation that changes nothing and is legal now, if there is one. */
+  /** Linearizes one legal read-only operation, if there is one. */
   #placeReadonly(): boolean {
     const j = this.#candidates.readonlyNow(this.#position);
     if (j < 0) return false;
@@ -195,8 +198,8 @@ export class Search<State, Input, Output> {
     return true;
   }
 
-  /** Takes back steps up to one that has alternatives. */
-  #retreat(): Progress {
+  /** Undoes steps up to the latest choice point. */
+  #backtrack(): Progress {
     const position = this.#position;
     const { stack } = position;
     while (stack.depth > 0) {
@@ -211,7 +214,10 @@ export class Search<State, Input, Output> {
     return this.#exhausted();
   }
 
-  /** Nothing is left to try: illegal. If the furthest order overdrew, look once more, for an exact explanation. */
+  /**
+   * The verdict is illegal. If the longest path overdrew a class, searches again for an exact
+   * explanation.
+   */
   #exhausted(): Progress {
     this.#blocked = this.#furthest;
     if (this.#furthestOverdrew.length === 0) return 'illegal';
@@ -222,7 +228,7 @@ export class Search<State, Input, Output> {
     return 'paused';
   }
 
-  /** Starts again and counts these classes too. */
+  /** Restarts, with the supply of these classes limited too. */
   #refine(overdrawn: readonly number[]): void {
     for (const k of overdrawn) this.#counted[k] = 1;
     const { path, depth } = this.#position.stack;
@@ -231,7 +237,7 @@ export class Search<State, Input, Output> {
     this.#furthest = -1;
     this.#furthestOverdrew = [];
     this.#position = new Position(this.#p, this.#counted, this.transitions.initial());
-    this.#tried = new Tried(this.#p, this.#position);
+    this.#visited = new Tried(this.#p, this.#position);
     this.#entering = true;
   }
 
@@ -240,32 +246,35 @@ export class Search<State, Input, Output> {
     return this.#growth?.isHopeless(window, supply, state) === true;
   }
 
-  /** Looks ahead from when it is hard, and at the memory. */
-  #look(): void {
+  /** Enables lookahead once the search is hard, and enforces the memory limit. */
+  #periodicCheck(): void {
     const easySteps = this.#p.text === undefined ? lookaheadAfterSteps : 0;
     const isHard = this.steps > this.#p.required.length + easySteps;
     if (isHard && !this.#looksAhead) this.#lookAhead();
-    if (this.bytes > this.#memoryLimitBytes) this.#forget();
+    if (this.bytes > this.#memoryLimitBytes) this.#evict();
   }
 
-  /** Begins to look ahead, from the start. Preparing it takes a moment, which easy searches do not need. */
+  /** Restarts with lookahead. Easy searches skip its set-up cost. */
   #lookAhead(): void {
     this.#looksAhead = true;
     this.#growth = growthLookahead(this.#p, this.transitions);
     if (this.#growth !== undefined) this.#refine([]);
   }
 
-  /** Remembering less costs time, never the verdict. */
-  #forget(): void {
+  /**
+   * Evicts cache entries and compacts the state ids. This costs time, but never affects the
+   * verdict.
+   */
+  #evict(): void {
     const { stack, window } = this.#position;
-    this.#tried.forget(window.first);
+    this.#visited.forget(window.first);
     const current = Int32Array.of(this.#position.state);
     const best = this.#best.states();
-    const tried = this.#tried.states();
+    const visited = this.#visited.states();
     const states = stack.states();
-    this.transitions.keepOnly([states, current, best, tried]);
+    this.transitions.keepOnly([states, current, best, visited]);
     stack.renumber(states);
-    this.#tried.renumber(tried);
+    this.#visited.renumber(visited);
     this.#position.state = at(current, 0);
     this.#best.renumber(best);
     this.#growth?.forget();

@@ -1,17 +1,17 @@
 /**
- * Configurations that need not be tried again.
+ * A hash table of visited configurations, with dominance.
  *
- * A configuration is a key (all words equal) and a set of optional operations already used (bits). Having used fewer can
- * only help, so a configuration is not worth trying when one with the same key and a subset of its bits has been.
+ * An entry is a key and the bitset of optional operations used. Having used fewer can only help, so
+ * an entry dominates every configuration with the same key and a superset of its bits.
  */
 
 import { at, finish, grown, ints, mix } from './ints.ts';
 
-/** Before the key words of an entry: next entry of the same bucket, hash. */
+/** An entry starts with the link to the next one in its bucket, and its hash. */
 const headerWords = 2;
-const mostFirstBuckets = 128;
-const fewestBuckets = 16;
-/** Entries between two looks at the clock, where all of them are gone through. */
+const maxInitialBuckets = 128;
+const minBuckets = 16;
+/** Entries between budget checks during a full scan. */
 const entriesPerTick = 65_536;
 
 export class Seen {
@@ -19,31 +19,31 @@ export class Seen {
   readonly #keyWords: number;
   readonly #bitWords: number;
   readonly #entryWords: number;
-  readonly #firstBuckets: number;
+  readonly #initialBuckets: number;
   #buckets: Int32Array<ArrayBuffer>;
   #entries: Int32Array<ArrayBuffer>;
   #count = 0;
 
   /**
-   * With room for about so many entries at first. `tick` is called now and then in what takes long; when it throws this is good for
-   * nothing.
+   * `expected` sizes the initial table. Long operations call `tick`; if it throws, the table is
+   * unusable.
    */
   constructor(keyWords: number, bitWords: number, expected: number, tick: () => void) {
     this.#tick = tick;
     this.#keyWords = keyWords;
     this.#bitWords = bitWords;
     this.#entryWords = headerWords + keyWords + bitWords;
-    const room = Math.min(mostFirstBuckets, Math.max(fewestBuckets, expected));
-    this.#firstBuckets = 2 ** Math.ceil(Math.log2(room));
-    this.#buckets = ints(this.#firstBuckets);
-    this.#entries = ints(this.#entryWords * this.#firstBuckets);
+    const room = Math.min(maxInitialBuckets, Math.max(minBuckets, expected));
+    this.#initialBuckets = 2 ** Math.ceil(Math.log2(room));
+    this.#buckets = ints(this.#initialBuckets);
+    this.#entries = ints(this.#entryWords * this.#initialBuckets);
   }
 
   get bytes(): number {
     return 4 * (this.#entries.length + this.#buckets.length);
   }
 
-  /** True if it need not be tried; otherwise it counts as tried from now on. */
+  /** Whether an entry dominates this configuration. If not, records it. */
   covers(key: Int32Array, bits: Int32Array): boolean {
     const hash = this.#hash(key);
     const bucket = hash & (this.#buckets.length - 1);
@@ -54,7 +54,7 @@ export class Seen {
       if (at(this.#entries, start + 1) === hash && this.#sameKey(start, key)) {
         if (this.#subset(start, bits)) return true;
         if (this.#superset(start, bits)) {
-          // The new one makes the old one superfluous: take its place.
+          // The new entry dominates the old one, so replace it.
           this.#entries.set(bits.subarray(0, this.#bitWords), start + headerWords + this.#keyWords);
           return false;
         }
@@ -66,8 +66,9 @@ export class Seen {
   }
 
   /**
-   * Forgets about half. Word `word` of a key counts how far the configuration is: those marked 1 in `kept`, and those that are as far as
-   * `from`, stay if that is enough. Otherwise every second one goes: those on the way to what stays stay as likely as not.
+   * Evicts at least half of the entries. Key word `word` is a configuration's progress. Keeps those
+   * whose progress is marked in `kept` or at least `from`, if they are few enough. Otherwise keeps
+   * every second entry, which favours no part of the search.
    */
   forget(word: number, kept: Int32Array, from: number): void {
     const keyAt = headerWords + word;
@@ -90,7 +91,7 @@ export class Seen {
       count += 1;
     }
     this.#count = count;
-    this.#entries = this.#entries.slice(0, words * Math.max(this.#firstBuckets, count));
+    this.#entries = this.#entries.slice(0, words * Math.max(this.#initialBuckets, count));
     this.#rebuild(this.#buckets.length);
   }
 

@@ -1,6 +1,6 @@
 /**
- * A bit for every required operation, reused once it has returned: operations that are ever open at the same time have
- * different slots, so the set of operations linearized ahead of time fits into as many bits as there are clients.
+ * Assigns each required operation a bit index (slot), which is reused after its return. Concurrent
+ * operations have distinct slots, so a set of open operations needs only one bit per client.
  */
 
 import { at, ints } from './ints.ts';
@@ -14,7 +14,7 @@ export interface Slots {
   readonly count: number;
 }
 
-/** Greedy colouring of intervals in the order of their calls: as few slots as were ever open at once. */
+/** Greedy interval colouring in call order, which uses as many slots as the maximum concurrency. */
 export function slots(
   p: Pick<Problem<unknown, unknown, unknown>, 'byCall' | 'call' | 'return' | 'tick'>,
 ): Slots {

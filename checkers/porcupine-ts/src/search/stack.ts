@@ -1,17 +1,17 @@
-/** The decisions of the search, and what it takes to undo each. */
+/** The undo stack of the general search, packed into integer arrays. */
 
 import { at, grown, ints } from './ints.ts';
 
-/** The only choice that made sense: nothing else is tried in its place. */
+/** Step flag: the move was forced, so backtracking tries no alternative. */
 export const forced = 1;
-/** The step overdrew its class of optional operations. */
+/** Step flag: it used more optional operations than its class has. */
 export const overdrew = 2;
-/** The step was taken right after one that an overwrite would make superfluous. */
+/** Step flag: `Position.dirty` was set before it. */
 export const afterDirty = 4;
-/** An overwritten overwrite, see `order.ts`. */
+/** Step flag: the operation is hidden before a blind write (see `order.ts`). */
 export const hidden = 8;
 
-/** Words of a step. */
+/** The layout of a step. */
 const stepWords = 6;
 const choiceWord = 0;
 const stateWord = 1;
@@ -22,11 +22,11 @@ const flagsWord = 5;
 
 export class Stack {
   depth = 0;
-  /** Index in `operations`; of a hidden one its complement. */
+  /** Each step's index in `operations`, complemented if it is hidden. */
   path: Int32Array<ArrayBuffer>;
   #steps: Int32Array<ArrayBuffer>;
 
-  /** With room for that many steps before it has to grow. */
+  /** `steps` is the initial capacity. */
   constructor(steps: number) {
     this.path = ints(steps);
     this.#steps = ints(stepWords * steps);
@@ -60,7 +60,7 @@ export class Stack {
     return at(this.#steps, stepWords * d + choiceWord);
   }
 
-  /** Before the step; likewise those that follow. */
+  /** This and the next three return the values from before step d. */
   state(d: number): number {
     return at(this.#steps, stepWords * d + stateWord);
   }
@@ -73,7 +73,7 @@ export class Stack {
     return at(this.#steps, stepWords * d + firstWord);
   }
 
-  /** What was open at the latest overwrite, see `Search`. */
+  /** See `Position.covered`. */
   covered(d: number): number {
     return at(this.#steps, stepWords * d + coveredWord);
   }
@@ -87,7 +87,7 @@ export class Stack {
     return Int32Array.from({ length: this.depth }, (_, d) => this.state(d));
   }
 
-  /** The same states under other numbers. */
+  /** Replaces the state ids after they were compacted. */
   renumber(states: Int32Array): void {
     for (let d = 0; d < states.length; d += 1) {
       this.#steps[stepWords * d + stateWord] = at(states, d);

@@ -1,4 +1,4 @@
-/** Numbers for states, as the model compares them. */
+/** Interns states under the model's equality. */
 
 import { canonical } from '../canonical.ts';
 import { HashingInterner, type Interner, PlainInterner } from '../intern.ts';
@@ -9,7 +9,7 @@ export function stateInterner<State, Input, Output>(
 ): Interner<State> {
   if (model.equal === undefined && model.hash === undefined) return new PlainInterner();
   const equal = model.equal?.bind(model) ?? ((a, b) => canonical(a) === canonical(b));
-  // With `equal` alone nothing is known about hashes: one bucket for all.
+  // A custom `equal` without `hash` forces a single bucket.
   const hash = model.hash?.bind(model) ?? (() => 0);
   return new HashingInterner(equal, hash);
 }

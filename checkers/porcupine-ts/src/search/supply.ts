@@ -1,10 +1,12 @@
 /**
- * Optional operations: what may have taken effect after its call, or never.
+ * Tracks the use of optional (indeterminate) operations.
  *
- * Those with the same effect form a class and are interchangeable, so only the number used matters and the earliest called
- * goes first. Counting is what makes searches explode, and most histories never need more of a class than there are. So the
- * search begins with an endless supply of every class; only the classes that an answer overdrew are counted, and then it
- * starts again (abstraction refined by counterexamples). Illegal with an endless supply is illegal.
+ * Those with the same effect form a class and are interchangeable, so only the number used matters,
+ * and the earliest call goes first. Counting uses multiplies the configurations, and most histories
+ * never exhaust a class. So every class starts with an unlimited supply. If a witness *overdraws* a
+ * class, by using more than were called, that class becomes *counted* and the search restarts
+ * (counterexample-guided abstraction refinement). A history that is illegal with an unlimited
+ * supply is illegal.
  */
 
 import { at, ints } from './ints.ts';
@@ -19,7 +21,7 @@ const noClasses: readonly number[] = [];
 
 export class Supply {
   readonly classes: number;
-  /** One bit per use of a counted class, plus one (the first) that the search may use itself. */
+  /** One bit per use of a counted class. Bit 0 is reserved for the search. */
   readonly bits: Int32Array;
   /** How often each class is used right now. */
   readonly #used: Int32Array;
@@ -30,7 +32,7 @@ export class Supply {
   /** Classes overdrawn right now, in the order of use. */
   readonly #overdrawn: number[] = [];
 
-  /** Counts the classes marked 1. */
+  /** `counted` has a 1 for each class whose supply is limited. */
   constructor(p: Optional, counted: Int32Array) {
     this.#p = p;
     this.classes = p.classEffect.length;
@@ -45,12 +47,12 @@ export class Supply {
     this.bits = ints(Math.ceil(bit / 32));
   }
 
-  /** The first of the bits that say how often the class is used, if it is counted. */
+  /** The start of a counted class's range in `bits`. */
   firstBit(k: number): number {
     return at(this.#firstBit, k);
   }
 
-  /** The bit after the last of these. */
+  /** The exclusive end of that range. */
   endBit(k: number): number {
     const size = at(this.#p.classStart, k + 1) - at(this.#p.classStart, k);
     return at(this.#firstBit, k) + (at(this.#counted, k) === 1 ? size : 0);
@@ -61,28 +63,31 @@ export class Supply {
     return this.#overdrawn.length > 0;
   }
 
-  /** The classes overdrawn right now. */
   overdrawnClasses(): readonly number[] {
     return this.overdrawn ? [...this.#overdrawn] : noClasses;
   }
 
-  /** When the first of the class was called. Classes are in this order. */
+  /** The earliest call in the class, by which classes are sorted. */
   firstCall(k: number): number {
     return at(this.#p.optionalCall, at(this.#p.classStart, k));
   }
 
-  /** How many there are of a class that is not counted; endless for a counted one, which needs no other limit. */
+  /**
+   * The size of an uncounted class. Infinity for a counted one, which `available` already limits.
+   */
   size(k: number): number {
     if (at(this.#counted, k) === 1) return Infinity;
     return at(this.#p.classStart, k + 1) - at(this.#p.classStart, k);
   }
 
-  /** Whether one more can be used by an operation that takes effect before `deadline`. */
+  /** Whether another operation of the class can take effect before `deadline`. */
   available(k: number, deadline: number): boolean {
-    return at(this.#counted, k) === 0 ? this.firstCall(k) < deadline : this.#left(k, deadline);
+    return at(this.#counted, k) === 0 ? this.firstCall(k) < deadline : this.#hasUnused(k, deadline);
   }
 
-  /** The index in `operations` of the one that would be used next; one of the class if there is none left. */
+  /**
+   * The index in `operations` of the class's next unused member, or of its last if all are used.
+   */
   nextOperation(k: number): number {
     const start = at(this.#p.classStart, k);
     const last = at(this.#p.classStart, k + 1) - 1;
@@ -91,21 +96,21 @@ export class Supply {
 
   /** Returns whether this overdraws. */
   use(k: number, deadline: number): boolean {
-    const overdraws = !this.#left(k, deadline);
+    const overdraws = !this.#hasUnused(k, deadline);
     if (overdraws) this.#overdrawn.push(k);
     if (at(this.#counted, k) === 1) this.#flip(at(this.#firstBit, k) + at(this.#used, k));
     this.#used[k] = at(this.#used, k) + 1;
     return overdraws;
   }
 
-  /** Takes back the latest `use(k)`, which returned `overdrew`. */
+  /** Undoes the latest `use(k)`, which returned `overdrew`. */
   unuse(k: number, overdrew: boolean): void {
     if (overdrew) this.#overdrawn.pop();
     this.#used[k] = at(this.#used, k) - 1;
     if (at(this.#counted, k) === 1) this.#flip(at(this.#firstBit, k) + at(this.#used, k));
   }
 
-  #left(k: number, deadline: number): boolean {
+  #hasUnused(k: number, deadline: number): boolean {
     const next = at(this.#p.classStart, k) + at(this.#used, k);
     return next < at(this.#p.classStart, k + 1) && at(this.#p.optionalCall, next) < deadline;
   }

@@ -1,4 +1,7 @@
-/** Sees a partition as one text: what its operations do, as numbers. */
+/**
+ * Interns the effects of a partition with the `text` shape: one string with get, put, append and
+ * cas (swap).
+ */
 
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -16,26 +19,25 @@ export const isPut = 2;
 export const isAppend = 3;
 export const isSwap = 4;
 
-/** Every effect as that of one text. States are those of `places`. */
+/** States are the prefix ids of `places`. */
 export interface TextEffects {
   readonly places: Places;
   readonly initial: number;
   readonly initialText: string;
   /** Per effect. */
   readonly kind: Int32Array;
-  /** The state that a get or a swap needs; 0 for the others. */
+  /** The state that a get or swap observes; 0 for other effects. */
   readonly from: Int32Array;
-  /** The state that a put or a swap leaves; 0 for the others. */
+  /** The state that a put or swap writes; 0 for other effects. */
   readonly to: Int32Array;
-  /** What is put or appended, and what a swap leaves: a part, `none` for the others. */
+  /** The fragment that a put, append or swap writes; `none` for other effects. */
   readonly part: Int32Array;
   readonly parts: Parts;
 }
 
-/** No state: the effect cannot happen. */
-const nowhere = -1;
+/** Marks an illegal transition. */
+const impossible = -1;
 
-/** What `effects` needs to know of a partition that is one text. */
 export interface TextReading<Input, Output>
   extends Omit<Effects<unknown, Input, Output>, 'register'> {
   readonly text: TextEffects;
@@ -50,7 +52,7 @@ function viewOf<State, Input, Output>(
 ): TextView | undefined {
   if (op.kind === 'completed') return shape.view(op.input, op.output, false);
   const view = shape.view(op.input, undefined, true);
-  // Whether something happened that changes nothing, does not matter.
+  // An indeterminate read-only operation is a no-op.
   return view === undefined && model.readonly?.(op.input, undefined) === true ? nothing : view;
 }
 
@@ -58,17 +60,17 @@ class TextReader<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #shape: TextShape<Input, Output>;
   readonly #operations: readonly Operation<Input, Output>[];
-  readonly #sights = new Sights();
+  readonly #observations = new Sights();
   readonly #parts: Parts;
-  /** By what is replaced, and by what. */
+  /** Effect ids by old value, then by new value. */
   #swaps: Map<string, Map<string, number>> | undefined;
   #idle = none;
   #count = 0;
-  /** Per effect: the first operation that has it; what it does; what it puts or appends, or leaves; what it needs to see. */
+  /** Per effect: its first operation, its kind, the fragment written and the string observed. */
   readonly #first: Int32Array;
   readonly #kind: Int32Array;
   readonly #part: Int32Array;
-  readonly #sight: Int32Array;
+  readonly #observation: Int32Array;
 
   constructor(
     model: Model<State, Input, Output>,
@@ -79,15 +81,15 @@ class TextReader<State, Input, Output> {
     this.#shape = shape;
     this.#operations = operations;
     const { length } = operations;
-    // One more for the text that is there first.
+    // One extra for the initial value.
     this.#parts = new Parts(length + 1);
     this.#first = ints(length);
     this.#kind = ints(length);
     this.#part = ints(length);
-    this.#sight = ints(length);
+    this.#observation = ints(length);
   }
 
-  /** `undefined` when some operation is not one of a text. */
+  /** Undefined if some operation does not fit the shape. */
   read(tick: () => void): TextReading<Input, Output> | undefined {
     const of = ints(this.#operations.length);
     for (let i = 0; i < of.length; i += 1) {
@@ -98,8 +100,8 @@ class TextReader<State, Input, Output> {
       of[i] = this.#effectOf(view, i);
     }
     tick();
-    const places = new Places(this.#sights);
-    this.#nameReads(of, places);
+    const places = new Places(this.#observations);
+    this.#internReads(of, places);
     tick();
     const inputs: Input[] = [];
     const outputs: (Output | undefined)[] = [];
@@ -111,38 +113,38 @@ class TextReader<State, Input, Output> {
       outputs[e] = op.kind === 'completed' ? op.output : undefined;
     }
     const text = this.#text(places);
-    return { of, inputs, outputs, ...promises(text), text };
+    return { of, inputs, outputs, ...hintsOf(text), text };
   }
 
   #effectOf(view: TextView, i: number): number {
     switch (view.kind) {
       case 'value':
-        // It is named when all is known that was read.
-        return ~this.#sights.add(view.value);
+        // A placeholder, which `#internReads` resolves once all reads are known.
+        return ~this.#observations.add(view.value);
       case 'put':
         return this.#effectOfPart(this.#parts.puts, isPut, view.value, i);
       case 'append':
         return view.value === ''
-          ? this.#effectOfNothing(i)
+          ? this.#noOpEffect(i)
           : this.#effectOfPart(this.#parts.appends, isAppend, view.value, i);
       case 'cas':
         return this.#effectOfSwap(view.from, view.to, i);
       case 'nothing':
-        return this.#effectOfNothing(i);
+        return this.#noOpEffect(i);
     }
   }
 
-  #add(i: number, kind: number, part: number, sight: number): number {
+  #add(i: number, kind: number, part: number, observation: number): number {
     const effect = this.#count;
     this.#count += 1;
     this.#first[effect] = i;
     this.#kind[effect] = kind;
     this.#part[effect] = part;
-    this.#sight[effect] = sight;
+    this.#observation[effect] = observation;
     return effect;
   }
 
-  #effectOfNothing(i: number): number {
+  #noOpEffect(i: number): number {
     if (this.#idle === none) this.#idle = this.#add(i, isIdle, none, none);
     return this.#idle;
   }
@@ -165,25 +167,25 @@ class TextReader<State, Input, Output> {
     }
     let effect = effects.get(to);
     if (effect === undefined) {
-      effect = this.#add(i, isSwap, this.#parts.add(to), this.#sights.add(from));
+      effect = this.#add(i, isSwap, this.#parts.add(to), this.#observations.add(from));
       effects.set(to, effect);
     }
     return effect;
   }
 
-  /** Gives reads of the same text one effect. */
-  #nameReads(of: Int32Array, places: Places): void {
-    const bySight = ints(this.#sights.count).fill(none);
+  /** Gives reads of the same string the same effect. */
+  #internReads(of: Int32Array, places: Places): void {
+    const byObservation = ints(this.#observations.count).fill(none);
     const byState: (number | undefined)[] = [];
     for (let i = 0; i < of.length; i += 1) {
       if (at(of, i) >= 0) continue;
-      const sight = ~at(of, i);
-      if (at(bySight, sight) === none) {
-        const state = places.seen(sight);
-        byState[state] ??= this.#add(i, isGet, none, sight);
-        bySight[sight] = byState[state];
+      const observation = ~at(of, i);
+      if (at(byObservation, observation) === none) {
+        const state = places.seen(observation);
+        byState[state] ??= this.#add(i, isGet, none, observation);
+        byObservation[observation] = byState[state];
       }
-      of[i] = at(bySight, sight);
+      of[i] = at(byObservation, observation);
     }
   }
 
@@ -196,7 +198,7 @@ class TextReader<State, Input, Output> {
       const code = at(kind, e);
       if (code === isPut || code === isSwap)
         to[e] = places.of(this.#parts.texts[at(this.#part, e)] as string);
-      if (at(this.#sight, e) !== none) from[e] = places.seen(at(this.#sight, e));
+      if (at(this.#observation, e) !== none) from[e] = places.seen(at(this.#observation, e));
     }
     return {
       places,
@@ -211,8 +213,8 @@ class TextReader<State, Input, Output> {
   }
 }
 
-/** What is known of effects because they are those of a text. */
-function promises({
+/** Derives the hints from each effect's kind. */
+function hintsOf({
   kind,
 }: TextEffects): Pick<TextReading<unknown, unknown>, 'readonly' | 'blind' | 'total'> {
   const readonly = ints(kind.length);
@@ -227,7 +229,7 @@ function promises({
   return { readonly, blind, total };
 }
 
-/** `undefined` when the model does not say of every operation what it does to a text. */
+/** Undefined if some operation does not fit the shape. */
 export function readAsText<State, Input, Output>(
   model: Model<State, Input, Output>,
   shape: TextShape<Input, Output>,
@@ -237,15 +239,15 @@ export function readAsText<State, Input, Output>(
   return new TextReader(model, shape, operations).read(tick);
 }
 
-/** The state after the effect, -1 if it cannot happen there. */
+/** The state after the effect, or -1 if it is illegal. */
 export function stepText(text: TextEffects, state: number, effect: number): number {
   switch (at(text.kind, effect)) {
     case isGet:
-      return at(text.from, effect) === state ? state : nowhere;
+      return at(text.from, effect) === state ? state : impossible;
     case isPut:
       return at(text.to, effect);
     case isSwap:
-      return at(text.from, effect) === state ? at(text.to, effect) : nowhere;
+      return at(text.from, effect) === state ? at(text.to, effect) : impossible;
     case isAppend:
       return text.places.after(state, text.parts.texts[at(text.part, effect)] ?? '');
     default:

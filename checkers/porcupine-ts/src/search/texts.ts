@@ -1,20 +1,19 @@
 /**
- * Texts that are put, appended to and read, as numbers.
+ * Represents the states of an appendable string as integers.
  *
- * A text that is not the beginning of anything that anybody saw can never be seen again, whatever is appended to it: all such
- * texts behave alike until the next put and are one state, `lost`. All others are places in the texts that were seen: a
- * text and a length. So a step compares a few characters, and no text is ever built or hashed.
+ * A string that is not a prefix of any observed string stays unobservable until the next put, so
+ * all such strings are one state, `lost`. Every other state is an observed string and a prefix
+ * length. A step therefore compares a few characters, and never builds or hashes a string.
  */
 
 import { partitionPoint } from '../partition-point.ts';
 import { at, ints } from './ints.ts';
 import { PairTable } from './pairs.ts';
 
-/** The state of what nobody can ever see. */
 export const lost = 0;
 
-/** Places that are expected in each of the longest texts. */
-const roomPerText = 8;
+/** An estimate, for the initial table size. */
+const statesPerText = 8;
 
 /** The same as `text.startsWith(start)`, and faster. */
 const startsWith = (text: string, start: string): boolean =>
@@ -27,27 +26,27 @@ function commonLength(a: string, b: string): number {
   return length;
 }
 
-/** Of so many runs, the latest, it is asked whether a text belongs to them. */
-const runsAsked = 8;
+/** A new string is compared with only this many recent runs. */
+const runsScanned = 8;
 
-/** Whether one text is the beginning of the other. */
-const areAlong = (a: string, b: string): boolean =>
+/** Whether either string is a prefix of the other. */
+const arePrefixRelated = (a: string, b: string): boolean =>
   a.length < b.length ? startsWith(b, a) : startsWith(a, b);
 
 /**
- * Texts as they are seen, one after the other. Most begin with one that was seen a moment ago, or that begins with them: such are
- * one *run*, and only its longest text needs to be compared with others.
+ * The observed strings. Most extend a recent one or are a prefix of it. Such strings form a *run*,
+ * of which only the longest is kept.
  */
 export class Sights {
-  /** Per run: the longest text. */
+  /** The longest string of each run. */
   readonly tips: string[] = [];
-  /** Per sight: its run and its length. */
+  /** Per observation: its run and its length. */
   readonly #run: number[] = [];
   readonly #length: number[] = [];
   #latest: string | undefined;
   #latestRun = 0;
 
-  /** The number of the sight; the same as before for the same text as before. */
+  /** Returns the observation's id. Consecutive equal strings share one. */
   add(text: string): number {
     if (text !== this.#latest) {
       this.#latest = text;
@@ -60,11 +59,11 @@ export class Sights {
 
   #runOf(text: string): number {
     const { tips } = this;
-    const first = Math.max(0, tips.length - runsAsked);
+    const first = Math.max(0, tips.length - runsScanned);
     let run = this.#latestRun;
-    if (tips.length === 0 || !areAlong(tips[run] as string, text)) {
+    if (tips.length === 0 || !arePrefixRelated(tips[run] as string, text)) {
       run = tips.length - 1;
-      while (run >= first && !areAlong(tips[run] as string, text)) run -= 1;
+      while (run >= first && !arePrefixRelated(tips[run] as string, text)) run -= 1;
     }
     if (run < first) return tips.push(text) - 1;
     if (text.length > (tips[run] as string).length) tips[run] = text;
@@ -75,31 +74,31 @@ export class Sights {
     return this.#run.length;
   }
 
-  run(sight: number): number {
-    return this.#run[sight] as number;
+  run(observation: number): number {
+    return this.#run[observation] as number;
   }
 
-  length(sight: number): number {
-    return this.#length[sight] as number;
+  length(observation: number): number {
+    return this.#length[observation] as number;
   }
 }
 
 export class Places {
-  /** The longest texts that were seen, sorted. */
+  /** The maximal observed strings, sorted. */
   readonly longest: readonly string[];
-  /** How much text i has in common with text i + 1. */
+  /** The length of the common prefix of strings i and i + 1. */
   readonly #common: Int32Array;
-  readonly #sights: Sights;
-  /** Per run: one of the longest texts that begin with its tip. */
+  readonly #observations: Sights;
+  /** Per run: the index of a maximal string that extends it. */
   readonly #longestOf: Int32Array;
-  readonly #known: PairTable;
-  /** Per state: the first of the longest texts that begin with it, the one after the last, its length. */
+  readonly #ids: PairTable;
+  /** Per state: the range of `longest` that has this prefix, and the prefix's length. */
   readonly #first: number[] = [-1];
   readonly #end: number[] = [-1];
   readonly #length: number[] = [-1];
 
-  constructor(sights: Sights) {
-    const { tips } = sights;
+  constructor(observations: Sights) {
+    const { tips } = observations;
     const sorted = [...tips].sort();
     const longest = sorted.filter((text, i) => {
       const next = sorted[i + 1];
@@ -111,12 +110,12 @@ export class Places {
     for (let i = 0; i + 1 < count; i += 1) {
       this.#common[i] = commonLength(longest[i] as string, longest[i + 1] as string);
     }
-    this.#sights = sights;
+    this.#observations = observations;
     this.#longestOf = ints(tips.length);
     for (let run = 0; run < tips.length; run += 1) {
-      this.#longestOf[run] = this.#notBefore(tips[run] as string);
+      this.#longestOf[run] = this.#lowerBound(tips[run] as string);
     }
-    this.#known = new PairTable(roomPerText * count);
+    this.#ids = new PairTable(statesPerText * count);
   }
 
   /** How many states there are so far. */
@@ -124,20 +123,20 @@ export class Places {
     return this.#first.length;
   }
 
-  /** The state of a text. */
+  /** The state of any string. */
   of(text: string): number {
-    const i = this.#notBefore(text);
+    const i = this.#lowerBound(text);
     const longest = this.longest[i];
     return longest !== undefined && startsWith(longest, text) ? this.#state(i, text.length) : lost;
   }
 
-  /** The state of a text that was seen. */
-  seen(sight: number): number {
-    const longest = at(this.#longestOf, this.#sights.run(sight));
-    return this.beginning(longest, this.#sights.length(sight));
+  /** The state of an observation. */
+  seen(observation: number): number {
+    const longest = at(this.#longestOf, this.#observations.run(observation));
+    return this.beginning(longest, this.#observations.length(observation));
   }
 
-  /** The state of the first so many characters of one of the longest texts. */
+  /** The state of a prefix of a maximal string. */
   beginning(longest: number, length: number): number {
     let first = longest;
     while (first > 0 && at(this.#common, first - 1) >= length) first -= 1;
@@ -157,7 +156,7 @@ export class Places {
     return lost;
   }
 
-  /** Whether the text of `to` begins with that of `from`. */
+  /** Whether `from` is a prefix of `to`. */
   leadsTo(from: number, to: number): boolean {
     if (from === lost || to === lost) return from === to;
     const first = this.first(to);
@@ -165,7 +164,7 @@ export class Places {
     return isBelow && this.length(to) >= this.length(from);
   }
 
-  /** The first of the longest texts that begin with the text of the state, which is not `lost`. */
+  /** The index of the first maximal string with this prefix. The state must not be `lost`. */
   first(state: number): number {
     return this.#first[state] as number;
   }
@@ -174,21 +173,20 @@ export class Places {
     return this.#length[state] as number;
   }
 
-  /** The text of a state; `undefined` of a lost one, which can be many. */
+  /** Undefined for `lost`, which stands for many strings. */
   text(state: number): string | undefined {
     return state === lost
       ? undefined
       : this.longest[this.first(state)]?.slice(0, this.length(state));
   }
 
-  /** The first of the longest texts that does not stand before this one. */
-  #notBefore(text: string): number {
+  #lowerBound(text: string): number {
     return partitionPoint(this.longest.length, (i) => (this.longest[i] ?? '') < text);
   }
 
   #state(first: number, length: number): number {
     const fresh = this.#first.length;
-    const state = this.#known.numberOf(first, length, fresh);
+    const state = this.#ids.numberOf(first, length, fresh);
     if (state < fresh) return state;
     let end = first + 1;
     while (end < this.longest.length && at(this.#common, end - 1) >= length) end += 1;

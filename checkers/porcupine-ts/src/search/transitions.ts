@@ -1,4 +1,4 @@
-/** The model as a table over integers, filled in as the search asks. */
+/** Memoizes the model's transitions over state and effect ids. */
 
 import type { Interner } from '../intern.ts';
 import { illegal, type Model } from '../model.ts';
@@ -10,12 +10,12 @@ import { isAppend, stepText, type TextEffects } from './text-effects.ts';
 
 export { stateInterner } from './states.ts';
 
-/** Where a state would be, for an operation that cannot happen. */
+/** The result of an illegal transition. */
 export const impossible = -1;
 
 const bytesPerCell = 12;
 const smallestTable = 64;
-/** Cells between two looks at the clock, where all of them are gone through. */
+/** Cells between budget checks during a rehash. */
 const cellsPerTick = 16_384;
 
 export class Transitions<State, Input, Output> {
@@ -29,9 +29,9 @@ export class Transitions<State, Input, Output> {
   #effect: Int32Array;
   #to: Int32Array;
   #cells = 0;
-  /** What a register does needs no table. Its states are the values. */
+  /** Register transitions are computed directly; their states are the value ids. */
   readonly #register: RegisterEffects<State> | undefined;
-  /** Of a text only what appends do is kept in the table. */
+  /** For strings, only appends are memoized. */
   readonly #text: TextEffects | undefined;
 
   constructor(p: Problem<State, Input, Output>) {
@@ -58,12 +58,12 @@ export class Transitions<State, Input, Output> {
     return this.#register?.initial ?? this.#text?.initial ?? this.#states.idOf(this.#model.init());
   }
 
-  /** States met so far; their numbers are below. Of a model that is no register and no text. */
+  /** The number of states interned so far. Only for models other than registers and strings. */
   get known(): number {
     return this.#states.size;
   }
 
-  /** Not of a text: its states are no values of the model. */
+  /** Not for strings, whose state ids have no model value. */
   state(id: number): State {
     return this.#states.valueOf(id);
   }
@@ -91,11 +91,11 @@ export class Transitions<State, Input, Output> {
     }
   }
 
-  /** Forgets everything but these states and gives them new numbers, in place. */
+  /** Clears the cache, keeps only the `live` states, and renumbers them in place. */
   keepOnly(live: readonly Int32Array[]): void {
     if (this.#register !== undefined) return;
     if (this.#text !== undefined) {
-      // There are no more of its states than characters, and they keep their numbers.
+      // String states are bounded by the characters observed, so they keep their ids.
       this.#resize(smallestTable);
       return;
     }

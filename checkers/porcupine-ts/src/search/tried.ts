@@ -1,4 +1,4 @@
-/** The configurations that a search has tried, see `seen.ts`: what a position is, in words. */
+/** Encodes the general search's configurations for the dominance cache of `seen.ts`. */
 
 import { gates } from './gates.ts';
 import { at, ints } from './ints.ts';
@@ -6,7 +6,7 @@ import type { Position } from './position.ts';
 import type { Problem } from './problem.ts';
 import { Seen } from './seen.ts';
 
-/** Where things stand in the key; the bits of the window come after them. */
+/** The key is the window's `first`, the state, then the window's bits. */
 const firstWord = 0;
 const stateWord = 1;
 const bitsWord = 2;
@@ -15,13 +15,16 @@ export class Tried {
   readonly #p: Problem<unknown, unknown, unknown>;
   readonly #seen: Seen;
   readonly #key: Int32Array;
-  /** Used optional operations, then the open overwrites that cannot be hidden: the fewer the better. */
+  /**
+   * The dominance bits, of which fewer is better: optional operations used, then open operations
+   * that cannot be hidden.
+   */
   readonly #used: Int32Array;
   readonly #anyBlind: boolean;
-  /** Made when memory is short. */
-  #gates: Int32Array | undefined;
+  /** Computed at the first eviction. */
+  #quiescentPoints: Int32Array | undefined;
 
-  /** For positions of that problem which count the same classes of optional operations. */
+  /** Valid only for positions that count the same optional classes. */
   constructor(p: Problem<unknown, unknown, unknown>, { window, supply }: Position) {
     this.#p = p;
     this.#anyBlind = p.blind.includes(1);
@@ -34,40 +37,40 @@ export class Tried {
     return this.#seen.bytes;
   }
 
-  /** Whether the position needs no search because one at least as good has been tried; it has been from now on. */
+  /** Whether a visited configuration dominates this one. If not, records it. */
   covers(position: Position): boolean {
     const { bits, first } = position.window;
     const optional = position.supply.bits;
     this.#key[firstWord] = first;
     this.#key[stateWord] = position.state;
     for (let i = 0; i < bits.length; i += 1) this.#key[bitsWord + i] = at(bits, i);
-    // A configuration right after an optional operation may do less: it counts as one more used.
+    // A dirty configuration has fewer moves, so it counts as one more bit used.
     optional[0] = (at(optional, 0) & ~1) | (position.dirty ? 1 : 0);
     if (!this.#anyBlind) return this.#seen.covers(this.#key, optional);
-    // A word or two mostly: less than what a call of `set` or `fill` costs.
+    // Usually one or two words, for which a loop is faster than `set` or `fill`.
     for (let i = 0; i < optional.length; i += 1) this.#used[i] = at(optional, i);
     for (let i = optional.length; i < this.#used.length; i += 1) this.#used[i] = 0;
     if (position.window.mark > position.covered) this.#markExposed(position, optional.length);
     return this.#seen.covers(this.#key, this.#used);
   }
 
-  /** Forgets about half, of the sections that are behind `first` if possible. */
+  /** Evicts about half of the entries, preferably from the sections before `first`. */
   forget(first: number): void {
-    this.#gates ??= gates(this.#p);
-    this.#seen.forget(firstWord, this.#gates, first);
+    this.#quiescentPoints ??= gates(this.#p);
+    this.#seen.forget(firstWord, this.#quiescentPoints, first);
   }
 
-  /** The states of all that is remembered, in an order that lasts until the next change. */
+  /** The state of every entry. The order is valid until the next change. */
   states(): Int32Array {
     return this.#seen.column(stateWord);
   }
 
-  /** The same states under other numbers. */
+  /** Replaces the state ids after they were compacted. */
   renumber(states: Int32Array): void {
     this.#seen.replaceColumn(stateWord, states);
   }
 
-  /** Marks the open overwrites that nothing hides. */
+  /** Sets the bits of the open total operations that cannot be hidden (see `order.ts`). */
   #markExposed({ window: w, covered }: Position, from: number): void {
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
       if (at(this.#p.total, at(this.#p.effect, j)) === 0) continue;

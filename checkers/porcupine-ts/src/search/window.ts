@@ -1,13 +1,14 @@
 /**
- * Where the search stands between the events of a history, and how to step forward and exactly back.
+ * The set of linearized (placed) operations as a sliding window, with undo.
  *
- *     returns:   0   1   2   [3]   4   5   6          "first" = 3: the first required operation, by return,
- *     placed:    x   x   x         x                  that is not placed yet
- *     bits:                        1   0              4 is placed ahead of time, 5 is open, 6 is not called yet
+ *     returns:   0   1   2   [3]   4   5   6
+ *     placed:    x   x   x         x
+ *     bits:                        1   0
  *
- * What may be placed next are the operations called before `first` returns. Hence everything before `first` is placed, and
- * one bit for each operation open at its return says the rest: the window. Its size depends on how many operations overlap,
- * not on how many there are (just-in-time linearization, Lowe 2017).
+ * `first` (3) is the earliest-returning operation that is not placed. Here 4 is placed early, 5 is
+ * open and 6 is not called yet. Only operations called before `first` returns can be placed next,
+ * so `first` and one bit per open operation describe the whole set. Its size depends on the
+ * concurrency, not on the length of the history (just-in-time linearization, Lowe 2017).
  */
 
 import { at, ints } from './ints.ts';
@@ -24,16 +25,16 @@ export class Window {
   readonly count: number;
   /** The first required operation that is not placed; `count` when all are. */
   first = 0;
-  /** When it returns: whatever is called earlier may be placed. */
+  /** The return of `first`. Operations called earlier may be placed. */
   deadline = -1;
   /** Bits of the operations placed ahead of time, by slot. */
   readonly bits: Int32Array;
-  /** The open and unplaced operations in the order of their returns, as a ring with the sentinel. */
+  /** A circular linked list of the open, unplaced operations in return order. */
   readonly next: Int32Array;
-  /** 1 for what is placed, at `first` and later. */
+  /** 1 for placed operations; only read from `first` on. */
   readonly placed: Int32Array;
   readonly slot: Int32Array;
-  /** Per required operation: its place in the order of calls. */
+  /** Per required operation: its index in call order. */
   readonly callIndex: Int32Array;
   readonly #prev: Int32Array;
   readonly #p: Intervals;
@@ -56,7 +57,7 @@ export class Window {
     this.#advance();
   }
 
-  /** What `unplace` needs to go back to here: how many have been called. */
+  /** The number of operations called so far, which `unplace` needs. */
   get mark(): number {
     return this.#called;
   }
@@ -78,7 +79,7 @@ export class Window {
     this.#advance();
   }
 
-  /** Takes back the latest `place(j)` that is not taken back; `mark` and `first` as they were before it. */
+  /** Undoes the latest `place(j)`. Pass `mark` and `first` from before that call. */
   unplace(j: number, mark: number, first: number): void {
     while (this.#called > mark) {
       this.#called -= 1;
@@ -107,7 +108,7 @@ export class Window {
     }
   }
 
-  /** Later calls mostly return later: look from the end. */
+  /** Later calls usually return later, so search from the tail. */
   #link(j: number): void {
     let before = at(this.#prev, this.count);
     while (before !== this.count && before > j) before = at(this.#prev, before);

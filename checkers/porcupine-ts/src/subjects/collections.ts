@@ -1,4 +1,4 @@
-/** Sets, counters, queues, stacks and locks in a history. */
+/** Translates history operations for the set, counter, queue, stack and mutex models. */
 
 import type { Pair } from '../history/operation.ts';
 import type { Model } from '../model.ts';
@@ -10,16 +10,16 @@ import { stack } from '../models/stack.ts';
 import { listOf } from '../unknown-values.ts';
 import { isOk, learnt, noSuchOperation, type Subject, type Translated } from './subject.ts';
 
-/** One object per key, or one object. */
-const about = (
+/** One object per key, or a single one if operations have no keys. */
+const subjectOf = (
   model: Model<unknown, unknown, unknown>,
   translate: (pair: Pair) => Translated,
 ): Subject => ({ model, keyOf: (op) => op.key, translate });
 
-const done = (input: unknown, output?: unknown): Translated => ({ input, output, idle: false });
+const update = (input: unknown, output?: unknown): Translated => ({ input, output, idle: false });
 
-/** An observation; without an answer it says nothing. */
-const seen = (input: unknown, output: unknown): Translated => ({
+/** A read without a result is a no-op. */
+const observation = (input: unknown, output: unknown): Translated => ({
   input,
   output,
   idle: output === undefined,
@@ -27,29 +27,29 @@ const seen = (input: unknown, output: unknown): Translated => ({
 
 function translateSet(pair: Pair): Translated {
   const { f, value } = pair.invoke;
-  const answer = learnt(pair);
+  const result = learnt(pair);
   switch (f) {
     case 'add':
     case 'remove': {
       if (value === undefined) break;
-      // Most clients repeat the element; some say whether it made a difference.
-      const isTold = typeof answer === 'boolean' && typeof value !== 'boolean';
-      const output = isTold ? { kind: 'changed', changed: answer } : undefined;
-      return done({ kind: f, value }, output);
+      // Most clients echo the element; some report whether the set changed.
+      const isReported = typeof result === 'boolean' && typeof value !== 'boolean';
+      const output = isReported ? { kind: 'changed', changed: result } : undefined;
+      return update({ kind: f, value }, output);
     }
     case 'contains': {
       if (value === undefined) break;
-      const told: unknown = Array.isArray(answer) ? answer[1] : answer;
-      const isTold = typeof told === 'boolean';
-      return seen(
+      const reported: unknown = Array.isArray(result) ? result[1] : result;
+      const isReported = typeof reported === 'boolean';
+      return observation(
         { kind: 'contains', value },
-        isTold ? { kind: 'contains', contains: told } : undefined,
+        isReported ? { kind: 'contains', contains: reported } : undefined,
       );
     }
     case 'read': {
-      const elements = Array.isArray(answer) ? { kind: 'elements', elements: answer } : undefined;
-      if (elements !== undefined || answer === undefined || answer === null) {
-        return seen({ kind: 'read' }, elements);
+      const elements = Array.isArray(result) ? { kind: 'elements', elements: result } : undefined;
+      if (elements !== undefined || result === undefined || result === null) {
+        return observation({ kind: 'read' }, elements);
       }
     }
   }
@@ -61,45 +61,45 @@ function translateSet(pair: Pair): Translated {
 
 function translateCounter(pair: Pair): Translated {
   const { f, value } = pair.invoke;
-  if (f === 'add' && typeof value === 'number') return done({ kind: 'add', delta: value });
-  const answer = learnt(pair);
-  if (f === 'read' && (answer === undefined || answer === null)) {
-    return seen({ kind: 'read' }, undefined);
+  if (f === 'add' && typeof value === 'number') return update({ kind: 'add', delta: value });
+  const result = learnt(pair);
+  if (f === 'read' && (result === undefined || result === null)) {
+    return observation({ kind: 'read' }, undefined);
   }
-  if (f === 'read' && typeof answer === 'number') return seen({ kind: 'read' }, answer);
+  if (f === 'read' && typeof result === 'number') return observation({ kind: 'read' }, result);
   throw noSuchOperation(pair, 'add of a number, also a negative one, and read (a number)');
 }
 
-/** Null, or nothing, is what taking from an empty one answers; hence it cannot be put. */
+/** A null or missing result means empty, so null cannot be put. */
 const translateBuffer =
   (put: 'enqueue' | 'push', take: 'dequeue' | 'pop') =>
   (pair: Pair): Translated => {
     const { f, value } = pair.invoke;
-    if (f === put && value !== undefined && value !== null) return done({ kind: put, value });
+    if (f === put && value !== undefined && value !== null) return update({ kind: put, value });
     if (f !== take) {
       throw noSuchOperation(pair, `${put} of a value and ${take} (a value, or null for empty)`);
     }
-    if (!isOk(pair)) return done({ kind: take });
-    const answer = learnt(pair);
-    const isEmpty = answer === undefined || answer === null;
-    return done({ kind: take }, isEmpty ? { kind: 'empty' } : { kind: 'value', value: answer });
+    if (!isOk(pair)) return update({ kind: take });
+    const result = learnt(pair);
+    const isEmpty = result === undefined || result === null;
+    return update({ kind: take }, isEmpty ? { kind: 'empty' } : { kind: 'value', value: result });
   };
 
 function translateMutex(pair: Pair): Translated {
   const { f } = pair.invoke;
-  // Answered with false: it was refused.
+  // A result of false means that the attempt was rejected.
   if (f === 'acquire' || f === 'release') {
-    return { ...done({ kind: f }), idle: learnt(pair) === false };
+    return { ...update({ kind: f }), idle: learnt(pair) === false };
   }
   throw noSuchOperation(pair, 'acquire, release');
 }
 
 export const collectionSubjects = {
-  set: (init: unknown): Subject => about(set<unknown>(listOf(init)), translateSet),
-  counter: (init: unknown): Subject => about(counter(Number(init ?? 0)), translateCounter),
+  set: (init: unknown): Subject => subjectOf(set<unknown>(listOf(init)), translateSet),
+  counter: (init: unknown): Subject => subjectOf(counter(Number(init ?? 0)), translateCounter),
   queue: (init: unknown): Subject =>
-    about(queue<unknown>(listOf(init)), translateBuffer('enqueue', 'dequeue')),
+    subjectOf(queue<unknown>(listOf(init)), translateBuffer('enqueue', 'dequeue')),
   stack: (init: unknown): Subject =>
-    about(stack<unknown>(listOf(init)), translateBuffer('push', 'pop')),
-  mutex: (init: unknown): Subject => about(mutex(init === true), translateMutex),
+    subjectOf(stack<unknown>(listOf(init)), translateBuffer('push', 'pop')),
+  mutex: (init: unknown): Subject => subjectOf(mutex(init === true), translateMutex),
 };

@@ -1,4 +1,7 @@
-/** A store of strings in a history: `get`, `put`, `append`, `delete`, `cas [from to]`, each with a key. */
+/**
+ * Translates history operations for the key-value model: `get`, `put`, `append`, `delete` and
+ * `cas [from to]`, each with a key.
+ */
 
 import { BadInput } from '../errors.ts';
 import { type TextOfNull, textOfNull } from '../history/nothing-there.ts';
@@ -9,23 +12,23 @@ import { isOk, learnt, type Subject, type Translated } from './subject.ts';
 
 function translate(pair: Pair, ofNull: TextOfNull): Translated {
   const { f, key, value, index } = pair.invoke;
-  const refused = (problem: string) =>
+  const invalid = (problem: string) =>
     new BadInput(
       `operation ${index}: ${f} ${show(value)}: ${problem}. Allowed: get, delete, put and append with a text and cas with [from, to], each with a key.`,
     );
-  if (key === undefined) throw refused('it has no key');
+  if (key === undefined) throw invalid('it has no key');
   const text = (one: unknown): string => {
-    if (typeof one !== 'string') throw refused(`${show(one)} is not a text`);
+    if (typeof one !== 'string') throw invalid(`${show(one)} is not a text`);
     return one;
   };
   switch (f) {
     case 'get':
     case 'read': {
-      const seen = learnt(pair);
+      const result = learnt(pair);
       const found =
-        seen === null
+        result === null
           ? ofNull(key, { call: index, end: pair.completion?.index ?? Infinity })
-          : seen;
+          : result;
       if (found === undefined) {
         return { input: { kind: 'get', key }, output: undefined, idle: true };
       }
@@ -43,7 +46,7 @@ function translate(pair: Pair, ofNull: TextOfNull): Translated {
     case 'append':
       return { input: { kind: 'append', key, value: text(value) }, output: undefined, idle: false };
     case 'cas': {
-      if (!Array.isArray(value) || value.length !== 2) throw refused('its value is no pair');
+      if (!Array.isArray(value) || value.length !== 2) throw invalid('its value is no pair');
       const [from, to]: readonly unknown[] = value;
       const output = isOk(pair) ? { kind: 'swapped', swapped: true } : undefined;
       return {
@@ -53,21 +56,21 @@ function translate(pair: Pair, ofNull: TextOfNull): Translated {
       };
     }
     default:
-      throw refused('nothing that this model has');
+      throw invalid('nothing that this model has');
   }
 }
 
-export function kvSubject(init: unknown, isRead = false): Subject {
-  const first = typeof init === 'string' ? init : '';
-  const nothing = isRead ? '' : first;
+export function kvSubject(init: unknown, isInitObserved = false): Subject {
+  const initial = typeof init === 'string' ? init : '';
+  const nullValue = isInitObserved ? '' : initial;
   const translateAmong = (operations: readonly Pair[]): Subject['translate'] => {
-    const ofNull = textOfNull(operations, first);
+    const ofNull = textOfNull(operations, initial);
     return (pair) => translate(pair, ofNull);
   };
   return {
-    model: kv(first),
+    model: kv(initial),
     keyOf: (op) => op.key,
-    translate: (pair) => translate(pair, () => nothing),
-    ...(nothing === '' ? {} : { translateAmong }),
+    translate: (pair) => translate(pair, () => nullValue),
+    ...(nullValue === '' ? {} : { translateAmong }),
   };
 }

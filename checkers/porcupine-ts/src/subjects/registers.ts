@@ -1,4 +1,7 @@
-/** Registers in a history: `read`, `write`, `cas [from to]`, and `txn [[f name value] ...]` for several at once. */
+/**
+ * Translates history operations for the register models: `read`, `write`, `cas [from to]`, and
+ * `txn [[f name value] ...]`.
+ */
 
 import type { Pair } from '../history/operation.ts';
 import {
@@ -10,17 +13,16 @@ import { casRegister, register } from '../models/register.ts';
 import { isOk, learnt, noSuchOperation, type Subject, type Translated } from './subject.ts';
 
 /**
- * Jepsen's convention: nil says that nothing was learnt. Where an object starts as nil it is an answer like any other,
- * otherwise it says nothing.
+ * By Jepsen's convention, a read of nil has an unknown result, unless the register starts as nil.
  */
-const answer = (value: unknown, nullIsAValue: boolean): unknown =>
+const readValue = (value: unknown, nullIsAValue: boolean): unknown =>
   value === null && !nullIsAValue ? undefined : value;
 
 function translateRegister(pair: Pair, nullIsAValue: boolean, hasCas: boolean): Translated {
   const { f, value } = pair.invoke;
   if (f === 'read') {
-    const seen = answer(learnt(pair), nullIsAValue);
-    const output = seen === undefined ? undefined : { kind: 'value', value: seen };
+    const result = readValue(learnt(pair), nullIsAValue);
+    const output = result === undefined ? undefined : { kind: 'value', value: result };
     return { input: { kind: 'read' }, output, idle: output === undefined };
   }
   if (f === 'write') {
@@ -35,15 +37,15 @@ function translateRegister(pair: Pair, nullIsAValue: boolean, hasCas: boolean): 
   throw noSuchOperation(pair, `read, write${hasCas ? ', cas with [from, to]' : ''}`);
 }
 
-/** `isRead`: the history itself shows the initial value, so nil is a value like any other. */
+/** `isInitObserved`: the history itself shows the initial value, so nil is a value like any other. */
 export const registerSubject =
   (hasCas: boolean) =>
-  (init: unknown, isRead = false): Subject => {
-    const first = init === undefined ? null : init;
+  (init: unknown, isInitObserved = false): Subject => {
+    const initial = init === undefined ? null : init;
     return {
-      model: hasCas ? casRegister(first) : register(first),
+      model: hasCas ? casRegister(initial) : register(initial),
       keyOf: (op) => op.key,
-      translate: (pair) => translateRegister(pair, first === null || isRead, hasCas),
+      translate: (pair) => translateRegister(pair, initial === null || isInitObserved, hasCas),
     };
   };
 
@@ -66,7 +68,7 @@ export function transactionStep(
     const [f, name, value]: readonly unknown[] = step;
     const named = typeof name === 'string' || typeof name === 'number';
     if (named && (f === 'r' || f === 'read')) {
-      return { kind: 'read', name: keyName(name), value: answer(value, nullIsAValue) };
+      return { kind: 'read', name: keyName(name), value: readValue(value, nullIsAValue) };
     }
     if (named && (f === 'w' || f === 'write')) return { kind: 'write', name: keyName(name), value };
   }
@@ -74,20 +76,23 @@ export function transactionStep(
 }
 
 function translateTransaction(pair: Pair, nullIsAValue: boolean): Translated {
-  const asked = pair.invoke.value;
-  if (!Array.isArray(asked)) throw noSuchOperation(pair, 'txn with a list of steps');
-  const steps = (list: readonly unknown[], isAnswer: boolean): MultiRegisterTransaction<unknown> =>
+  const request = pair.invoke.value;
+  if (!Array.isArray(request)) throw noSuchOperation(pair, 'txn with a list of steps');
+  const steps = (
+    list: readonly unknown[],
+    isResponse: boolean,
+  ): MultiRegisterTransaction<unknown> =>
     list
       .map((step) => transactionStep(pair, step, nullIsAValue))
-      .map((step) => (step.kind === 'read' && !isAnswer ? { ...step, value: undefined } : step));
-  const input = steps(asked, false);
-  const told = learnt(pair);
-  const output = Array.isArray(told) ? steps(told, true) : undefined;
+      .map((step) => (step.kind === 'read' && !isResponse ? { ...step, value: undefined } : step));
+  const input = steps(request, false);
+  const response = learnt(pair);
+  const output = Array.isArray(response) ? steps(response, true) : undefined;
   const idle = (output ?? input).every((step) => step.kind === 'read' && step.value === undefined);
   return { input, output, idle };
 }
 
-/** JSON has no numbers as names, so `"0"` is said of the key 0 as well as of the key "0". */
+/** JSON keys are strings, so `"0"` initializes both the key 0 and the key "0". */
 const byKeyName = (init: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(init).flatMap(([name, value]) => [
@@ -96,8 +101,9 @@ const byKeyName = (init: Readonly<Record<string, unknown>>): Readonly<Record<str
     ]),
   );
 
-export const multiRegisterSubject = (init: unknown, isRead = false): Subject => ({
+export const multiRegisterSubject = (init: unknown, isInitObserved = false): Subject => ({
   model: multiRegister<unknown>(byKeyName(isRecord(init) ? init : {}), null),
   keyOf: (op) => op.key,
-  translate: (pair) => translateTransaction(pair, isRead || init === undefined || init === null),
+  translate: (pair) =>
+    translateTransaction(pair, isInitObserved || init === undefined || init === null),
 });

@@ -5,37 +5,46 @@ import type { Key, Operation, Pair } from '../history/operation.ts';
 import { show } from '../history/source.ts';
 import type { Model } from '../model.ts';
 
-/** An operation in the terms of a model; `output` is undefined when its answer is not known or says nothing. */
+/**
+ * An operation as a model's input and output. `output` is undefined if the result is unknown or
+ * uninformative.
+ */
 export interface Translated {
   readonly input: unknown;
   readonly output: unknown;
-  /** It changed nothing and says nothing: leave it out. */
+  /** A no-op, which can be dropped. */
   readonly idle: boolean;
 }
 
-/** One kind of object, with what it holds at first. */
+/** A model with its initial state, and the translation of history operations for it. */
 export interface Subject {
-  /** Inputs and outputs are what `translate` gives. Not partitioned: the caller does that. */
+  /** Takes the results of `translate`. The caller does the partitioning. */
   readonly model: Model<unknown, unknown, unknown>;
-  /** The object that an operation is about. */
+  /** An operation's partition key. */
   readonly keyOf: (op: Operation) => Key | undefined;
-  /** `pair` is not a failure. Throws BadInput for an operation that the object does not have. */
+  /** `pair` must not be a definite failure. Throws BadInput for an unsupported operation. */
   readonly translate: (pair: Pair) => Translated;
-  /** The same where what an operation says depends on the others of its key; these are given in the order of their calls. */
+  /**
+   * Replaces `translate` if an operation's meaning depends on the others on its key, which are
+   * passed in call order.
+   */
   readonly translateAmong?: (operations: readonly Pair[]) => Subject['translate'];
 }
 
-/** What an operation learnt: the value of its ok; undefined when there is none. */
+/** The value of an `ok` completion, otherwise undefined. */
 export const learnt = ({ completion }: Pair): unknown =>
   completion?.type === 'ok' ? completion.value : undefined;
 
 export const isOk = ({ completion }: Pair): boolean => completion?.type === 'ok';
 
-/** The error for an operation, or for an answer, that the object cannot have. */
+/** The error for an operation or result that the model does not support. */
 export function noSuchOperation({ invoke, completion }: Pair, allowed: string): BadInput {
-  const answer = completion?.type === 'ok' ? completion.value : undefined;
-  const told = [invoke.value ?? undefined, answer ?? undefined].filter((one) => one !== undefined);
-  const values = told.length === 0 ? 'without a value' : told.map((one) => show(one)).join(' -> ');
+  const result = completion?.type === 'ok' ? completion.value : undefined;
+  const present = [invoke.value ?? undefined, result ?? undefined].filter(
+    (one) => one !== undefined,
+  );
+  const values =
+    present.length === 0 ? 'without a value' : present.map((one) => show(one)).join(' -> ');
   return new BadInput(
     `operation ${invoke.index}: ${invoke.f} ${values} is not an operation of this model. Allowed: ${allowed}. Choose the model that fits the history.`,
   );
