@@ -22,7 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), 'dissent-long-'));
 const file = join(folder, 'history.jsonl');
 
 /** Reads the text with the long-history reader; undefined if that defers to the general one. */
-function long(text: string): History | undefined {
+function readAsLong(text: string): History | undefined {
   writeFileSync(file, text);
   return readLong(file, 0)?.history;
 }
@@ -31,7 +31,7 @@ const isRead = (step: unknown): step is [f: string, key: unknown, value: unknown
   Array.isArray(step) && step.length === 3 && (step[0] === 'r' || step[0] === 'read');
 
 /** Replaces one read's result with another's, which may introduce an anomaly. */
-function broken(valid: History, pick: number): Operation[] {
+function withWrongRead(valid: History, pick: number): Operation[] {
   const completions = valid.filter(({ type, value }) => type === 'ok' && value !== undefined);
   const reads = completions.flatMap(({ index, value }) =>
     (Array.isArray(value) ? value : []).flatMap((step, at) =>
@@ -77,7 +77,7 @@ describe('a long history', () => {
     ].map(([type, process, f], index) => ({ index, time: index, type, process, f, value: 1 }));
     const expected = new Map(Object.entries({ read: 2, write: 1 }));
     assert.deepEqual(invocationCounts(lines), expected);
-    assert.deepEqual(invocationCounts(long(serializeHistory(lines))), expected);
+    assert.deepEqual(invocationCounts(readAsLong(serializeHistory(lines))), expected);
   });
 
   it('has the same operations as the general parser returns', () => {
@@ -85,7 +85,7 @@ describe('a long history', () => {
       fc.property(anyHistory, (lines) => {
         const text = serializeHistory(lines);
         const plain = parseHistory(text, { format: 'jsonl' }).history;
-        const found = long(text);
+        const found = readAsLong(text);
         // Input that is not in the recorder's exact format falls back to the general parser.
         if (found !== undefined) assert.deepEqual([...found], plain);
       }),
@@ -98,7 +98,7 @@ describe('a long history', () => {
       { type: 'ok', value: 7 },
       { type: 'invoke', process: 1, f: 'write', value: [1, 2] },
     );
-    const found = long(serializeHistory(lines));
+    const found = readAsLong(serializeHistory(lines));
     assert.ok(found !== undefined && Array.isArray(found));
     assert.equal(found.length, 3);
     assert.deepEqual(found[1], lines[1]);
@@ -128,7 +128,9 @@ describe('a long history', () => {
   });
 
   it('returns a fresh copy of a value on each access', () => {
-    const found = long(serializeHistory(history({ type: 'invoke', value: [[1], { a: [2] }] })));
+    const found = readAsLong(
+      serializeHistory(history({ type: 'invoke', value: [[1], { a: [2] }] })),
+    );
     const [first] = (found?.[0]?.value ?? []) as [number[]];
     first.push(5);
     assert.deepEqual(found?.[0]?.value, [[1], { a: [2] }]);
@@ -154,7 +156,7 @@ describe('a long history', () => {
       `${line} `,
       '',
     ]) {
-      assert.equal(long(`${odd}\n`), undefined, odd);
+      assert.equal(readAsLong(`${odd}\n`), undefined, odd);
     }
   });
 
@@ -165,11 +167,11 @@ describe('a long history', () => {
       for (let seed = 0; seed < 4; seed += 1) {
         const valid = validHistory(name, stream(seed, 'long'), shape);
         const isBroken = seed % 2 === 1;
-        const written = isBroken ? broken(valid, 7 * seed) : valid;
+        const written = isBroken ? withWrongRead(valid, 7 * seed) : valid;
         assert.equal(isDeepStrictEqual(written, valid), !isBroken);
         const text = serializeHistory(written);
         const { history: plain } = parseHistory(text, { format: 'jsonl' });
-        const found = long(text);
+        const found = readAsLong(text);
         assert.ok(found !== undefined);
         for (const checker of workloadNamed(name).checkers) {
           const check = async (lines: History): Promise<unknown> => {
@@ -194,7 +196,7 @@ describe('a long history', () => {
   }
 
   it('is rejected if malformed', () => {
-    const found = long(serializeHistory(history({ type: 'ok', value: 7 })));
+    const found = readAsLong(serializeHistory(history({ type: 'ok', value: 7 })));
     assert.ok(found !== undefined);
     assert.throws(() => validateHistory(found), /a completion without an invocation/);
   });

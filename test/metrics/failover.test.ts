@@ -39,7 +39,7 @@ function only(scene: Scene) {
   return one;
 }
 
-function lost(scene: Scene) {
+function failoverOf(scene: Scene) {
   const one = only(scene);
   assert.ok(one?.kind === 'lost');
   return one.failover;
@@ -52,7 +52,7 @@ describe('metrics: client-observed failover', () => {
   it('is measured from the last response, not from the injection', () => {
     const isServed = (ms: number, _f: string, node: string) =>
       ms < 1030 || (node !== 'n1' && ms >= 1430);
-    const { outageMs, oldRateMs, unknown, errors } = lost({ fault: [1000, 2000], isServed });
+    const { outageMs, oldRateMs, unknown, errors } = failoverOf({ fault: [1000, 2000], isServed });
     near(outageMs, 400);
     near(oldRateMs, 400);
     assert.equal(errors, 0);
@@ -62,13 +62,13 @@ describe('metrics: client-observed failover', () => {
 
   it('lasts until every operation type is served again', () => {
     const isServed = (ms: number, f: string) => ms < 1000 || f === 'read' || ms >= 1600;
-    near(lost({ fault: [1000, 2000], isServed }).outageMs, 600);
+    near(failoverOf({ fault: [1000, 2000], isServed }).outageMs, 600);
   });
 
   it('distinguishes the first responses from baseline throughput', () => {
     const isServed = (ms: number) =>
       ms < 1000 || ms >= 1700 || (ms > 1300 && Math.floor(ms / 10) % 4 === 0);
-    const { outageMs, oldRateMs } = lost({ fault: [1000, 2500], isServed });
+    const { outageMs, oldRateMs } = failoverOf({ fault: [1000, 2500], isServed });
     near(outageMs, 320);
     // A window counts as recovered at 80% of the baseline.
     assert.ok(oldRateMs !== null && oldRateMs > 620 && oldRateMs < 700, String(oldRateMs));
@@ -76,13 +76,13 @@ describe('metrics: client-observed failover', () => {
 
   it('does not count a gap just before healing as the outage', () => {
     const isServed = (ms: number) => ms < 1900 || ms > 2000;
-    const { outageMs } = lost({ fault: [1000, 2000], isServed });
+    const { outageMs } = failoverOf({ fault: [1000, 2000], isServed });
     assert.ok(outageMs !== null && outageMs < 20, String(outageMs));
   });
 
   it('has no duration if service resumed only after healing', () => {
     const isServed = (ms: number) => ms < 1000 || ms >= 2010;
-    const { outageMs, oldRateMs, heldMs } = lost({ fault: [1000, 2000], isServed });
+    const { outageMs, oldRateMs, heldMs } = failoverOf({ fault: [1000, 2000], isServed });
     assert.deepEqual([outageMs, oldRateMs, heldMs], [null, null, 1000]);
   });
 

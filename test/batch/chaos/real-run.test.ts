@@ -17,7 +17,7 @@ describe('campaign: missed faults', () => {
     fault: { kind },
     target: 'n1' as const,
   });
-  const ran = async (...schedule: Schedule) => {
+  const runSchedule = async (...schedule: Schedule) => {
     const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 50, time: 3 };
     const spec = { ...buildSpec(request, 5), schedule: [...schedule] };
     const { folder, results } = await runTest(spec, { store });
@@ -25,9 +25,9 @@ describe('campaign: missed faults', () => {
   };
 
   it('are the kinds that never took effect in an otherwise valid run', async () => {
-    const both = await ran(entry('kill', 200, 2000), entry('pause', 900, 500));
+    const both = await runSchedule(entry('kill', 200, 2000), entry('pause', 900, 500));
     assert.deepEqual(both, { exitCode: 2, missed: ['pause'] });
-    const whole = await ran(entry('kill', 200, 500), entry('pause', 1500, 500));
+    const whole = await runSchedule(entry('kill', 200, 500), entry('pause', 1500, 500));
     assert.deepEqual(whole, { exitCode: 0, missed: undefined });
   });
 });

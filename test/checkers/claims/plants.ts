@@ -21,7 +21,7 @@ export interface Plant {
 }
 
 /** An invocation immediately followed by its completion. */
-const alone = (
+const call = (
   process: string,
   f: string,
   key: string,
@@ -33,16 +33,16 @@ const alone = (
   [process, type, f, key, result],
 ];
 
-const wr = (p: string, key: string, value: unknown): Line[] => alone(p, 'write', key, value, value);
-const rd = (p: string, key: string, value: unknown): Line[] => alone(p, 'read', key, null, value);
-const inc = (p: string, key: string, value: number): Line[] => alone(p, 'inc', key, null, value);
-const sees = (p: string, value: object): Line[] => alone(p, 'read', '', null, value);
+const wr = (p: string, key: string, value: unknown): Line[] => call(p, 'write', key, value, value);
+const rd = (p: string, key: string, value: unknown): Line[] => call(p, 'read', key, null, value);
+const inc = (p: string, key: string, value: number): Line[] => call(p, 'inc', key, null, value);
+const sees = (p: string, value: object): Line[] => call(p, 'read', '', null, value);
 const send = (p: string, value: string, offset: number): Line[] =>
-  alone(p, 'send', 'z', value, [offset, value]);
+  call(p, 'send', 'z', value, [offset, value]);
 const poll = (p: string, from: number | null, ...result: readonly (readonly [number, string])[]) =>
-  alone(p, 'poll', 'z', from, result);
+  call(p, 'poll', 'z', from, result);
 const forkRead = (p: string, x: unknown, y: unknown): Line[] =>
-  alone(
+  call(
     p,
     'read',
     '',
@@ -56,7 +56,7 @@ const forkRead = (p: string, x: unknown, y: unknown): Line[] =>
     ],
   );
 const forkWrite = (p: string, key: string, type: OperationType = 'ok'): Line[] =>
-  alone(p, 'write', '', [['w', key, 1]], [['w', key, 1]], type);
+  call(p, 'write', '', [['w', key, 1]], [['w', key, 1]], type);
 
 export const plants: Readonly<Record<string, readonly Plant[]>> = {
   'long-fork': [
@@ -116,7 +116,7 @@ export const plants: Readonly<Record<string, readonly Plant[]>> = {
     { name: 'garbage-read', lines: poll('b', 0, [0, 'm']) },
     {
       name: 'aborted-read',
-      lines: [...alone('a', 'send', 'z', 'm', 'm', 'fail'), ...poll('b', 0, [0, 'm'])],
+      lines: [...call('a', 'send', 'z', 'm', 'm', 'fail'), ...poll('b', 0, [0, 'm'])],
     },
     {
       name: 'lost-write',

@@ -25,9 +25,9 @@ const start = ({ invoke }: Pair): number => invoke.index;
 const end = (pair: Pair): number => (isOk(pair) ? (pair.completion?.index ?? 0) : Infinity);
 const resultOf = ({ completion }: Pair): unknown => completion?.value;
 const below = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
-const call = (f: string, value: unknown, told: unknown = value): Drawn => ({
+const call = (f: string, value: unknown, returned: unknown = value): Drawn => ({
   op: { f, value },
-  answer: told,
+  answer: returned,
 });
 const subsets = <One>(all: readonly One[]): One[][] =>
   below(2 ** all.length).map((choice) => all.filter((_, i) => (choice >> i) % 2 === 1));

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Acknowledges every message and forgets one in fifty. Without a library, and in another language."""
+"""Bug: acknowledges every message but drops one in fifty. Uses no Maelstrom library."""
 
 import json
 import sys

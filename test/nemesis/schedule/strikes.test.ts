@@ -10,7 +10,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** Simulates a one-entry schedule and returns its fault window. */
-async function fired(fault: ScheduleEntry['fault'], target: string) {
+async function faultWindowOf(fault: ScheduleEntry['fault'], target: string) {
   const schedule = [{ at: 1000, for: 4000, fault, target }];
   const spec = buildSpec({ system: 'raft', nodes: 5, time: 6, world: 'sim', schedule }, 4);
   const { history } = await simulate(spec);
@@ -25,7 +25,7 @@ describe('per-node fault intervals (strikes)', () => {
       strikes = [],
       startNs,
       endNs,
-    } = await fired({ kind: 'kill', pattern: 'rolling', downMs: 300, upMs: 300 }, 'all');
+    } = await faultWindowOf({ kind: 'kill', pattern: 'rolling', downMs: 300, upMs: 300 }, 'all');
     assert.deepEqual(new Set(strikes.map(({ node }) => node)), new Set(nodes));
     for (const [i, strike] of strikes.entries()) {
       assert.equal(strike.kind, 'killed');
@@ -35,14 +35,14 @@ describe('per-node fault intervals (strikes)', () => {
   });
 
   it('an upgrade begins when the first node goes down, not when it is back', async () => {
-    const { strikes = [], startNs } = await fired({ kind: 'upgrade' }, 'leader');
+    const { strikes = [], startNs } = await faultWindowOf({ kind: 'upgrade' }, 'leader');
     const [first] = strikes;
     assert.ok(first !== undefined && first.endNs > first.startNs);
     assert.equal(startNs, first.startNs);
   });
 
   it('a fault counts as hitting the leader only if the node was leader at the time', async () => {
-    const window = await fired({ kind: 'kill', pattern: 'rolling' }, 'all');
+    const window = await faultWindowOf({ kind: 'kill', pattern: 'rolling' }, 'all');
     const first = window.strikes?.[0];
     const never = [{ node: 'n9', term: 1, startMs: 0, endMs: 60_000 }];
     const roles = (leaderships: typeof never) =>
@@ -53,7 +53,7 @@ describe('per-node fault intervals (strikes)', () => {
   });
 
   it('a partition marks exactly the nodes that cannot reach a majority', async () => {
-    const { strikes = [], resolved } = await fired(
+    const { strikes = [], resolved } = await faultWindowOf(
       { kind: 'partition', shape: 'isolate' },
       'minority',
     );

@@ -25,7 +25,7 @@ interface Made {
   readonly episodes: readonly Episode[];
 }
 
-function made(system: string, round: number, seconds: number): Made {
+function comparedRun(system: string, round: number, seconds: number): Made {
   const { history, leaderships, results } = syntheticRun({ seed: round, seconds });
   const slower = system === 'paxos' ? 1.5 : 1;
   const stretched = history.map((op) => ({ ...op, time: Math.round(op.time * slower) }));
@@ -77,7 +77,7 @@ export function syntheticCompare({
   seconds = 12,
 }: SyntheticCompareOptions = {}): CompareReportData {
   const all = Array.from({ length: rounds }, (_, i) =>
-    systems.map((system) => made(system, i + 1, seconds)),
+    systems.map((system) => comparedRun(system, i + 1, seconds)),
   );
   const episodes = all.map((round) =>
     Object.fromEntries(round.map((run) => [run.part.system, run.episodes])),

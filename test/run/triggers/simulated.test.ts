@@ -22,7 +22,7 @@ const kill = (on, more = {}) => ({
 const small = { system: 'raft', world: 'sim', nodes: 3, clients: 2, rate: 40, time: 2 };
 const specOf = (schedule, request = {}) => buildSpec({ ...small, schedule, ...request }, 7);
 
-async function watched(spec) {
+async function simulateObserved(spec) {
   const events = [];
   const record = (event) => events.push(event);
   return { ...(await simulate(spec, { observe: record, witness: record })), events };
@@ -39,7 +39,7 @@ describe('triggers in simulation', () => {
   ]) {
     it(`${JSON.stringify(on)} kills the node at the instant of that occurrence`, async () => {
       const at = on.count === undefined ? 0 : 1000;
-      const { events, faults } = await watched(specOf([kill(on, { at })], compacting));
+      const { events, faults } = await simulateObserved(specOf([kill(on, { at })], compacting));
       const { node, timeNs } = events.filter(
         (one) => one.timeNs >= at * 1e6 && (on.event ? one.ev === on.event : one.kind === on.disk),
       )[(on.count ?? 1) - 1];
@@ -53,7 +53,9 @@ describe('triggers in simulation', () => {
   }
 
   it('starts `delay` ms after the occurrence', async () => {
-    const { events, faults } = await watched(specOf([kill({ event: 'becomeLeader', delay: 7 })]));
+    const { events, faults } = await simulateObserved(
+      specOf([kill({ event: 'becomeLeader', delay: 7 })]),
+    );
     const elected = events.find(({ ev }) => ev === 'becomeLeader');
     assert.equal(faults[0].startNs, elected.timeNs + 7e6);
   });
@@ -65,7 +67,7 @@ describe('triggers in simulation', () => {
       { at: 0, on: { event: 'voteSent' }, for: 5000, until, fault: hold, target: 'trigger' },
       { at: 1000, for: 1000, fault: { kind: 'pause' }, target: 'leader' },
     ];
-    const { events, faults } = await watched(specOf(schedule, { nodes: 5, time: 4 }));
+    const { events, faults } = await simulateObserved(specOf(schedule, { nodes: 5, time: 4 }));
     const [first, second] = events.filter(({ ev }) => ev === 'becomeLeader');
     assert.equal(faults[0].endNs, second.timeNs);
     const [voter] = faults[0].resolved;
