@@ -1,17 +1,17 @@
 #!/usr/bin/env node
-// Plain JavaScript on purpose: an older Node must get as far as saying what it needs.
+// Plain JavaScript, so that an old Node can at least print the version error.
 import { existsSync } from 'node:fs';
 
 const badInput = 254;
 const bug = 255;
 
-// Node's own exit code for an exception nobody caught is 1, which is our word for "not linearizable".
+// Node exits with 1 on an uncaught exception, which here would mean "not linearizable".
 function fail(error) {
   console.error('porcupine-ts: unexpected error, this is a bug in porcupine-ts:', error);
   process.exit(bug);
 }
 
-// The package has JavaScript only, the repository the sources, for which Node must be able to strip types.
+// The package ships JavaScript. The repository has TypeScript, which needs type stripping.
 const source = new URL('../src/cli/main.ts', import.meta.url);
 const isSource = existsSync(source);
 const oldest = isSource ? 24 : 20;

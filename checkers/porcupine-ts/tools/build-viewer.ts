@@ -1,6 +1,7 @@
 /**
- * Builds the script and the style sheet of the pages into `src/visualize/viewer-built.ts`: text constants, so that pages can
- * be made in browsers too, where there are neither files nor a way to strip types. A test says when it has to run again:
+ * Bundles the viewer's script and style sheet into string constants in
+ * `src/visualize/viewer-built.ts`, so that reports can also be generated in browsers, without files
+ * or type stripping. A test fails if that file is stale. To rebuild it:
  *
  *     npm exec -- node checkers/porcupine-ts/tools/build-viewer.ts && npx biome check --write checkers/porcupine-ts
  */
@@ -20,7 +21,7 @@ function built(file: string): string {
     write: false,
     minify: true,
     charset: 'ascii',
-    // Placeholders in a text constant look like a mistake.
+    // `${...}` inside a string constant would look like a mistake.
     supported: { 'template-literal': false },
     target: 'es2022',
     legalComments: 'none',
@@ -35,7 +36,7 @@ function built(file: string): string {
 const sha256 = (text: string): string =>
   `sha256-${createHash('sha256').update(text).digest('base64')}`;
 
-/** The constants as they have to be. */
+/** The expected contents of the constants. */
 export function buildViewer() {
   const script = built('main.ts');
   const style = built('style.css');

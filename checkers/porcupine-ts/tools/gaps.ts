@@ -1,8 +1,9 @@
 /**
- * The longest stretches of work between two looks at the clock, in CPU time of the thread, for long histories of every shape: a limit is
- * honoured that late. `start` is before the first look, `end` after the last.
+ * Measures the longest gaps between two budget checks, in thread CPU time, on long histories of
+ * every shape. A time limit can be overrun by that much. `start` precedes the first check, and
+ * `end` follows the last.
  *
- *     node tools/gaps.ts [OPERATIONS] [ONLY] [SHOWN]     default: 1000000, all of them, stretches of 20 ms and more
+ *     node tools/gaps.ts [OPERATIONS] [ONLY] [SHOWN]     default: 1000000, all shapes, gaps from 20 ms
  */
 
 import { casRegister, check, keyed, type Model, type Operation } from '../src/index.ts';
@@ -28,42 +29,42 @@ interface Gap {
   readonly to: string;
 }
 
-/** Where a look comes from: the innermost functions of this package. */
-function place(): string {
+/** The innermost stack frames in this package. */
+function callSite(): string {
   const lines = (new Error('here').stack ?? '').split('\n');
   const own = lines.filter((line) => /porcupine-ts\/src\/(?!budget|check\.ts)/.test(line));
   const short = own.map((line) => line.replace(/^.*porcupine-ts\/src\/(.*?):(\d+):.*$/, '$1:$2'));
   return short.slice(0, 3).join(' < ') || 'check';
 }
 
-/** Checks with a signal that is asked at every look. */
+/** Observes budget checks through the abort signal, which each of them reads. */
 function gaps(model: AnyModel, history: AnyHistory, exhaustive: boolean): string {
   const found: Gap[] = [];
-  let lookedMs = cpuMs();
+  let checkedMs = cpuMs();
   let last = 'start';
-  let looks = 0;
-  const note = (to: () => string): void => {
-    const ms = cpuMs() - lookedMs;
-    looks += 1;
-    const here = ms >= shownMs || looks % 16 === 0 ? to() : `look ${looks}`;
+  let checks = 0;
+  const record = (to: () => string): void => {
+    const ms = cpuMs() - checkedMs;
+    checks += 1;
+    const here = ms >= shownMs || checks % 16 === 0 ? to() : `look ${checks}`;
     if (ms >= shownMs) found.push({ ms, from: last, to: here });
     last = here;
-    lookedMs = cpuMs();
+    checkedMs = cpuMs();
   };
   const signal = {
     get aborted() {
-      note(place);
+      record(callSite);
       return false;
     },
   };
   const beginMs = cpuMs();
   const { verdict } = check(model, history, { signal, exhaustive, timeLimitMs: 60_000 });
-  note(() => 'end');
+  record(() => 'end');
   found.sort((a, b) => b.ms - a.ms);
   const lines = found
     .slice(0, 12)
     .map(({ ms, from, to }) => `\n    ${ms.toFixed(0)} ms: ${from}  ->  ${to}`);
-  return `${verdict} in ${(cpuMs() - beginMs).toFixed(0)} ms, ${looks} looks${lines.join('')}`;
+  return `${verdict} in ${(cpuMs() - beginMs).toFixed(0)} ms, ${checks} looks${lines.join('')}`;
 }
 
 const erased = <State, Input, Output>(model: Model<State, Input, Output>): AnyModel => {

@@ -1,6 +1,7 @@
 /**
- * The long comparison: random small histories against the definition of linearizability, and the methods without search
- * against the search, over threads. Exits with 1 on the first disagreement and prints the smallest history that shows it.
+ * Differential testing in worker threads: compares the checker with a brute-force oracle on small
+ * random histories, and the fast paths with the general search. Exits with 1 on the first
+ * disagreement and prints the smallest history that shows it.
  *
  *     node tools/oracle.ts [--runs 1000000] [--fast-runs 100000] [--seed N] [--workers K] [--only SUBJECT]
  */
@@ -57,7 +58,7 @@ function plan(): Plan {
   };
 }
 
-/** What is to be done, in pieces. */
+/** Splits the work into chunks. */
 function* chunks({ runs, fastRuns, seed, only }: Plan): Generator<Campaign> {
   const kinds: readonly [CampaignKind, readonly string[], number][] = [
     ['definition', [...subjects.keys()], runs],
@@ -75,7 +76,7 @@ function* chunks({ runs, fastRuns, seed, only }: Plan): Generator<Campaign> {
   }
 }
 
-interface Answer {
+interface ChunkResult {
   readonly chunk: Campaign;
   readonly result: CampaignResult;
 }
@@ -93,9 +94,9 @@ class Run {
   readonly #totals = new Map<string, Counts>();
   #reportedMs = 0;
 
-  constructor(what: Plan) {
-    this.#plan = what;
-    this.#chunks = chunks(what);
+  constructor(settings: Plan) {
+    this.#plan = settings;
+    this.#chunks = chunks(settings);
   }
 
   /** True if there was no disagreement. */
@@ -119,7 +120,7 @@ class Run {
     }
   }
 
-  /** Gives a thread one chunk after the other, until there are none or something is wrong. */
+  /** Feeds chunks to a worker until none is left or one fails. */
   #feed(thread: Worker): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const next = (): void => {
@@ -128,8 +129,8 @@ class Run {
         else thread.postMessage(chunk.value);
       };
       thread.on('error', reject);
-      thread.on('message', (answer: Answer) => {
-        if (this.#isFine(answer)) next();
+      thread.on('message', (message: ChunkResult) => {
+        if (this.#record(message)) next();
         else {
           this.#chunks.return?.();
           resolve(false);
@@ -139,7 +140,7 @@ class Run {
     });
   }
 
-  #isFine({ chunk, result }: Answer): boolean {
+  #record({ chunk, result }: ChunkResult): boolean {
     const { kind, subject, seed, to } = chunk;
     const name = `${titles[kind]}: ${subject}`;
     const total = this.#totals.get(name) ?? { ok: 0, illegal: 0, unsuited: 0 };
@@ -161,25 +162,25 @@ class Run {
 }
 
 async function main(): Promise<void> {
-  const what = plan();
+  const settings = plan();
   process.stdout.write(
-    `seed ${what.seed}, ${what.runs} histories each, ${what.fastRuns} each for the methods without search, ${what.workers} threads\n`,
+    `seed ${settings.seed}, ${settings.runs} histories each, ${settings.fastRuns} each for the methods without search, ${settings.workers} threads\n`,
   );
-  const run = new Run(what);
-  const isFine = await run.go();
+  const run = new Run(settings);
+  const agrees = await run.go();
   run.report();
   process.stdout.write(
-    isFine
+    agrees
       ? `no disagreement, ${Math.round(performance.now() / 1000)} s\n`
-      : `repeat: --seed ${what.seed}\n`,
+      : `repeat: --seed ${settings.seed}\n`,
   );
-  process.exitCode = isFine ? 0 : 1;
+  process.exitCode = agrees ? 0 : 1;
 }
 
 if (isMainThread) {
   await main();
 } else {
   parentPort?.on('message', (chunk: Campaign) => {
-    parentPort?.postMessage({ chunk, result: campaign(chunk) } satisfies Answer);
+    parentPort?.postMessage({ chunk, result: campaign(chunk) } satisfies ChunkResult);
   });
 }

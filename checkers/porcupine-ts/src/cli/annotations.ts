@@ -1,12 +1,12 @@
-/** The lines of a history that are no client's, as annotations for pages. */
+/** Converts a history's non-client events to report annotations. */
 
 import type { History } from '../history/operation.ts';
 import type { Annotation } from '../visualize/visualize.ts';
 
-/** One leader follows another; everything else is a moment. */
-const lasts: ReadonlySet<string> = new Set(['leader', 'leaders']);
+/** A leadership lasts until the next one; all other events are instants. */
+const intervalRows: ReadonlySet<string> = new Set(['leader', 'leaders']);
 
-/** Lines that are by no client: what the nemesis did, which node led. */
+/** Annotations for faults and leader changes. */
 export const annotationsOf = (history: History): readonly Annotation[] =>
   history
     .filter(({ process, type }) => process === 'nemesis' && type !== 'invoke')
@@ -14,5 +14,5 @@ export const annotationsOf = (history: History): readonly Annotation[] =>
       row,
       text: value === undefined || value === null ? f : `${f} ${JSON.stringify(value)}`,
       start: index,
-      ...(lasts.has(row) ? { end: 'next' } : {}),
+      ...(intervalRows.has(row) ? { end: 'next' } : {}),
     }));

@@ -1,4 +1,4 @@
-/** From a history that was read to a verdict of a model. */
+/** Checks a parsed history against a model, for the command line. */
 
 import { check } from '../check.ts';
 import { BadInput } from '../errors.ts';
@@ -9,15 +9,13 @@ import type { CheckResult, Verdict } from '../result.ts';
 import { overKeys, type Subject } from './subjects.ts';
 
 type Input = { readonly key: string | number; readonly input: unknown };
-/** Of operations over keys. */
 export type Result = CheckResult<unknown, Input, unknown>;
-/** Over all keys. */
 export type Model = ReturnType<typeof overKeys>;
 
-/** The object of operations without a key. No history calls a key this. */
-const theOnlyKey = '\0no key';
+/** The partition key of operations that have none. It cannot collide with a real key. */
+const noKey = '\0no key';
 
-/** Failed operations did not happen, and what says nothing is left out. */
+/** Drops definite failures and no-ops. */
 function operations(
   subject: Subject,
   { history, lines }: ReadHistory,
@@ -33,7 +31,7 @@ function operations(
     const called = {
       id: line,
       client: invoke.processName ?? invoke.process,
-      input: { key: invoke.key ?? theOnlyKey, input },
+      input: { key: invoke.key ?? noKey, input },
       call: invoke.index,
     };
     return completion?.type === 'ok'
@@ -42,7 +40,7 @@ function operations(
   });
 }
 
-/** Refusals name the line of the file instead of the operation's index. */
+/** Makes errors name the file's line instead of the operation's index. */
 function onLine<T>(line: number, translate: () => T): T {
   try {
     return translate();
@@ -52,23 +50,23 @@ function onLine<T>(line: number, translate: () => T): T {
   }
 }
 
-const withoutTheOnlyKey = (result: Result): Result => ({
+const withoutPlaceholderKey = (result: Result): Result => ({
   ...result,
   partitions: result.partitions.map((part) => {
     const { key, ...rest } = part;
-    return key === theOnlyKey ? rest : part;
+    return key === noKey ? rest : part;
   }),
 });
 
-/** A verdict, and what it is about. */
+/** A verdict with the history that it applies to. */
 export interface Judged {
-  /** As they were ordered for it. */
+  /** In the order that was checked. */
   readonly events: ReadHistory;
   readonly history: readonly Operation<Input, unknown>[];
   readonly result: Result;
-  /** `unknown` also where the result proves nothing. */
+  /** `unknown` if `result` is vacuous, or depends on the order of tied timestamps. */
   readonly verdict: Verdict;
-  /** Why the verdict is not that of the result. */
+  /** Why `verdict` differs from the result's. */
   readonly reason?: string;
 }
 
@@ -78,26 +76,26 @@ const nothingChecked =
 const tooCoarse =
   'the clock is too coarse: processes did several things at the same time, and the verdict depends on their order';
 
-/** In the order that the events have. */
-export function judge(about: Subject, events: ReadHistory, timeLimitMs: number): Judged {
-  const model = overKeys(about.model);
-  const history = operations(about, events);
-  const result = withoutTheOnlyKey(check(model, history, { timeLimitMs, exhaustive: 'cheap' }));
+/** Takes the events in their given order. */
+export function judge(subject: Subject, events: ReadHistory, timeLimitMs: number): Judged {
+  const model = overKeys(subject.model);
+  const history = operations(subject, events);
+  const result = withoutPlaceholderKey(check(model, history, { timeLimitMs, exhaustive: 'cheap' }));
   const found = { events, history, result };
-  const showsNothing = result.verdict === 'ok' && !history.some((op) => isRefusable(model, op));
-  return showsNothing
+  const isVacuous = result.verdict === 'ok' && !history.some((op) => isRefusable(model, op));
+  return isVacuous
     ? { ...found, verdict: 'unknown', reason: nothingChecked }
     : { ...found, verdict: result.verdict };
 }
 
-/** A violation counts if it is one in every order that the times allow. */
-export function judgeInTime(about: Subject, events: ReadHistory, timeLimitMs: number): Judged {
-  const first = judge(about, events, timeLimitMs);
+/** Reports a violation only if it holds for every order of tied timestamps. */
+export function judgeInTime(subject: Subject, events: ReadHistory, timeLimitMs: number): Judged {
+  const first = judge(subject, events, timeLimitMs);
   if (first.verdict !== 'illegal' || events.coarse === undefined) return first;
-  let looser = first;
+  let relaxed = first;
   for (const order of loosenings(events)) {
-    looser = judge(about, order, timeLimitMs);
-    if (looser.verdict === 'illegal') return looser;
+    relaxed = judge(subject, order, timeLimitMs);
+    if (relaxed.verdict === 'illegal') return relaxed;
   }
-  return { ...looser, verdict: 'unknown', reason: tooCoarse };
+  return { ...relaxed, verdict: 'unknown', reason: tooCoarse };
 }

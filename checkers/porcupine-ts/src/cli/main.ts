@@ -1,4 +1,4 @@
-/** `porcupine-ts check FILE --model M`: a verdict on a history, without anything around it. */
+/** The stand-alone command `porcupine-ts check FILE --model M`. */
 
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -49,7 +49,7 @@ Example: porcupine-ts check history.jsonl --model cas-register --init 0 --visual
 const exitCodes: Readonly<Record<Verdict, number>> = { ok: 0, illegal: 1, unknown: 2 };
 const badInput = 254;
 
-const words: Readonly<Record<Verdict, string>> = {
+const verdictLabels: Readonly<Record<Verdict, string>> = {
   ok: 'linearizable',
   illegal: 'NOT linearizable',
   unknown: 'unknown',
@@ -98,7 +98,7 @@ function parsed(args: readonly string[]) {
   }
 }
 
-/** undefined: only help was asked for. */
+/** Undefined for `--help`. */
 function command(args: readonly string[]): Command | undefined {
   const { values, positionals } = parsed(args);
   if (values.help) return undefined;
@@ -145,11 +145,11 @@ async function read({ file, model, format, map, independent }: Command): Promise
 
 interface Violation {
   readonly key?: string | number;
-  /** Of the impossible operation, from 1. */
+  /** The 1-based line of the operation that cannot be linearized. */
   readonly line: string | number | undefined;
   readonly operation: string;
   readonly statesBefore: readonly string[];
-  /** What may have caused it, in sentences; absent: nothing is known. */
+  /** Possible recording mistakes, if any were found. */
   readonly causes?: readonly string[];
 }
 
@@ -179,9 +179,9 @@ const sentences = ({ key, line, operation, statesBefore, causes = [] }: Violatio
   return [brief(`${where}${operation} (line ${line}) cannot be linearized${held}`), ...causes];
 };
 
-function drawn({ events, history, result }: Judged, model: Model, title: string): string {
+function renderReport({ events, history, result }: Judged, model: Model, title: string): string {
   const times = events.history.map(({ time }) => time / 1e6);
-  // Without times there are positions.
+  // A history without timestamps uses indices as times.
   const hasTimes = events.history.some(({ time, index }) => time !== index);
   const of = (at: number): number => times[Math.min(at, times.length - 1)] ?? 0;
   const clock = hasTimes ? { clock: { unit: 'ms', of } } : {};
@@ -189,19 +189,19 @@ function drawn({ events, history, result }: Judged, model: Model, title: string)
   return visualize(model, history, result, { title, annotations, ...clock });
 }
 
-async function run(asked: Command): Promise<number> {
-  const { file, model: name, init, page, timeLimitMs, json } = asked;
-  const about = subject(name, init);
+async function run(request: Command): Promise<number> {
+  const { file, model: name, init, page, timeLimitMs, json } = request;
+  const spec = subject(name, init);
   if (page !== undefined) refuseUnwritable(page);
-  const model = overKeys(about.model);
-  const events = await read(asked);
+  const model = overKeys(spec.model);
+  const events = await read(request);
   for (const { message } of events.warnings) process.stderr.write(`warning: ${plain(message)}\n`);
-  const judged = judgeInTime(about, events, timeLimitMs);
-  const { history, result, verdict, reason } = judged;
-  const unwritten =
-    page === undefined ? undefined : writePage(page, drawn(judged, model, basename(file)));
-  if (unwritten !== undefined) process.stderr.write(`porcupine-ts: ${plain(unwritten)}\n`);
-  const causes = await causesOf(about, judged, { model: name ?? '', init, timeLimitMs });
+  const checked = judgeInTime(spec, events, timeLimitMs);
+  const { history, result, verdict, reason } = checked;
+  const writeError =
+    page === undefined ? undefined : writePage(page, renderReport(checked, model, basename(file)));
+  if (writeError !== undefined) process.stderr.write(`porcupine-ts: ${plain(writeError)}\n`);
+  const causes = await causesOf(spec, checked, { model: name ?? '', init, timeLimitMs });
   const found = violations(model, result, causes);
   const { partitions, steps, elapsedMs } = result;
   const decided = partitions.filter((part) => part.verdict !== 'unknown').length;
@@ -211,20 +211,24 @@ async function run(asked: Command): Promise<number> {
     process.stdout.write(`${plainJson(all)}\n`);
   } else {
     const keys = partitions.length > 1 ? `, ${decided} of ${partitions.length} keys checked` : '';
-    const first = `${file}: ${words[verdict]} (${history.length} operations, ${name}${keys})`;
-    const looks = page === undefined || unwritten !== undefined ? [] : [`to look at: ${page}`];
+    const first = `${file}: ${verdictLabels[verdict]} (${history.length} operations, ${name}${keys})`;
+    const reportLines =
+      page === undefined || writeError !== undefined ? [] : [`to look at: ${page}`];
     const why = reason === undefined ? [] : [reason];
-    const lines = [first, ...why, ...found.flatMap(sentences), ...looks];
+    const lines = [first, ...why, ...found.flatMap(sentences), ...reportLines];
     process.stdout.write(`${plainLines(lines.join('\n'))}\n`);
   }
-  return unwritten !== undefined && verdict !== 'illegal' ? badInput : exitCodes[verdict];
+  return writeError !== undefined && verdict !== 'illegal' ? badInput : exitCodes[verdict];
 }
 
-/** Runs the command and gives its exit code. Bad input is told on stderr; whatever else is thrown is a bug. */
+/**
+ * Runs the command and returns its exit code. Reports BadInput on stderr; any other exception is a
+ * bug.
+ */
 export async function main(args: readonly string[]): Promise<number> {
   try {
-    const asked = command(args);
-    if (asked !== undefined) return await run(asked);
+    const request = command(args);
+    if (request !== undefined) return await run(request);
     process.stdout.write(help);
     return exitCodes.ok;
   } catch (error) {

@@ -20,7 +20,7 @@ export interface Settled {
   readonly coarse?: CoarseTick;
 }
 
-/** Enough to keep apart what was recorded as fractions of seconds or milliseconds. */
+/** Enough resolution for fractional seconds or milliseconds. */
 const nsPerUnit = 1e9;
 
 /** Reconciles times and order, in place. */
@@ -33,7 +33,7 @@ export function settle(
   if (hasFractions) toIntegers(history);
   if (wentBack) {
     if (isOrdered || hasGaps || !isByProcess(history)) {
-      return { warnings: [raise(file, history, lines)] };
+      return { warnings: [clampBackwardTimes(file, history, lines)] };
     }
     sort(history, lines);
   }
@@ -46,7 +46,7 @@ export function settle(
       ]
     : [];
   if (isOrdered || hasGaps || !(hasTies || wentBack)) return { warnings };
-  // A field that is always 0 is no clock.
+  // A time that is always 0 carries no information.
   if (history[0]?.time === 0 && history.at(-1)?.time === 0) return { warnings };
   const coarse = arrangeTicks(history, lines);
   return { warnings, ...(coarse === undefined ? {} : { coarse }) };
@@ -69,8 +69,12 @@ function sort(history: Draft[], lines: number[]): void {
   }
 }
 
-/** Times that go back are raised to the latest before them. */
-function raise(file: string, history: readonly Draft[], lines: readonly number[]): Warning {
+/** Raises each timestamp that goes backwards to the running maximum. */
+function clampBackwardTimes(
+  file: string,
+  history: readonly Draft[],
+  lines: readonly number[],
+): Warning {
   let latest = 0;
   let count = 0;
   let mostNs = 0;

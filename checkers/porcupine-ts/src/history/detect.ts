@@ -6,27 +6,27 @@ import type { HistoryFormat } from './reader.ts';
 import { plumeEvent } from './sessions.ts';
 import { headerOf } from './table.ts';
 
-/** A log may begin with many lines that are no operations. */
+/** Large, because a log may begin with many lines that are not operations. */
 export const sniffedLength = 1 << 23;
 
-/** Characters in which the first value of a text shows. */
+/** The prefix that is searched for the first value. */
 const headLength = 1 << 16;
 
 const blankOrComment = /^(?:\s+|(?:;|\/\/|#(?=\s))[^\n]*(?:\n|$))+/;
 
-/** What texts begin with, blanks and comments aside. */
-const beginnings: readonly (readonly [RegExp, HistoryFormat])[] = [
+/** How each format begins, after whitespace and comments. */
+const signatures: readonly (readonly [RegExp, HistoryFormat])[] = [
   // A list of sessions, by itself or in a document.
   [
     /^(?:\{[^[]*"data"\s*:\s*)?\[\s*(?:\[\s*\]\s*,\s*)*\[\s*\{\s*"(?:events|committed|success)"/,
     'dbcop',
   ],
-  // An object that goes on in the next line.
+  // An object that continues on the next line.
   [/^\{\s*(?:"[^\n]*)?\n\s*["}]/, 'json'],
   // The same, where a list or an object opens at the end of the first line.
   [/^\{\s*"[^\n]*[[{:][ \t\r]*\n/, 'json'],
   [/^\{\s*["'}]/, 'jsonl'],
-  // With ' it is a list that Python printed, of which the reader says what to do.
+  // Single quotes mean a Python repr, for which the JSON reader has advice.
   [/^\[\s*(?:[[\]]|\{\s*["'}])/, 'json'],
   [/^\{\s*:(?=[^\n]*:f :(?:get|put|append)\b)(?=[^\n]*:key\s)/, 'porcupine-kv'],
   [/^[[(]?\s*(?:\{\s*[:#^]|#[A-Za-z:]|\^[:{"A-Za-z]|[()])/, 'edn'],
@@ -54,13 +54,13 @@ function staysOpen(head: string): boolean {
 
 function byContent(text: string, mapping?: Mapping): HistoryFormat | undefined {
   const head = text.slice(0, headLength).replace(blankOrComment, '');
-  const begun = beginnings.find(([pattern]) => pattern.test(head))?.[1];
-  if (begun === 'jsonl' && staysOpen(head)) return 'json';
-  if (begun !== undefined) return begun;
+  const matched = signatures.find(([pattern]) => pattern.test(head))?.[1];
+  if (matched === 'jsonl' && staysOpen(head)) return 'json';
+  if (matched !== undefined) return matched;
   for (const line of text.split('\n')) {
     if (plumeEvent.test(line)) return 'plume';
     if (isLogged(line)) return 'jepsen-log';
-    // Below a title: the reader then names the line that is not JSON.
+    // JSON lines after a title line, which the reader will report.
     if (/^\{\s*"/.test(line)) return 'jsonl';
     if (headerOf(line, mapping) !== undefined) return 'csv';
   }
@@ -71,17 +71,17 @@ function byContent(text: string, mapping?: Mapping): HistoryFormat | undefined {
 export function formatOf(
   file: string,
   text: string,
-  isAll: boolean,
+  isComplete: boolean,
   mapping?: Mapping,
 ): HistoryFormat | 'unknown' | undefined {
   const named = byName(file);
-  // The first line has to be there as a whole.
+  // Wait for a complete first line.
   const found =
-    isAll || text.includes('\n', 1) || text.length > headLength
+    isComplete || text.includes('\n', 1) || text.length > headLength
       ? byContent(text, mapping)
       : undefined;
   // Maps with keys are EDN too: the name decides.
   if (found === 'porcupine-kv' && named === 'edn') return named;
   if (found !== undefined) return found;
-  return isAll || text.length > sniffedLength ? (named ?? 'unknown') : undefined;
+  return isComplete || text.length > sniffedLength ? (named ?? 'unknown') : undefined;
 }

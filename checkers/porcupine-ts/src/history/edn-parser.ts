@@ -28,7 +28,7 @@ export class EdnMap {
   }
 }
 
-/** Items in the order of the text, which means nothing. */
+/** The order of the items is not significant. */
 export class EdnSet {
   readonly items: readonly Edn[];
   constructor(items: readonly Edn[]) {
@@ -59,10 +59,10 @@ export class EdnError extends Error {
 const blank = /(?:[\s,]+|;[^\n]*)+/y;
 /** A run of characters that can be part of one number, keyword, symbol or tag. */
 const atom = /[^\s,;"()[\]{}\\]+/y;
-/** One character as it is, or a name such as `newline` or `u0041`. */
+/** A literal character, or a name such as `newline` or `u0041`. */
 const character = /\\([a-zA-Z0-9]+|[^\s])/uy;
 const integer = /^[-+]?\d+N?$/;
-/** Addresses of objects. */
+/** Clojure prints object addresses in hexadecimal. */
 const hexadecimal = /^0[xX][\da-fA-F]+$/;
 /** Clojure's exact fractions. */
 const ratio = /^[-+]?\d+\/\d+$/;
@@ -108,7 +108,7 @@ export class EdnParser {
     this.#text = source;
   }
 
-  /** Where it stands. */
+  /** The current offset. */
   get at(): number {
     return this.#at;
   }
@@ -201,7 +201,7 @@ export class EdnParser {
     return new EdnMap(entries);
   }
 
-  /** Metadata in front of a value is no part of it. */
+  /** Skips `^metadata` and returns the value after it. */
   #withoutMetadata(): Edn {
     this.#at += 1;
     this.value();
@@ -221,7 +221,7 @@ export class EdnParser {
     return new EdnMap(entries);
   }
 
-  /** What Clojure up to 1.6 prints of an object that has no notation: `#<Atom@1f: 3>`. */
+  /** An unreadable object as Clojure up to 1.6 prints it: `#<Atom@1f: 3>`. */
   #unreadable(): string {
     const from = this.#at;
     let depth = 0;
@@ -232,10 +232,10 @@ export class EdnParser {
       this.#at = i + 1;
       return this.#text.slice(from, this.#at);
     }
-    throw this.#cutOff('#< is never closed', from);
+    throw this.#truncated('#< is never closed', from);
   }
 
-  #cutOff(message: string, from: number): EdnError {
+  #truncated(message: string, from: number): EdnError {
     this.#at = this.#text.length;
     return new EdnError(message, from);
   }
@@ -265,7 +265,7 @@ export class EdnParser {
     return new EdnTagged(tag, this.value());
   }
 
-  /** The text between two quotes, as it stands. */
+  /** The raw text between two quotes, with escapes intact. */
   #quoted(): string {
     const from = this.#at;
     for (
@@ -279,7 +279,7 @@ export class EdnParser {
       this.#at = end + 1;
       return this.#text.slice(from + 1, end);
     }
-    throw this.#cutOff('a string is never closed', from);
+    throw this.#truncated('a string is never closed', from);
   }
 
   #string(): string {
@@ -305,7 +305,7 @@ export class EdnParser {
       const message = 'a backslash without a character';
       throw from + 1 < this.#text.length
         ? new EdnError(message, from)
-        : this.#cutOff(message, from);
+        : this.#truncated(message, from);
     }
     if (name.length === 1) return name;
     const known = characters[name];

@@ -1,4 +1,4 @@
-/** Between EDN values and the JSON values that operations hold. */
+/** Converts EDN values to the JSON values that operations hold. */
 
 import { type Edn, EdnMap, EdnParser, EdnSet, EdnTagged } from './edn-parser.ts';
 
@@ -19,14 +19,14 @@ export function plain(value: Edn): unknown {
 /** From this length on, a substring keeps its whole parent string alive in V8. */
 const sharedLength = 13;
 
-/** The same characters in memory of their own. */
+/** Copies a substring, so that its parent can be garbage-collected. */
 export const detached = (text: string): string =>
   text.length < sharedLength ? text : ` ${text}`.slice(1);
 
 const isNumbers = (values: readonly unknown[]): values is readonly number[] =>
   values.every((value) => typeof value === 'number');
 
-/** In one order, whatever the order was. */
+/** Sorts into a canonical order. */
 function sorted(values: readonly unknown[]): readonly unknown[] {
   if (isNumbers(values)) return values.toSorted((a, b) => a - b);
   const texts = values.map((value) => [JSON.stringify(value), value] as const);

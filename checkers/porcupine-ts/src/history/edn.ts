@@ -39,7 +39,7 @@ function reader(
     get line() {
       return values.line;
     },
-    write: (piece) => values.write(piece),
+    write: (chunk) => values.write(chunk),
     finish() {
       values.end();
       return collector.finish();
@@ -47,7 +47,7 @@ function reader(
   };
 }
 
-/** A history may lie in the map of a whole test. */
+/** Unwraps the `:history` of a whole test map. */
 function operationsIn(value: Edn): readonly Edn[] {
   const map = value instanceof EdnTagged ? value.value : value;
   if (!(map instanceof EdnMap)) return [value];
@@ -56,17 +56,17 @@ function operationsIn(value: Edn): readonly Edn[] {
   return list !== undefined && isSequence(list) ? list : [value];
 }
 
-/** Streams the top-level values of a text, or the items of the one vector or list that it is. */
+/** Streams the top-level values, or the items of a single top-level vector or list. */
 class EdnValues {
-  /** Of the text that was not read yet. */
+  /** The line on which the unparsed input starts. */
   line = 1;
   readonly #file: string;
   readonly #visit: (value: Edn, line: number) => void;
-  /** What has to be read again when more of the text is there, and what came since. */
+  /** The incomplete value to parse again, and the chunks received since. */
   #text = '';
-  #pieces: string[] = [];
-  #waiting = 0;
-  /** Closes the list; undefined: there is none. */
+  #chunks: string[] = [];
+  #bufferedLength = 0;
+  /** The closing bracket of the top-level list, if there is one. */
   #bracket: string | undefined;
   #isOver = false;
   #hasBegun = false;
@@ -76,11 +76,11 @@ class EdnValues {
     this.#visit = visit;
   }
 
-  write(piece: string): void {
-    this.#pieces.push(piece);
-    this.#waiting += piece.length;
-    // A value that is longer than a piece is read again with twice the text, not with every piece.
-    if (this.#waiting >= this.#text.length) this.#read(false);
+  write(chunk: string): void {
+    this.#chunks.push(chunk);
+    this.#bufferedLength += chunk.length;
+    // Retry a long value only when the input has doubled, to avoid quadratic time.
+    if (this.#bufferedLength >= this.#text.length) this.#read(false);
   }
 
   end(): void {
@@ -88,9 +88,9 @@ class EdnValues {
   }
 
   #read(isLast: boolean): void {
-    const text = this.#text + this.#pieces.join('');
-    this.#pieces = [];
-    this.#waiting = 0;
+    const text = this.#text + this.#chunks.join('');
+    this.#chunks = [];
+    this.#bufferedLength = 0;
     const parser = new EdnParser(text);
     const lineAt = lineCounter(text, this.line);
     let done = 0;
@@ -125,7 +125,7 @@ class EdnValues {
       return true;
     }
     const value = parser.value();
-    // A number or a word at the end may go on.
+    // A number or symbol may continue in the next chunk.
     if (!isLast && parser.isAtEnd && typeof value !== 'object') return false;
     this.#visit(value, lineAt(at));
     return true;
@@ -139,7 +139,7 @@ class EdnValues {
   }
 }
 
-/** Line numbers for offsets that only grow. */
+/** Maps increasing offsets to line numbers. */
 function lineCounter(text: string, first: number): (at: number) => number {
   let line = first;
   let next = text.indexOf('\n');
@@ -161,13 +161,13 @@ function rawOperation(file: string, line: number, value: Edn): RawOperation {
   if (fields.size !== map.entries.length) {
     throw bad('a field that is there twice', `maps such as ${example}`);
   }
-  const asked = fields.get('value');
+  const opValue = fields.get('value');
   fields.delete('value');
   const raw: RawOperation = Object.fromEntries(
     Array.from(fields, ([name, field]) => [name, name === 'time' ? field : plain(field)]),
   );
-  if (asked === undefined) return raw;
-  const keyed = splitTuple(asked);
-  if (keyed === undefined) throw bad(`value ${show(plain(asked))}`, 'a tuple [key value]');
+  if (opValue === undefined) return raw;
+  const keyed = splitTuple(opValue);
+  if (keyed === undefined) throw bad(`value ${show(plain(opValue))}`, 'a tuple [key value]');
   return { ...raw, ...keyed };
 }

@@ -12,7 +12,7 @@ const get = (value: unknown, ...path: readonly string[]): unknown =>
 export const isEtcdRequest = (input: unknown): boolean =>
   isObject(input) && 'Type' in input && ('Txn' in input || 'Range' in input);
 
-/** Short values stand as they are, long ones as their hash. */
+/** etcd records short values literally, and long ones as a hash. */
 function recordedValue(holder: unknown): unknown {
   const value = get(holder, 'Value');
   if (!isObject(value)) return value ?? null;
@@ -32,18 +32,18 @@ const write = (key: unknown, value: unknown, end: Effect['end']): Effect => ({
 export class EtcdRequests {
   readonly #keysOfLease = new Map<unknown, Set<unknown>>();
   readonly #revoked: (() => void)[] = [];
-  readonly #leftOut = new Map<string, number>();
+  readonly #skipped = new Map<string, number>();
 
   /** The responses that are not checked, if any: `3 reads of ranges, 1 condition`. */
   get leftOut(): string | undefined {
-    const counts = [...this.#leftOut].map(([what, count]) => `${count} ${what}`);
+    const counts = [...this.#skipped].map(([what, count]) => `${count} ${what}`);
     return counts.length === 0 ? undefined : counts.join(', ');
   }
 
   /** The request's effects on single keys. `revoke` is called later with the keys that a revoked lease may have deleted. */
   effects(input: unknown, output: unknown, revoke: (effects: readonly Effect[]) => void): Effect[] {
     if ((get(output, 'ClientError') ?? '') !== '') return [];
-    const isAnswered =
+    const hasResponse =
       (get(output, 'Error') ?? '') === '' &&
       get(output, 'Persisted') !== true &&
       get(output, 'PartialResponse') !== true;
@@ -55,26 +55,26 @@ export class EtcdRequests {
       return [];
     }
     if (get(input, 'Type') === 'range') {
-      return this.#read(get(input, 'Range'), get(output, 'Range'), isAnswered);
+      return this.#read(get(input, 'Range'), get(output, 'Range'), hasResponse);
     }
-    return get(input, 'Type') === 'txn' ? this.#transaction(input, output, isAnswered) : [];
+    return get(input, 'Type') === 'txn' ? this.#transaction(input, output, hasResponse) : [];
   }
 
   /** Reports the keys of every revoked lease. */
   finish(): void {
-    for (const tell of this.#revoked) tell();
+    for (const report of this.#revoked) report();
   }
 
-  #transaction(input: unknown, output: unknown, isAnswered: boolean): Effect[] {
+  #transaction(input: unknown, output: unknown, hasResponse: boolean): Effect[] {
     const hasFailed = get(output, 'Txn', 'Failure') === true;
     const branch = hasFailed ? 'OperationsOnFailure' : 'OperationsOnSuccess';
     const results = listOf(get(output, 'Txn', 'Results'));
-    if (isAnswered && listOf(get(input, 'Txn', 'Conditions')).length > 0) {
-      this.#leaveOut('conditions of transactions');
+    if (hasResponse && listOf(get(input, 'Txn', 'Conditions')).length > 0) {
+      this.#skip('conditions of transactions');
     }
     const effects = new Map<unknown, Effect>();
     for (const [i, step] of listOf(get(input, 'Txn', branch)).entries()) {
-      for (const effect of this.#step(step, results[i], isAnswered)) {
+      for (const effect of this.#step(step, results[i], hasResponse)) {
         // Intermediate states of a transaction are not visible, so its last write of a key counts.
         if (effect.f === 'write' || !effects.has(effect.key)) effects.set(effect.key, effect);
       }
@@ -82,8 +82,8 @@ export class EtcdRequests {
     return [...effects.values()];
   }
 
-  #step(step: unknown, result: unknown, isAnswered: boolean): Effect[] {
-    const end = isAnswered ? 'ok' : 'info';
+  #step(step: unknown, result: unknown, hasResponse: boolean): Effect[] {
+    const end = hasResponse ? 'ok' : 'info';
     switch (get(step, 'Type')) {
       case 'put-operation': {
         const [key, lease] = [get(step, 'Put', 'Key'), get(step, 'Put', 'LeaseID') ?? 0];
@@ -95,22 +95,22 @@ export class EtcdRequests {
       case 'delete-operation':
         return [write(get(step, 'Delete', 'Key'), null, end)];
       default:
-        return this.#read(get(step, 'Range'), result, isAnswered);
+        return this.#read(get(step, 'Range'), result, hasResponse);
     }
   }
 
-  #read(options: unknown, found: unknown, isAnswered: boolean): Effect[] {
+  #read(options: unknown, found: unknown, hasResponse: boolean): Effect[] {
     const { Start: key, End: end, Revision: revision } = isObject(options) ? options : {};
-    if (key === undefined || !isAnswered) return [];
-    if ((revision ?? 0) !== 0) return this.#leaveOut('reads of past revisions');
-    if ((end ?? '') !== '') return this.#leaveOut('reads of ranges');
+    if (key === undefined || !hasResponse) return [];
+    if ((revision ?? 0) !== 0) return this.#skip('reads of past revisions');
+    if ((end ?? '') !== '') return this.#skip('reads of ranges');
     const [first] = listOf(get(found, 'KVs'));
-    const answer = first === undefined ? null : recordedValue(first);
-    return [{ f: 'read', key, asked: null, end: 'ok', answer }];
+    const result = first === undefined ? null : recordedValue(first);
+    return [{ f: 'read', key, asked: null, end: 'ok', answer: result }];
   }
 
-  #leaveOut(what: string): Effect[] {
-    this.#leftOut.set(what, (this.#leftOut.get(what) ?? 0) + 1);
+  #skip(what: string): Effect[] {
+    this.#skipped.set(what, (this.#skipped.get(what) ?? 0) + 1);
     return [];
   }
 }

@@ -33,7 +33,7 @@ function settle(op: Draft, outcome: Outcome): void {
 }
 
 /** A completion whose outcome depends on how the rest of the file uses a field. */
-interface Doubt {
+interface Ambiguous {
   readonly op: Draft;
   readonly field: Field;
   readonly line: number;
@@ -48,7 +48,7 @@ export class EventOutcomes {
   /** Functions with a completion whose success flag is true. */
   readonly #affirmed = new Set<string>();
   readonly #unflagged: Draft[] = [];
-  readonly #unsuccessful: Doubt[] = [];
+  readonly #unsuccessful: Ambiguous[] = [];
   readonly #warnings = new Map<string, Warning>();
 
   constructor(file: string, sorter: FieldSorter) {
@@ -82,9 +82,9 @@ export class EventOutcomes {
     if (outcomes.length > 0) settle(op, combined(outcomes));
   }
 
-  /** What a field says whose code is not mapped; undefined if it leaves the type as it is. */
-  #stated(doubt: Doubt): Outcome | undefined {
-    const { op, field, line, isExplicit } = doubt;
+  /** The outcome that an unmapped field implies; undefined keeps the event's type. */
+  #stated(ambiguous: Ambiguous): Outcome | undefined {
+    const { op, field, line, isExplicit } = ambiguous;
     const { meaning, value, rank } = field;
     if (codeOf(value) === '') return undefined;
     const flag = flagOf(value);
@@ -102,37 +102,41 @@ export class EventOutcomes {
     if (isSuccessFlag(field) && flag !== undefined) {
       if (flag) return undefined;
       if (rank === 0 || isConditional(functionOf(op))) return 'unsuccessful';
-      this.#unsuccessful.push(doubt);
+      this.#unsuccessful.push(ambiguous);
       return undefined;
     }
     if (meaning !== 'outcome' && !isSuccessFlag(field)) return undefined;
     const known = this.#statuses.known(field) ?? wildcard;
     if (known !== undefined) return known;
     if (!isExplicit) this.#statuses.refuse(field, line);
-    this.#warn(doubt, `ignored ${show(field.name)} (${show(value)}) beside the type ok`, 'ignore');
+    this.#warn(
+      ambiguous,
+      `ignored ${show(field.name)} (${show(value)}) beside the type ok`,
+      'ignore',
+    );
     return undefined;
   }
 
-  #warn({ field: { name }, line }: Doubt, what: string, meaning: string): void {
+  #warn({ field: { name }, line }: Ambiguous, what: string, meaning: string): void {
     if (this.#warnings.has(name + meaning)) return;
     const message = `${this.#file}:${line}: ${what}; --map says what the field means, as in ${mapFlag(`${name}=${meaning}`)}`;
     this.#warnings.set(name + meaning, { kind: 'interpreted', message });
   }
 
   /** A flag that is true for no operation of its kind may be a zero value, which describes only a cas or a read. */
-  #settleUnsuccessful(doubt: Doubt): void {
-    const { op, field, line, isExplicit } = doubt;
+  #settleUnsuccessful(ambiguous: Ambiguous): void {
+    const { op, field, line, isExplicit } = ambiguous;
     const f = functionOf(op);
     const what = `${show(field.name)} is false for this ${show(op.f)}`;
     if (this.#affirmed.has(f)) {
       settle(op, 'unsuccessful');
       this.#warn(
-        doubt,
+        ambiguous,
         `${what}, which was checked as indeterminate`,
         isRead(f) ? 'found' : 'success',
       );
     } else if (isExplicit) {
-      this.#warn(doubt, `${what} and true for none, and was ignored`, 'success');
+      this.#warn(ambiguous, `${what} and true for none, and was ignored`, 'success');
     } else {
       throw badLine(this.#file, line, {
         problem: `${what} and true for none`,
@@ -144,8 +148,8 @@ export class EventOutcomes {
 
   /** Settles the outcomes that depend on the whole file. */
   finish(): readonly Warning[] {
-    for (const doubt of this.#unsuccessful) {
-      if (doubt.op.type === 'ok') this.#settleUnsuccessful(doubt);
+    for (const ambiguous of this.#unsuccessful) {
+      if (ambiguous.op.type === 'ok') this.#settleUnsuccessful(ambiguous);
     }
     // Go's `omitempty` drops false. A recorder that flags its writes also flags a cas, even if none succeeded.
     if ([...this.#affirmed].some(isUpdate)) this.#affirmed.add('cas');

@@ -1,4 +1,4 @@
-/** A folder given as a history: the newest run in it, and the best of its files. */
+/** Picks the history file in a folder: the preferred format of the newest run. */
 
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -19,7 +19,7 @@ const histories = [
   /^jepsen\.log(?:\.gz|\.zst)?$/,
 ];
 
-/** In a store: comparison, time, `runs`, test, time. No run lies deeper. */
+/** The deepest layout of a results directory is comparison/time/runs/test/time. */
 const maxDepth = 5;
 
 interface Run {
@@ -27,7 +27,7 @@ interface Run {
   readonly at: string;
 }
 
-/** `20260203T100000`: as runs are named, or else when the file was written. */
+/** A run's time as `20260203T100000`, from its folder name or else the file's mtime. */
 function timeOf(folder: string, file: string): string {
   const digits = basename(folder).replaceAll(/[-:]/g, '');
   const named = /^\d{8}T\d{6}/.exec(digits)?.[0];
@@ -59,7 +59,7 @@ function runsIn(folder: string, depth: number): readonly Run[] {
     .flatMap(({ name }) => runsIn(join(folder, name), depth + 1));
 }
 
-/** The file itself, or those to read of a folder. Throws BadInput for a folder without a history. */
+/** The file itself, or the history files in a folder. Throws BadInput if a folder has none. */
 export function historyIn(path: string): Chosen {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return { files: [path] };
   const runs = runsIn(path, 0);

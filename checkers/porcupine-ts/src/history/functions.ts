@@ -1,4 +1,4 @@
-/** What the reader of one record per operation knows about a function from its name. */
+/** Classifies operations by function name, for formats with one record per operation. */
 
 const named = (names: string): ((f: string) => boolean) => {
   const all = new Set(names.split(' '));
@@ -11,17 +11,17 @@ export const isRead = named('read get dequeue pop consume receive drain generate
 /** It returns the counter. */
 export const isIncrement = named('inc incr increment incrby dec decr decrement decrby subtract');
 
-/** An increment, or an `add`, which is one unless the model is a set. */
+/** Includes `add`, which increments unless the model is a set. */
 export const mayCount = (f: string): boolean => isIncrement(f) || f === 'add';
 
-/** It may be refused, and has then had no effect. */
+/** It has a precondition, and no effect if that fails. */
 export const isConditional = named('cas acquire release lock unlock');
 
 export const isTransaction = named('txn transaction');
 
 export const isRemoval = named('delete del remove');
 
-/** A value under an unknown name has to be refused, since the effect depends on it. */
+/** It requires an argument, so a record without a recognized one is rejected. */
 export const needsValue = named(
   'write put set append add remove insert incrby decrby subtract enqueue push offer publish cas contains',
 );

@@ -15,7 +15,7 @@ const isPair = (value: unknown): value is Pair => Array.isArray(value) && value.
 const isKey = (value: unknown): value is string | number =>
   typeof value === 'string' || typeof value === 'number';
 
-/** How Jepsen's tests of etcd ask for a version and a value. */
+/** The invocation value of a versioned read in Jepsen's etcd tests. */
 const isTwoNils = (value: unknown): boolean =>
   isPair(value) && value[0] === null && value[1] === null;
 
@@ -24,8 +24,8 @@ const isTwoNils = (value: unknown): boolean =>
  * key. Checking such a history as one object would report false violations.
  */
 export function looksIndependent(history: History): boolean {
-  let isAskedByKey = false;
-  const asked = new Map<number, unknown>();
+  let hasKeyedRead = false;
+  const invokedKeys = new Map<number, unknown>();
   for (const { process, type, f, key, value } of history) {
     if (process === 'nemesis') continue;
     if (key !== undefined) return false;
@@ -35,14 +35,14 @@ export function looksIndependent(history: History): boolean {
     }
     if (!isPair(value) || !isKey(value[0])) return false;
     if (type === 'invoke') {
-      if (value[1] === null || isTwoNils(value[1])) isAskedByKey = true;
+      if (value[1] === null || isTwoNils(value[1])) hasKeyedRead = true;
       else if (f === 'read') return false;
-      asked.set(process, value[0]);
-    } else if (asked.has(process) && asked.get(process) !== value[0]) {
+      invokedKeys.set(process, value[0]);
+    } else if (invokedKeys.has(process) && invokedKeys.get(process) !== value[0]) {
       return false;
     }
   }
-  return isAskedByKey;
+  return hasKeyedRead;
 }
 
 /** Whether its values are pairs that could be tuples, though nothing shows that they are. */
@@ -56,7 +56,7 @@ export function mayBeIndependent(history: History): boolean {
   return hasPairs;
 }
 
-/** Takes every value of a client for a `[key value]` tuple. Throws BadInput for one that is none. */
+/** Splits every client value as a `[key value]` tuple. Throws BadInput for any other value. */
 export function withKeys(read: ReadHistory): ReadHistory {
   const history = read.history.map((op): Operation => {
     if (op.process === 'nemesis' || op.key !== undefined || isNil(op.value)) return op;

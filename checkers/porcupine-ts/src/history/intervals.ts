@@ -19,18 +19,18 @@ import { isTimeless, timeOf } from './times.ts';
 import { checkUnread } from './unread-fields.ts';
 import { type Effect, type Fields, plainNames } from './whole.ts';
 
-/** Later than any clock says: how Go programs write that an operation never returned. */
+/** Go programs record an operation that never returned with a huge return time. */
 const never = 2n ** 62n;
 
 interface Span {
   readonly line: number;
   readonly client: string | number;
   readonly call: Time;
-  /** Undefined: never. */
+  /** Undefined if it never returned. */
   readonly returned: Time | undefined;
 }
 
-interface Told extends Span {
+interface TimedEffect extends Span {
   readonly effect: Effect;
 }
 
@@ -42,7 +42,7 @@ interface Pending {
   readonly raw: Fields | undefined;
 }
 
-/** With fractions, or with more digits than a number keeps. */
+/** A bigint if a double would lose digits. */
 type Time = number | bigint;
 
 interface Event {
@@ -53,7 +53,7 @@ interface Event {
 
 export class Intervals {
   readonly #file: string;
-  readonly #all: Told[] = [];
+  readonly #all: TimedEffect[] = [];
   readonly #etcd = new EtcdRequests();
   readonly #sorter: FieldSorter;
   #pending: Pending[] = [];
@@ -79,7 +79,7 @@ export class Intervals {
     const isNumbered = typeof fields.function?.value === 'number';
     if (isNumbered) this.#numberedField = fields.function?.name;
     refuseIfFull(this.#file, this.#pending.length);
-    // The span has these, and every record is kept until the end of the file.
+    // Drop the fields that the span has, since every record stays in memory until the end.
     const { client: _, start: __, end: ___, ...kept } = fields;
     const request = requestOf(this.#file, kept, line, this.#sorter.mapping);
     this.#pending.push({ span, request, raw: isNumbered ? record : undefined });
@@ -139,7 +139,7 @@ export class Intervals {
     return [...responses.finish(), ...unread];
   }
 
-  /** Hands all operations to the collector, as events in the order of their times. */
+  /** Passes all operations to the collector, as events in time order. */
   finish(collector: Collector): Collected {
     this.#etcd.finish();
     const warnings = [...this.#interpret(), ...this.#warnings()];
@@ -148,20 +148,20 @@ export class Intervals {
     const lanes = new Lanes();
     const sorted = this.#all.toSorted((a, b) => (a.call < b.call ? -1 : Number(a.call > b.call)));
     const first = exact(sorted[0]?.call ?? 0);
-    for (const told of sorted) {
+    for (const timed of sorted) {
       refuseIfFull(this.#file, events.length);
-      const { line, effect, call, returned } = told;
+      const { line, effect, call, returned } = timed;
       const { f, key, asked, answer, end } = effect;
-      const about = { process: lanes.free(told), f, ...(key === undefined ? {} : { key }) };
+      const common = { process: lanes.free(timed), f, ...(key === undefined ? {} : { key }) };
       const event = (at: Time, raw: RawOperation): void => {
         const time = Number(exact(at) - first);
-        events.push({ line, raw: { ...about, ...raw, time }, time });
+        events.push({ line, raw: { ...common, ...raw, time }, time });
       };
       event(call, { type: 'invoke', value: asked });
       if (returned === undefined) continue;
       event(returned, { type: end, value: answer === undefined ? asked : answer });
     }
-    // Sorting keeps the order of equal times: one client's return before its next call.
+    // The sort is stable, so a client's return stays before its next call at the same time.
     events.sort((a, b) => a.time - b.time);
     for (const { raw, line } of events) collector.add(raw, line);
     const collected = collector.finish();
@@ -192,15 +192,18 @@ const isFraction = (time: Time | undefined): boolean =>
 
 const billion = 1e9;
 
-/** Fractions are those of seconds, mostly. */
+/** Fractional times are usually seconds. */
 const inBillionths = (time: Time): bigint =>
   typeof time === 'bigint' ? time * BigInt(billion) : BigInt(Math.round(time * billion));
 
-/** Porcupine lets operations of one client overlap; here each process does one thing at a time. */
+/**
+ * Porcupine lets one client's operations overlap, but a process is sequential, so overlaps get
+ * extra processes.
+ */
 class Lanes {
   readonly #busyUntil = new Map<string | number, (Time | undefined)[]>();
 
-  free({ client, call, returned }: Told): string | number {
+  free({ client, call, returned }: TimedEffect): string | number {
     const lanes = this.#busyUntil.get(client) ?? [];
     this.#busyUntil.set(client, lanes);
     const found = lanes.findIndex((until) => until !== undefined && until <= call);

@@ -15,11 +15,11 @@ import { type Line, lineReader } from './lines.ts';
 import type { FormatReader } from './reader.ts';
 import { badLine, show } from './source.ts';
 
-/** Which logger wrote it, if any; process, type, function, and whatever follows. */
+/** An optional logger name, then the process, type, function and the rest. */
 const operationLine =
   /(?:^|\bjepsen\.[\w.$-]+\s*[-:]?\s*)(-?\d+|:nemesis)\s+:(\S+)\s+(?::(\S+)|(\[[^\]\t]*\]))(?:\s+(.*))?$/;
 
-/** Without the codes for colours that a log has when it was copied from a terminal. */
+/** Strips the ANSI colours of a log that was copied from a terminal. */
 const cleaned = (line: string): string =>
   (line.includes('\x1b') ? stripVTControlCharacters(line) : line).trimEnd();
 
@@ -29,7 +29,7 @@ export const isLogged = (line: string): boolean => {
   return type !== undefined && /^(?:invoke|ok|fail|info)$/.test(type);
 };
 
-/** Reads the lines that are operations and skips all others. There are no times in it: the order is all there is. */
+/** Reads the operation lines and skips all others. It uses only their order, not timestamps. */
 export function jepsenLogReader(file: string): FormatReader {
   const collector = new Collector(file);
   const visit = ({ text, number }: Line): void => {
@@ -37,7 +37,7 @@ export function jepsenLogReader(file: string): FormatReader {
     if (raw !== undefined) collector.add(raw, number);
   };
   return lineReader(file, visit, (lastLine) => {
-    // A log of something else must not pass as a history in which nothing happened.
+    // An unrelated log must not pass as an empty history.
     if (lastLine > 0 && collector.size === 0) {
       throw badLine(file, lastLine, {
         problem: `no operation in ${lastLine} lines`,

@@ -37,7 +37,10 @@ type Expected = 'a value' | 'a name in double quotes' | 'a colon' | 'a comma or 
 
 const isScalar = (token: string): boolean => /^(?:true$|false$|null$|-?\d|".)/s.test(token);
 
-/** What may follow a token; undefined if it cannot stand there. `open`: the closing brackets that are due. */
+/**
+ * What may follow the token; undefined if the token is unexpected. `open` is the stack of pending
+ * closing brackets.
+ */
 function after(token: string, expected: Expected, open: string[]): Expected | undefined {
   switch (expected) {
     case 'a value':

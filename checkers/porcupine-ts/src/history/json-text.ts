@@ -1,17 +1,17 @@
-/** JSON as histories need it: integers keep their digits, and nesting has a limit. */
+/** JSON parsing that preserves large integers and limits nesting. */
 
 import { badLine } from './source.ts';
 
-/** Deeper nesting than any history has; a limit of ours rather than of the stack. The same as in EDN. */
+/** An explicit limit, well above real histories and below a stack overflow. EDN shares it. */
 export const maxDepth = 200;
 
-const textOr = /"[^"\\]*(?:\\[\s\S][^"\\]*)*"/.source;
-const brackets = new RegExp(`${textOr}|[[\\]{}]`, 'g');
-const numbers = new RegExp(`${textOr}|-?\\d[\\d.eE+-]*`, 'g');
+const stringLiteral = /"[^"\\]*(?:\\[\s\S][^"\\]*)*"/.source;
+const brackets = new RegExp(`${stringLiteral}|[[\\]{}]`, 'g');
+const numbers = new RegExp(`${stringLiteral}|-?\\d[\\d.eE+-]*`, 'g');
 
-/** Whether brackets outside of texts are nested deeper than the limit. */
+/** Whether brackets outside strings nest deeper than the limit. */
 export function isTooDeep(text: string): boolean {
-  // Most lines do not have that many at all.
+  // Fast path: most lines have too few brackets.
   if (text.length <= 2 * maxDepth || text.split(/[[{]/, maxDepth + 2).length < maxDepth + 2) {
     return false;
   }
@@ -30,12 +30,15 @@ export const tooDeep = (file: string, line: number): Error =>
     allowed: `lists and objects in each other up to ${maxDepth} deep`,
   });
 
-/** So many digits may be beyond what a number can tell apart. */
+/** An integer with this many digits may not fit a double exactly. */
 const hugeDigits = 16;
 
 const isDigit = (code: number): boolean => code >= 48 && code <= 57;
 
-/** Looks at every 16th character and around the digits among them, several times faster than a regular expression. */
+/**
+ * Probes every 16th character and scans only around digits, which is several times faster than a
+ * regular expression.
+ */
 function hasHugeNumber(text: string): boolean {
   for (let last = hugeDigits - 1; last < text.length; ) {
     let at = last;
@@ -46,7 +49,10 @@ function hasHugeNumber(text: string): boolean {
   return false;
 }
 
-/** The value of a text; undefined when it is no JSON. Integers that would be rounded become texts: two that differ must not look equal. */
+/**
+ * Undefined for invalid JSON. Integers that a double would round become strings, so that distinct
+ * values stay distinct.
+ */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(hasHugeNumber(text) ? text.replace(numbers, exact) : text);

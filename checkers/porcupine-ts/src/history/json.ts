@@ -10,12 +10,12 @@ import type { FormatReader } from './reader.ts';
 import { Records } from './records.ts';
 import { badLine, pythonHint, show } from './source.ts';
 
-const sign = { feed: 10, quote: 34, comma: 44, backslash: 92 } as const;
+const ascii = { feed: 10, quote: 34, comma: 44, backslash: 92 } as const;
 const opening: ReadonlySet<number> = new Set([0x5b, 0x7b]);
 const closing: ReadonlySet<number> = new Set([0x5d, 0x7d]);
 const isBlank = (code: number): boolean => code === 32 || (code >= 9 && code <= 13);
 
-/** What one object needs while it is joined and parsed. */
+/** Estimated memory for buffering and parsing an object. */
 const bytesPerCharacter = 3;
 
 /** Streams the objects of a JSON list, or a sequence of objects. */
@@ -23,11 +23,11 @@ class Objects {
   line = 1;
   readonly #file: string;
   readonly #visit: (text: string, line: number) => void;
-  #pieces: string[] = [];
-  #waiting = 0;
-  /** Open brackets, without that of the list. */
+  #chunks: string[] = [];
+  #bufferedLength = 0;
+  /** The nesting depth, not counting the top-level list. */
   #depth = 0;
-  #inText = false;
+  #inString = false;
   #isEscaped = false;
   #list: 'none' | 'open' | 'closed' = 'none';
   #hasObjects = false;
@@ -38,26 +38,26 @@ class Objects {
     this.#visit = visit;
   }
 
-  write(piece: string): void {
+  write(chunk: string): void {
     let start = 0;
-    for (let i = 0; i < piece.length; i += 1) {
-      const code = piece.charCodeAt(i);
-      if (code === sign.feed) this.line += 1;
+    for (let i = 0; i < chunk.length; i += 1) {
+      const code = chunk.charCodeAt(i);
+      if (code === ascii.feed) this.line += 1;
       if (this.#depth === 0) {
         start = i;
-        this.#between(code, piece, i);
+        this.#between(code, chunk, i);
       } else if (this.#isEnd(code)) {
-        this.#pieces.push(piece.slice(start, i + 1));
-        this.#visit(this.#pieces.join(''), this.#startLine);
-        this.#pieces = [];
-        this.#waiting = 0;
+        this.#chunks.push(chunk.slice(start, i + 1));
+        this.#visit(this.#chunks.join(''), this.#startLine);
+        this.#chunks = [];
+        this.#bufferedLength = 0;
       }
     }
     if (this.#depth === 0) return;
-    this.#pieces.push(piece.slice(start));
-    this.#waiting += piece.length - start;
-    refuseIfFull(this.#file, 0, bytesPerCharacter * this.#waiting);
-    if (this.#waiting > longestPart) throw tooLong(this.#file, this.#startLine, 'value');
+    this.#chunks.push(chunk.slice(start));
+    this.#bufferedLength += chunk.length - start;
+    refuseIfFull(this.#file, 0, bytesPerCharacter * this.#bufferedLength);
+    if (this.#bufferedLength > longestPart) throw tooLong(this.#file, this.#startLine, 'value');
   }
 
   end(): void {
@@ -69,9 +69,9 @@ class Objects {
     });
   }
 
-  /** A sign outside of all objects. */
-  #between(code: number, piece: string, at: number): void {
-    if (isBlank(code) || code === sign.comma) return;
+  /** Handles a character between objects. */
+  #between(code: number, chunk: string, at: number): void {
+    if (isBlank(code) || code === ascii.comma) return;
     if (code === 0x7b && this.#list !== 'closed') {
       this.#depth = 1;
       this.#startLine = this.line;
@@ -81,7 +81,7 @@ class Objects {
     } else if (code === 0x5d && this.#list === 'open') {
       this.#list = 'closed';
     } else {
-      const rest = piece.slice(at).split('\n', 1)[0] as string;
+      const rest = chunk.slice(at).split('\n', 1)[0] as string;
       throw badLine(this.#file, this.line, {
         problem: `not a JSON object: ${show(rest)}`,
         allowed: 'a list of objects, or objects one after another',
@@ -89,15 +89,15 @@ class Objects {
     }
   }
 
-  /** Follows an object; true at its closing bracket. */
+  /** Handles a character inside an object. Returns true at its closing brace. */
   #isEnd(code: number): boolean {
-    if (this.#inText) {
+    if (this.#inString) {
       if (this.#isEscaped) this.#isEscaped = false;
-      else if (code === sign.backslash) this.#isEscaped = true;
-      else if (code === sign.quote) this.#inText = false;
+      else if (code === ascii.backslash) this.#isEscaped = true;
+      else if (code === ascii.quote) this.#inString = false;
       return false;
     }
-    if (code === sign.quote) this.#inText = true;
+    if (code === ascii.quote) this.#inString = true;
     else if (opening.has(code)) this.#depth += 1;
     else if (closing.has(code)) this.#depth -= 1;
     return this.#depth === 0;
@@ -132,7 +132,7 @@ export function jsonReader(file: string, mapping = new Mapping()): FormatReader 
     get line() {
       return objects.line;
     },
-    write: (piece) => objects.write(piece),
+    write: (chunk) => objects.write(chunk),
     finish() {
       objects.end();
       return records.finish();

@@ -6,7 +6,7 @@
 import { isObject } from '../unknown-values.ts';
 import { type Effect, plainNames } from './whole.ts';
 
-/** A key that was never written has version 0, and reads as nothing. */
+/** A key that was never written has version 0, which is modelled as null. */
 const asValue = (version: number): string | null => (version === 0 ? null : String(version));
 
 /** Undefined unless the request has a numbered function and a version, and the response has `Err`, as the labs record them. */
@@ -18,8 +18,8 @@ export function versionEffectOf(
   if (effect.isNumbered !== true || !isObject(input) || !isObject(output)) return undefined;
   const [{ version: named }, { version: found, err }] = [plainNames(input), plainNames(output)];
   if (typeof named !== 'number' || typeof found !== 'number' || err === undefined) return undefined;
-  const about = { key: `${String(effect.key)} (version)`, end: effect.end };
-  if (effect.f === 'get') return { ...about, f: 'get', asked: null, answer: asValue(found) };
+  const common = { key: `${String(effect.key)} (version)`, end: effect.end };
+  if (effect.f === 'get') return { ...common, f: 'get', asked: null, answer: asValue(found) };
   if (effect.f !== 'put') return undefined;
-  return { ...about, f: 'cas', asked: [asValue(named), asValue(named + 1)], answer: undefined };
+  return { ...common, f: 'cas', asked: [asValue(named), asValue(named + 1)], answer: undefined };
 }

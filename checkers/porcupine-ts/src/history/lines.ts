@@ -10,7 +10,7 @@ export interface Line {
   readonly text: string;
   /** Counts from 1, as editors do. */
   readonly number: number;
-  /** False for a last line that no line break follows: its writer may have been killed in the middle. */
+  /** False for a last line without a line break, which may be truncated. */
   readonly terminated: boolean;
 }
 
@@ -22,69 +22,71 @@ export interface LinesOptions {
 // biome-ignore lint/suspicious/noConfusingVoidType: most visitors return nothing, and should not have to say so
 type Visit = (line: Line) => boolean | void;
 
-/** In characters. A line or a value has to fit into one text, of which V8 allows twice as many. */
+/** The maximum length of a line or value: half of V8's limit for a string. */
 export const longestPart = 2 ** 28;
 
-/** The error for a part of a text that is longer. */
+/** The error for exceeding `longestPart`. */
 export const tooLong = (file: string, line: number, part: 'line' | 'value'): BadInput =>
   new BadInput(
     `${file}:${line}: a ${part} of more than ${longestPart} characters. Allowed: shorter ones; check that it is the right file.`,
   );
 
-/** Joins pieces of a text and cuts them into lines. */
+/** Splits a stream of chunks into lines. */
 export class LineSplitter {
   /** The number of the next line. */
   number = 1;
   readonly #file: string;
   readonly #visit: Visit;
-  #waiting = 0;
-  // Pieces of one line that spans several are joined once, at its end: adding them up would be quadratic.
-  #pieces: string[] = [];
+  #bufferedLength = 0;
+  // The chunks of an unfinished line. They are joined once, to avoid quadratic time.
+  #chunks: string[] = [];
 
   constructor(file: string, visit: Visit) {
     this.#file = file;
     this.#visit = visit;
   }
 
-  /** Visits every line that ends in this piece. False: the visitor needs no more. */
-  write(piece: string): boolean {
+  /** Visits every line that ends in this chunk. Returns false if the visitor stopped. */
+  write(chunk: string): boolean {
     let start = 0;
-    for (let end = piece.indexOf('\n'); end >= 0; end = piece.indexOf('\n', start)) {
-      let text = piece.slice(start, end);
-      if (this.#pieces.length > 0) {
-        this.#pieces.push(text);
-        text = this.#pieces.join('');
-        this.#pieces = [];
-        this.#waiting = 0;
+    for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', start)) {
+      let text = chunk.slice(start, end);
+      if (this.#chunks.length > 0) {
+        this.#chunks.push(text);
+        text = this.#chunks.join('');
+        this.#chunks = [];
+        this.#bufferedLength = 0;
       }
       start = end + 1;
       if (this.#visit({ text, number: this.number, terminated: true }) === false) return false;
       this.number += 1;
     }
-    if (start === piece.length) return true;
-    this.#pieces.push(piece.slice(start));
-    this.#waiting += piece.length - start;
-    if (this.#waiting > longestPart) throw tooLong(this.#file, this.number, 'line');
+    if (start === chunk.length) return true;
+    this.#chunks.push(chunk.slice(start));
+    this.#bufferedLength += chunk.length - start;
+    if (this.#bufferedLength > longestPart) throw tooLong(this.#file, this.number, 'line');
     return true;
   }
 
-  /** Visits a last line that no line break follows. */
+  /** Visits the last line if it is unterminated. */
   end(): void {
-    if (this.#pieces.length === 0) return;
-    this.#visit({ text: this.#pieces.join(''), number: this.number, terminated: false });
-    this.#pieces = [];
+    if (this.#chunks.length === 0) return;
+    this.#visit({ text: this.#chunks.join(''), number: this.number, terminated: false });
+    this.#chunks = [];
     this.number += 1;
   }
 }
 
-/** The line of the first damaged character of a piece that begins on line `from`. */
-export const damagedLine = (piece: string, from: number): number =>
-  from + piece.slice(0, Math.max(0, piece.indexOf('\ufffd'))).split('\n').length - 1;
+/** The line of the first undecodable character in a chunk that starts on line `from`. */
+export const damagedLine = (chunk: string, from: number): number =>
+  from + chunk.slice(0, Math.max(0, chunk.indexOf('\ufffd'))).split('\n').length - 1;
 
 /**
- * Calls `visit` for each line of a file until it returns false. It skips a byte order mark and decompresses gzip and zstd.
+ * Calls `visit` for each line of a file until it returns false. It skips a byte order mark and
+ * decompresses gzip and zstd.
  *
- * Throws BadInput when there is no such file, when it is a directory, when it cannot be read, and when it is no text.
+ * Throws BadInput when there is no such file, when it is a directory, when it cannot be read, and
+ * when it is not text.
  */
 export async function forEachLine(
   file: string,
@@ -110,7 +112,7 @@ export function lineReader(
     get line() {
       return lines.number;
     },
-    write: (piece) => void lines.write(piece),
+    write: (chunk) => void lines.write(chunk),
     finish() {
       lines.end();
       return finish(lines.number - 1);

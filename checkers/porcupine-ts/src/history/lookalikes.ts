@@ -34,7 +34,7 @@ const synonyms: readonly (readonly [Field, readonly string[]])[] = [
 ];
 
 /** Whether they differ by one insertion, deletion, substitution or transposition. */
-function isSlip(name: string, field: string): boolean {
+function isTypo(name: string, field: string): boolean {
   if (field.length < 3 || Math.abs(name.length - field.length) > 1) return false;
   let start = 0;
   while (start < name.length && name[start] === field[start]) start += 1;
@@ -43,10 +43,10 @@ function isSlip(name: string, field: string): boolean {
   return a[0] === b[1] && a[1] === b[0] && a.slice(2) === b.slice(2);
 }
 
-function meant(name: string): Field | undefined {
+function intendedField(name: string): Field | undefined {
   const letters = name.toLowerCase().replace(/[^a-z]/g, '');
   for (const [field, others] of synonyms) {
-    if (letters === field || others.includes(letters) || isSlip(letters, field)) return field;
+    if (letters === field || others.includes(letters) || isTypo(letters, field)) return field;
   }
   return undefined;
 }
@@ -71,9 +71,9 @@ function isNeedless(
   return (type === 'invoke' ? reads : writes).test(String(f));
 }
 
-/** What each name was taken for. Files have few names; one that has more costs time, not memory. */
-const known = new Map<string, Field | undefined>();
-const mostKnown = 1000;
+/** Caches `intendedField`. It is bounded, so a file with many field names costs time, not memory. */
+const cache = new Map<string, Field | undefined>();
+const maxCached = 1000;
 
 export interface Lookalike {
   readonly name: string;
@@ -88,11 +88,11 @@ export function lookalikesIn(
   const found: Lookalike[] = [];
   for (const name in raw) {
     if (fields.has(name)) continue;
-    if (!known.has(name)) {
-      if (known.size >= mostKnown) known.clear();
-      known.set(name, meant(name));
+    if (!cache.has(name)) {
+      if (cache.size >= maxCached) cache.clear();
+      cache.set(name, intendedField(name));
     }
-    const field = known.get(name);
+    const field = cache.get(name);
     const value: unknown = Reflect.get(raw, name);
     if (field === undefined || !isNil(raw[field]) || isNil(value)) continue;
     if (isNeedless(type, raw.f, field, value)) continue;

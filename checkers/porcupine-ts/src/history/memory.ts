@@ -5,14 +5,13 @@ import { BadInput } from '../errors.ts';
 
 const mebibyte = 2 ** 20;
 
-/** V8's limit includes the young generation, in which nothing stays. */
+/** V8's heap limit includes the young generation, which holds no long-lived data. */
 const youngBytes = 192 * mebibyte;
 
 /** The rest is for the check. */
 const historyShare = 0.7;
 
-/** Operations between two looks at the heap. */
-const operationsPerLook = 4096;
+const operationsPerCheck = 4096;
 
 /** The size that `--max-old-space-size` sets, and how much of it is in use, in bytes. */
 export function oldGeneration(): { readonly limit: number; readonly used: number } {
@@ -21,15 +20,17 @@ export function oldGeneration(): { readonly limit: number; readonly used: number
     .filter(({ space_name: name }) => !name.startsWith('new_'))
     .reduce((sum, space) => sum + space.space_used_size, 0);
   const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const asked = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  const configured = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
   const limit =
-    asked === undefined ? total - Math.min(youngBytes, total / 4) : Number(asked) * mebibyte;
+    configured === undefined
+      ? total - Math.min(youngBytes, total / 4)
+      : Number(configured) * mebibyte;
   return { limit, used };
 }
 
 /** Called for each operation that is kept. `extraBytes`: what is about to be allocated at once. Throws BadInput. */
 export function refuseIfFull(file: string, operations: number, extraBytes = 0): void {
-  if (extraBytes === 0 && (operations === 0 || operations % operationsPerLook !== 0)) return;
+  if (extraBytes === 0 && (operations === 0 || operations % operationsPerCheck !== 0)) return;
   const { limit, used } = oldGeneration();
   if (used + extraBytes <= historyShare * limit) return;
   const mebibytes = Math.round(limit / mebibyte);

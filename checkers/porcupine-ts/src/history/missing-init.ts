@@ -5,7 +5,7 @@ import { listOf } from '../unknown-values.ts';
 import type { History } from './operation.ts';
 import { type Pair, pairs } from './pairs.ts';
 
-const answersOf = (all: readonly Pair[]): readonly Pair[] =>
+const succeeded = (all: readonly Pair[]): readonly Pair[] =>
   all.filter(({ completion }) => completion?.type === 'ok');
 
 /** A value that was read, or matched by a cas, but never written. */
@@ -13,7 +13,7 @@ function unwritten(all: readonly Pair[]): unknown {
   const written = new Set(
     all.map(({ invoke: { f, value } }) => identity(f === 'cas' ? listOf(value)[1] : value)),
   );
-  const found = answersOf(all)
+  const found = succeeded(all)
     .filter(({ invoke: { f } }) => f === 'read' || f === 'get' || f === 'cas')
     .map(({ invoke: { f, value }, completion }) =>
       f === 'cas' ? listOf(value)[0] : completion?.value,
@@ -22,12 +22,12 @@ function unwritten(all: readonly Pair[]): unknown {
 }
 
 /** The elements that a set, a queue or a stack returned, but that were never added. */
-function notPutIn(all: readonly Pair[], puts: readonly string[]): readonly unknown[] {
+function neverAdded(all: readonly Pair[], puts: readonly string[]): readonly unknown[] {
   const known = new Set(
     all.filter(({ invoke }) => puts.includes(invoke.f)).map(({ invoke }) => identity(invoke.value)),
   );
   const found: unknown[] = [];
-  for (const { invoke, completion } of answersOf(all)) {
+  for (const { invoke, completion } of succeeded(all)) {
     if (puts.includes(invoke.f)) continue;
     for (const value of Array.isArray(completion?.value) ? completion.value : [completion?.value]) {
       if (value === undefined || value === null || known.has(identity(value))) continue;
@@ -38,11 +38,11 @@ function notPutIn(all: readonly Pair[], puts: readonly string[]): readonly unkno
   return found;
 }
 
-/** The first read without the adds that were over before it. */
+/** The first read's value, minus the additions that completed before it. */
 function startOfCounter(all: readonly Pair[]): number | undefined {
-  const read = answersOf(all).find(({ invoke }) => invoke.f === 'read');
+  const read = succeeded(all).find(({ invoke }) => invoke.f === 'read');
   if (typeof read?.completion?.value !== 'number') return undefined;
-  const before = answersOf(all).filter(
+  const before = succeeded(all).filter(
     ({ invoke, completion }) =>
       invoke.f === 'add' && (completion?.index ?? Infinity) < read.invoke.index,
   );
@@ -63,7 +63,7 @@ function startOfRegisters(all: readonly Pair[]): Readonly<Record<string, unknown
     ),
   );
   const first: Record<string, unknown> = {};
-  for (const step of answersOf(all).flatMap(({ completion }) => steps(completion?.value))) {
+  for (const step of succeeded(all).flatMap(({ completion }) => steps(completion?.value))) {
     const [f, name, value] = step;
     if (isWrite(f) || (value ?? null) === null || written.has(versionOf(step))) continue;
     first[String(name)] ??= value;
@@ -71,10 +71,10 @@ function startOfRegisters(all: readonly Pair[]): Readonly<Record<string, unknown
   return first;
 }
 
-/** Where a release may have come before every acquire. */
-function heldAtFirst(all: readonly Pair[]): true | undefined {
+/** True if a release may have preceded every acquire. */
+function initiallyHeld(all: readonly Pair[]): true | undefined {
   const acquired = new Map<unknown, number>();
-  for (const { invoke, completion } of answersOf(all)) {
+  for (const { invoke, completion } of succeeded(all)) {
     if (invoke.f !== 'acquire' || completion === undefined || completion.value === false) continue;
     const earliest = acquired.get(invoke.key) ?? Infinity;
     acquired.set(invoke.key, Math.min(earliest, completion.index));
@@ -94,15 +94,15 @@ const guesses: Readonly<Record<string, (all: readonly Pair[]) => unknown>> = {
   'multi-register': startOfRegisters,
   counter: startOfCounter,
   'counter-bounds': startOfCounter,
-  set: (all) => notPutIn(all, ['add', 'remove', 'contains']),
-  'set-full': (all) => notPutIn(all, ['add']),
-  queue: (all) => notPutIn(all, ['enqueue']),
-  'total-queue': (all) => notPutIn(all, ['enqueue']),
-  stack: (all) => notPutIn(all, ['push']).toReversed(),
-  mutex: heldAtFirst,
+  set: (all) => neverAdded(all, ['add', 'remove', 'contains']),
+  'set-full': (all) => neverAdded(all, ['add']),
+  queue: (all) => neverAdded(all, ['enqueue']),
+  'total-queue': (all) => neverAdded(all, ['enqueue']),
+  stack: (all) => neverAdded(all, ['push']).toReversed(),
+  mutex: initiallyHeld,
 };
 
-/** What is there without `--init`: it was tried already. */
+/** The default initial values, which the check has already tried. */
 const defaults: Readonly<Record<string, unknown>> = {
   kv: '',
   'multi-register': {},

@@ -1,15 +1,15 @@
 /**
- * What null stands for that was read of a store whose keys hold some text at first:
+ * Interprets a read of null in a string store with a non-empty initial value:
  *
- *     get -> null      the first text: nothing was done to the key so far
+ *     get -> null      the initial value: the key is untouched
  *     delete
- *     get -> null      the empty text
+ *     get -> null      the empty string
  */
 
 import type { Key } from './operation.ts';
 import type { Pair } from './pairs.ts';
 
-/** `end` is the position of the completion. Undefined if it may stand for either, and so carries no information. */
+/** `call` and `end` are the read's event indices. Returns undefined if null is ambiguous there. */
 export type TextOfNull = (
   key: Key | undefined,
   span: { readonly call: number; readonly end: number },
@@ -17,8 +17,8 @@ export type TextOfNull = (
 
 const reads: ReadonlySet<string> = new Set(['get', 'read']);
 
-/** `operations`: all of each key, in the order of their calls. `first`: what each key holds at first. */
-export function textOfNull(operations: readonly Pair[], first: string): TextOfNull {
+/** `operations` must be in call order. `initial` is the initial value of every key. */
+export function textOfNull(operations: readonly Pair[], initial: string): TextOfNull {
   const deletedFrom = new Map<Key | undefined, number>();
   const changedBy = new Map<Key | undefined, number>();
   for (const { invoke, completion } of operations) {
@@ -29,7 +29,7 @@ export function textOfNull(operations: readonly Pair[], first: string): TextOfNu
     changedBy.set(key, Math.min(completion.index, changedBy.get(key) ?? Infinity));
   }
   return (key, { call, end }) => {
-    if (end < (deletedFrom.get(key) ?? Infinity)) return first;
+    if (end < (deletedFrom.get(key) ?? Infinity)) return initial;
     return (changedBy.get(key) ?? Infinity) < call ? '' : undefined;
   };
 }

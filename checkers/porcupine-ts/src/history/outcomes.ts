@@ -18,7 +18,7 @@ export type Outcome =
 export const isOutcomeName = (name: string): name is Outcome =>
   ['ok', 'fail', 'info', 'absent'].includes(name);
 
-/** Whole words, which can be told from the value of a read. */
+/** Exact status words, which are distinctive enough not to be a read's value. */
 const words: readonly (readonly [RegExp, Outcome])[] = [
   [/^:?(?:ok|okay|success|succeeded|successful|done|completed?|ack|acked|acknowledged)$/, 'ok'],
   [/^(?:commit|committed|applied|written|stored|created|swapped|found|status.?ok)$/, 'ok'],
@@ -70,14 +70,17 @@ export function outcomeOf(status: unknown): Outcome | undefined {
   return lookUp(words, code) ?? lookUp(messages, code);
 }
 
-/** A flag as JSON, C, SQL and spreadsheets write it. Undefined: it is none. */
+/** Parses a boolean as JSON, C, SQL and spreadsheets write it; otherwise undefined. */
 export function flagOf(value: unknown): boolean | undefined {
   const code = codeOf(value);
   if (/^(?:true|t|yes|y|1)$/.test(code)) return true;
   return /^(?:false|f|no|n|0)$/.test(code) ? false : undefined;
 }
 
-/** Of several fields, the one that claims least wins: `success: false` beside `error: "timeout"` is indeterminate. */
+/**
+ * Of several fields, the most conservative wins: `success: false` with `error: "timeout"` is
+ * indeterminate.
+ */
 const precedence: readonly Outcome[] = ['info', 'fail', 'aborted', 'absent', 'unsuccessful'];
 
 export const combined = (outcomes: readonly Outcome[]): Outcome =>

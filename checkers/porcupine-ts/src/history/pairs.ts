@@ -10,15 +10,15 @@ export type { Pair } from './operation.ts';
 const none = -1;
 
 /** Pairs as history indices: eight bytes each. */
-class Places implements ListSource<Pair> {
+class PairIndex implements ListSource<Pair> {
   length = 0;
   readonly #operations: ListSource<Operation>;
-  /** Memory is taken only for what is written to. */
+  /** Sized for the worst case; untouched pages use no memory. */
   readonly #invoke: Int32Array;
   readonly #completion: Int32Array;
 
   /** `visit` is given every invocation, in order. */
-  constructor(history: History, visit?: (invoke: Operation, place: number) => void) {
+  constructor(history: History, visit?: (invoke: Operation, position: number) => void) {
     this.#operations = sourceOf(history);
     this.#invoke = new Int32Array(history.length);
     this.#completion = new Int32Array(history.length);
@@ -43,9 +43,9 @@ class Places implements ListSource<Pair> {
     }
   }
 
-  at(place: number): Pair {
-    const invoke = this.#operations.at(this.#invoke[place] as number) as Operation;
-    const line = this.#completion[place] as number;
+  at(position: number): Pair {
+    const invoke = this.#operations.at(this.#invoke[position] as number) as Operation;
+    const line = this.#completion[position] as number;
     return { invoke, completion: line === none ? undefined : this.#operations.at(line) };
   }
 }
@@ -57,11 +57,13 @@ class Places implements ListSource<Pair> {
  * better.
  */
 export function pairs(history: History): readonly Pair[] {
-  const places = new Places(history);
-  if (isMadeOnDemand(history)) return listOf(places);
-  // What is in memory anyway is put together once. A loop is several times faster than `Array.from`.
+  const pairIndex = new PairIndex(history);
+  if (isMadeOnDemand(history)) return listOf(pairIndex);
+  // Materialize the pairs of an in-memory history. A loop is several times faster than
+  // `Array.from`.
   const all: Pair[] = [];
-  for (let place = 0; place < places.length; place += 1) all.push(places.at(place));
+  for (let position = 0; position < pairIndex.length; position += 1)
+    all.push(pairIndex.at(position));
   return all;
 }
 
@@ -79,48 +81,51 @@ export interface PairsByKey extends Iterable<readonly [Key | undefined, readonly
  * at once. Throws BadInput as `pairs` does.
  */
 export function pairsByKey(history: History): PairsByKey {
-  const numbers = new Map<Key | undefined, number>();
+  const keyIds = new Map<Key | undefined, number>();
   const counts: number[] = [];
   const keyOf = new Int32Array(history.length);
-  const places = new Places(history, ({ key }, place) => {
-    let number = numbers.get(key);
-    if (number === undefined) {
-      number = numbers.size;
-      numbers.set(key, number);
+  const pairIndex = new PairIndex(history, ({ key }, position) => {
+    let keyId = keyIds.get(key);
+    if (keyId === undefined) {
+      keyId = keyIds.size;
+      keyIds.set(key, keyId);
       counts.push(0);
     }
-    counts[number] = (counts[number] as number) + 1;
-    keyOf[place] = number;
+    counts[keyId] = (counts[keyId] as number) + 1;
+    keyOf[position] = keyId;
   });
   return {
-    size: numbers.size,
-    operations: places.length,
+    size: keyIds.size,
+    operations: pairIndex.length,
     largest: counts.reduce((most, count) => Math.max(most, count), 0),
     *[Symbol.iterator]() {
-      const order = sorted(keyOf.subarray(0, places.length), counts);
+      const order = sorted(keyOf.subarray(0, pairIndex.length), counts);
       let start = 0;
-      for (const [key, number] of numbers) {
-        const end = start + (counts[number] as number);
-        yield [key, Array.from(order.subarray(start, end), (place) => places.at(place))] as const;
+      for (const [key, keyId] of keyIds) {
+        const end = start + (counts[keyId] as number);
+        yield [
+          key,
+          Array.from(order.subarray(start, end), (position) => pairIndex.at(position)),
+        ] as const;
         start = end;
       }
     },
   };
 }
 
-/** Places in order of their numbers, and of themselves where these are the same. */
-function sorted(numberOf: Int32Array, counts: readonly number[]): Int32Array {
+/** A stable counting sort of the pairs' positions by key id. */
+function sorted(keyIds: Int32Array, counts: readonly number[]): Int32Array {
   const next: number[] = [];
   let start = 0;
   for (const count of counts) {
     next.push(start);
     start += count;
   }
-  const order = new Int32Array(numberOf.length);
-  for (let place = 0; place < numberOf.length; place += 1) {
-    const number = numberOf[place] as number;
-    order[next[number] as number] = place;
-    next[number] = (next[number] as number) + 1;
+  const order = new Int32Array(keyIds.length);
+  for (let position = 0; position < keyIds.length; position += 1) {
+    const keyId = keyIds[position] as number;
+    order[next[keyId] as number] = position;
+    next[keyId] = (next[keyId] as number) + 1;
   }
   return order;
 }

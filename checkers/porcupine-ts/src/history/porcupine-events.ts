@@ -11,8 +11,8 @@ import { type Fields, plainNames } from './whole.ts';
 export const isPorcupineEvent = (fields: Fields): boolean =>
   typeof (fields['Kind'] ?? fields['kind']) === 'boolean';
 
-interface Placed {
-  /** As Porcupine writes a whole operation. */
+interface Located {
+  /** In the format of a whole Porcupine operation. */
   readonly record: Fields;
   readonly line: number;
 }
@@ -20,7 +20,7 @@ interface Placed {
 /** Joins calls and returns by id. Their positions are their times. */
 export class PorcupineEvents {
   readonly #file: string;
-  readonly #open = new Map<unknown, Placed>();
+  readonly #open = new Map<unknown, Located>();
   #count = 0;
 
   constructor(file: string) {
@@ -28,7 +28,7 @@ export class PorcupineEvents {
   }
 
   /** The operation that ends with this event, if one does. */
-  add(event: Fields, line: number): Placed | undefined {
+  add(event: Fields, line: number): Located | undefined {
     const { clientid: client = 0, kind: isReturn, value, id } = plainNames(event);
     this.#count += 1;
     const called = this.#open.get(id);
@@ -51,8 +51,8 @@ export class PorcupineEvents {
     return undefined;
   }
 
-  /** What never returned. */
-  finish(): Iterable<Placed> {
+  /** The operations that never returned. */
+  finish(): Iterable<Located> {
     return this.#open.values();
   }
 }

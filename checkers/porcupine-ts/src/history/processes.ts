@@ -1,6 +1,9 @@
-/** Clients have numbers or names; operations have numbers. */
+/** Maps client names to process numbers. */
 
-/** Gives every client a number: its own, if it has one from 0 that is free, else the next free one. */
+/**
+ * A client keeps its own number if that is a free non-negative integer, and otherwise gets the next
+ * free one.
+ */
 export class Processes {
   readonly #numbers = new Map<string | number, number>();
   readonly #taken = new Set<number>();
@@ -28,6 +31,6 @@ export class Processes {
 export const isNatural = (value: unknown): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= 0;
 
-/** Digits are the number that they spell: recorders write one client either way. */
+/** Treats "3" and 3 as the same client, since recorders mix both forms. */
 export const clientOf = (process: string | number): string | number =>
   typeof process === 'string' && /^(?:0|[1-9]\d{0,14})$/.test(process) ? Number(process) : process;

@@ -62,13 +62,13 @@ function known(file: string, format: HistoryFormat | 'unknown', isEmpty: boolean
   );
 }
 
-/** Keeps the beginning of a text until its format shows, so that a pipe is read once. */
-class Reading {
+/** Buffers the input until its format is known, so that a pipe is read only once. */
+class SniffingReader {
   readonly #file: string;
   readonly #mapping: Mapping;
   #format: HistoryFormat | undefined;
   #reader: FormatReader | undefined;
-  #begun = '';
+  #buffered = '';
   #isDamaged = false;
 
   constructor(file: string, { format, map }: ReadOptions) {
@@ -82,7 +82,7 @@ class Reading {
       this.#pass(this.#reader, text, isDamaged);
       return;
     }
-    this.#begun += text;
+    this.#buffered += text;
     this.#isDamaged ||= isDamaged;
     this.#begin(false);
   }
@@ -93,19 +93,22 @@ class Reading {
     return { ...reader.finish(), format: this.#format };
   }
 
-  #begin(isAll: boolean): FormatReader | undefined {
-    const format = this.#format ?? formatOf(this.#file, this.#begun, isAll, this.#mapping);
+  #begin(isComplete: boolean): FormatReader | undefined {
+    const format = this.#format ?? formatOf(this.#file, this.#buffered, isComplete, this.#mapping);
     if (format === undefined) return undefined;
-    // Bytes that are no text would be taken for an unknown format.
+    // Report binary input as such, not as an unknown format.
     if (format === 'unknown' && this.#isDamaged) throw notText(this.#file, 1);
-    this.#format = known(this.#file, format, this.#begun === '');
+    this.#format = known(this.#file, format, this.#buffered === '');
     this.#reader = readerFor(this.#format, this.#file, this.#mapping);
-    this.#pass(this.#reader, this.#begun, this.#isDamaged);
-    this.#begun = '';
+    this.#pass(this.#reader, this.#buffered, this.#isDamaged);
+    this.#buffered = '';
     return this.#reader;
   }
 
-  /** Most lines of a log do not matter; everywhere else two values could look equal that were not. */
+  /**
+   * Only logs may have invalid UTF-8, since most of their lines are ignored. Elsewhere it could
+   * make distinct values equal.
+   */
   #pass(reader: FormatReader, text: string, isDamaged: boolean): void {
     if (isDamaged && this.#format !== 'jepsen-log') {
       throw notText(this.#file, damagedLine(text, reader.line));
@@ -123,7 +126,7 @@ class Reading {
 export async function readHistory(file: string, options: ReadOptions = {}): Promise<ReadHistory> {
   const { files, message } = historyIn(file);
   const name = files.length === 1 ? (files[0] as string) : file;
-  const read = whole(
+  const read = finishRead(
     name,
     longIn(files, options) ?? (await readAll(name, files, options)),
     options,
@@ -132,7 +135,7 @@ export async function readHistory(file: string, options: ReadOptions = {}): Prom
   return { ...read, warnings: [{ kind: 'chosen', message }, ...read.warnings] };
 }
 
-/** What a long run has recorded, where it is that. */
+/** Tries the columnar fast path for a long Dissent history. */
 function longIn(files: readonly string[], options: ReadOptions) {
   const { format = 'jsonl', independent = false, compact = true } = options;
   const [file] = files;
@@ -147,9 +150,9 @@ function longIn(files: readonly string[], options: ReadOptions) {
 }
 
 async function readAll(name: string, files: readonly string[], options: ReadOptions) {
-  const reading = new Reading(name, options);
+  const reading = new SniffingReader(name, options);
   for (const one of files) {
-    for await (const piece of textOf(one)) reading.write(piece);
+    for await (const chunk of textOf(one)) reading.write(chunk);
   }
   return reading.finish();
 }
@@ -162,10 +165,10 @@ export function parseHistory(
   const file = options.file ?? 'history';
   const reader = readerFor(options.format, file, new Mapping(options.map));
   reader.write(text);
-  return whole(file, { ...reader.finish(), format: options.format }, options);
+  return finishRead(file, { ...reader.finish(), format: options.format }, options);
 }
 
-function whole(
+function finishRead(
   file: string,
   collected: Collected & { readonly format: HistoryFormat },
   { independent = false }: ReadOptions,
@@ -184,8 +187,8 @@ function whole(
  */
 export async function detectFormat(file: string): Promise<HistoryFormat> {
   let text = '';
-  for await (const piece of textOf(file)) {
-    text += piece.text;
+  for await (const chunk of textOf(file)) {
+    text += chunk.text;
     const format = formatOf(file, text, false);
     if (format !== undefined) return known(file, format, false);
   }

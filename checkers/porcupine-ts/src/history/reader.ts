@@ -22,16 +22,16 @@ export interface ReadHistory extends Source, Collected {
   readonly lines: readonly number[];
 }
 
-/** Takes the text of one file piece by piece. All methods throw BadInput that names the file and the line. */
+/** A streaming parser for one file. All methods throw BadInput with the file and line. */
 export interface FormatReader {
-  /** On which line the next piece begins. */
+  /** The line on which the next chunk begins. */
   readonly line: number;
-  write(piece: string): void;
+  write(chunk: string): void;
   finish(): Collected;
 }
 
 export interface ReadOptions {
-  /** Default: told from the content, else from the file's extension. */
+  /** Default: detected from the content, or else the file's extension. */
   readonly format?: HistoryFormat;
   /**
    * Every value is a plain `[key value]`, as tests over independent objects print it. Tagged tuples (`#jepsen.independent/tuple [key

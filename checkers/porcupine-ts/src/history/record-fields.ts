@@ -1,4 +1,4 @@
-/** Sorts the fields of a record that holds a whole operation by their meanings. */
+/** Classifies the fields of a one-record-per-operation format by their meaning. */
 
 import { isObject } from '../unknown-values.ts';
 import { codeOf, literal, type Mapping, type Meaning } from './field-map.ts';
@@ -12,7 +12,7 @@ export interface Field {
   readonly meaning: Meaning | undefined;
   /** Of several fields with one meaning, the lowest rank counts. */
   readonly rank: number;
-  /** It stands inside the request, so it is neither the response nor the outcome. */
+  /** The field is nested in the request, so it is neither the response nor the outcome. */
   readonly isRequested?: true;
 }
 
@@ -32,7 +32,7 @@ const isOutcome = (meaning: Meaning | undefined): meaning is OutcomeMeaning =>
 export type Sorted = { [meaning in Exclude<Meaning, OutcomeMeaning>]?: Field } & {
   readonly outcomes: Field[];
   readonly unread: Field[];
-  /** `value` stands inside the request, so it cannot be the response of a read. */
+  /** `value` is nested in the request, so it cannot be a read's response. */
   isValueRequested?: boolean;
   /** The response is an object of outcome fields, or an empty one. */
   hasEmptyResponse?: boolean;
@@ -185,7 +185,7 @@ export class FieldSorter {
   }
 }
 
-/** `completed: 0` beside the end of the operation is no time. */
+/** `completed: 0` next to another end field is a flag, not a time. */
 const isCompletionFlag = ({ name, value }: Field, ends: number): boolean =>
   typeof value === 'boolean' ||
   (ends > 1 && /^(?:completed?|finished|ended)$/i.test(name) && flagOf(value) !== undefined);

@@ -15,13 +15,13 @@ const searchShare = 0.2;
 /** Failures that are tried for one violation, the likeliest first. */
 const triedMax = 100;
 
-/** They change nothing, whether they happened or not. */
-const reading: ReadonlySet<string> = new Set(['read', 'get', 'contains', 'poll', 'look']);
+/** The outcome of these functions cannot affect the state. */
+const readOnly: ReadonlySet<string> = new Set(['read', 'get', 'contains', 'poll', 'look']);
 
 /** Checks a part of the history. A part that proves nothing is `ok`. */
 export type JudgePart = (part: History, timeLimitMs: number) => Verdict | Promise<Verdict>;
 
-/** The single values that a value consists of. */
+/** The primitives nested in a value. */
 function atoms(value: unknown, into = new Set<string>()): ReadonlySet<string> {
   if (typeof value !== 'object' || value === null) return into.add(identity(value));
   for (const part of Object.values(value)) atoms(part, into);
@@ -29,29 +29,29 @@ function atoms(value: unknown, into = new Set<string>()): ReadonlySet<string> {
 }
 
 /** A failed precondition is a definite response: advice to record it as indeterminate would hide the bug. */
-const isMistakable = ({ invoke, completion }: Pair): boolean =>
-  completion?.type === 'fail' && !reading.has(invoke.f) && !isRefusal(completion);
+const mayBeMisrecorded = ({ invoke, completion }: Pair): boolean =>
+  completion?.type === 'fail' && !readOnly.has(invoke.f) && !isRefusal(completion);
 
-const linesOf = (some: readonly Pair[]): Operation[] =>
+const eventsOf = (some: readonly Pair[]): Operation[] =>
   some
     .flatMap(({ invoke, completion }) => [invoke, completion])
     .filter((op) => op !== undefined)
     .sort((a, b) => a.index - b.index);
 
-/** The operations of a violation, each with its beginning and its end. */
-function proofOf(shown: History, all: readonly Pair[]): readonly Pair[] {
-  const named = new Set(shown.map(({ index }) => index));
+/** The complete pairs of a witness's events. */
+function proofOf(witness: History, all: readonly Pair[]): readonly Pair[] {
+  const named = new Set(witness.map(({ index }) => index));
   return all.filter(
     ({ invoke, completion }) => named.has(invoke.index) || named.has(completion?.index ?? -1),
   );
 }
 
 /** Failures on the same key that share a value with a response come first. */
-function likeliest(failures: readonly Pair[], shown: History): readonly Pair[] {
-  const answered = new Set<string>();
-  for (const { type, value } of shown) if (type === 'ok') atoms(value, answered);
-  const keys = new Set(shown.map(({ key }) => key));
-  const isSeen = ({ invoke: { value } }: Pair): boolean => !isDisjoint(atoms(value), answered);
+function likeliest(failures: readonly Pair[], witness: History): readonly Pair[] {
+  const returned = new Set<string>();
+  for (const { type, value } of witness) if (type === 'ok') atoms(value, returned);
+  const keys = new Set(witness.map(({ key }) => key));
+  const isSeen = ({ invoke: { value } }: Pair): boolean => !isDisjoint(atoms(value), returned);
   const near = failures.filter(({ invoke }) => keys.has(invoke.key));
   return [...near.filter(isSeen), ...near.filter((pair) => !isSeen(pair))].slice(0, triedMax);
 }
@@ -59,33 +59,33 @@ function likeliest(failures: readonly Pair[], shown: History): readonly Pair[] {
 const isDisjoint = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolean =>
   ![...one].some((value) => other.has(value));
 
-/** These, with one failure as an unknown outcome. */
-function withOpen(proof: readonly Pair[], { invoke, completion }: Pair): Operation[] {
+/** The witness, with this failure changed to `info`. */
+function withIndeterminate(proof: readonly Pair[], { invoke, completion }: Pair): Operation[] {
   const others = proof.filter((pair) => pair.invoke.index !== invoke.index);
   const end = completion === undefined ? undefined : ({ ...completion, type: 'info' } as const);
-  return linesOf([...others, { invoke, completion: end }]);
+  return eventsOf([...others, { invoke, completion: end }]);
 }
 
 async function findFailure(
   all: readonly Pair[],
-  shown: History,
-  judge: JudgePart,
+  witness: History,
+  check: JudgePart,
   endMs: number,
 ): Promise<Pair | undefined> {
   const verdict = (part: History): Verdict | Promise<Verdict> =>
-    judge(part, Math.max(1, endMs - performance.now()));
-  const tried = likeliest(all.filter(isMistakable), shown);
+    check(part, Math.max(1, endMs - performance.now()));
+  const tried = likeliest(all.filter(mayBeMisrecorded), witness);
   if (tried.length === 0) return undefined;
-  const proof = proofOf(shown, all);
-  if ((await verdict(linesOf(proof))) !== 'illegal') return undefined;
+  const proof = proofOf(witness, all);
+  if ((await verdict(eventsOf(proof))) !== 'illegal') return undefined;
   for (const failure of tried) {
     if (performance.now() >= endMs) return undefined;
-    if ((await verdict(withOpen(proof, failure))) === 'ok') return failure;
+    if ((await verdict(withIndeterminate(proof, failure))) === 'ok') return failure;
   }
   return undefined;
 }
 
-function inWords({ invoke, completion }: Pair, all: readonly Pair[]): string {
+function hintFor({ invoke, completion }: Pair, all: readonly Pair[]): string {
   const { f, key, value, process, processName } = invoke;
   const isSame = (other: Operation): boolean =>
     other.f === f && other.key === key && identity(other.value) === identity(value);
@@ -99,16 +99,16 @@ function inWords({ invoke, completion }: Pair, all: readonly Pair[]): string {
 export async function recordedAsFailed(
   history: History,
   violations: readonly History[],
-  judge: JudgePart,
+  check: JudgePart,
   timeLimitMs: number,
 ): Promise<readonly (string | undefined)[]> {
   const all = pairs(history);
-  if (!all.some(isMistakable)) return violations.map(() => undefined);
+  if (!all.some(mayBeMisrecorded)) return violations.map(() => undefined);
   const endMs = performance.now() + Math.min(searchMsMax, timeLimitMs * searchShare);
   const found: (string | undefined)[] = [];
-  for (const shown of violations) {
-    const failure = await findFailure(all, shown, judge, endMs);
-    found.push(failure === undefined ? undefined : inWords(failure, all));
+  for (const witness of violations) {
+    const failure = await findFailure(all, witness, check, endMs);
+    found.push(failure === undefined ? undefined : hintFor(failure, all));
   }
   return found;
 }

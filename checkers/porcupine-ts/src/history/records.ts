@@ -1,4 +1,7 @@
-/** Objects of a file in JSON: events, or whole operations with a call and a return, or a list of either under a name. */
+/**
+ * Dispatches parsed JSON or CSV records, which may be events, whole operations, or a document with
+ * a list of either.
+ */
 
 import { isObject } from '../unknown-values.ts';
 import { type Collected, Collector, type RawOperation } from './collector.ts';
@@ -18,13 +21,13 @@ const fieldNames: ReadonlySet<string> = new Set(
   'index time type process f key value error node'.split(' '),
 );
 
-/** Go writes `Type` and `Process` where a program does not name its fields. */
-function inSmallLetters(fields: Fields): Fields {
+/** Go writes `Type` and `Process` for struct fields without JSON tags. */
+function withLowerCaseNames(fields: Fields): Fields {
   if (fields['type'] !== undefined || fields['Type'] === undefined) return fields;
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
-      const small = name.toLowerCase();
-      return [fieldNames.has(small) ? small : name, value];
+      const lower = name.toLowerCase();
+      return [fieldNames.has(lower) ? lower : name, value];
     }),
   );
 }
@@ -50,8 +53,9 @@ export class Records {
     line: number,
     linesOf?: (name: string) => readonly number[],
   ): void {
-    const fields: Fields & RawOperation = inSmallLetters(this.#sorter.mapping.event(given));
-    // The first operation decides: looking at the names of all would take longer than reading them.
+    const fields: Fields & RawOperation = withLowerCaseNames(this.#sorter.mapping.event(given));
+    // The first record decides the kind, because classifying every record would cost more than
+    // parsing it.
     if (this.#events.size > 0 || fields.type === 'invoke') {
       this.#addEvent(fields, given, line);
       return;

@@ -1,4 +1,4 @@
-/** The request in a record that holds a whole operation. */
+/** Extracts the function and argument from a record that holds a whole operation. */
 
 import { literal, type Mapping, mapFlag } from './field-map.ts';
 import { isRead, mayCount, needsValue } from './functions.ts';
@@ -14,7 +14,7 @@ export interface Request {
   readonly line: number;
 }
 
-/** Of Porcupine's and MIT's key-value tests. */
+/** The function numbers of Porcupine's and MIT's key-value tests. */
 const numbered = ['get', 'put', 'append'];
 
 /** `; not understood: "a", "b"`, or nothing. */
@@ -73,7 +73,7 @@ function contradiction(f: string, fields: Sorted): string | undefined {
     : `would be ${f}, but has no argument and returns ${show(result?.value)}`;
 }
 
-/** Of an increment, the new value, the old value, and a value beside the amount are responses. */
+/** For an increment, the new value, the old value or a value next to the amount is the response. */
 function withCounterResult(fields: Sorted): Sorted {
   const { new: after, expected: before, ...others } = fields;
   const beside = fields.amount === undefined || fields.isValueRequested ? undefined : fields.value;

@@ -152,7 +152,7 @@ function dbcopTransactions(file: string, text: string): Transaction[] {
   });
 }
 
-/** What the text needs while it is joined and parsed. */
+/** Estimated memory for buffering and parsing the file. */
 const bytesPerCharacter = 3;
 
 /** Reads dbcop's JSON, which is one value. */

@@ -7,14 +7,17 @@ import type { Operation } from './operation.ts';
 export interface Source {
   /** As the user named it. */
   readonly file: string;
-  /** `lines[i]` is the line, counted from 1, on which operation i begins. Absent: the history is not from a text. */
+  /**
+   * `lines[i]` is the 1-based line on which operation i begins. Omitted if the history was not
+   * parsed from text.
+   */
   readonly lines?: readonly number[];
 }
 
-/** Longer values are cut: an error is for reading. */
+/** Longer values are truncated in errors. */
 const maxShownCharacters = 120;
 
-/** A value as JSON, cut to a readable length. */
+/** A value as JSON, truncated to a readable length. */
 export function show(value: unknown): string {
   const text = typeof value === 'bigint' ? String(value) : (JSON.stringify(value) ?? String(value));
   return text.length <= maxShownCharacters ? text : `${text.slice(0, maxShownCharacters)}...`;

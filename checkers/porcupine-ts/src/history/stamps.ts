@@ -4,7 +4,7 @@ import type { RawOperation } from './collector.ts';
 import type { Draft } from './ticks.ts';
 import { timeOf } from './times.ts';
 
-/** In any case. */
+/** Matched case-insensitively. */
 const names = ['timestamp', 'ts', 'at', 'datetime', 'timestamp_ns', 'time_ns', 'time_ms'];
 
 export class Stamps {
@@ -12,7 +12,7 @@ export class Stamps {
   #name: string | undefined;
   #wentBack = false;
 
-  /** Takes the time of the next operation. */
+  /** Records the next operation's timestamp. */
   add(raw: RawOperation, index: number): void {
     if (index === 0)
       this.#name = Object.keys(raw).find((name) => names.includes(name.toLowerCase()));
@@ -26,11 +26,14 @@ export class Stamps {
     this.#times.push(time);
   }
 
-  /** Gives all operations their times where the order of the lines cannot be that of events. */
+  /**
+   * Applies the timestamps if the file is grouped by process and not in time order. Returns whether
+   * it did.
+   */
   giveTo(history: readonly Draft[]): boolean {
     if (this.#name === undefined || !this.#wentBack || !isByProcess(history)) return false;
-    const least = this.#times.reduce((a, b) => (b < a ? b : a));
-    for (const [i, op] of history.entries()) op.time = since(least, this.#times[i] ?? least);
+    const earliest = this.#times.reduce((a, b) => (b < a ? b : a));
+    for (const [i, op] of history.entries()) op.time = since(earliest, this.#times[i] ?? earliest);
     return true;
   }
 }
@@ -43,7 +46,7 @@ const since = (start: number | bigint, time: number | bigint): number =>
     ? time - start
     : Number(whole(time) - whole(start));
 
-/** Whether the lines of each process stand together, as in the logs of several clients put one behind the other. */
+/** Whether each process's lines are contiguous, as in concatenated client logs. */
 export function isByProcess(history: readonly Draft[]): boolean {
   const seen = new Set<number | string>();
   for (const [i, { process }] of history.entries()) {

@@ -1,4 +1,7 @@
-/** What the outcome fields of a record say, given how the other records of the file use them. */
+/**
+ * Derives a record's outcome from its status fields, taking into account how the rest of the file
+ * uses them.
+ */
 
 import type { Warning } from './collector.ts';
 import { codeOf, type Mapping, mapFlag } from './field-map.ts';
@@ -9,7 +12,7 @@ import type { Request } from './requests.ts';
 import { badLine, show } from './source.ts';
 import type { Effect } from './whole.ts';
 
-interface Place {
+interface Occurrence {
   readonly field: Field;
   readonly line: number;
 }
@@ -27,11 +30,11 @@ export class Statuses {
   /** By function, the fields that state a success. Where a record omits one, it did not plainly succeed. */
   readonly #affirming = new Map<string, Map<string, Field>>();
   /** By function, the first status that is not understood. */
-  readonly #unknown = new Map<string, Place>();
-  readonly #doubted = new Map<string, Place>();
-  #vagueFailure: Place | undefined;
+  readonly #unknown = new Map<string, Occurrence>();
+  readonly #doubted = new Map<string, Occurrence>();
+  #vagueFailure: Occurrence | undefined;
   readonly #succeeded = new Set<string>();
-  #unsuccessfulRead: Place | undefined;
+  #unsuccessfulRead: Occurrence | undefined;
 
   constructor(file: string, mapping: Mapping, requests: readonly Request[]) {
     this.#file = file;
@@ -136,7 +139,7 @@ export class Statuses {
     });
   }
 
-  /** What `--map` says about this very code. */
+  /** The outcome that `--map` assigns to exactly this code. */
   mapped({ name, value }: Field): Outcome | undefined {
     const meaning = this.#mapping.codesOf(name)?.get(codeOf(value));
     return meaning !== undefined && isOutcomeName(meaning) ? meaning : undefined;
@@ -152,7 +155,10 @@ export class Statuses {
     );
   }
 
-  /** An unknown word is indeterminate. An unknown number is refused: beside it, not even 0 is known to mean success. */
+  /**
+   * An unknown word is indeterminate. An unknown number is rejected, since then not even 0 is known
+   * to mean success.
+   */
   status({ f, line }: Request, field: Field): Outcome {
     const outcome = this.known(field) ?? this.wildcard(field);
     if (outcome === 'info' && isUpdateOrTransaction(f) && this.#mayBeDefinite(field)) {

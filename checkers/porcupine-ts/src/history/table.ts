@@ -1,4 +1,7 @@
-/** Tables as spreadsheets save them: one row per operation, under a header that names the fields. */
+/**
+ * Reads CSV and similar tables: one row per event or operation, under a header that names the
+ * fields.
+ */
 
 import { detached, ednOf } from './edn-values.ts';
 import { Mapping } from './field-map.ts';
@@ -11,7 +14,7 @@ import { badLine, show } from './source.ts';
 
 const delimiters = [',', ';', '\t', '|'];
 
-/** Names are read in any case: spreadsheets and people capitalize headers. */
+/** Matched case-insensitively, because headers are often capitalized. */
 const known = ['index', 'time', 'type', 'process', 'f', 'key', 'value', 'error', 'node'];
 
 interface Header {
@@ -21,7 +24,7 @@ interface Header {
   readonly isWhole: boolean;
 }
 
-/** Cells of one row. Quoted ones may hold the delimiter, line breaks and, doubled, quotes. */
+/** Splits a row. A quoted cell may contain the delimiter, line breaks and doubled quotes. */
 function cellsOf(row: string, delimiter: string): string[] {
   const cells: string[] = [];
   let at = 0;
@@ -44,12 +47,12 @@ function cellsOf(row: string, delimiter: string): string[] {
 }
 
 /** Whether each row has both a call and a return. */
-function namesWhole(row: Readonly<Record<string, string>>, mapping: Mapping): boolean {
+function hasIntervalColumns(row: Readonly<Record<string, string>>, mapping: Mapping): boolean {
   const { start, end, duration, function: f, value } = new FieldSorter(mapping).sort(row);
   return start !== undefined && (end ?? duration) !== undefined && (f ?? value) !== undefined;
 }
 
-/** The fields that a line names, if it names at least the function and the type, or a call and a return. */
+/** Parses a line as a header. It must name the function and the type, or a call and a return. */
 export function headerOf(line: string, mapping = new Mapping()): Header | undefined {
   for (const delimiter of delimiters) {
     const cells = cellsOf(line.trim(), delimiter);
@@ -59,7 +62,7 @@ export function headerOf(line: string, mapping = new Mapping()): Header | undefi
     });
     if (names.length < 2) continue;
     const row = Object.fromEntries(names.map((name) => [name, name]));
-    const isWhole = names.length > 3 && namesWhole(row, mapping);
+    const isWhole = names.length > 3 && hasIntervalColumns(row, mapping);
     const event = mapping.event(row);
     if (isWhole || ('type' in event && 'f' in event)) {
       return { delimiter, names, isWhole };
@@ -70,7 +73,7 @@ export function headerOf(line: string, mapping = new Mapping()): Header | undefi
 
 const exponential = /^-?\d(?:[.,](\d+))?E\+(\d+)$/;
 
-/** Numbers of many digits as spreadsheets shorten them: what they were is lost. */
+/** Detects a number that a spreadsheet rounded to scientific notation. */
 function isShortened(cell: string): boolean {
   const [all, decimals = '', exponent] = exponential.exec(cell) ?? [];
   return all !== undefined && decimals.length < Number(exponent);
@@ -90,15 +93,15 @@ function cellValue(cell: string): unknown {
 
 const hasOddQuotes = (text: string): boolean => text.split('"').length % 2 === 0;
 
-/** Longer than any row: a quote that closes nothing would take in the rest of the file. */
-const mostLines = 10_000;
+/** Otherwise an unclosed quote would swallow the rest of the file. */
+const maxRowLines = 10_000;
 
 class Table {
   readonly #file: string;
   readonly #records: Records;
   readonly #mapping: Mapping;
   #header: Header | undefined;
-  /** Lines of a row with a quoted cell that goes on. */
+  /** The lines so far of a row with a multi-line cell. */
   #row: string[] = [];
   #isOpen = false;
 
@@ -116,7 +119,7 @@ class Table {
     this.#row.push(text);
     if (hasOddQuotes(text)) this.#isOpen = !this.#isOpen;
     const first = line - this.#row.length + 1;
-    if (this.#row.length > mostLines) {
+    if (this.#row.length > maxRowLines) {
       throw badLine(this.#file, first, {
         problem: 'a quoted cell that is never closed, or is longer than the limit of 10 000 lines',
         allowed: 'a quote at the beginning and at the end of a cell, within 10 000 lines',
@@ -143,7 +146,7 @@ class Table {
       if (/^[[({#]/.test(cell) && isTooDeep(cell.replaceAll('(', '[').replaceAll(')', ']'))) {
         throw tooDeep(this.#file, line);
       }
-      // Where a comma is part of numbers, it is not what lies between cells.
+      // Locales with a decimal comma use semicolons as delimiters.
       const isNumber = delimiter === ';' && /^-?\d+,\d+$/.test(cell);
       return [name, cellValue(isNumber ? cell.replace(',', '.') : cell)];
     });
@@ -172,7 +175,7 @@ class Table {
   }
 }
 
-/** Reads a table. Lines above its header are left alone; an empty cell is nil. */
+/** Ignores the lines above the header. An empty cell is nil. */
 export function tableReader(file: string, mapping = new Mapping()): FormatReader {
   const table = new Table(file, mapping);
   const visit = ({ text, number }: Line): void => table.line(text, number);

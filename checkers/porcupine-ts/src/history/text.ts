@@ -1,4 +1,6 @@
-/** The text of a file or a pipe, piece by piece: unpacked, and decoded as its first bytes say. */
+/**
+ * Streams the text of a file or pipe, detecting its compression and encoding from the first bytes.
+ */
 
 import { isAscii } from 'node:buffer';
 import { createReadStream } from 'node:fs';
@@ -8,36 +10,36 @@ import { createGunzip } from 'node:zlib';
 import { BadInput } from '../errors.ts';
 import { canUnpackZstd, unpackZstd } from './zstd.ts';
 
-/** A piece of the text. Lines and values may go on in the next one. */
+/** Lines and values may span chunks. */
 export interface Piece {
   readonly text: string;
-  /** Some bytes were no text; U+FFFD stands for them. */
+  /** Whether invalid bytes were replaced with U+FFFD. */
   readonly isDamaged: boolean;
 }
 
 /** The name of standard input. */
 export const standardInput = '-';
 
-/** Large enough that the event loop is asked rarely, small enough to be forgotten soon. */
+/** Large enough to amortize event-loop turns, and small enough to be garbage-collected quickly. */
 const chunkBytes = 1 << 18;
 
-/** Compression and encoding show in so many bytes. */
-const markBytes = 4;
+/** Enough to detect the compression and the encoding. */
+const magicBytes = 4;
 
-const refused = (file: string, what: string, cause?: unknown): BadInput =>
+const readError = (file: string, what: string, cause?: unknown): BadInput =>
   new BadInput(`cannot read ${JSON.stringify(file)}: ${what}.`, { cause });
 
 /**
- * The text of a file; `-` is standard input. gzip and zstd are unpacked, UTF-8 and UTF-16 decoded; a byte order mark is left out, and
- * every line ends with a line feed. Throws BadInput when it cannot be read.
+ * Streams a file, or stdin for `-`. Handles gzip, zstd, UTF-8 and UTF-16, strips a byte order mark,
+ * and converts CR-only line endings. Throws BadInput if it cannot be read.
  */
 export async function* textOf(file: string): AsyncGenerator<Piece> {
   let decoder: Decoder | undefined;
   try {
-    for await (const bytes of unpacked(file)) {
+    for await (const bytes of decompressed(file)) {
       decoder ??= decoderOf(file, bytes);
-      const piece = decoder(bytes);
-      if (piece.text !== '') yield piece;
+      const chunk = decoder(bytes);
+      if (chunk.text !== '') yield chunk;
     }
   } catch (error) {
     throw unreadable(file, error);
@@ -47,8 +49,8 @@ export async function* textOf(file: string): AsyncGenerator<Piece> {
 const streamOf = (file: string): Readable =>
   file === standardInput ? process.stdin : createReadStream(file, { highWaterMark: chunkBytes });
 
-/** The same bytes, the first piece of which is long enough to show what they are. */
-async function* markedFirst(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+/** Rechunks a stream so that its first chunk has at least `magicBytes` bytes. */
+async function* withFullMagic(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let first: Uint8Array | undefined = new Uint8Array();
   for await (const bytes of stream) {
     if (first === undefined) {
@@ -56,25 +58,25 @@ async function* markedFirst(stream: AsyncIterable<Uint8Array>): AsyncGenerator<U
       continue;
     }
     first = first.length === 0 ? bytes : Buffer.concat([first, bytes]);
-    if (first.length < markBytes) continue;
+    if (first.length < magicBytes) continue;
     yield first;
     first = undefined;
   }
   if (first !== undefined && first.length > 0) yield first;
 }
 
-async function* unpacked(file: string): AsyncGenerator<Uint8Array> {
-  const packed = markedFirst(streamOf(file));
-  const { value: first, done = false } = await packed.next();
+async function* decompressed(file: string): AsyncGenerator<Uint8Array> {
+  const raw = withFullMagic(streamOf(file));
+  const { value: first, done = false } = await raw.next();
   if (done || first === undefined) return;
   async function* whole(): AsyncGenerator<Uint8Array> {
     yield first as Uint8Array;
-    yield* packed;
+    yield* raw;
   }
-  yield* markedFirst(unpack(file, first, whole()));
+  yield* withFullMagic(decompress(file, first, whole()));
 }
 
-/** Archives that hold more than one text, or that Node cannot unpack: their first bytes, and what to do. */
+/** The magic numbers of unsupported archive formats, with advice. */
 const archives: readonly (readonly [readonly number[], string])[] = [
   [
     [0x50, 0x4b, 0x03, 0x04],
@@ -85,31 +87,31 @@ const archives: readonly (readonly [readonly number[], string])[] = [
   [[0x42, 0x5a, 0x68], 'it is compressed by bzip2. Unpack it first, such as with bunzip2'],
 ];
 
-const beginsWith = (bytes: Uint8Array, mark: readonly number[]): boolean =>
-  mark.every((byte, i) => bytes[i] === byte);
+const beginsWith = (bytes: Uint8Array, magic: readonly number[]): boolean =>
+  magic.every((byte, i) => bytes[i] === byte);
 
-/** A frame, or what `pzstd` writes before each. */
+/** A zstd frame, or the skippable frame that `pzstd` writes first. */
 const isZstd = (first: Uint8Array): boolean =>
   beginsWith(first, [0x28, 0xb5, 0x2f, 0xfd]) ||
   (((first[0] ?? 0) & 0xf0) === 0x50 && beginsWith(first.subarray(1), [0x2a, 0x4d, 0x18]));
 
-function unpack(
+function decompress(
   file: string,
   first: Uint8Array,
   whole: AsyncIterable<Uint8Array>,
 ): AsyncIterable<Uint8Array> {
   if (beginsWith(first, [0x1f, 0x8b])) {
     const unzipped = createGunzip({ chunkSize: chunkBytes });
-    // Errors of the source reach the reader through the stream that unpacks it.
+    // Errors of the source propagate through the gunzip stream.
     pipeline(Readable.from(whole), unzipped, () => {});
     return unzipped;
   }
   if (isZstd(first)) {
     if (canUnpackZstd()) return unpackZstd(whole, chunkBytes);
-    throw refused(file, 'it is compressed by zstd. Unpack it first, such as with unzstd');
+    throw readError(file, 'it is compressed by zstd. Unpack it first, such as with unzstd');
   }
-  const archive = archives.find(([mark]) => beginsWith(first, mark));
-  if (archive !== undefined) throw refused(file, archive[1]);
+  const archive = archives.find(([magic]) => beginsWith(first, magic));
+  if (archive !== undefined) throw readError(file, archive[1]);
   return whole;
 }
 
@@ -117,20 +119,20 @@ type Decoder = (bytes: Uint8Array) => Piece;
 
 function decoderOf(file: string, first: Uint8Array): Decoder {
   if (beginsWith(first, [0xff, 0xfe, 0, 0]) || beginsWith(first, [0, 0, 0xfe, 0xff])) {
-    throw refused(file, 'it is text in UTF-32. Save it as UTF-8');
+    throw readError(file, 'it is text in UTF-32. Save it as UTF-8');
   }
-  const ended = lineFeeds();
-  const encoding = wideEncoding(first);
-  if (encoding === undefined) return narrow(ended);
+  const normalize = lineFeeds();
+  const encoding = utf16Encoding(first);
+  if (encoding === undefined) return utf8Decoder(normalize);
   const decoder = new TextDecoder(encoding);
   return (bytes) => {
     const text = decoder.decode(bytes, { stream: true });
-    return { text: ended(text), isDamaged: text.includes('\ufffd') };
+    return { text: normalize(text), isDamaged: text.includes('\ufffd') };
   };
 }
 
-/** UTF-16 has a byte order mark, or else a zero in every other byte of the signs that histories begin with. */
-function wideEncoding(first: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
+/** Detects UTF-16 by its byte order mark, or by the zero bytes of its leading ASCII characters. */
+function utf16Encoding(first: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   const [a, b, c, d] = first;
   if (a === 0xff && b === 0xfe) return 'utf-16le';
   if (a === 0xfe && b === 0xff) return 'utf-16be';
@@ -139,20 +141,23 @@ function wideEncoding(first: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   return undefined;
 }
 
-/** UTF-8. A character that lies across two pieces comes with the second; one that is cut off at the end is left out. */
-function narrow(ended: (text: string) => string): Decoder {
+/**
+ * A character that spans two chunks goes with the second. One that is truncated at the end is
+ * dropped.
+ */
+function utf8Decoder(normalize: (text: string) => string): Decoder {
   const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-  let cut: Uint8Array = new Uint8Array();
+  let partial: Uint8Array = new Uint8Array();
   let isFirst = true;
   return (added) => {
-    const bytes = cut.length === 0 ? added : Buffer.concat([cut, added]);
-    const end = wholeCharacters(bytes);
-    cut = bytes.slice(end);
+    const bytes = partial.length === 0 ? added : Buffer.concat([partial, added]);
+    const end = completeLength(bytes);
+    partial = bytes.slice(end);
     const whole = bytes.subarray(0, end);
     const { text, isDamaged } = decoded(strict, whole);
     const start = isFirst && text.startsWith('\ufeff') ? 1 : 0;
     if (text !== '') isFirst = false;
-    return { text: ended(start === 0 ? text : text.slice(start)), isDamaged };
+    return { text: normalize(start === 0 ? text : text.slice(start)), isDamaged };
   };
 }
 
@@ -169,8 +174,8 @@ function decoded(strict: TextDecoder, bytes: Uint8Array): Piece {
   }
 }
 
-/** How many bytes there are without a last character that goes on in what follows. */
-function wholeCharacters(bytes: Uint8Array): number {
+/** The length without a trailing incomplete UTF-8 sequence. */
+function completeLength(bytes: Uint8Array): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back += 1) {
     const byte = bytes[bytes.length - back] as number;
     if (byte < 0x80) return bytes.length;
@@ -181,7 +186,7 @@ function wholeCharacters(bytes: Uint8Array): number {
   return bytes.length;
 }
 
-/** Old spreadsheets end lines with a carriage return alone: then each becomes a line feed. */
+/** Converts CR to LF if the first line ends with a lone CR, as in old spreadsheets. */
 function lineFeeds(): (text: string) => string {
   let isLone: boolean | undefined;
   return (text) => {
@@ -193,12 +198,12 @@ function lineFeeds(): (text: string) => string {
   };
 }
 
-/** What the operating system or the unpacker says, in the user's words; any other error is passed on as it is. */
+/** Turns system and decompression errors into BadInput. Returns others unchanged. */
 function unreadable(file: string, error: unknown): unknown {
   if (!(error instanceof Error) || !('code' in error)) return error;
   const { code } = error;
   if (typeof code === 'string' && /^(?:Z_|ZSTD_|ERR_ZSTD)/.test(code)) {
-    return refused(file, `its compressed data is damaged or cut off (${error.message})`, error);
+    return readError(file, `its compressed data is damaged or cut off (${error.message})`, error);
   }
   if (!('syscall' in error)) return error;
   const why = new Map<unknown, string>([
@@ -206,12 +211,12 @@ function unreadable(file: string, error: unknown): unknown {
     ['EISDIR', 'it is a directory. Give one file in it'],
     ['EACCES', 'no permission to read it. Allow this user to read it'],
   ]);
-  return refused(file, why.get(code) ?? error.message, error);
+  return readError(file, why.get(code) ?? error.message, error);
 }
 
-/** The error for bytes that are no text. `line` is the first line that has some. */
+/** The error for invalid UTF-8, which first occurs on `line`. */
 export const notText = (file: string, line: number): BadInput =>
-  refused(
+  readError(
     file,
     `from line ${line} on there are bytes that are no UTF-8, so that values that differ could look equal. Save it as UTF-8, or convert it, such as with iconv`,
   );

@@ -1,11 +1,11 @@
-/** Times as people write them. */
+/** Parses timestamps: numbers, numeric strings and ISO 8601 dates. */
 
 import { isNatural } from './processes.ts';
 
 const isoDate =
   /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:[.,](\d{1,9}))?\s*(Z|[+-]\d\d:?\d\d)?$/i;
 
-/** Nanoseconds since 1970 of a date that can be read in one way only. */
+/** Nanoseconds since the Unix epoch. Only ISO dates are accepted, since others are ambiguous. */
 function dateNs(text: string): bigint | undefined {
   const [, day, clock, fraction = '', zone = 'Z'] = isoDate.exec(text) ?? [];
   if (day === undefined) return undefined;
@@ -14,8 +14,8 @@ function dateNs(text: string): bigint | undefined {
 }
 
 /**
- * A time as a number or, where a number would round it, as a bigint; undefined: it is none. Fractions are allowed: they are
- * seconds or milliseconds, of which only the order matters.
+ * Returns a bigint if a double would round the time, and undefined if it is invalid. Fractions are
+ * allowed, since only the order matters.
  */
 export function timeOf(time: unknown): number | bigint | undefined {
   if (isNatural(time)) return Number.isSafeInteger(time) ? time : BigInt(time);

@@ -10,21 +10,24 @@ import type { ReadHistory, ReadOptions } from './reader.ts';
 import { withoutVersions } from './versions.ts';
 import { inWordsOf } from './words.ts';
 
-const told = (read: ReadHistory, message: string): ReadHistory => {
+const withWarning = (read: ReadHistory, message: string): ReadHistory => {
   const warning: Warning = { kind: 'pairs', message: `${read.file}: ${message}` };
   return { ...read, warnings: [...read.warnings, warning] };
 };
 
-/** Unless `independent` says what values are that are pairs, they are taken for `[key value]` where the history asks `[key nil]`. */
+/**
+ * Without an explicit `independent`, pairs count as `[key value]` tuples if some invocation is
+ * `[key nil]`.
+ */
 function byKey(read: ReadHistory): ReadHistory {
   if (looksIndependent(read.history)) {
-    return told(
+    return withWarning(
       withKeys(read),
       'its values are [key value] tuples; every key was checked as an object of its own (--no-independent: as one object that holds pairs)',
     );
   }
   if (!mayBeIndependent(read.history)) return read;
-  return told(
+  return withWarning(
     read,
     'its values are pairs, and were checked as values of one object (--independent: as [key value] tuples, every key by itself)',
   );
@@ -50,8 +53,8 @@ export async function readToCheck(
   const isRegister = model === 'register' || model === 'cas-register';
   const read = isRegister ? withoutVersions(named) : named;
   const isSettled = options.independent !== undefined || read !== named;
-  const apart = isSettled ? read : byKey(read);
-  const plain = isRegister && !isSettled ? withoutVersions(apart) : apart;
+  const keyed = isSettled ? read : byKey(read);
+  const plain = isRegister && !isSettled ? withoutVersions(keyed) : keyed;
   if (model !== undefined && !isRegister && compact) refuseChosenValues(plain);
   const hasKeys = isRegister || ['kv', 'sequential', 'causal', 'eventual'].includes(model ?? '');
   return hasKeys ? withMissingKeysRead(plain) : plain;

@@ -41,7 +41,10 @@ class Survey {
     );
   }
 
-  /** A field that plain updates have too is hardly a response, unless it alone shows what was written. */
+  /**
+   * Finds a use that could be a response. A field that plain updates also have is unlikely to be
+   * one, unless no other field returns written values.
+   */
   response(uses: readonly Use[]): Use | undefined {
     const set = uses.filter(({ value }) => !isZero(value));
     const isOnUpdates = set.some(
@@ -64,14 +67,15 @@ class Survey {
   outcome(name: string, all: readonly Use[]): Use | undefined {
     const uses = all.filter(isSet);
     const codes = new Set(uses.map(({ value }) => codeOf(value)));
-    const telling = uses.find(({ value }) => !isZero(value) && outcomeOf(value) !== 'ok');
-    if (outcomeName.test(plainName(name))) return telling ?? (codes.size > 1 ? uses[0] : undefined);
+    const nonSuccess = uses.find(({ value }) => !isZero(value) && outcomeOf(value) !== 'ok');
+    if (outcomeName.test(plainName(name)))
+      return nonSuccess ?? (codes.size > 1 ? uses[0] : undefined);
     const word = uses.find(({ value }) => isOutcomeWord(value) && outcomeOf(value) !== 'ok');
     if (word !== undefined) return word;
-    // What is the same in every record tells no operation from another.
+    // A field that is constant across all records cannot be an outcome.
     if (codes.size === 1 && uses.length === this.#requests.length) return undefined;
     if (uses.every(({ value }) => flagOf(value) !== undefined)) {
-      if (codes.size > 1) return telling ?? uses[0];
+      if (codes.size > 1) return nonSuccess ?? uses[0];
       // A flag that is always false may say that no cas ever succeeded.
       return uses.find(({ request, value }) => flagOf(value) || isConditional(request.f));
     }
@@ -80,14 +84,14 @@ class Survey {
     const hasSuccess = uses.some(({ value }) => outcomeOf(value) === 'ok');
     // 0, 1, 2 is a sequence number, but 0, 0, 2 and "ok", "stuck" are codes.
     const isCodes = codes.size <= 8 && (codes.size < uses.length || !codes.has('0'));
-    if (hasSuccess && isCodes && telling !== undefined) return telling;
+    if (hasSuccess && isCodes && nonSuccess !== undefined) return nonSuccess;
     const failure = bare.find(
       ({ value }) => typeof value === 'string' && outcomeOf(value) === 'info',
     );
     return failure ?? this.#sparse(bare);
   }
 
-  /** Errors are recorded only where they occur. */
+  /** A field that only some updates of a kind have may be an error. */
   #sparse(uses: readonly Use[]): Use | undefined {
     const counts = new Map<string, number>();
     for (const { request } of uses) counts.set(request.f, (counts.get(request.f) ?? 0) + 1);

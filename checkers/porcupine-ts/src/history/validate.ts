@@ -4,9 +4,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { History, Operation } from './operation.ts';
 import { badOperation, type Complaint, describeOperation, type Source, show } from './source.ts';
 
-/** What is known of one client process on the way. */
+/** The state of one client process during validation. */
 interface ProcessState {
-  /** Its invocation that is not completed. */
+  /** Its pending invocation. */
   open: Operation | undefined;
   /** Its last `info`: the operation may still happen, whatever the process does next. */
   unanswered: Operation | undefined;
@@ -60,7 +60,7 @@ function processComplaint(
 }
 
 /** `the invoke read by process 3 on line 7`. */
-function whereabouts(op: Operation, source: Source): string {
+function describeWithLine(op: Operation, source: Source): string {
   const line = source.lines?.[op.index];
   return `${describeOperation(op)}, ${line === undefined ? `operation ${op.index}` : `line ${line}`}`;
 }
@@ -68,7 +68,7 @@ function whereabouts(op: Operation, source: Source): string {
 function invocationComplaint(state: ProcessState, source: Source): Complaint | undefined {
   if (state.open !== undefined) {
     return {
-      problem: `invoked while an earlier one is open (${whereabouts(state.open, source)})`,
+      problem: `invoked while an earlier one is open (${describeWithLine(state.open, source)})`,
       allowed:
         'one operation at a time per process: complete it first, or use another process number',
     };
@@ -80,46 +80,49 @@ function orphanComplaint(state: ProcessState, source: Source): Complaint {
   const why =
     state.unanswered === undefined
       ? ''
-      : `; its previous operation ended with ${whereabouts(state.unanswered, source)}`;
+      : `; its previous operation ended with ${describeWithLine(state.unanswered, source)}`;
   return {
     problem: `a completion without an invocation${why}`,
     allowed: 'ok, fail or info only after an invoke of the same process, once each',
   };
 }
 
-/** Whether `op` can be how `invoke` ended. */
+/** Checks that a completion matches its invocation. */
 function mismatch(invoke: Operation, op: Operation, source: Source): Complaint | undefined {
-  // Words are made only where there is something to say.
-  const asked = (): string => `the invocation was ${whereabouts(invoke, source)}`;
+  // Formatted lazily, since most completions are valid.
+  const invocationText = (): string => `the invocation was ${describeWithLine(invoke, source)}`;
   if (op.f !== invoke.f) {
-    return { problem: `completes another function: ${asked()}`, allowed: `f ${show(invoke.f)}` };
+    return {
+      problem: `completes another function: ${invocationText()}`,
+      allowed: `f ${show(invoke.f)}`,
+    };
   }
   // The key of a completion without one is that of its invocation.
   if (op.key !== undefined && op.key !== invoke.key) {
     return {
-      problem: `completes another key: ${asked()}`,
+      problem: `completes another key: ${invocationText()}`,
       allowed: invoke.key === undefined ? 'no key' : `key ${show(invoke.key)}, or none`,
     };
   }
   if (op.type !== 'ok' || op.value === undefined || op.value === null) return undefined;
   return repeatsItsArgument.has(op.f) && !isDeepStrictEqual(op.value, invoke.value)
     ? {
-        problem: `says that it did something else: ${asked()}`,
+        problem: `says that it did something else: ${invocationText()}`,
         allowed: `value ${show(invoke.value)}, or none`,
       }
-    : transactionMismatch(invoke, op, asked);
+    : transactionMismatch(invoke, op, invocationText);
 }
 
-/** Functions that have nothing to report: a value in their completion can only be the argument again. */
+/** Functions without a result, whose completion can only echo the argument. */
 const repeatsItsArgument: ReadonlySet<string> = new Set(['write', 'cas', 'put']);
 
 const reads: ReadonlySet<unknown> = new Set(['r', 'read']);
 
-/** A completed transaction is the one that was asked, with its reads filled in. */
+/** A completed transaction must equal its invocation, with the reads filled in. */
 function transactionMismatch(
   invoke: Operation,
   op: Operation,
-  asked: () => string,
+  invocationText: () => string,
 ): Complaint | undefined {
   if (op.f !== 'txn' || !Array.isArray(op.value) || !Array.isArray(invoke.value)) return undefined;
   const done: readonly unknown[] = op.value;
@@ -127,7 +130,7 @@ function transactionMismatch(
   const same = done.length === wanted.length && done.every((step, i) => fits(step, wanted[i]));
   if (same) return undefined;
   return {
-    problem: `a transaction that differs from its invocation: ${asked()}`,
+    problem: `a transaction that differs from its invocation: ${invocationText()}`,
     allowed: 'the same steps in the same order, with the results of reads filled in',
   };
 }
@@ -135,7 +138,7 @@ function transactionMismatch(
 function fits(done: unknown, wanted: unknown): boolean {
   if (!Array.isArray(done) || !Array.isArray(wanted)) return false;
   const [f]: readonly unknown[] = wanted;
-  // Logs tell where they put what was sent, and polls have all to tell.
+  // A `send` gains its offset, and a `poll` its whole result.
   if (f === 'poll') return done[0] === f;
   if (done[0] === f && done[1] === wanted[1] && done.length === 3 && wanted.length === 3) {
     if (done[2] === wanted[2] || reads.has(f)) return true;

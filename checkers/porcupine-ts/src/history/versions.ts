@@ -1,4 +1,7 @@
-/** Registers whose values are `[version value]`, as in Jepsen's tests of etcd and Consul: asked with nil for the version, answered with it. */
+/**
+ * Strips the versions from `[version value]` registers, as in Jepsen's etcd and Consul tests. The
+ * version is nil in requests and set in responses.
+ */
 
 import { isNil } from '../unknown-values.ts';
 import type { History, Operation } from './operation.ts';
@@ -11,15 +14,15 @@ const isVersioned = (value: unknown): value is Versioned =>
   value.length === 2 &&
   (value[0] === null || (Number.isInteger(value[0]) && value[0] >= 0));
 
-/** Only a version can be in the answer to a write and not in its request. */
+/** A number that appears in a write's response but not in its request must be a version. */
 function hasVersions(history: History): boolean {
-  let isAnswered = false;
+  let returnsVersion = false;
   for (const { process, type, f, value } of history) {
     if (process === 'nemesis' || isNil(value)) continue;
     if (!isVersioned(value) || (type === 'invoke' && value[0] !== null)) return false;
-    if (type === 'ok' && f !== 'read' && value[0] !== null) isAnswered = true;
+    if (type === 'ok' && f !== 'read' && value[0] !== null) returnsVersion = true;
   }
-  return isAnswered;
+  return returnsVersion;
 }
 
 const withoutVersion = (op: Operation): Operation =>

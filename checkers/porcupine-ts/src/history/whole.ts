@@ -1,4 +1,4 @@
-/** What the readers of one record per operation have in common. */
+/** Types and helpers for formats with one record per operation. */
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -13,7 +13,7 @@ export interface Effect {
   readonly isNumbered?: boolean;
 }
 
-/** Go writes `ClientId` or what a tag says, `clientId` or `client_id`: all are `clientid` here. */
+/** Normalizes a field name: `ClientId`, `clientId` and `client_id` all become `clientid`. */
 export const plainName = (name: string): string =>
   name.toLowerCase().replaceAll(/[^\p{L}\p{N}]/gu, '');
 

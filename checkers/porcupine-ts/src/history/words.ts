@@ -5,10 +5,16 @@ import type { History, Operation } from './operation.ts';
 import type { ReadHistory } from './reader.ts';
 import { inShort } from './whole.ts';
 
-type Words = Readonly<Record<string, string>>;
+type Aliases = Readonly<Record<string, string>>;
 
-const register: Words = { get: 'read', put: 'write', set: 'write', delete: 'write', del: 'write' };
-const counter: Words = {
+const register: Aliases = {
+  get: 'read',
+  put: 'write',
+  set: 'write',
+  delete: 'write',
+  del: 'write',
+};
+const counter: Aliases = {
   get: 'read',
   inc: 'add',
   incr: 'add',
@@ -20,7 +26,7 @@ const counter: Words = {
   decrby: 'add',
   subtract: 'add',
 };
-const queue: Words = {
+const queue: Aliases = {
   push: 'enqueue',
   put: 'enqueue',
   offer: 'enqueue',
@@ -31,11 +37,11 @@ const queue: Words = {
   consume: 'dequeue',
   receive: 'dequeue',
 };
-const lock: Words = { lock: 'acquire', unlock: 'release' };
-/** Of Maelstrom's broadcast, too. */
-const set: Words = { insert: 'add', broadcast: 'add', delete: 'remove' };
+const lock: Aliases = { lock: 'acquire', unlock: 'release' };
+/** Also covers Maelstrom's broadcast workload. */
+const set: Aliases = { insert: 'add', broadcast: 'add', delete: 'remove' };
 
-const wordsOf: Readonly<Record<string, Words>> = {
+const aliasesOf: Readonly<Record<string, Aliases>> = {
   register,
   'cas-register': register,
   causal: register,
@@ -54,21 +60,22 @@ const wordsOf: Readonly<Record<string, Words>> = {
   lock,
 };
 
-/** `WRITE` is `write`, too; names that mix small and capital letters are left alone. */
+/** Lower-cases all-caps names such as `WRITE`, but not mixed-case ones. */
 function plainName(given: string): string {
   const f = inShort(given.trim());
   return /^[A-Z_-]+$/.test(f) ? f.toLowerCase() : f;
 }
 
-function inWords(op: Operation, f: string): Operation {
+function renamed(op: Operation, f: string): Operation {
   const name = op.f.trim();
-  // Nothing is there any more.
+  // A delete writes null.
   if (/^del/i.test(name) && f === 'write') return { ...op, f, value: null };
-  const [isMore, isLess] = [/^inc/i.test(name), /^(?:dec|subtract)/i.test(name)];
-  if (f !== 'add' || !(isMore || isLess)) return { ...op, f };
-  // Without a number it is one, unless the name asks for a number: then the model refuses it.
-  const by = op.value ?? (/(?:by|subtract)$/i.test(name) ? undefined : 1);
-  return { ...op, f, value: isLess && typeof by === 'number' ? -by : by };
+  const [isIncrement, isDecrement] = [/^inc/i.test(name), /^(?:dec|subtract)/i.test(name)];
+  if (f !== 'add' || !(isIncrement || isDecrement)) return { ...op, f };
+  // The amount defaults to 1, except for names such as `incrby`, where the model rejects a missing
+  // one.
+  const amount = op.value ?? (/(?:by|subtract)$/i.test(name) ? undefined : 1);
+  return { ...op, f, value: isDecrement && typeof amount === 'number' ? -amount : amount };
 }
 
 /** Jepsen's causal-reverse and comments tests `write` an element and `read` all of them. */
@@ -80,21 +87,21 @@ function writesElements(history: History): boolean {
 
 /** The history with the function names of a model; the same history if it has them already. */
 export function withFunctionsOf(model: string, history: History): History {
-  const words = new Map(Object.entries(wordsOf[model] ?? {}));
-  if (wordsOf[model] === set && writesElements(history)) words.set('write', 'add');
+  const aliases = new Map(Object.entries(aliasesOf[model] ?? {}));
+  if (aliasesOf[model] === set && writesElements(history)) aliases.set('write', 'add');
   const known = new Map<string, string>();
-  const wordFor = (f: string): string => {
-    let word = known.get(f);
-    if (word === undefined) {
+  const nameFor = (f: string): string => {
+    let name = known.get(f);
+    if (name === undefined) {
       const plain = plainName(f);
-      word = words.get(plain) ?? plain;
-      known.set(f, word);
+      name = aliases.get(plain) ?? plain;
+      known.set(f, name);
     }
-    return word;
+    return name;
   };
-  const isOther = ({ process, f }: Operation): boolean => process !== 'nemesis' && wordFor(f) !== f;
-  if ([...invocationCounts(history).keys()].every((f) => wordFor(f) === f)) return history;
-  return history.map((op) => (isOther(op) ? inWords(op, wordFor(op.f)) : op));
+  const isAlias = ({ process, f }: Operation): boolean => process !== 'nemesis' && nameFor(f) !== f;
+  if ([...invocationCounts(history).keys()].every((f) => nameFor(f) === f)) return history;
+  return history.map((op) => (isAlias(op) ? renamed(op, nameFor(op.f)) : op));
 }
 
 export function inWordsOf(model: string, read: ReadHistory): ReadHistory {

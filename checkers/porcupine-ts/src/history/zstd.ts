@@ -1,6 +1,6 @@
 /**
- * Unpacks zstd. Node's stream ends with the first frame that ends within a piece of input, and drops what follows; files have several
- * frames where they were packed in parallel or put one behind the other.
+ * Decompresses multi-frame zstd, as written by parallel compressors or by concatenation. Node's
+ * stream stops at the first frame that ends inside an input chunk, and drops the rest.
  */
 
 import { pipeline, Readable } from 'node:stream';
@@ -9,14 +9,14 @@ import zlib from 'node:zlib';
 /** Older versions of Node lack it. */
 export const canUnpackZstd = (): boolean => typeof zlib.createZstdDecompress === 'function';
 
-/** Gives pieces of input, and remembers those that may not be used up. */
+/** Feeds chunks to the decompressor, and retains those that it may not have consumed. */
 class Input {
   readonly #source: AsyncIterator<Uint8Array>;
-  #given: Uint8Array[] = [];
-  /** Bytes of this frame before those in `given`. */
-  #forgotten = 0;
-  #left: Uint8Array | undefined;
-  #asked: Promise<unknown> = Promise.resolve();
+  #buffered: Uint8Array[] = [];
+  /** Bytes of the current frame that precede `#buffered`. */
+  #discardedBytes = 0;
+  #leftover: Uint8Array | undefined;
+  #pendingRead: Promise<unknown> = Promise.resolve();
 
   constructor(source: AsyncIterable<Uint8Array>) {
     this.#source = source[Symbol.asyncIterator]();
@@ -24,48 +24,48 @@ class Input {
 
   async *pieces(usedBytes: () => number): AsyncGenerator<Uint8Array> {
     for (;;) {
-      this.#forget(usedBytes());
-      const asked = this.#next();
-      this.#asked = asked;
-      const piece = await asked;
-      if (piece === undefined) return;
-      yield piece;
+      this.#discard(usedBytes());
+      const read = this.#next();
+      this.#pendingRead = read;
+      const chunk = await read;
+      if (chunk === undefined) return;
+      yield chunk;
     }
   }
 
   async #next(): Promise<Uint8Array | undefined> {
-    const left = this.#left;
-    this.#left = undefined;
-    const piece = left ?? (await this.#source.next()).value;
-    if (piece !== undefined) this.#given.push(piece);
-    return piece;
+    const left = this.#leftover;
+    this.#leftover = undefined;
+    const chunk = left ?? (await this.#source.next()).value;
+    if (chunk !== undefined) this.#buffered.push(chunk);
+    return chunk;
   }
 
-  #forget(usedBytes: number): void {
-    for (let first = this.#given[0]; first !== undefined; first = this.#given[0]) {
-      if (this.#forgotten + first.length > usedBytes) return;
-      this.#forgotten += first.length;
-      this.#given.shift();
+  #discard(usedBytes: number): void {
+    for (let first = this.#buffered[0]; first !== undefined; first = this.#buffered[0]) {
+      if (this.#discardedBytes + first.length > usedBytes) return;
+      this.#discardedBytes += first.length;
+      this.#buffered.shift();
     }
   }
 
-  /** Keeps what a frame did not use for the next one. False: nothing is left. */
+  /** Saves the unconsumed input for the next frame. Returns false if there is none. */
   async endFrame(usedBytes: number): Promise<boolean> {
-    await this.#asked;
-    const rest = Buffer.concat(this.#given).subarray(usedBytes - this.#forgotten);
-    this.#given = [];
-    this.#forgotten = 0;
-    this.#left = rest.length === 0 ? undefined : rest;
+    await this.#pendingRead;
+    const rest = Buffer.concat(this.#buffered).subarray(usedBytes - this.#discardedBytes);
+    this.#buffered = [];
+    this.#discardedBytes = 0;
+    this.#leftover = rest.length === 0 ? undefined : rest;
     return rest.length > 0;
   }
 }
 
-/** The unpacked bytes of all frames. Fails as Node's own stream does, with a `code`. */
+/** Yields the bytes of all frames. Errors have a `code`, like those of Node's stream. */
 export async function* unpackZstd(
-  packed: AsyncIterable<Uint8Array>,
+  compressed: AsyncIterable<Uint8Array>,
   chunkSize: number,
 ): AsyncGenerator<Uint8Array> {
-  const input = new Input(packed);
+  const input = new Input(compressed);
   let used = 0;
   do {
     const frame = zlib.createZstdDecompress({ chunkSize });

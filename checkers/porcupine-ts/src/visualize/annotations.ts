@@ -1,10 +1,10 @@
-/** What else went on, as data of a page. */
+/** Converts annotations, such as faults and leaders, to report data. */
 
 import type { AnnotationData } from './page-data.ts';
 import { brief } from './texts.ts';
 import type { Annotation, VisualizeOptions } from './visualize.ts';
 
-/** Ends of those that last until the next one of their row; null where there is none. */
+/** Maps each annotation to the start of the next one in its row, or null. */
 function nextStarts(annotations: readonly Annotation[]): ReadonlyMap<Annotation, number | null> {
   const ends = new Map<Annotation, number | null>();
   const latest = new Map<string, Annotation>();

@@ -1,4 +1,4 @@
-/** From a result to the data of a page. */
+/** Converts a check result to the data of an HTML report. */
 
 import { callText } from '../call-text.ts';
 import { type Illegal, illegal, type Model } from '../model.ts';
@@ -9,14 +9,14 @@ import type { NextData, OrderData, PageData, PartData, RefusalData } from './pag
 import { brief, show, Texts } from './texts.ts';
 import type { VisualizeOptions } from './visualize.ts';
 
-/** Operations in one page. More are cut off around what matters, and counted. */
+/** Beyond this, a report shows a window around the violation and only counts the rest. */
 const operationsMax = 200_000;
-/** Characters of all texts; past them, states along the orders are left out. */
+/** The limit on all strings together, beyond which intermediate states are omitted. */
 const charactersMax = 24_000_000;
-/** Orders and states of one partition that are shown. */
+/** Linearizations, and states before the blocked operation, shown per partition. */
 const ordersMax = 20;
 const refusalsMax = 20;
-/** Operations that could come next, of one order. */
+/** Candidate next operations shown per linearization. */
 const nextMax = 20;
 
 const rank: Readonly<Record<Verdict, number>> = { illegal: 0, unknown: 1, ok: 2 };
@@ -36,7 +36,7 @@ class Collector<State, Input, Output> {
   readonly #positions: ReadonlyMap<Operation<Input, Output>, number>;
   readonly #texts = new Texts();
   readonly #clients = new Map<string, number>();
-  #room = operationsMax;
+  #remaining = operationsMax;
 
   constructor(
     model: Model<State, Input, Output>,
@@ -87,25 +87,29 @@ class Collector<State, Input, Output> {
       firstState: this.#state(this.#model.init()),
       orders: orders.slice(0, ordersMax).map((order) => this.#order(order, part, indices)),
       blocked: blocked === undefined ? null : (indices.get(blocked) ?? null),
-      conflict: part.verdict === 'illegal' ? this.#known(part.conflict ?? [], indices) : [],
+      conflict:
+        part.verdict === 'illegal' ? this.#indicesIfShown(part.conflict ?? [], indices) : [],
       refusals: part.verdict === 'illegal' ? this.#refusals(part.statesBefore, part.blocked) : [],
     };
   }
 
-  /** By call. When there is no room for all, those around the impossible one, or the first. */
+  /**
+   * The operations in call order. If they do not all fit, those around the blocked one, or else the
+   * first.
+   */
   #shown(
     operations: readonly Operation<Input, Output>[],
     blocked: Operation<Input, Output> | undefined,
   ): readonly Operation<Input, Output>[] {
     const sorted = operations.toSorted((a, b) => a.call - b.call);
-    const room = Math.min(this.#room, sorted.length);
-    this.#room -= room;
+    const room = Math.min(this.#remaining, sorted.length);
+    this.#remaining -= room;
     const at = blocked === undefined ? 0 : sorted.indexOf(blocked);
     const from = Math.max(0, Math.min(at - Math.floor(room / 2), sorted.length - room));
     return sorted.slice(from, from + room);
   }
 
-  #known(
+  #indicesIfShown(
     operations: readonly Operation<Input, Output>[],
     indices: ReadonlyMap<Operation<Input, Output>, number>,
   ): readonly number[] {
@@ -125,8 +129,8 @@ class Collector<State, Input, Output> {
       if (state !== illegal) state = this.#model.step(state, op.input, outputOf(op));
       const index = indices.get(op);
       if (index === undefined) continue;
-      const isTold = state !== illegal && states.length === operations.length;
-      if (isTold && this.#texts.characters < charactersMax) {
+      const hasState = state !== illegal && states.length === operations.length;
+      if (hasState && this.#texts.characters < charactersMax) {
         states.push(this.#state(state as State));
       }
       operations.push(index);
@@ -135,7 +139,10 @@ class Collector<State, Input, Output> {
     return { operations, states, next: this.#next(new Set(order), state, part, indices) };
   }
 
-  /** What could come next by its times, and what the model says to it: the impossible one first, then by call. */
+  /**
+   * The operations that real time allows next, and whether the model accepts each. The blocked one
+   * comes first.
+   */
   #next(
     placed: ReadonlySet<Operation<Input, Output>>,
     state: State,
@@ -162,7 +169,7 @@ class Collector<State, Input, Output> {
       state: this.#state(state),
       isLegal: this.#model.step(state, blocked.input, outputOf(blocked)) !== illegal,
     }));
-    // States may differ in what is not shown.
+    // Distinct states may have the same description.
     return [...new Map(refusals.map((one) => [`${one.state} ${one.isLegal}`, one])).values()];
   }
 
@@ -181,13 +188,13 @@ class Collector<State, Input, Output> {
       case 'ok':
         return `${all} in an order that the model accepts.`;
       case 'illegal':
-        return `No order of the operations explains ${brief(this.#describe(part.blocked), 90)}.${this.#held(part.statesBefore)}`;
+        return `No order of the operations explains ${brief(this.#describe(part.blocked), 90)}.${this.#statesSentence(part.statesBefore)}`;
       case 'unknown':
         return `${whyUnknown[part.reason]}; this is how far it got, among ${all}.`;
     }
   }
 
-  #held(states: readonly State[]): string {
+  #statesSentence(states: readonly State[]): string {
     const most = 3;
     const texts = new Set(states.map((state) => this.#texts.all[this.#state(state)] ?? ''));
     if (texts.size === 0 || texts.size > most) return '';

@@ -1,21 +1,23 @@
 /**
- * Columns of numbers as short texts. Histories repeat themselves: times grow by little, the next operation in an order is
- * near the one before it, the same state comes again and again. So differences are kept, each in base 32, the smallest
- * first, in the alphabet of base 64, of which the upper half says that more digits follow: mostly one or two characters.
+ * Compresses numeric columns into strings. Neighbouring values are usually close, so they are
+ * delta-encoded as zigzag varints: base-64 characters with five data bits and a continuation bit,
+ * least significant first. Most take one or two characters.
  */
 
-/** `text` holds the differences of the numbers times `scale`. Numbers that would not come back exactly stay an array. */
+/**
+ * `text` encodes the values multiplied by `scale`. Values that would not round-trip stay an array.
+ */
 export type Column = readonly (number | null)[] | { readonly scale: number; readonly text: string };
 
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const base = 32;
-const nothing = '.';
-/** Differences of two of these, doubled, are still exact. */
-const largest = 2 ** 51;
+const nullMark = '.';
+/** Keeps zigzag-encoded deltas within the safe integers. */
+const maxMagnitude = 2 ** 51;
 /** For whole numbers, tenths, thousandths (µs in ms), millionths (ns in ms). */
 const scales = [1, 10, 1000, 1e6];
-/** Of an array this short nothing is gained. */
-const shortest = 8;
+/** Shorter arrays are not worth encoding. */
+const minLength = 8;
 
 function digits(difference: number): string {
   // The sign in the lowest bit.
@@ -29,24 +31,24 @@ function digits(difference: number): string {
   return text;
 }
 
-const survives =
+const roundTrips =
   (scale: number) =>
   (value: number | null): boolean => {
     if (value === null) return true;
     if (Object.is(value, -0)) return false;
     const scaled = Math.round(value * scale);
-    return Math.abs(scaled) < largest && Object.is(scaled / scale, value);
+    return Math.abs(scaled) < maxMagnitude && Object.is(scaled / scale, value);
   };
 
-/** Comes back exactly as it was. */
+/** Lossless. */
 export function encode(values: readonly (number | null)[]): Column {
-  const scale = scales.find((one) => values.every(survives(one)));
-  if (values.length < shortest || scale === undefined) return values;
+  const scale = scales.find((one) => values.every(roundTrips(one)));
+  if (values.length < minLength || scale === undefined) return values;
   let before = 0;
   let text = '';
   for (const value of values) {
     if (value === null) {
-      text += nothing;
+      text += nullMark;
       continue;
     }
     const scaled = Math.round(value * scale);
@@ -68,7 +70,7 @@ export function decode(column: Column): readonly (number | null)[] {
   let number = 0;
   let unit = 1;
   for (const character of column.text) {
-    if (character === nothing) {
+    if (character === nullMark) {
       values.push(null);
       continue;
     }
@@ -84,6 +86,6 @@ export function decode(column: Column): readonly (number | null)[] {
   return values;
 }
 
-/** The same, where there is a number everywhere. */
+/** `decode` for a column without nulls. */
 export const decodeNumbers = (column: Column): readonly number[] =>
   decode(column).map((value) => value ?? 0);

@@ -1,17 +1,20 @@
-/** How operations look from call to return, and the axis below them: written once for all pages, for canvases and for SVG. */
+/**
+ * Drawing primitives for operation bars and the time axis, shared by all reports, on canvas and in
+ * SVG.
+ */
 
-/** What draws a line: the context of a canvas, a `Path2D`, or what `pathOf` makes text of. */
+/** A path builder: a canvas context, a `Path2D`, or the recorder in `pathOf`. */
 export interface Pen {
   moveTo(x: number, y: number): void;
   lineTo(x: number, y: number): void;
   quadraticCurveTo(bendX: number, bendY: number, x: number, y: number): void;
 }
 
-/** The same lines as the `d` of a path in SVG. */
+/** Records a drawing as the `d` attribute of an SVG path. */
 export function pathOf(draw: (pen: Pen) => void): string {
   const steps: string[] = [];
-  const step = (letter: string, places: readonly number[]): void => {
-    steps.push(letter + places.map((at) => Number(at.toFixed(1))).join(' '));
+  const step = (letter: string, coordinates: readonly number[]): void => {
+    steps.push(letter + coordinates.map((at) => Number(at.toFixed(1))).join(' '));
   };
   draw({
     moveTo: (...to) => step('M', to),
@@ -30,7 +33,10 @@ export interface Bar {
 
 const cornerPx = 3;
 
-/** From call to return. `open`: nobody knows when it ended, or whether, and so it has no right edge. */
+/**
+ * Outlines an operation from call to return. An `open` bar, for an indeterminate one, has no right
+ * edge.
+ */
 export function outline(pen: Pen, { x, y, width, height }: Bar, end: 'closed' | 'open'): void {
   const [right, bottom] = [x + width, y + height];
   const r = Math.min(cornerPx, width / 2, height / 2);
@@ -48,7 +54,7 @@ export function outline(pen: Pen, { x, y, width, height }: Bar, end: 'closed' | 
 
 const stripePx = 8;
 
-/** Fills the one that fits nowhere: told by these as well as by its colour. */
+/** Hatches the illegal operation, so that it is not marked by colour alone. */
 export function stripes(pen: Pen, { x, y, width, height }: Bar): void {
   const [right, bottom] = [x + width, y + height];
   for (let from = x - height + stripePx / 2; from < right; from += stripePx) {
@@ -60,11 +66,11 @@ export function stripes(pen: Pen, { x, y, width, height }: Bar): void {
 
 export interface Tick {
   readonly x: number;
-  /** Empty: only the line. */
+  /** Empty for an unlabelled grid line. */
   readonly text: string;
 }
 
-/** What an axis needs of the context of a canvas. */
+/** The part of a canvas context that an axis uses. */
 interface Brush {
   fillStyle: unknown;
   textAlign: string;
@@ -74,7 +80,9 @@ interface Brush {
   measureText(text: string): { readonly width: number };
 }
 
-/** Lines through all lanes from `top` to `bottom`, and what stands below them, all of it between `left` and `right`. */
+/**
+ * Draws grid lines from `top` to `bottom`, with labels below that stay between `left` and `right`.
+ */
 export function drawTicks(
   brush: Brush,
   ticks: readonly Tick[],

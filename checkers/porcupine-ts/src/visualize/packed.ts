@@ -1,4 +1,4 @@
-/** The data of a page as it is written into the page: the same, with its columns as short texts. */
+/** Packs report data for embedding in the HTML, with its numeric columns compressed. */
 
 import { type Column, decode, decodeNumbers, encode } from './columns.ts';
 import type { NextData, OrderData, PageData, PartData } from './page-data.ts';

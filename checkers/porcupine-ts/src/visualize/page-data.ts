@@ -1,26 +1,32 @@
-/** What a page holds: plain data in parallel arrays, the only contract between what writes pages and what shows them. */
+/**
+ * The data of an HTML report, in parallel arrays. It is the only contract between the generator and
+ * the viewer.
+ */
 
 /** An index in `texts`. */
 export type Text = number;
 
-/** An operation that could come next by its times. */
+/** An operation that real time allows next. */
 export interface NextData {
   readonly operation: number;
-  /** What the model says to it. */
+  /** Whether the model accepts it. */
   readonly isLegal: boolean;
 }
 
-/** One order, and what the object held along it. */
+/** A complete or partial linearization. */
 export interface OrderData {
-  /** Operations of the part, by index. */
+  /** Indices into the partition's operations. */
   readonly operations: readonly number[];
-  /** After each of them. Shorter where the model refuses one, or where states would have made the page too large. */
+  /**
+   * The state after each operation. Truncated if the model rejects one, or to limit the report's
+   * size.
+   */
   readonly states: readonly Text[];
-  /** What could come after it; none when it is whole. Of many, some. */
+  /** A sample of the candidate next operations; empty if the linearization is complete. */
   readonly next: readonly NextData[];
 }
 
-/** What the model says to the impossible operation in one state. */
+/** Whether the model accepts the blocked operation in one state. */
 export interface RefusalData {
   readonly state: Text;
   readonly isLegal: boolean;
@@ -31,22 +37,22 @@ export interface PartData {
   readonly key: string | null;
   readonly verdict: 'ok' | 'illegal' | 'unknown';
   readonly sentence: string;
-  /** Operations that are not in the page, because it would have become too large. */
+  /** The number of operations omitted to limit the report's size. */
   readonly leftOut: number;
   /** Per operation, in the order of their calls. */
   readonly position: readonly number[];
   readonly client: readonly number[];
   readonly label: readonly Text[];
   readonly call: readonly number[];
-  /** null for an unknown outcome. */
+  /** null for an indeterminate operation. */
   readonly return: readonly (number | null)[];
-  /** The same two on a clock for people, where there is one. */
+  /** `call` and `return` on the display clock, if there is one. */
   readonly calledAt?: readonly number[];
   readonly returnedAt?: readonly (number | null)[];
   readonly firstState: Text;
   readonly orders: readonly OrderData[];
   readonly blocked: number | null;
-  /** A few that leave no order among themselves, where such are known. */
+  /** A small set of contradictory operations, if known. */
   readonly conflict: readonly number[];
   readonly refusals: readonly RefusalData[];
 }
@@ -55,9 +61,12 @@ export interface AnnotationData {
   readonly row: string;
   readonly text: string;
   readonly start: number;
-  /** null: to the end. The same as `start`: one moment. */
+  /** null lasts to the end; equal to `start` is an instant. */
   readonly end: number | null;
-  /** Whether it is also shown behind the operations: what holds all the time would only make them grey. */
+  /**
+   * Whether it is also shaded behind the operations. Back-to-back annotations would shade
+   * everything.
+   */
   readonly isShaded: boolean;
   readonly startedAt?: number;
   readonly endedAt?: number | null;
@@ -69,11 +78,11 @@ export interface PageData {
   readonly verdict: 'ok' | 'illegal' | 'unknown';
   readonly operations: number;
   readonly elapsedMs: number;
-  /** Of the clock for people; empty when times are only an order. */
+  /** The unit of the display clock; empty for logical times. */
   readonly unit: string;
   readonly texts: readonly string[];
   readonly clients: readonly string[];
-  /** Violations first, then undecided ones. */
+  /** The partitions: illegal ones first, then inconclusive ones. */
   readonly parts: readonly PartData[];
   readonly annotations: readonly AnnotationData[];
 }

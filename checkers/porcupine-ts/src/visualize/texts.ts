@@ -1,21 +1,24 @@
-/** Words of a history, made short, visible and kept once each. */
+/** Truncates, escapes and interns the strings of a report. */
 
 import { plain } from '../plain.ts';
 
-/** Characters of one text; a state can be as long as the history. */
+/** Per string, since a state can be as long as the history. */
 const lengthMax = 240;
 
-/** One line without control characters; of a long one the beginning and the end, where states usually differ. */
-export function brief(text: string, most = lengthMax): string {
-  const half = most / 2;
+/**
+ * One line without control characters. Truncates in the middle, because states usually differ at
+ * either end.
+ */
+export function brief(text: string, maxLength = lengthMax): string {
+  const half = maxLength / 2;
   const short =
-    text.length <= most
+    text.length <= maxLength
       ? text
-      : `${text.slice(0, half)} … ${text.length - most} more … ${text.slice(-half)}`;
+      : `${text.slice(0, half)} … ${text.length - maxLength} more … ${text.slice(-half)}`;
   return plain(short);
 }
 
-/** JSON where it says something, never throws. */
+/** Formats a value as JSON where possible. Never throws. */
 export function show(value: unknown): string {
   try {
     return JSON.stringify(value) ?? String(value);
@@ -24,7 +27,7 @@ export function show(value: unknown): string {
   }
 }
 
-/** A table of texts. */
+/** A string table. */
 export class Texts {
   readonly #indices = new Map<string, number>();
   readonly #all: string[] = [];
@@ -34,7 +37,7 @@ export class Texts {
     return this.#all;
   }
 
-  /** Of all texts together. */
+  /** The total length of all strings. */
   get characters(): number {
     return this.#characters;
   }

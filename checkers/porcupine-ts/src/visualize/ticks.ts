@@ -1,4 +1,4 @@
-/** Where an axis has ticks, in the pages here and in those of others that look alike. */
+/** Computes axis ticks, for these reports and Dissent's. */
 
 /** The smallest of 1, 2, 5 times a power of ten that is not below `raw`. */
 export function niceStep(raw: number): number {

@@ -1,4 +1,4 @@
-/** A result as a page to look at: one self-contained HTML file. */
+/** Renders a check result as a self-contained HTML report. */
 
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -7,21 +7,26 @@ import { collect } from './collect.ts';
 import { pack } from './packed.ts';
 import { script, scriptHash, style, styleHash } from './viewer-built.ts';
 
-/** Something else that went on meanwhile: a fault, a leader, a deployment. */
+/** An event to show alongside the operations, such as a fault, a leadership or a deployment. */
 export interface Annotation {
-  /** Annotations with the same row are drawn beside one another: `faults`, `leaders`. Any number of rows. */
+  /**
+   * The row in which it is drawn, such as `faults` or `leaders`. There can be any number of rows.
+   */
   readonly row: string;
   readonly text: string;
   /** On the clock of the history. */
   readonly start: number;
-  /** Default: `start`, one moment. Infinity: to the end. `next`: until the next one of the row, as one leader follows another. */
+  /**
+   * By default `start`, for an instant. Infinity lasts to the end, and `next` until the row's next
+   * annotation.
+   */
   readonly end?: number | 'next';
 }
 
 export interface VisualizeOptions {
   readonly title?: string;
   readonly annotations?: readonly Annotation[];
-  /** When the times of the history are not what people want to read: theirs, never decreasing, and its unit. */
+  /** Converts the history's times for display. `of` must be non-decreasing. */
   readonly clock?: { readonly unit: string; of(time: number): number };
 }
 
@@ -35,7 +40,7 @@ const escapes: Readonly<Record<string, string>> = {
 const escapeMarkup = (text: string): string =>
   text.replace(/[&<>"']/g, (char) => escapes[char] as string);
 
-/** Nothing may run or be loaded but the one script and the one style sheet of the page. */
+/** The Content Security Policy allows only the inline script and style sheet. */
 const policy = [
   "default-src 'none'",
   `script-src '${scriptHash}'`,
@@ -45,10 +50,10 @@ const policy = [
 ].join('; ');
 
 /**
- * One HTML file that shows who did what when, the orders that were found, the state after each step and what fits nowhere.
- * It asks the network for nothing and shows all that comes from the history as text. `result` must be what `check` said of
- * this very `history`. Beyond 200 000 operations the page shows those that matter and counts the others. Throws RangeError
- * for a result of another history, and whatever the model throws.
+ * Returns an HTML report with the operations, their linearizations, the states and any violation.
+ * It makes no network requests and escapes all content. Beyond 200 000 operations it shows the
+ * relevant ones and counts the rest. `result` must come from `check` on this same `history`;
+ * otherwise it throws RangeError. Rethrows the model's exceptions.
  */
 export function visualize<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -57,7 +62,7 @@ export function visualize<State, Input, Output>(
   options: VisualizeOptions = {},
 ): string {
   const page = collect(model, history, result, options);
-  // Inside a script element only `<` can end the data or begin something else.
+  // Escaping `<` suffices to keep the data from closing its script element.
   const data = JSON.stringify(pack(page)).replaceAll('<', '\\u003c');
   return `<!doctype html>
 <html lang="en">

@@ -1,9 +1,9 @@
 /**
- * The same question as `check`, asked in other threads: partitions are dealt out, each thread gives slices of time to its own,
- * and the thread that asks stays free.
+ * Runs `check` in worker threads. Partitions are distributed among the workers, each of which
+ * time-slices its own, and the calling thread stays responsive.
  *
- *     this thread   import model, partition, deal      | gather, stop the others, put together
- *     threads             import model, take operations, check |
+ *     caller    import model, partition, distribute       | gather, stop the others, merge
+ *     workers           import model, receive, check      |
  */
 
 import { Budget, OutOfTime } from '../budget.ts';
@@ -17,18 +17,23 @@ import { parallelism, type WorkerLike } from './start.ts';
 import { Stop } from './stop.ts';
 
 export interface CheckInWorkersOptions extends CheckOptions {
-  /** Threads at most. Default: as many as can run at once here. Never more than there are partitions. */
+  /**
+   * The maximum number of threads, at most one per partition. Default: the available parallelism.
+   */
   readonly workers?: number;
   readonly signal?: Required<StopSignal>;
-  /** For browsers: a web worker whose script is `porcupine-ts/worker`, where a bundler has moved it. */
+  /**
+   * For browsers: creates a web worker from `porcupine-ts/worker`, if a bundler has moved that
+   * script.
+   */
   readonly createWorker?: () => WorkerLike;
 }
 
-/** What threads get to say how far they got, before they are ended. */
+/** How long stopped workers get to report partial results before they are terminated. */
 const graceMs = 40;
 const progressEveryMs = 100;
 const smallestMemoryLimitBytes = 2 ** 20;
-/** Longer ones a timer takes for none. */
+/** A longer timeout overflows and fires immediately. */
 const timerMsMax = 2 ** 31 - 1;
 
 const sleep = (ms: number): Promise<void> =>
@@ -39,20 +44,20 @@ const sleep = (ms: number): Promise<void> =>
 const stepsOf = (result: readonly { readonly steps: number }[] | undefined): number | undefined =>
   result?.reduce((total, { steps }) => total + steps, 0);
 
-/** Parts of about the same number of operations for each thread; the largest are dealt first. */
-function deal<Input, Output>(
+/** Assigns each partition, largest first, to the thread with the fewest operations. */
+function balance<Input, Output>(
   parts: readonly Part<Input, Output>[],
   threads: number,
 ): readonly (readonly number[])[] {
-  const hands = Array.from({ length: threads }, () => ({ parts: [] as number[], operations: 0 }));
+  const shares = Array.from({ length: threads }, () => ({ parts: [] as number[], operations: 0 }));
   const size = (part: number): number => parts[part]?.operations.length ?? 0;
   const largestFirst = [...parts.keys()].sort((a, b) => size(b) - size(a));
   for (const part of largestFirst) {
-    const least = hands.reduce((a, b) => (b.operations < a.operations ? b : a));
-    least.parts.push(part);
-    least.operations += size(part);
+    const lightest = shares.reduce((a, b) => (b.operations < a.operations ? b : a));
+    lightest.parts.push(part);
+    lightest.operations += size(part);
   }
-  return hands.map((hand) => hand.parts);
+  return shares.map((share) => share.parts);
 }
 
 class Run<Input, Output> {
@@ -61,11 +66,11 @@ class Run<Input, Output> {
   readonly #options: CheckInWorkersOptions;
   readonly #budget: Budget;
   readonly #stop = new Stop();
-  readonly #flag: Int32Array<SharedArrayBuffer> | undefined;
+  readonly #stopFlag: Int32Array<SharedArrayBuffer> | undefined;
   #parts: readonly Part<Input, Output>[] = [];
   #workers: readonly Hand<Input, Output>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #toldMs = progressEveryMs;
+  #nextProgressMs = progressEveryMs;
 
   constructor(
     reference: ModelReference,
@@ -80,9 +85,9 @@ class Run<Input, Output> {
     if (workers !== undefined && !(Number.isInteger(workers) && workers > 0)) {
       throw new RangeError(`workers is ${workers}; pass a positive integer, or omit it`);
     }
-    // A page that shares its process with others has no shared memory; its threads are just ended.
+    // Without cross-origin isolation there is no shared memory, so workers are simply terminated.
     if (typeof SharedArrayBuffer === 'function') {
-      this.#flag = new Int32Array(new SharedArrayBuffer(4));
+      this.#stopFlag = new Int32Array(new SharedArrayBuffer(4));
     }
     if (timeLimitMs <= timerMsMax) {
       this.#timer = setTimeout(() => this.#stop.because('time-limit'), timeLimitMs);
@@ -94,7 +99,7 @@ class Run<Input, Output> {
   async result(): Promise<CheckResult<unknown, Input, Output>> {
     const model = await Promise.race([resolveModel(this.#reference), this.#stop.happened]);
     if (model) this.#partition(model);
-    if (this.#parts.length > 0 && this.#stop.reason === undefined) await this.#ask();
+    if (this.#parts.length > 0 && this.#stop.reason === undefined) await this.#dispatch();
     const results = this.#parts.map((part) => undecided(part, this.#stop.reason ?? 'time-limit'));
     if (model) this.#receive(model, results);
     return this.#result(results);
@@ -118,13 +123,13 @@ class Run<Input, Output> {
     }
   }
 
-  async #ask(): Promise<void> {
+  async #dispatch(): Promise<void> {
     const { workers = parallelism(), timeLimitMs = Infinity, createWorker } = this.#options;
     const threads = Math.min(workers, this.#parts.length);
     const started: Hand<Input, Output>[] = [];
     this.#workers = started;
-    for (const hand of deal(this.#parts, threads)) {
-      started.push(new Hand(hand, this.#parts, { told: () => this.#told(), createWorker }));
+    for (const share of balance(this.#parts, threads)) {
+      started.push(new Hand(share, this.#parts, { told: () => this.#onUpdate(), createWorker }));
     }
     const begin = {
       kind: 'begin',
@@ -135,20 +140,20 @@ class Run<Input, Output> {
       ),
       exhaustive: this.#options.exhaustive ?? false,
       ignoreHints: this.#options.ignoreHints === true,
-      stop: this.#flag?.buffer,
+      stop: this.#stopFlag?.buffer,
     } as const;
     const timeLeftMs = (): number => timeLimitMs - this.#budget.elapsedMs;
-    const asked = started.map((worker) => worker.ask(begin, timeLeftMs, this.#stop));
-    const all = Promise.all([...asked, ...started.map((worker) => worker.done)]);
+    const submitted = started.map((worker) => worker.ask(begin, timeLeftMs, this.#stop));
+    const all = Promise.all([...submitted, ...started.map((worker) => worker.done)]);
     await Promise.race([all, this.#stop.happened]);
     if (this.#stop.reason === undefined) return;
-    // Threads that look at the flag answer within a ms or so; the others are busy with something long.
-    if (this.#flag !== undefined) Atomics.store(this.#flag, 0, 1);
+    // Workers that poll the flag respond within about a millisecond; the others are in a long step.
+    if (this.#stopFlag !== undefined) Atomics.store(this.#stopFlag, 0, 1);
     const settled = Promise.allSettled(started.map((worker) => worker.done));
-    await Promise.race([settled, sleep(this.#flag === undefined ? 0 : graceMs)]);
+    await Promise.race([settled, sleep(this.#stopFlag === undefined ? 0 : graceMs)]);
   }
 
-  #told(): void {
+  #onUpdate(): void {
     const isIllegal = this.#workers.some(({ result }) =>
       result?.some(({ verdict }) => verdict === 'illegal'),
     );
@@ -158,8 +163,8 @@ class Run<Input, Output> {
     const { onProgress } = this.#options;
     if (onProgress === undefined || this.#stop.reason !== undefined) return;
     const { elapsedMs } = this.#budget;
-    if (elapsedMs < this.#toldMs) return;
-    this.#toldMs = elapsedMs + progressEveryMs;
+    if (elapsedMs < this.#nextProgressMs) return;
+    this.#nextProgressMs = elapsedMs + progressEveryMs;
     const sum = (of: (worker: Hand<Input, Output>) => number): number =>
       this.#workers.reduce((total, worker) => total + of(worker), 0);
     onProgress({
@@ -173,13 +178,13 @@ class Run<Input, Output> {
     });
   }
 
-  /** Puts what is known where it belongs. */
+  /** Stores each worker's results at their partitions' indices. */
   #receive(model: AnyModel, results: PartitionResult<unknown, Input, Output>[]): void {
     const stopped = this.#stop.reason;
-    for (const hand of this.#workers) {
-      if (hand.result === undefined) continue;
-      const { operations, parts } = hand;
-      for (const [nth, sentPart] of hand.result.entries()) {
+    for (const share of this.#workers) {
+      if (share.result === undefined) continue;
+      const { operations, parts } = share;
+      for (const [nth, sentPart] of share.result.entries()) {
         const index = parts[nth] ?? -1;
         const part = this.#parts[index];
         if (part === undefined) continue;
@@ -189,7 +194,7 @@ class Run<Input, Output> {
   }
 
   #result(results: PartitionResult<unknown, Input, Output>[]): CheckResult<unknown, Input, Output> {
-    // Nothing is known yet about what the partitions are.
+    // Stopped before partitioning: report the whole history as one unknown partition.
     if (this.#parts.length === 0 && this.#stop.reason !== undefined) {
       const all = { key: undefined, operations: this.#history };
       results.push(undecided(all, this.#stop.reason));
@@ -205,10 +210,11 @@ class Run<Input, Output> {
 }
 
 /**
- * `check` in worker threads, or web workers: as many partitions at once as there is parallelism, without blocking the caller.
- * The first illegal partition ends the other threads, unless `exhaustive` is true. Inputs, outputs and states have to be plain data, since
- * they are sent. Rejects with TypeError for a model that cannot be reached from another thread or an operation that cannot
- * be sent, and otherwise with what `check` throws. Nothing is left running when it settles.
+ * Like `check`, but checks partitions in parallel in worker threads or web workers, without
+ * blocking the caller. The first illegal partition stops the others, unless `exhaustive` is true.
+ * Inputs, outputs and states must be plain data, since they are cloned. Rejects with TypeError for
+ * an invalid model reference or an operation that cannot be cloned, and otherwise with the errors
+ * of `check`. No worker outlives the call.
  */
 export async function checkInWorkers<Input, Output>(
   model: ModelReference,

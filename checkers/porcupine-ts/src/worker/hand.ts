@@ -1,4 +1,4 @@
-/** What one thread is dealt: the thread, the parts that it has to decide, and what it said of them. */
+/** The caller's handle on one worker: its thread, its assigned partitions and its results. */
 
 import type { Operation } from '../operation.ts';
 import type { Part } from '../partitions.ts';
@@ -10,8 +10,7 @@ import type { Stop } from './stop.ts';
 /** Operations in one message; cloning them takes a few ms. */
 const operationsPerMessage = 4096;
 
-/** Lets timers and messages have their turn. */
-const turn = (): Promise<void> =>
+const yieldToEventLoop = (): Promise<void> =>
   typeof setImmediate === 'function'
     ? new Promise((resolve) => {
         setImmediate(resolve);
@@ -47,11 +46,11 @@ export class Hand<Input, Output> {
       this.#finish = resolve;
       this.#fail = reject;
     });
-    // Whoever waits for it hears of it; after the end nobody does.
+    // Avoid an unhandled rejection if the worker fails after the check has ended.
     this.done.catch(() => {});
-    const message = (said: FromThread): void => {
+    const message = (received: FromThread): void => {
       try {
-        this.#hear(said);
+        this.#onMessage(received);
         told();
       } catch (error) {
         this.#fail(error instanceof Error ? error : new Error(String(error)));
@@ -60,7 +59,7 @@ export class Hand<Input, Output> {
     this.#thread = startThread({ message, died: (error) => this.#fail(error) }, createWorker);
   }
 
-  /** Throws TypeError for operations that cannot be sent. */
+  /** Sends the operations and starts the check. Throws TypeError if one cannot be cloned. */
   async ask(
     begin: Parameters<RunningThread['post']>[0],
     timeLeftMs: () => number,
@@ -70,13 +69,13 @@ export class Hand<Input, Output> {
     for (const operations of this.#messages()) {
       if (stop.reason !== undefined) return;
       this.#send(operations);
-      await turn();
+      await yieldToEventLoop();
     }
     const timeLimitMs = timeLeftMs();
     if (timeLimitMs > 0) this.#thread.post({ kind: 'check', timeLimitMs });
   }
 
-  /** All that the thread was sent, in order. Only made when there is a result, since it takes time. */
+  /** All operations sent to the worker, in order. Built on demand, because that is slow. */
   get operations(): readonly Operation<Input, Output>[] {
     return this.parts.flatMap((part) => this.#all[part]?.operations ?? []);
   }
@@ -111,17 +110,17 @@ export class Hand<Input, Output> {
     }
   }
 
-  #hear(said: FromThread): void {
-    switch (said.kind) {
+  #onMessage(received: FromThread): void {
+    switch (received.kind) {
       case 'progress':
-        this.progress = said.progress;
+        this.progress = received.progress;
         return;
       case 'result':
-        this.result = said.partitions;
+        this.result = received.partitions;
         this.#finish();
         return;
       case 'failed':
-        this.#fail(said.error);
+        this.#fail(received.error);
     }
   }
 }

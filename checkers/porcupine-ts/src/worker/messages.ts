@@ -1,4 +1,7 @@
-/** What is said between the thread that asks and the threads that check. Operations are sent once and named by index after. */
+/**
+ * The messages between the caller and its workers. Operations are sent once, and then referred to
+ * by index.
+ */
 
 import type { Operation } from '../operation.ts';
 import type { Progress, UnknownReason } from '../result.ts';
@@ -13,19 +16,22 @@ export type ToThread =
       readonly memoryLimitBytes: number;
       readonly exhaustive: boolean | 'cheap';
       readonly ignoreHints: boolean;
-      /** One Int32 that becomes 1 when the thread should stop and say how far it got. */
+      /** One Int32, set to 1 to make the worker stop and report partial results. */
       readonly stop: SharedArrayBuffer | undefined;
     }
-  /** Some at a time, so that sending many does not block. */
+  /** Sent in batches, so that cloning does not block the caller. */
   | { readonly kind: 'operations'; readonly operations: readonly AnyOperation[] }
   | { readonly kind: 'check'; readonly timeLimitMs: number };
 
-/** States that are instances of classes would arrive without their class; those are said as where some of the orders lead. */
+/**
+ * Class instances do not survive cloning, so such states are sent as the indices of partial
+ * linearizations that end in them.
+ */
 export type SentStates =
   | { readonly kind: 'plain'; readonly states: readonly unknown[] }
   | { readonly kind: 'after'; readonly orders: readonly number[] };
 
-/** Orders are indices of operations, in the order in which they were sent. */
+/** Operations are identified by the index at which they were sent. */
 export type SentPartition = { readonly steps: number } & (
   | { readonly verdict: 'ok'; readonly linearization: Int32Array }
   | {
@@ -46,5 +52,5 @@ export type FromThread =
   | { readonly kind: 'progress'; readonly progress: Progress }
   /** In the order in which the partitions were sent. */
   | { readonly kind: 'result'; readonly partitions: readonly SentPartition[] }
-  /** What the model threw, or importing it. */
+  /** An exception from the model or from importing it. */
   | { readonly kind: 'failed'; readonly error: Error };

@@ -1,4 +1,6 @@
-/** Results out of what threads said of their parts, with the operations that the caller gave, not copies of them. */
+/**
+ * Decodes workers' results, so that they refer to the caller's operation objects and not to clones.
+ */
 
 import type { Operation } from '../operation.ts';
 import type { Part } from '../partitions.ts';
@@ -7,17 +9,17 @@ import type { SentPartition } from './messages.ts';
 import type { AnyModel } from './reference.ts';
 import { statesAfter } from './states.ts';
 
-const about = <Input, Output>({ key, operations }: Part<Input, Output>) => ({
+const commonFields = <Input, Output>({ key, operations }: Part<Input, Output>) => ({
   ...(key === undefined ? {} : { key }),
   operations,
 });
 
-/** A part that no thread said anything of. */
+/** The result for a partition on which no worker reported. */
 export const undecided = <Input, Output>(
   part: Part<Input, Output>,
   reason: UnknownReason,
 ): PartitionResult<unknown, Input, Output> => ({
-  ...about(part),
+  ...commonFields(part),
   steps: 0,
   verdict: 'unknown',
   reason,
@@ -26,13 +28,13 @@ export const undecided = <Input, Output>(
 
 interface Context<Input, Output> {
   readonly model: AnyModel;
-  /** Those that the thread was sent. */
+  /** The operations that the worker was sent. */
   readonly operations: readonly Operation<Input, Output>[];
-  /** Why it was told to stop, if it was. */
+  /** Why the worker was stopped, if it was. */
   readonly stopped: UnknownReason | undefined;
 }
 
-/** What a thread said of a part. Throws what the model throws. */
+/** Decodes one partition's result. Propagates the model's exceptions. */
 export function received<Input, Output>(
   part: Part<Input, Output>,
   sentPart: SentPartition,
@@ -45,7 +47,7 @@ export function received<Input, Output>(
   };
   const order = (indices: Int32Array): readonly Operation<Input, Output>[] =>
     Array.from(indices, at);
-  const all = { ...about(part), steps: sentPart.steps };
+  const all = { ...commonFields(part), steps: sentPart.steps };
   switch (sentPart.verdict) {
     case 'ok':
       return { ...all, verdict: 'ok', linearization: order(sentPart.linearization) };

@@ -1,10 +1,10 @@
 /**
- * How a model gets into another thread. Models are code, and code cannot be sent: a closure would lose what it closes over.
- * So a thread is told where the model is, and imports it:
+ * References to models. Functions cannot be sent to a worker, so it receives a reference and
+ * imports the model itself:
  *
- *     { kind: 'shipped', name: 'casRegister', args: [0] }                     casRegister(0) of this package
- *     { kind: 'module', url: new URL('./bank.js', import.meta.url), export: 'bank', args: [5] }      bank(5) of that module
- *     { kind: 'keyed', model: ... }                                           keyed(...) of either
+ *     { kind: 'shipped', name: 'casRegister', args: [0] }     casRegister(0) of this package
+ *     { kind: 'module', url, export: 'bank', args: [5] }      bank(5) of that module
+ *     { kind: 'keyed', model: ... }                           keyed(...) of either
  */
 
 import type { Model } from '../model.ts';
@@ -20,11 +20,14 @@ export interface ShippedReference {
 
 export interface ModuleReference {
   readonly kind: 'module';
-  /** Absolute, because a thread has another idea of what is near: `new URL('./model.js', import.meta.url)`. */
+  /**
+   * Must be absolute, because a worker has another base URL:
+   * `new URL('./model.js', import.meta.url)`.
+   */
   readonly url: string | { readonly href: string };
-  /** A model, or a function that makes one. Default: `default`. */
+  /** The name of an exported model or model factory. Default: `default`. */
   readonly export?: string;
-  /** Plain data; for a function. */
+  /** The factory's arguments, as plain data. */
   readonly args?: readonly unknown[];
 }
 
@@ -33,7 +36,10 @@ export interface KeyedReference {
   readonly model: ShippedReference | ModuleReference;
 }
 
-/** The types are what the caller says the model is about; nothing can check that from here. */
+/**
+ * A reference is untyped: the caller must ensure that the model fits the history's inputs and
+ * outputs.
+ */
 export type ModelReference = ShippedReference | ModuleReference | KeyedReference;
 
 export type AnyModel = Model<unknown, unknown, unknown>;
@@ -53,7 +59,7 @@ const get = (value: unknown, name: string): unknown =>
 const isModel = (value: unknown): value is AnyModel =>
   isFunction(get(value, 'init')) && isFunction(get(value, 'step'));
 
-/** Called with what a caller gave, which need not be what its type says. */
+/** Throws for an invalid reference, which an untyped caller can pass. */
 function refuse(reference: unknown): never {
   const isCode = isFunction(reference) || isModel(reference);
   throw new TypeError(
@@ -101,7 +107,7 @@ async function fromModule({
   );
 }
 
-/** As plain data, so that it can be sent. Throws TypeError for what is no reference. */
+/** Converts a reference to cloneable data. Throws TypeError if it is invalid. */
 export function sendable(reference: ModelReference): ModelReference {
   switch (get(reference, 'kind')) {
     case 'keyed':
@@ -118,7 +124,10 @@ export function sendable(reference: ModelReference): ModelReference {
   return reference.kind === 'module' ? { ...reference, url: absolute(reference.url) } : reference;
 }
 
-/** The model. Throws TypeError for a reference to none, and whatever importing a module throws. */
+/**
+ * Loads the model. Throws TypeError if the reference does not lead to one, and propagates import
+ * errors.
+ */
 export async function resolveModel(reference: ModelReference): Promise<AnyModel> {
   switch (reference.kind) {
     case 'shipped':
@@ -127,7 +136,6 @@ export async function resolveModel(reference: ModelReference): Promise<AnyModel>
       return fromModule(reference);
     case 'keyed': {
       const model = keyed(await resolveModel(reference.model));
-      // What has no key is found out here, not as a property of undefined somewhere inside.
       return withoutTypes(model);
     }
   }

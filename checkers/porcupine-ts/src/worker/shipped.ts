@@ -1,4 +1,4 @@
-/** The models of this package by name, for threads that can be sent a name but not a function. */
+/** The built-in models by name, since a worker can be sent a name but not a function. */
 
 import { counter } from '../models/counter.ts';
 import { kv } from '../models/kv.ts';
@@ -9,7 +9,7 @@ import { casRegister, register } from '../models/register.ts';
 import { set } from '../models/set.ts';
 import { stack } from '../models/stack.ts';
 
-/** What makes each of them, under the name that it is exported by. */
+/** The factories, under their exported names. */
 export const shippedModels = {
   register,
   casRegister,

@@ -1,8 +1,8 @@
-/** Threads, the same to the caller whether they are Node's or a browser's. */
+/** One interface over Node's worker threads and browsers' web workers. */
 
 import type { FromThread, ToThread } from './messages.ts';
 
-/** As much of a web worker as is needed; one whose script is `porcupine-ts/worker`. */
+/** The subset of a web worker that is used. Its script must be `porcupine-ts/worker`. */
 export interface WorkerLike {
   postMessage(message: unknown): void;
   terminate(): void;
@@ -14,21 +14,21 @@ export interface WorkerLike {
 
 export interface RunningThread {
   post(message: ToThread): void;
-  /** At once, whatever it is doing. */
+  /** Stops the thread immediately. */
   terminate(): Promise<void>;
 }
 
 export interface Listener {
   message(message: FromThread): void;
-  /** It will say nothing more. */
+  /** The thread has failed or exited; no more messages follow. */
   died(error: Error): void;
 }
 
 const nodeModule = <Name extends 'worker_threads' | 'os'>(name: Name) =>
-  // Browsers have no `process`, bundles for them a poor one; an import would have to be resolved there.
+  // Not an import, which browser bundlers would try to resolve. In a browser, `process` is missing
+  // or a stub.
   typeof process === 'object' ? process.getBuiltinModule?.(name) : undefined;
 
-/** How many threads can run at once, here. */
 export function parallelism(): number {
   const cores = nodeModule('os')?.availableParallelism();
   return Math.max(1, cores ?? globalThis.navigator?.hardwareConcurrency ?? 1);
@@ -37,20 +37,20 @@ export function parallelism(): number {
 const asError = (error: unknown): Error =>
   error instanceof Error ? error : new Error(String(error));
 
-/** Options of Node that are about the script of the main thread, and that threads refuse. */
-const isAboutTheScript = (option: string): boolean =>
+/** Node options that specify the main script, which workers reject. */
+const isEntryOption = (option: string): boolean =>
   /^(--input-type|--eval|-e|--print|-p)\b/.test(option);
 
 function startInNode(
   { Worker }: typeof import('node:worker_threads'),
   listener: Listener,
 ): RunningThread {
-  // In the repository this is a source, in the package what was built of it.
+  // TypeScript in the repository, JavaScript in the published package.
   const script = new URL(
     import.meta.url.endsWith('.ts') ? './thread.ts' : './thread.js',
     import.meta.url,
   );
-  const isPlain = !process.execArgv.some(isAboutTheScript);
+  const isPlain = !process.execArgv.some(isEntryOption);
   const worker = new Worker(script, isPlain ? {} : { execArgv: [] });
   worker.on('message', (message: FromThread) => listener.message(message));
   worker.on('error', (error: unknown) => listener.died(asError(error)));
@@ -66,12 +66,12 @@ function startInNode(
   };
 }
 
-/** Of browsers. */
+/** The browser's global. */
 declare const Worker: new (script: URL, options: { readonly type: 'module' }) => WorkerLike;
 
 function webWorker(): WorkerLike {
   try {
-    // Bundlers look for these very words.
+    // Bundlers recognize exactly this expression.
     return new Worker(new URL('./thread.js', import.meta.url), { type: 'module' });
   } catch (cause) {
     throw new Error(
@@ -100,7 +100,7 @@ function startInBrowser(worker: WorkerLike, listener: Listener): RunningThread {
   };
 }
 
-/** A new thread. `createWorker` is for browsers whose bundler hides the script. */
+/** `createWorker` is for browsers whose bundler has moved the script. */
 export function startThread(
   listener: Listener,
   createWorker: (() => WorkerLike) | undefined,

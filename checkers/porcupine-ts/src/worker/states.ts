@@ -1,4 +1,4 @@
-/** Sends states of a model from thread to thread, also those that cannot be sent. */
+/** Transfers model states between threads, including states that cannot be cloned. */
 
 import { illegal } from '../model.ts';
 import { stateInterner } from '../search/transitions.ts';
@@ -8,12 +8,12 @@ import type { AnyModel } from './reference.ts';
 /** Deeper ones, such as long linked lists, could overflow the stack when they are cloned. */
 const depthMax = 50;
 
-/** Comes out of a structured clone as it went in. */
-function isPlain(value: unknown, depth = depthMax): boolean {
+/** Whether the value survives a structured clone unchanged. */
+function isCloneable(value: unknown, depth = depthMax): boolean {
   if (typeof value === 'function' || typeof value === 'symbol') return false;
   if (typeof value !== 'object' || value === null) return true;
   if (depth === 0) return false;
-  const inner = (one: unknown): boolean => isPlain(one, depth - 1);
+  const inner = (one: unknown): boolean => isCloneable(one, depth - 1);
   if (Array.isArray(value)) return value.every(inner);
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Map.prototype && value instanceof Map) {
@@ -24,7 +24,7 @@ function isPlain(value: unknown, depth = depthMax): boolean {
   return isObject && Object.values(value).every(inner);
 }
 
-/** The state after an order, as the only element of a list; none if the model refuses it. */
+/** The state after a linearization, in a one-element array; empty if the model rejects it. */
 export function statesAfter(
   model: AnyModel,
   order: readonly AnyOperation[],
@@ -38,13 +38,16 @@ export function statesAfter(
   return [state];
 }
 
-/** All of them if they can be sent, or else those that one of the orders leads to. */
+/**
+ * The states themselves if they can be cloned, otherwise the indices of the orders that end in one
+ * of them.
+ */
 export function sendableStates(
   model: AnyModel,
   states: readonly unknown[],
   orders: readonly (readonly AnyOperation[])[],
 ): SentStates {
-  if (states.every((state) => isPlain(state))) return { kind: 'plain', states };
+  if (states.every((state) => isCloneable(state))) return { kind: 'plain', states };
   const interner = stateInterner(model);
   const known = new Set(states.map((state) => interner.idOf(state)));
   const leadsThere = (order: readonly AnyOperation[]): boolean =>

@@ -1,16 +1,16 @@
-/** Why a check in threads ends before its time. */
+/** Cancellation of a check in workers. */
 
 import type { UnknownReason } from '../result.ts';
 
-/** Whatever ends a check before its time; only the first counts. */
+/** A one-shot signal that keeps the first reason. */
 export class Stop {
   readonly happened: Promise<void>;
   #reason: UnknownReason | undefined;
-  #tell: () => void = () => {};
+  #resolve: () => void = () => {};
 
   constructor() {
     this.happened = new Promise((resolve) => {
-      this.#tell = resolve;
+      this.#resolve = resolve;
     });
   }
 
@@ -20,6 +20,6 @@ export class Stop {
 
   because(reason: UnknownReason): void {
     this.#reason ??= reason;
-    this.#tell();
+    this.#resolve();
   }
 }

@@ -1,4 +1,7 @@
-/** What runs in each thread of `checkInWorkers`: collects operations, checks them, answers. Importing it starts it. */
+/**
+ * The worker of `checkInWorkers`: receives operations, checks them and posts the result. Importing
+ * this module starts it.
+ */
 
 import { check } from '../check.ts';
 import type { PartitionResult } from '../result.ts';
@@ -11,7 +14,7 @@ interface Port {
   listen(listener: (message: ToThread) => void): void;
 }
 
-/** As much of a dedicated web worker's global scope as is needed. */
+/** The subset of a dedicated web worker's global scope that is used. */
 interface WorkerScope {
   postMessage(message: unknown): void;
   addEventListener(type: 'message', listener: (event: { readonly data: ToThread }) => void): void;
@@ -20,7 +23,7 @@ interface WorkerScope {
 const isWorkerScope = (scope: unknown): scope is WorkerScope =>
   typeof scope === 'object' && scope !== null && 'postMessage' in scope && !('document' in scope);
 
-/** undefined where nobody is on the other side. */
+/** Undefined outside a worker. */
 function connect(): Port | undefined {
   const node = typeof process === 'object' ? process.getBuiltinModule?.('worker_threads') : null;
   const { parentPort } = node ?? {};
@@ -40,7 +43,7 @@ function connect(): Port | undefined {
 
 type Begin = Extract<ToThread, { readonly kind: 'begin' }>;
 
-function sent(
+function encodeResult(
   model: AnyModel,
   part: PartitionResult<unknown, unknown, unknown>,
   indexOf: (op: AnyOperation) => number,
@@ -113,7 +116,7 @@ class Thread {
     const indexOf = (op: AnyOperation): number => indices.get(op) ?? -1;
     return {
       kind: 'result',
-      partitions: result.partitions.map((part) => sent(model, part, indexOf)),
+      partitions: result.partitions.map((part) => encodeResult(model, part, indexOf)),
     };
   }
 }

@@ -1,4 +1,4 @@
-/** The functions of a history's clients. Iterating over a long history would parse every value. */
+/** Counts invocations by function, without parsing every value of a long history. */
 
 import type { History } from '../operation.ts';
 import { sourceOf } from './list.ts';

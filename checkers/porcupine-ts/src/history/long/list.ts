@@ -3,13 +3,13 @@
 /** The source of such a list. `at` is called with indices from 0 to `length - 1`. */
 export interface ListSource<T> {
   readonly length: number;
-  at(place: number): T | undefined;
+  at(index: number): T | undefined;
 }
 
-type Visit<T, Result> = (element: T, place: number, list: readonly T[]) => Result;
+type Visit<T, Result> = (element: T, index: number, list: readonly T[]) => Result;
 
 /** Array methods that create each element once; the built-in ones would do so twice. */
-class Passes<T> {
+class ArrayMethods<T> {
   readonly #source: ListSource<T>;
   list: readonly T[] = [];
 
@@ -19,25 +19,25 @@ class Passes<T> {
 
   *[Symbol.iterator](): Generator<T> {
     const { length } = this.#source;
-    for (let place = 0; place < length; place += 1) yield this.#source.at(place) as T;
+    for (let index = 0; index < length; index += 1) yield this.#source.at(index) as T;
   }
 
-  at(place: number): T | undefined {
+  at(index: number): T | undefined {
     const { length } = this.#source;
-    return this.#source.at(place < 0 ? place + length : place);
+    return this.#source.at(index < 0 ? index + length : index);
   }
 
   findIndex(test: Visit<T, unknown>): number {
     const { length } = this.#source;
-    for (let place = 0; place < length; place += 1) {
-      if (test(this.#source.at(place) as T, place, this.list)) return place;
+    for (let index = 0; index < length; index += 1) {
+      if (test(this.#source.at(index) as T, index, this.list)) return index;
     }
     return -1;
   }
 
   find(test: Visit<T, unknown>): T | undefined {
-    const place = this.findIndex(test);
-    return place < 0 ? undefined : this.#source.at(place);
+    const index = this.findIndex(test);
+    return index < 0 ? undefined : this.#source.at(index);
   }
 
   some(test: Visit<T, unknown>): boolean {
@@ -46,22 +46,22 @@ class Passes<T> {
 
   filter(test: Visit<T, unknown>): T[] {
     const kept: T[] = [];
-    let place = 0;
+    let index = 0;
     for (const element of this) {
-      if (test(element, place, this.list)) kept.push(element);
-      place += 1;
+      if (test(element, index, this.list)) kept.push(element);
+      index += 1;
     }
     return kept;
   }
 
   flatMap<U>(map: Visit<T, U | readonly U[]>): U[] {
     const all: U[] = [];
-    let place = 0;
+    let index = 0;
     for (const element of this) {
-      const own = map(element, place, this.list);
+      const own = map(element, index, this.list);
       if (Array.isArray(own)) for (const one of own) all.push(one as U);
       else all.push(own as U);
-      place += 1;
+      index += 1;
     }
     return all;
   }
@@ -69,43 +69,43 @@ class Passes<T> {
 
 /** The methods above by name. */
 const methods: ReadonlyMap<string | symbol, unknown> = new Map(
-  Reflect.ownKeys(Passes.prototype)
+  Reflect.ownKeys(ArrayMethods.prototype)
     .filter((name) => name !== 'constructor')
-    .map((name) => [name, Reflect.get(Passes.prototype, name)]),
+    .map((name) => [name, Reflect.get(ArrayMethods.prototype, name)]),
 );
 
 const sources = new WeakMap<object, ListSource<unknown>>();
 
-function placeIn(name: string | symbol, length: number): number | undefined {
+function indexIn(name: string | symbol, length: number): number | undefined {
   if (typeof name === 'symbol') return undefined;
-  const place = Number(name);
-  const isPlace = Number.isInteger(place) && place >= 0 && place < length;
-  return isPlace && String(place) === name ? place : undefined;
+  const index = Number(name);
+  const isIndex = Number.isInteger(index) && index >= 0 && index < length;
+  return isIndex && String(index) === name ? index : undefined;
 }
 
 /** A read-only array. Each access creates its element anew, so two accesses give equal but distinct objects. */
 export function listOf<T>(source: ListSource<T>): readonly T[] {
-  const passes = new Passes(source);
+  const arrayMethods = new ArrayMethods(source);
   const list = new Proxy<T[]>([], {
     get(empty, name) {
       if (name === 'length') return source.length;
-      const place = placeIn(name, source.length);
-      if (place !== undefined) return source.at(place);
-      const pass = methods.get(name);
-      return typeof pass === 'function' ? pass.bind(passes) : Reflect.get(empty, name);
+      const index = indexIn(name, source.length);
+      if (index !== undefined) return source.at(index);
+      const method = methods.get(name);
+      return typeof method === 'function' ? method.bind(arrayMethods) : Reflect.get(empty, name);
     },
-    has: (empty, name) => placeIn(name, source.length) !== undefined || name in empty,
+    has: (empty, name) => indexIn(name, source.length) !== undefined || name in empty,
     set: () => false,
     deleteProperty: () => false,
     defineProperty: () => false,
   });
-  passes.list = list;
+  arrayMethods.list = list;
   sources.set(list, source as ListSource<unknown>);
   return list;
 }
 
 export const isMadeOnDemand = (list: object): boolean => sources.has(list);
 
-/** The quickest way to single elements of a list, whatever it is made of. */
+/** Fast element access for any list, bypassing the proxy of a lazy one. */
 export const sourceOf = <T>(list: readonly T[]): ListSource<T> =>
   (sources.get(list) as ListSource<T> | undefined) ?? list;

@@ -8,10 +8,12 @@ export const absent = -1;
 
 const types: readonly OperationType[] = ['invoke', 'ok', 'fail', 'info'];
 
-/** An operation in numbers: those of texts in `LongHistory.texts`, or `absent`. */
+/**
+ * An encoded operation. The fields from `f` to `node` are ids in `LongHistory.texts`, or `absent`.
+ */
 export interface Row {
   time: number;
-  /** Place in: invoke, ok, fail, info. */
+  /** An index into `types`. */
   type: number;
   process: number;
   f: number;
@@ -34,14 +36,14 @@ export class LongHistory {
   #value = new Int32Array(1 << 16);
   #error = new Int32Array(1 << 16);
   #node = new Int32Array(1 << 16);
-  /** Made for the first operation that has one. */
+  /** Allocated for the first late operation. */
   #late: Float64Array | undefined;
   /** Nemesis events, whose values are irregular. */
-  readonly #remarks = new Map<number, Operation>();
+  readonly #nemesisEvents = new Map<number, Operation>();
 
   /** In order. */
   get remarks(): readonly Operation[] {
-    return [...this.#remarks.values()];
+    return [...this.#nemesisEvents.values()];
   }
 
   add(row: Row): void {
@@ -61,7 +63,7 @@ export class LongHistory {
 
   addRemark(op: Operation): void {
     this.#process[this.#next()] = absent;
-    this.#remarks.set(this.length - 1, op);
+    this.#nemesisEvents.set(this.length - 1, op);
   }
 
   invocationCounts(): ReadonlyMap<string, number> {
@@ -75,10 +77,10 @@ export class LongHistory {
     return counts;
   }
 
-  /** The operation at a place; undefined when there is none. */
+  /** Undefined for an index out of range. */
   at(index: number): Operation | undefined {
     if (!(index >= 0 && index < this.length)) return undefined;
-    if (this.#process[index] === absent) return this.#remarks.get(index);
+    if (this.#process[index] === absent) return this.#nemesisEvents.get(index);
     const { texts } = this;
     const time = this.#time[index] as number;
     const type = types[this.#type[index] as number] as OperationType;
@@ -91,7 +93,7 @@ export class LongHistory {
     const late = this.#late?.[index] ?? 0;
     const hasUsual = key !== absent && value !== absent && node !== absent;
     if (hasUsual && error === absent && late === 0) {
-      // What most operations are, in one piece: fields that are added later take memory and time of their own.
+      // One object literal for the common shape, since adding fields later costs memory and time.
       return {
         index,
         time,
@@ -124,16 +126,16 @@ export class LongHistory {
     return at;
   }
 
-  /** One column after the other, so that only one is there twice at a time. */
-  #grow(room: number): void {
-    this.#time = grown(this.#time, room);
-    this.#type = grown(this.#type, room);
-    this.#process = grown(this.#process, room);
-    this.#f = grown(this.#f, room);
-    this.#key = grown(this.#key, room);
-    this.#value = grown(this.#value, room);
-    this.#error = grown(this.#error, room);
-    this.#node = grown(this.#node, room);
-    if (this.#late !== undefined) this.#late = grown(this.#late, room);
+  /** Grows one column at a time, to limit peak memory. */
+  #grow(capacity: number): void {
+    this.#time = grown(this.#time, capacity);
+    this.#type = grown(this.#type, capacity);
+    this.#process = grown(this.#process, capacity);
+    this.#f = grown(this.#f, capacity);
+    this.#key = grown(this.#key, capacity);
+    this.#value = grown(this.#value, capacity);
+    this.#error = grown(this.#error, capacity);
+    this.#node = grown(this.#node, capacity);
+    if (this.#late !== undefined) this.#late = grown(this.#late, capacity);
   }
 }

@@ -8,7 +8,7 @@ import { LineParser, remarkIn } from './line.ts';
 import { listOf } from './list.ts';
 import { LongHistory } from './long-history.ts';
 
-/** The operations of shorter files fit into memory as they are. */
+/** Smaller files fit into memory as plain objects. */
 const longBytes = 64 * 2 ** 20;
 
 const chunkBytes = 2 ** 22;
@@ -18,7 +18,10 @@ class LongReader {
   readonly history = new LongHistory();
   readonly #parser = new LineParser(this.history);
 
-  /** Reads the whole lines among these bytes. Returns where the rest begins; undefined when a line is not one of a run. */
+  /**
+   * Parses the complete lines and returns the offset of the remainder; undefined if a line has
+   * another layout.
+   */
   read(bytes: Uint8Array): number | undefined {
     let start = 0;
     for (let end = bytes.indexOf(lineFeed); end >= 0; end = bytes.indexOf(lineFeed, start)) {
@@ -29,22 +32,22 @@ class LongReader {
   }
 
   #line(bytes: Uint8Array, start: number, end: number): boolean {
-    const by = this.#parser.read(bytes, start, end);
-    if (by === 'client') this.history.add(this.#parser.row);
-    if (by !== 'nemesis') return by === 'client';
-    const remark = remarkIn(parseJson(Buffer.from(bytes.subarray(start, end)).toString()));
-    if (remark !== undefined) this.history.addRemark(remark);
-    return remark !== undefined;
+    const kind = this.#parser.read(bytes, start, end);
+    if (kind === 'client') this.history.add(this.#parser.row);
+    if (kind !== 'nemesis') return kind === 'client';
+    const event = remarkIn(parseJson(Buffer.from(bytes.subarray(start, end)).toString()));
+    if (event !== undefined) this.history.addRemark(event);
+    return event !== undefined;
   }
 }
 
 /**
- * Undefined for a file of less than `leastBytes`, and for one that holds anything but lines as runs record them: then it is read as any
- * other.
+ * Undefined if the file is smaller than `minBytes` or has another layout. The caller then uses
+ * the general reader.
  */
-export function readLong(file: string, leastBytes = longBytes): Collected | undefined {
-  const about = statSync(file, { throwIfNoEntry: false });
-  if (about?.isFile() !== true || about.size < leastBytes) return undefined;
+export function readLong(file: string, minBytes = longBytes): Collected | undefined {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats?.isFile() !== true || stats.size < minBytes) return undefined;
   const reader = new LongReader();
   const fd = openSync(file, 'r');
   try {
@@ -54,7 +57,7 @@ export function readLong(file: string, leastBytes = longBytes): Collected | unde
       read = readSync(fd, buffer, rest, chunkBytes - rest, null);
       const bytes = buffer.subarray(0, rest + read);
       const start = reader.read(bytes);
-      // A line that is longer than the buffer is none that a run records.
+      // Runs never write a line longer than the buffer.
       if (start === undefined || (start === 0 && bytes.length === chunkBytes)) return undefined;
       buffer.copyWithin(0, start, bytes.length);
       rest = bytes.length - start;
@@ -65,7 +68,7 @@ export function readLong(file: string, leastBytes = longBytes): Collected | unde
   }
 }
 
-/** `rest` is what stands after the last line feed. */
+/** `rest` is the text after the last line feed. */
 function collected(file: string, long: LongHistory, rest: string): Collected | undefined {
   const { length } = long;
   if (parseJson(rest) !== undefined) return undefined;

@@ -4,7 +4,7 @@ import type { History, Operation } from '../operation.ts';
 import { sourceOf } from './list.ts';
 import { LongHistory } from './long-history.ts';
 
-/** The lines of a history that are by the nemesis, in order. Of a long history without looking at the others. */
+/** The nemesis events in order. A long history is not scanned for them. */
 export function remarksIn(history: History): readonly Operation[] {
   const source = sourceOf(history);
   return source instanceof LongHistory

@@ -1,16 +1,16 @@
-/** Values in JSON, each kept once as it was written, and known by a number. */
+/** Interns JSON values by their serialized bytes. */
 
 import { isTooDeep, parseJson } from '../json-text.ts';
 
-const isSimple = (value: unknown): boolean => typeof value !== 'object' || value === null;
+const isPrimitive = (value: unknown): boolean => typeof value !== 'object' || value === null;
 
-/** Lists and objects that are kept as values too: those of histories that say the same again and again. */
-const keptMax = 1 << 16;
+/** How many arrays and objects are also cached in parsed form, which helps repetitive histories. */
+const maxCached = 1 << 16;
 
 /** Lists and objects are copied, because callers may modify them. */
 function copyOf(value: unknown): unknown {
-  if (isSimple(value)) return value;
-  if (Array.isArray(value)) return value.every(isSimple) ? value.slice() : value.map(copyOf);
+  if (isPrimitive(value)) return value;
+  if (Array.isArray(value)) return value.every(isPrimitive) ? value.slice() : value.map(copyOf);
   return Object.fromEntries(
     Object.entries(value as object).map(([name, one]: [string, unknown]) => [name, copyOf(one)]),
   );
@@ -28,70 +28,68 @@ const none = -1;
 export class JsonTexts {
   readonly #decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   #bytes = new Uint8Array(1 << 16);
-  /** Text i is bytes[ends[i - 1]] to below bytes[ends[i]]. */
+  /** Value i occupies bytes [ends[i - 1], ends[i]). */
   #ends = new Float64Array(1 << 12);
-  /** Undefined for what is read from its text every time. */
+  /** Parsed values; undefined for those that are parsed again on every access. */
   readonly #values: unknown[] = [];
-  #kept = 0;
-  /** Numbers of texts by their hashes, with free places in between. */
-  #places = new Int32Array(1 << 13).fill(none);
+  #cached = 0;
+  /** An open-addressing hash table of ids. */
+  #slots = new Int32Array(1 << 13).fill(none);
 
   get size(): number {
     return this.#values.length;
   }
 
-  /** The number of the text in these bytes. Undefined when they are no JSON. */
+  /** The id of the value in these bytes; undefined if they are not JSON. */
   numberOf(bytes: Uint8Array, start: number, end: number): number | undefined {
-    const mask = this.#places.length - 1;
-    let place = hashOf(bytes, start, end) & mask;
+    const mask = this.#slots.length - 1;
+    let slot = hashOf(bytes, start, end) & mask;
     for (;;) {
-      const number = this.#places[place] as number;
-      if (number === none) return this.#add(bytes.subarray(start, end), place);
-      if (this.#isSame(number, bytes, start, end)) return number;
-      place = (place + 1) & mask;
+      const id = this.#slots[slot] as number;
+      if (id === none) return this.#add(bytes.subarray(start, end), slot);
+      if (this.#isSame(id, bytes, start, end)) return id;
+      slot = (slot + 1) & mask;
     }
   }
 
-  valueOf(number: number): unknown {
-    const value = this.#values[number];
-    return value === undefined ? parseJson(this.#textOf(number)) : copyOf(value);
+  valueOf(id: number): unknown {
+    const value = this.#values[id];
+    return value === undefined ? parseJson(this.#textOf(id)) : copyOf(value);
   }
 
-  #startOf(number: number): number {
-    return number === 0 ? 0 : (this.#ends[number - 1] as number);
+  #startOf(id: number): number {
+    return id === 0 ? 0 : (this.#ends[id - 1] as number);
   }
 
-  #isSame(number: number, bytes: Uint8Array, start: number, end: number): boolean {
-    const from = this.#startOf(number);
-    if ((this.#ends[number] as number) - from !== end - start) return false;
+  #isSame(id: number, bytes: Uint8Array, start: number, end: number): boolean {
+    const from = this.#startOf(id);
+    if ((this.#ends[id] as number) - from !== end - start) return false;
     for (let i = start, own = from; i < end; i += 1, own += 1) {
       if (bytes[i] !== this.#bytes[own]) return false;
     }
     return true;
   }
 
-  #textOf(number: number): string {
-    return this.#decoder.decode(
-      this.#bytes.subarray(this.#startOf(number), this.#ends[number] as number),
-    );
+  #textOf(id: number): string {
+    return this.#decoder.decode(this.#bytes.subarray(this.#startOf(id), this.#ends[id] as number));
   }
 
-  #add(text: Uint8Array, place: number): number | undefined {
+  #add(text: Uint8Array, slot: number): number | undefined {
     const value = this.#parsed(text);
     if (value === undefined) return undefined;
-    const number = this.size;
-    const start = this.#startOf(number);
+    const id = this.size;
+    const start = this.#startOf(id);
     const end = start + text.length;
     if (end > this.#bytes.length) this.#bytes = grown(this.#bytes, Math.max(end, 2 * start));
-    if (number === this.#ends.length) this.#ends = grown(this.#ends, 2 * number);
+    if (id === this.#ends.length) this.#ends = grown(this.#ends, 2 * id);
     this.#bytes.set(text, start);
-    this.#ends[number] = end;
-    const isKept = isSimple(value) || this.#kept < keptMax;
-    if (!isSimple(value)) this.#kept += 1;
-    this.#values.push(isKept ? value : undefined);
-    this.#places[place] = number;
-    if (2 * this.size > this.#places.length) this.#spread();
-    return number;
+    this.#ends[id] = end;
+    const isCached = isPrimitive(value) || this.#cached < maxCached;
+    if (!isPrimitive(value)) this.#cached += 1;
+    this.#values.push(isCached ? value : undefined);
+    this.#slots[slot] = id;
+    if (2 * this.size > this.#slots.length) this.#rehash();
+    return id;
   }
 
   #parsed(bytes: Uint8Array): unknown {
@@ -103,19 +101,19 @@ export class JsonTexts {
     }
   }
 
-  /** Twice as many places. */
-  #spread(): void {
-    this.#places = new Int32Array(2 * this.#places.length).fill(none);
-    const mask = this.#places.length - 1;
-    for (let number = 0; number < this.size; number += 1) {
-      let place = hashOf(this.#bytes, this.#startOf(number), this.#ends[number] as number) & mask;
-      while (this.#places[place] !== none) place = (place + 1) & mask;
-      this.#places[place] = number;
+  /** Doubles the table. */
+  #rehash(): void {
+    this.#slots = new Int32Array(2 * this.#slots.length).fill(none);
+    const mask = this.#slots.length - 1;
+    for (let id = 0; id < this.size; id += 1) {
+      let slot = hashOf(this.#bytes, this.#startOf(id), this.#ends[id] as number) & mask;
+      while (this.#slots[slot] !== none) slot = (slot + 1) & mask;
+      this.#slots[slot] = id;
     }
   }
 }
 
-/** The same numbers with room for more. */
+/** A larger copy of a typed array. */
 export function grown<Column extends Uint8Array | Int32Array | Float64Array>(
   column: Column,
   length: number,

@@ -1,4 +1,7 @@
-/** Operations as bars in the lanes of their clients. Only what is in the window is drawn, and never twice in one pixel. */
+/**
+ * Draws operations as bars in their clients' lanes. Skips those outside the viewport, or within a
+ * pixel already drawn.
+ */
 
 import { outline, stripes } from '../marks.ts';
 import type { State } from './state.ts';
@@ -7,26 +10,26 @@ import { laneHeight } from './view.ts';
 
 const barTop = 5;
 export const barHeight = 18;
-/** Of text in bars, about; measuring each would take longer than drawing. */
+/** An approximate character width; measuring text would cost more than drawing it. */
 const characterPx = 6.4;
 
-/** The first operation of a lane that ends at or after a place. */
+/** The index of a lane's first operation that ends at or after a position. */
 export function firstEnding(
   operations: readonly number[],
   end: Float64Array,
-  place: number,
+  position: number,
 ): number {
   let low = 0;
   let high = operations.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((end[operations[middle] ?? 0] ?? Infinity) < place) low = middle + 1;
+    if ((end[operations[middle] ?? 0] ?? Infinity) < position) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
-/** Lanes from the first to behind the last that can be seen. */
+/** The visible lanes, as a half-open range. */
 export function visibleLanes({ view, layout }: State): readonly [number, number] {
   const first = Math.floor(view.top / laneHeight);
   const last = Math.ceil((view.top + view.lanePixels) / laneHeight);
@@ -38,11 +41,11 @@ interface Bar {
   readonly x: number;
   readonly width: number;
   readonly y: number;
-  /** Where the next one in its lane begins: a label may go on until there. */
+  /** Where the lane's next bar begins; the label may extend that far. */
   readonly free: number;
 }
 
-/** Lines of one px are sharp when they lie half a px inside. */
+/** Insets a bar. A 1 px stroke is crisp with an inset of 0.5. */
 const boxOf = ({ x, y, width }: Bar, inside: number) => ({
   x: x + inside,
   y: y + inside,
@@ -101,7 +104,7 @@ export class Bars {
         drawnTo = end;
       }
     }
-    // Above the others, however small they are.
+    // Draw highlighted bars last, however narrow they are.
     for (const bar of marked) this.#marked(bar);
   }
 
@@ -133,7 +136,7 @@ export class Bars {
   #marked(bar: Bar): void {
     const { part, selected, matches } = this.#state;
     const ctx = this.#ctx;
-    if (bar.op === part.blocked) this.#impossible(bar);
+    if (bar.op === part.blocked) this.#blocked(bar);
     else this.#bar(bar);
     const frame = (color: string, by: number): void => {
       ctx.strokeStyle = color;
@@ -145,8 +148,8 @@ export class Bars {
     if (bar.op === selected) frame(this.#theme.ink, 2);
   }
 
-  /** Told by stripes and a cross as well as by its colour. */
-  #impossible(bar: Bar): void {
+  /** Stripes and a cross, so that it is not marked by colour alone. */
+  #blocked(bar: Bar): void {
     const ctx = this.#ctx;
     const box = boxOf(bar, 0);
     ctx.fillStyle = this.#theme['tint-bad'];
@@ -164,7 +167,7 @@ export class Bars {
     this.#label(bar, this.#theme.bad, '✕ ');
   }
 
-  /** From its bar to the next one. */
+  /** Truncates the label at the next bar. */
   #label({ op, x, width, y, free }: Bar, color: string, before = ''): void {
     const left = Math.max(x, 0) + 6;
     const right = Math.max(x + width, Math.min(free, this.#state.view.pixels) - 4);

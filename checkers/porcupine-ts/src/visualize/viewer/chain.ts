@@ -1,15 +1,18 @@
-/** The order that is shown: a moment on each operation, numbered where there is room, and a line from each to the next. */
+/**
+ * Draws the selected linearization: a line through its linearization points, which are numbered
+ * where there is room.
+ */
 
 import { barHeight } from './bars.ts';
 import type { State } from './state.ts';
 import { font, type Theme } from './theme.ts';
 import { laneHeight } from './view.ts';
 
-/** More moments than this in the window would only make it grey. */
-const momentsMax = 1500;
-/** Room that a number needs to be told from the next. */
+/** More visible points than this would be unreadable. */
+const maxPoints = 1500;
+/** The minimum distance between numbered points. */
 const numberPx = 12;
-const momentTop = 5 + barHeight + 3;
+const pointTop = 5 + barHeight + 3;
 
 const firstAtOrAfter = (moments: Float64Array, at: number): number => {
   let low = 0;
@@ -32,11 +35,11 @@ export function drawChain(state: State, ctx: CanvasRenderingContext2D, theme: Th
   const { view, moments, order, layout, selected } = state;
   const from = Math.max(0, firstAtOrAfter(moments, view.from) - 1);
   const to = Math.min(moments.length, firstAtOrAfter(moments, view.to) + 1);
-  if (to - from > momentsMax) return;
+  if (to - from > maxPoints) return;
   const points: Point[] = [];
   for (let step = from; step < to; step += 1) {
     const lane = layout.laneOf[order.operations[step] ?? 0] ?? 0;
-    const y = lane * laneHeight - view.top + momentTop;
+    const y = lane * laneHeight - view.top + pointTop;
     points.push({ step, x: view.x(moments[step] ?? 0), y });
   }
   ctx.strokeStyle = theme['band-edge'];

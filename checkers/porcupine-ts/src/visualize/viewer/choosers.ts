@@ -1,4 +1,4 @@
-/** Which part, and which of its orders. */
+/** The drop-downs that select a partition and a linearization. */
 
 import type { PartData } from '../page-data.ts';
 import { grouped, h } from './dom.ts';
@@ -25,7 +25,7 @@ function chooser(
   return h('label', { class: 'group' }, h('span', { class: 'muted' }, label), select);
 }
 
-/** Violations come first in the page already. */
+/** The partitions are already sorted with violations first. */
 export function parts(state: State, chosen: () => void): HTMLElement | null {
   if (state.page.parts.length < 2) return null;
   const { parts: all } = state.page;
@@ -35,7 +35,7 @@ export function parts(state: State, chosen: () => void): HTMLElement | null {
   });
 }
 
-/** Empty while there is only one. */
+/** Empty if there is only one linearization. */
 export function orders(state: State): { readonly element: HTMLElement; renew(): void } {
   const element = h('div', { class: 'orders' });
   const renew = (): void => {

@@ -7,10 +7,10 @@ import type { State } from './state.ts';
 
 const zoomStep = 1.6;
 const wheelZoom = 0.002;
-/** Px that the pointer may move in a click. */
+/** A pointer that moves further is dragging, not clicking. */
 const clickPx = 4;
 
-/** Zooms around the selected operation while it is in sight. */
+/** Zooms around the selected operation if it is visible. */
 function zoom(state: State, factor: number): void {
   const { selected, layout, view, placeOf, moments } = state;
   const step = selected === undefined ? -1 : (placeOf[selected] ?? -1);
@@ -25,7 +25,7 @@ export function keyboard(state: State, search: Search, drawing: Drawing): void {
     drawing.notes.scrollRows(by);
     state.changed();
   };
-  const acts: Readonly<Record<string, () => void>> = {
+  const actions: Readonly<Record<string, () => void>> = {
     ArrowRight: () => state.step(1),
     ArrowDown: () => state.step(1),
     ArrowLeft: () => state.step(-1),
@@ -50,10 +50,10 @@ export function keyboard(state: State, search: Search, drawing: Drawing): void {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const { target } = event;
     if (target instanceof HTMLInputElement || target instanceof HTMLSelectElement) return;
-    const act = Object.hasOwn(acts, event.key) ? acts[event.key] : undefined;
-    if (act === undefined) return;
+    const action = Object.hasOwn(actions, event.key) ? actions[event.key] : undefined;
+    if (action === undefined) return;
     event.preventDefault();
-    act();
+    action();
   });
 }
 
@@ -101,7 +101,7 @@ export function pointer(state: State, drawing: Drawing, tip: (event?: PointerEve
         if (!drawing.notes.scroll(event.deltaY)) return;
       } else {
         view.scroll(event.deltaY);
-        // Nothing left to scroll here: the page's turn.
+        // At the end of the lanes, let the page scroll.
         if (view.top === top) return;
       }
       event.preventDefault();
@@ -111,18 +111,18 @@ export function pointer(state: State, drawing: Drawing, tip: (event?: PointerEve
   );
 }
 
-/** Larger, smaller, everything; and which axis. */
+/** The zoom buttons and the axis toggle. */
 export function buttons(state: State): HTMLElement {
   const axis = h('button', { type: 'button' });
-  const say = (): void => {
+  const updateLabel = (): void => {
     axis.textContent = state.axis === 'order' ? 'Even steps' : 'True time';
     axis.title = 'What the axis shows: calls and returns evenly spaced, or the clock';
   };
   axis.addEventListener('click', () => {
     state.showAxis(state.axis === 'order' ? 'time' : 'order');
-    say();
+    updateLabel();
   });
-  say();
+  updateLabel();
   return h(
     'div',
     { class: 'group' },

@@ -1,4 +1,7 @@
-/** The selected operation in words: what, who, when, its place, the states around it, and why it is impossible if it is. */
+/**
+ * The details panel of the selected operation: its client, interval, position and states, or why it
+ * cannot be linearized.
+ */
 
 import { grouped, h } from './dom.ts';
 import type { State } from './state.ts';
@@ -12,7 +15,7 @@ function when({ part, page }: State, op: number): string {
   return to === null ? `from ${from}${unit} on: indeterminate` : `${from} – ${grouped(to)}${unit}`;
 }
 
-function place(state: State, op: number): readonly Fact[] {
+function positionFacts(state: State, op: number): readonly Fact[] {
   const step = state.placeOf[op] ?? -1;
   if (step < 0) {
     const isUnknown = state.part.return[op] === null;
@@ -20,10 +23,10 @@ function place(state: State, op: number): readonly Fact[] {
       ? 'not in this order: it need not have taken effect'
       : 'not in this order';
     const after = state.order.next.find(({ operation }) => operation === op);
-    const said = after?.isLegal === true ? 'the model would accept it' : 'the model refuses it';
+    const verdict = after?.isLegal === true ? 'the model would accept it' : 'the model refuses it';
     return [
       ['place', op === state.part.blocked ? 'none is possible' : without],
-      ...(after === undefined ? [] : [['if next', said] as const]),
+      ...(after === undefined ? [] : [['if next', verdict] as const]),
     ];
   }
   return [
@@ -33,8 +36,8 @@ function place(state: State, op: number): readonly Fact[] {
   ];
 }
 
-/** The states that are possible before the impossible operation, and what the model says to it in each. */
-function refused(state: State): HTMLElement {
+/** The possible states before the blocked operation, and whether the model accepts it in each. */
+function priorStates(state: State): HTMLElement {
   const { refusals } = state.part;
   if (refusals.length === 0) {
     return h(
@@ -43,7 +46,7 @@ function refused(state: State): HTMLElement {
       'No order of the others leaves a moment for it between its call and its return.',
     );
   }
-  const says = (isLegal: boolean): string =>
+  const verdictText = (isLegal: boolean): string =>
     isLegal
       ? 'the model would accept it, but not together with all that had returned'
       : 'the model refuses it';
@@ -55,49 +58,53 @@ function refused(state: State): HTMLElement {
       'ul',
       {},
       ...refusals.map((one) =>
-        h('li', {}, h('code', {}, state.text(one.state)), ` – ${says(one.isLegal)}`),
+        h('li', {}, h('code', {}, state.text(one.state)), ` – ${verdictText(one.isLegal)}`),
       ),
     ),
   );
 }
 
-function choice(state: State, op: number): HTMLElement {
+function operationLink(state: State, op: number): HTMLElement {
   const choose = h('button', { type: 'button', class: 'link' }, h('code', {}, state.label(op)));
   choose.addEventListener('click', () => state.select(op));
   return choose;
 }
 
-/** What else could have come at the end of the order, and why it does not help. */
+/** The other operations that could extend the linearization, and why each is a dead end. */
 function next(state: State): HTMLElement | null {
   const { order, part } = state;
   const others = order.next.filter(({ operation }) => operation !== part.blocked);
   if (others.length === 0) return null;
-  const held = state.stateAfter(order.operations.length) ?? 'its last state';
-  // Closed at first: it can be long, and the order below matters more.
+  const lastState = state.stateAfter(order.operations.length) ?? 'its last state';
+  // Collapsed by default: it can be long, and the list below matters more.
   return h(
     'details',
     { class: 'next' },
     h('summary', {}, `What else could come next (${others.length})`),
-    h('p', {}, `By their times these could come after the order, where the object held ${held}:`),
+    h(
+      'p',
+      {},
+      `By their times these could come after the order, where the object held ${lastState}:`,
+    ),
     h(
       'ul',
       {},
       ...others.map(({ operation, isLegal }) => {
-        const says = isLegal
+        const verdictText = isLegal
           ? 'the model accepts it, but the illegal operation cannot follow it either'
           : 'the model refuses it';
-        return h('li', {}, choice(state, operation), ` – ${says}`);
+        return h('li', {}, operationLink(state, operation), ` – ${verdictText}`);
       }),
     ),
   );
 }
 
-/** Few operations that say it all, where such are known. */
+/** The contradictory operations, if known. */
 function conflict(state: State): HTMLElement | null {
   const { conflict } = state.part;
   if (conflict.length === 0) return null;
   const items = conflict.map((op) =>
-    h('li', {}, choice(state, op), ` by ${state.client(op)}, ${when(state, op)}`),
+    h('li', {}, operationLink(state, op), ` by ${state.client(op)}, ${when(state, op)}`),
   );
   return h(
     'div',
@@ -108,7 +115,7 @@ function conflict(state: State): HTMLElement | null {
 }
 
 const why = (state: State): HTMLElement =>
-  h('div', {}, conflict(state), refused(state), next(state));
+  h('div', {}, conflict(state), priorStates(state), next(state));
 
 export class Details {
   readonly element = h('div', { class: 'details', 'aria-live': 'polite' });
@@ -134,7 +141,7 @@ export class Details {
       ['client', this.#state.client(selected)],
       ['time', when(this.#state, selected)],
       ['in history', `operation ${grouped(part.position[selected] ?? 0)}`],
-      ...place(this.#state, selected),
+      ...positionFacts(this.#state, selected),
     ];
     this.element.replaceChildren(
       h('h2', isBlocked ? { class: 'bad' } : {}, h('code', {}, this.#state.label(selected))),

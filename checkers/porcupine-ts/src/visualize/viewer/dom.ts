@@ -1,4 +1,4 @@
-/** Elements without markup: all that is shown goes in as text, so nothing in a history can become an element. */
+/** DOM helpers. Content is inserted only as text nodes, so a history cannot inject markup. */
 
 export type Child = Node | string | null;
 
@@ -14,7 +14,7 @@ export function h<Tag extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
-/** A button that says what it does when pointed at. */
+/** A button with a tooltip. */
 export function button(text: string, title: string, act: () => void): HTMLButtonElement {
   const element = h('button', { type: 'button' }, text);
   element.title = title;
@@ -23,7 +23,10 @@ export function button(text: string, title: string, act: () => void): HTMLButton
   return element;
 }
 
-/** A canvas as large as its box, sharp on any screen. Undefined while it has no size. */
+/**
+ * Sizes a canvas for the device's pixel ratio, clears it and returns its context. Undefined while
+ * it has no size.
+ */
 export function context(canvas: HTMLCanvasElement): CanvasRenderingContext2D | undefined {
   const { clientWidth, clientHeight } = canvas;
   const ratio = devicePixelRatio;

@@ -1,4 +1,4 @@
-/** The drawing: annotations above, lanes with bars and the order, the axis below. */
+/** The main canvas: annotation rows, the clients' lanes with the linearization, and the axis. */
 
 import { drawTicks } from '../marks.ts';
 import type { AnnotationData } from '../page-data.ts';
@@ -26,12 +26,12 @@ export class Drawing {
     this.notes = new Notes(state);
   }
 
-  /** Px above the lanes. */
+  /** The y offset of the lanes. */
   get top(): number {
     return this.notes.height + 6;
   }
 
-  /** Px that the whole drawing would like to have: all lanes, up to a limit. */
+  /** The preferred height: all lanes, up to a limit. */
   get height(): number {
     const lanes = Math.max(3, Math.min(lanesShownMax, this.#state.layout.lanes.length));
     return this.top + lanes * laneHeight + axisHeight;
@@ -66,7 +66,7 @@ export class Drawing {
     this.#scrollbar(ctx, theme);
   }
 
-  /** What is at a place of the canvas: an operation, an annotation, or nothing. */
+  /** Hit test: the operation or annotation at a point, if any. */
   hit(x: number, y: number): number | AnnotationData | undefined {
     const { view, layout } = this.#state;
     const { gutter } = view;
@@ -114,7 +114,7 @@ export class Drawing {
     ctx.restore();
   }
 
-  /** Of whoever is in sight in it, since clients that are gone make room for others. */
+  /** Names a lane after its first visible client, since lanes are reused. */
   #laneName(lane: Lane | undefined): string {
     if (lane === undefined || !lane.isFirst) return '″';
     const { layout, view } = this.#state;
@@ -125,7 +125,7 @@ export class Drawing {
     return /^\d+$/.test(name) ? `client ${name}` : name;
   }
 
-  /** The time in which the impossible operation should have taken effect. */
+  /** Shades the interval of the blocked operation. */
   #blockedBand(ctx: CanvasRenderingContext2D, theme: Theme): void {
     const { part, layout, view } = this.#state;
     if (part.blocked === null) return;

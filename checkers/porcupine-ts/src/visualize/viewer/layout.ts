@@ -1,14 +1,16 @@
-/** Where everything of one part goes: lanes, positions along the axis, moments of an order. Pure numbers, no page. */
+/**
+ * Computes a partition's layout without the DOM: lanes, axis positions and linearization points.
+ */
 
 import type { AnnotationData, PartData } from '../page-data.ts';
 
-/** `order`: every call and return takes the same room, so that nothing is too short to see. `time`: a clock. */
+/** `order` spaces events evenly, so that no operation is too short to see. `time` is to scale. */
 export type Axis = 'order' | 'time';
 
 export interface Lane {
-  /** False for further lanes of a client that had several operations at once. */
+  /** False for the extra lanes of a client with concurrent operations. */
   readonly isFirst: boolean;
-  /** From left to right. They do not overlap, except that one whose end nobody knows gives way to the next. */
+  /** From left to right, without overlap. An indeterminate operation is clipped at the next one. */
   readonly operations: readonly number[];
 }
 
@@ -16,13 +18,13 @@ export interface Layout {
   readonly lanes: readonly Lane[];
   readonly laneOf: Int32Array;
   readonly start: Float64Array;
-  /** Infinity for an unknown outcome. */
+  /** Infinity for an indeterminate operation. */
   readonly end: Float64Array;
-  /** Where its bar ends: an unknown outcome is drawn up to what its lane shows next. */
+  /** Like `end`, but an indeterminate operation ends at the next bar in its lane. */
   readonly barEnd: Float64Array;
   /** The axis goes from 0 to this. */
   readonly width: number;
-  /** Where a time of the history is on the axis. */
+  /** An annotation's range on the axis. */
   readonly place: (annotation: AnnotationData) => { readonly from: number; readonly to: number };
 }
 
@@ -92,41 +94,41 @@ function byTime(part: PartData): Omit<Layout, 'lanes' | 'laneOf' | 'barEnd'> {
   };
 }
 
-/** With more clients than this, those that are gone make room for those that come. */
+/** With more clients than this, new ones reuse the lanes of finished ones. */
 const clientLanesMax = 24;
 
 interface OpenLane {
-  /** Whose turn it is. */
+  /** The lane's current client. */
   client: number;
   readonly isFirst: boolean;
-  /** When its last operation returned; when it was called, if nobody knows. */
+  /** The return of its last operation, or the call if that is indeterminate. */
   busyUntil: number;
   readonly operations: number[];
 }
 
-/** The last call of each client, or its last return: after that it is gone. */
-function goneAt(part: PartData): ReadonlyMap<number, number> {
-  const gone = new Map<number, number>();
+/** The time of each client's last event. */
+function lastEventTimes(part: PartData): ReadonlyMap<number, number> {
+  const lastEvent = new Map<number, number>();
   for (const [op, client] of part.client.entries()) {
     const end = part.return[op] ?? part.call[op] ?? 0;
-    gone.set(client, Math.max(gone.get(client) ?? -Infinity, end));
+    lastEvent.set(client, Math.max(lastEvent.get(client) ?? -Infinity, end));
   }
-  return gone;
+  return lastEvent;
 }
 
 /**
- * Clients in the order in which they appear; a client that did several things at once gets several lanes. Operations that
- * never ended do not keep their lanes: a history with hundreds of them would have hundreds of lanes with nothing else.
+ * Assigns lanes to clients in order of appearance, with extra lanes for concurrent operations.
+ * Indeterminate operations do not hold a lane, or hundreds of them would need hundreds of lanes.
  */
 function lanes(part: PartData): Pick<Layout, 'lanes' | 'laneOf'> {
-  const gone = goneAt(part);
-  const isCrowded = gone.size > clientLanesMax;
+  const lastEvent = lastEventTimes(part);
+  const isCrowded = lastEvent.size > clientLanesMax;
   const byClient = new Map<number, OpenLane[]>();
   const laneOf = new Int32Array(part.client.length);
   const all: OpenLane[] = [];
   const free = (client: number, call: number): OpenLane | undefined => {
     if (!isCrowded || byClient.has(client)) return undefined;
-    const lane = all.find((one) => (gone.get(one.client) ?? 0) < call);
+    const lane = all.find((one) => (lastEvent.get(one.client) ?? 0) < call);
     if (lane === undefined) return undefined;
     byClient.delete(lane.client);
     lane.client = client;
@@ -145,7 +147,7 @@ function lanes(part: PartData): Pick<Layout, 'lanes' | 'laneOf'> {
     lane.busyUntil = part.return[op] ?? call;
     lane.operations.push(op);
   }
-  // Further lanes stand below the first of their client.
+  // Keep each client's lanes together.
   const order = isCrowded ? all : [...Map.groupBy(all, ({ client }) => client).values()].flat();
   for (const [index, { operations }] of order.entries()) {
     for (const op of operations) laneOf[op] = index;
@@ -168,7 +170,6 @@ function barEnds(
   return bars;
 }
 
-/** Lanes and positions of a part on one of the axes. */
 export function layout(part: PartData, axis: Axis): Layout {
   const laid = lanes(part);
   const placed = axis === 'order' ? byOrder(part) : byTime(part);
@@ -176,8 +177,8 @@ export function layout(part: PartData, axis: Axis): Layout {
 }
 
 /**
- * A moment for every operation of an order: inside its interval, never before the one ahead of it. Operations that could all
- * take effect at one moment are spread over the room that they have in common.
+ * Chooses non-decreasing linearization points inside the operations' intervals. Points that would
+ * coincide are spread over their common interval.
  */
 export function moments(
   order: readonly number[],

@@ -1,4 +1,6 @@
-/** The page: reads its data, builds what is around the drawing, and connects everything. */
+/**
+ * The viewer's entry point: reads the embedded data, builds the page and wires up its components.
+ */
 
 import { type PackedPage, unpack } from '../packed.ts';
 import type { PageData } from '../page-data.ts';
@@ -13,18 +15,18 @@ import { Search } from './search.ts';
 import { State } from './state.ts';
 import { Steps } from './steps.ts';
 
-const words = {
+const verdictLabels = {
   ok: ['good', '✓', 'Linearizable'],
   illegal: ['bad', '✕', 'Not linearizable'],
   unknown: ['unsure', '?', 'Inconclusive'],
 } as const;
 
-const promise =
+const definition =
   'Linearizability: every operation appears to take effect atomically between its call and its return.';
 
 function heading(page: PageData): HTMLElement {
   const illegal = page.parts.filter(({ verdict }) => verdict === 'illegal').length;
-  const [tone, sign, word] = words[page.verdict];
+  const [tone, sign, word] = verdictLabels[page.verdict];
   const keys = page.parts.length > 1 ? ` over ${grouped(page.parts.length)} keys` : '';
   const bad = page.parts.length > 1 && illegal > 0 ? `, ${grouped(illegal)} in violation` : '';
   const facts = `${page.model} · ${grouped(page.operations)} operations${keys}${bad} · checked in ${grouped(Math.round(page.elapsedMs * 10) / 10)} ms`;
@@ -37,7 +39,7 @@ function heading(page: PageData): HTMLElement {
       {},
       h('h1', {}, h('span', { class: 'word' }, word), ` ${page.title}`),
       h('p', { class: 'sentence' }),
-      page.verdict === 'illegal' ? h('p', { class: 'muted' }, promise) : null,
+      page.verdict === 'illegal' ? h('p', { class: 'muted' }, definition) : null,
       h('p', { class: 'muted' }, facts),
     ),
   );
@@ -65,7 +67,7 @@ const legend = (): HTMLElement =>
     ...keys.map(([key, does]) => h('span', {}, h('kbd', {}, key), does)),
   );
 
-/** What is under the pointer, in words beside it. */
+/** A tooltip for the operation or annotation under the pointer. */
 function tooltip(state: State, drawing: Drawing): (event?: PointerEvent) => void {
   const tip = h('div', { class: 'tip', role: 'status' });
   tip.hidden = true;

@@ -1,4 +1,4 @@
-/** Annotations: rows above the operations, as many as there are, of which some are in sight. */
+/** Draws the annotations, in scrollable rows above the operations. */
 
 import type { AnnotationData } from '../page-data.ts';
 import type { Layout } from './layout.ts';
@@ -6,9 +6,9 @@ import type { State } from './state.ts';
 import { font, type Theme } from './theme.ts';
 
 const rowHeight = 22;
-/** Rows in sight; the others are scrolled to. */
+/** Further rows need scrolling. */
 const rowsShownMax = 8;
-/** Of text in rows, about. */
+/** An approximate character width. */
 const characterPx = 6;
 
 interface Note {
@@ -18,14 +18,14 @@ interface Note {
 }
 
 interface Row {
-  /** Empty for further rows of the same name, for those that overlap. */
+  /** A ditto mark for the overflow rows of a name. */
   readonly name: string;
   readonly notes: readonly Note[];
 }
 
 const endOf = ({ end }: AnnotationData): number => end ?? Infinity;
 
-/** A row for each name; further ones where two of a name would lie on each other. */
+/** One row per name, plus overflow rows for overlapping annotations. */
 function rowsOf(annotations: readonly AnnotationData[]): readonly Row[] {
   const rows: Row[] = [];
   for (const [name, all] of Map.groupBy(annotations, ({ row }) => row)) {
@@ -49,15 +49,15 @@ export class Notes {
   readonly #state: State;
   readonly #rows: readonly Row[];
   #top = 0;
-  /** What the places of notes were computed for. */
-  #placed: Layout | undefined;
+  /** The layout for which the positions were computed. */
+  #positionedFor: Layout | undefined;
 
   constructor(state: State) {
     this.#state = state;
     this.#rows = rowsOf(state.page.annotations);
   }
 
-  /** Px of the rows in sight. */
+  /** The height of the visible rows. */
   get height(): number {
     return Math.min(rowsShownMax, this.#rows.length) * rowHeight;
   }
@@ -77,20 +77,21 @@ export class Notes {
 
   at(x: number, y: number): AnnotationData | undefined {
     const { view } = this.#state;
-    const place = view.at(x);
+    const position = view.at(x);
     const near = 4 / view.pixelsPerUnit;
-    this.#place();
+    this.#updatePositions();
     const row = this.#rows[Math.floor((y + this.#top) / rowHeight)];
-    return row?.notes.findLast(({ from, to }) => from - near <= place && place <= to + near)?.data;
+    return row?.notes.findLast(({ from, to }) => from - near <= position && position <= to + near)
+      ?.data;
   }
 
   drawNames(name: (text: string, y: number) => void): void {
-    for (const [row, y] of this.#shown()) name(row.name, y + 12);
+    for (const [row, y] of this.#visibleRows()) name(row.name, y + 12);
   }
 
-  /** Behind the operations, down to `bottom`. */
+  /** Shades the annotations' intervals behind the operations, down to `bottom`. */
   drawBands(ctx: CanvasRenderingContext2D, theme: Theme, bottom: number): void {
-    this.#place();
+    this.#updatePositions();
     const { view } = this.#state;
     ctx.fillStyle = theme.band;
     for (const { notes } of this.#rows) {
@@ -103,7 +104,7 @@ export class Notes {
   }
 
   draw(ctx: CanvasRenderingContext2D, theme: Theme): void {
-    this.#place();
+    this.#updatePositions();
     ctx.save();
     ctx.beginPath();
     ctx.rect(0, 0, this.#state.view.pixels, this.height);
@@ -111,11 +112,11 @@ export class Notes {
     ctx.font = font(11);
     ctx.textAlign = 'left';
     ctx.textBaseline = 'middle';
-    for (const [row, y] of this.#shown()) this.#row(ctx, theme, row, y);
+    for (const [row, y] of this.#visibleRows()) this.#row(ctx, theme, row, y);
     ctx.restore();
   }
 
-  /** How far down the rows are, beside them, when they are more than there is room for. */
+  /** Drawn only if the rows overflow. */
   drawScrollbar(ctx: CanvasRenderingContext2D, theme: Theme, x: number): void {
     const all = this.#rows.length * rowHeight;
     if (all <= this.height) return;
@@ -125,7 +126,7 @@ export class Notes {
     ctx.fillRect(x, y, 4, height);
   }
 
-  *#shown(): Generator<readonly [Row, number]> {
+  *#visibleRows(): Generator<readonly [Row, number]> {
     const first = Math.floor(this.#top / rowHeight);
     for (let at = first; at <= first + rowsShownMax; at += 1) {
       const row = this.#rows[at];
@@ -144,27 +145,27 @@ export class Notes {
       if (end < 0 || end <= drawnTo + 0.5) continue;
       drawnTo = end;
       ctx.fillStyle = theme['band-edge'];
-      // A gap tells one from the next.
+      // Leave a gap between neighbours.
       ctx.fillRect(x, y + 3, Math.max(2, end - x - 1), rowHeight - 5);
       const next = notes[nth + 1];
-      const isMoment = from === to;
-      // The words of a moment stand beside it.
-      const room = isMoment ? (next === undefined ? view.pixels : view.x(next.from)) : end;
-      words(ctx, theme, { text: data.text, x: Math.max(x, 0) + 5, end: room, y: y + 12 });
+      const isInstant = from === to;
+      // An instant's label extends to its right.
+      const room = isInstant ? (next === undefined ? view.pixels : view.x(next.from)) : end;
+      drawLabel(ctx, theme, { text: data.text, x: Math.max(x, 0) + 5, end: room, y: y + 12 });
     }
   }
 
-  #place(): void {
+  #updatePositions(): void {
     const { layout } = this.#state;
-    if (this.#placed === layout) return;
-    this.#placed = layout;
+    if (this.#positionedFor === layout) return;
+    this.#positionedFor = layout;
     for (const { notes } of this.#rows) {
       for (const note of notes) Object.assign(note, layout.place(note.data));
     }
   }
 }
 
-function words(
+function drawLabel(
   ctx: CanvasRenderingContext2D,
   theme: Theme,
   { text, x, end, y }: { text: string; x: number; end: number; y: number },

@@ -1,4 +1,7 @@
-/** The whole part in one strip: how much was going on where, what matches, what is impossible, and where the window is. */
+/**
+ * The minimap of a partition: operation density, search matches, the blocked operation and the
+ * viewport.
+ */
 
 import { context } from './dom.ts';
 import type { State } from './state.ts';
@@ -10,7 +13,7 @@ export class Overview {
   readonly canvas: HTMLCanvasElement;
   readonly #state: State;
   #bins = new Float64Array(0);
-  /** What the bins were counted for. */
+  /** The layout for which the bins were computed. */
   #counted: unknown;
 
   constructor(state: State, canvas: HTMLCanvasElement) {

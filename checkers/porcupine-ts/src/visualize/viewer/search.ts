@@ -1,4 +1,4 @@
-/** Search for operations by what they did, who did them, or what the object held after them. */
+/** Searches operations by label, client or resulting state. */
 
 import { button, grouped, h } from './dom.ts';
 import type { State } from './state.ts';
@@ -39,11 +39,11 @@ export class Search {
 
   run(): void {
     const { part, page, order } = this.#state;
-    const words = searchable(this.input.value.trim());
+    const query = searchable(this.input.value.trim());
     const matches = new Uint8Array(part.call.length);
-    if (words !== '') {
-      const texts = Uint8Array.from(page.texts, (text) => Number(searchable(text).includes(words)));
-      const clients = page.clients.map((name) => searchable(name) === words);
+    if (query !== '') {
+      const texts = Uint8Array.from(page.texts, (text) => Number(searchable(text).includes(query)));
+      const clients = page.clients.map((name) => searchable(name) === query);
       for (const [op, label] of part.label.entries()) {
         if (texts[label] === 1 || clients[part.client[op] ?? -1]) matches[op] = 1;
       }
@@ -52,11 +52,11 @@ export class Search {
       }
     }
     const count = matches.reduce((sum, one) => sum + one, 0);
-    this.#count.textContent = words === '' ? '' : count === 0 ? 'nothing' : grouped(count);
+    this.#count.textContent = query === '' ? '' : count === 0 ? 'nothing' : grouped(count);
     this.#state.showMatches(matches, count);
   }
 
-  /** To the next match after the selected operation, round and round. */
+  /** Selects the next or previous match, wrapping around. */
   go(by: 1 | -1): void {
     const { matches, matchCount, selected } = this.#state;
     if (matchCount === 0) return;

@@ -1,4 +1,7 @@
-/** What is looked at: a part, an order, a step of it, an operation, what was searched for. Whoever shows it is told of changes. */
+/**
+ * The viewer's observable state: the current partition, linearization, selection and search
+ * matches.
+ */
 
 import type { OrderData, PageData, PartData } from '../page-data.ts';
 import { type Axis, type Layout, layout, moments } from './layout.ts';
@@ -14,7 +17,7 @@ export class State {
   order: OrderData = noOrder;
   orderIndex = 0;
   moments = new Float64Array(0);
-  /** Per operation: its place in the order, or -1. */
+  /** Per operation: its index in the linearization, or -1. */
   placeOf = new Int32Array(0);
   selected: number | undefined;
   pointed: number | undefined;
@@ -23,7 +26,7 @@ export class State {
   matchCount = 0;
   axis: Axis = 'order';
   readonly #listeners: (() => void)[] = [];
-  #isDue = false;
+  #isScheduled = false;
 
   constructor(page: PageData) {
     this.page = page;
@@ -35,10 +38,10 @@ export class State {
   }
 
   changed(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     requestAnimationFrame(() => {
-      this.#isDue = false;
+      this.#isScheduled = false;
       for (const listener of this.#listeners) listener();
     });
   }
@@ -47,7 +50,7 @@ export class State {
     return this.page.texts[index] ?? '';
   }
 
-  /** Without the key that all operations of the part have in common. */
+  /** Omits the partition's key. */
   label(op: number): string {
     const text = this.text(this.part.label[op] ?? -1);
     const prefix = `${JSON.stringify(this.part.key)}: `;
@@ -58,7 +61,7 @@ export class State {
     return this.page.clients[this.part.client[op] ?? 0] || '–';
   }
 
-  /** What the object held after so many steps of the order; undefined when that is not known. */
+  /** The state after this many steps of the linearization, if known. */
   stateAfter(steps: number): string | undefined {
     if (steps === 0) return this.text(this.part.firstState);
     const state = this.order.states[steps - 1];
@@ -72,7 +75,7 @@ export class State {
     this.selected = undefined;
     this.matches = new Uint8Array(part.call.length);
     this.matchCount = 0;
-    this.#lay();
+    this.#updateLayout();
     this.showOrder(0);
     this.view.top = 0;
     this.fit();
@@ -90,7 +93,7 @@ export class State {
   showAxis(axis: Axis): void {
     if (axis === this.axis) return;
     this.axis = axis;
-    this.#lay();
+    this.#updateLayout();
     this.showOrder(this.orderIndex);
     this.fit();
     if (this.selected !== undefined) this.select(this.selected);
@@ -103,7 +106,7 @@ export class State {
       const from = this.layout.start[op] ?? 0;
       const to = Math.min(this.layout.end[op] ?? from, this.layout.width);
       const step = this.placeOf[op] ?? -1;
-      // The moment matters most of an interval that is wider than the window.
+      // If the interval is wider than the viewport, show its linearization point.
       const moment = step < 0 ? from : (this.moments[step] ?? from);
       this.view.reveal(from, to, moment);
       this.view.revealLane(this.layout.laneOf[op] ?? 0);
@@ -111,20 +114,23 @@ export class State {
     this.changed();
   }
 
-  /** Goes so many steps along the order; from the end when nothing of the order is selected. */
+  /** Moves the selection along the linearization. Without a selection, starts from either end. */
   step(by: number): void {
     const count = this.order.operations.length;
     if (count === 0) return;
     const now = this.selected === undefined ? -1 : (this.placeOf[this.selected] ?? -1);
     const isBlocked = this.selected !== undefined && this.selected === this.part.blocked;
-    // The impossible operation stands behind the last step.
+    // The blocked operation follows the last step.
     const from = now >= 0 ? now : isBlocked ? count : by > 0 ? -1 : count;
     const to = from + by;
     if (to >= count && this.part.blocked !== null) this.select(this.part.blocked);
     else this.select(this.order.operations[Math.max(0, Math.min(count - 1, to))]);
   }
 
-  /** What is impossible, or how far the order got, or the beginning, as near as it can be read. Needs to know how wide the window is. */
+  /**
+   * Zooms to a readable scale at the blocked operation, the end of a partial linearization, or the
+   * start. The viewport must already be sized.
+   */
   focus(): void {
     const { blocked, call, verdict } = this.part;
     const pixelsPerOperation = 20;
@@ -134,12 +140,12 @@ export class State {
       this.view.center(0);
     }
     const lastPlaced = verdict === 'unknown' ? this.order.operations.at(-1) : undefined;
-    const matters = blocked ?? lastPlaced;
-    if (matters !== undefined && share > 1.3) this.view.center(this.layout.start[matters] ?? 0);
-    this.select(matters);
+    const target = blocked ?? lastPlaced;
+    if (target !== undefined && share > 1.3) this.view.center(this.layout.start[target] ?? 0);
+    this.select(target);
   }
 
-  /** Everything. */
+  /** Zooms out to the whole partition. */
   fit(): void {
     this.view.width = this.layout.width;
     this.view.lanes = this.layout.lanes.length;
@@ -147,14 +153,13 @@ export class State {
     this.changed();
   }
 
-  /** Shows what the search matches. */
   showMatches(matches: Uint8Array<ArrayBuffer>, count: number): void {
     this.matches = matches;
     this.matchCount = count;
     this.changed();
   }
 
-  #lay(): void {
+  #updateLayout(): void {
     this.layout = layout(this.part, this.axis);
   }
 }

@@ -1,10 +1,13 @@
-/** The order as a list: number, operation, client, state after it. Only the rows in sight exist, however long it is. */
+/**
+ * The linearization as a virtualized list of steps, each with its operation, client and resulting
+ * state.
+ */
 
 import { grouped, h } from './dom.ts';
 import type { State } from './state.ts';
 
 const rowHeight = 46;
-const spareRows = 6;
+const overscanRows = 6;
 
 export class Steps {
   readonly element = h('div', {
@@ -39,8 +42,8 @@ export class Steps {
       this.#reveal();
     }
     const { scrollTop, clientHeight } = this.element;
-    const first = Math.max(0, Math.floor(scrollTop / rowHeight) - spareRows);
-    const last = Math.min(count, Math.ceil((scrollTop + clientHeight) / rowHeight) + spareRows);
+    const first = Math.max(0, Math.floor(scrollTop / rowHeight) - overscanRows);
+    const last = Math.min(count, Math.ceil((scrollTop + clientHeight) / rowHeight) + overscanRows);
     const key = [first, last, selected, this.#state.orderIndex, part.key, part.verdict].join();
     if (key === this.#shown) return;
     this.#shown = key;

@@ -1,28 +1,28 @@
-/** The window on the drawing: which stretch of the axis, and which lanes. */
+/** The viewport: the visible range of the axis and of the lanes. */
 
 export const laneHeight = 36;
 
-/** Px; canvases below this are on phones. */
+/** Canvases narrower than this many pixels get the phone layout. */
 const narrow = 480;
 
-/** Share of the window that stays free around what is brought into view. */
+/** The fraction of the viewport kept free around a revealed interval. */
 const margin = 0.12;
 
 export class View {
-  /** Of the axis, from 0. */
+  /** The length of the axis. */
   width = 1;
   lanes = 0;
   from = 0;
   to = 1;
-  /** Px that the lanes are scrolled by. */
+  /** The vertical scroll offset, in pixels. */
   top = 0;
-  /** Px for the names of rows and lanes. */
+  /** The width of the label column, in pixels. */
   gutter = 112;
-  /** Px of the drawing, without names, and of its lanes. */
+  /** The width and height of the lanes' area. */
   pixels = 1;
   lanePixels = 1;
 
-  /** Makes room for names and drawing; on a phone there is little for names. */
+  /** Divides the canvas between labels and lanes. */
   fit(width: number, lanePixels: number): void {
     this.gutter = width < narrow ? 64 : 112;
     this.pixels = Math.max(1, width - this.gutter);
@@ -49,11 +49,11 @@ export class View {
     this.#set(0, this.width);
   }
 
-  /** Makes things larger by the factor, keeping one place where it is. */
+  /** Zooms by `factor` around the axis position `at`. */
   zoom(factor: number, at = (this.from + this.to) / 2): void {
-    // Nearer than this nothing new can be seen, and numbers end.
-    const least = this.width / 4_000_000;
-    const span = Math.min(this.width, Math.max(least, (this.to - this.from) / factor));
+    // Zooming further shows nothing new and loses precision.
+    const minSpan = this.width / 4_000_000;
+    const span = Math.min(this.width, Math.max(minSpan, (this.to - this.from) / factor));
     const share = (at - this.from) / (this.to - this.from);
     this.#set(at - share * span, at - share * span + span);
   }
@@ -72,7 +72,7 @@ export class View {
     this.#set(at - half, at + half);
   }
 
-  /** Shows a stretch, as near as before where it fits; of a wider one the moment. */
+  /** Pans to an interval without zooming. If it does not fit, pans to `moment`. */
   reveal(from: number, to: number, moment: number): void {
     const span = this.to - this.from;
     const free = span * margin;
@@ -83,8 +83,8 @@ export class View {
 
   revealLane(lane: number): void {
     const at = lane * laneHeight;
-    const isInSight = at >= this.top && at + laneHeight <= this.top + this.lanePixels;
-    if (!isInSight) this.top = at - (this.lanePixels - laneHeight) / 2;
+    const isVisible = at >= this.top && at + laneHeight <= this.top + this.lanePixels;
+    if (!isVisible) this.top = at - (this.lanePixels - laneHeight) / 2;
     this.scroll(0);
   }
 
