@@ -18,7 +18,8 @@ jobs:
           node-version: 24
       - uses: actions/setup-go@v7
         with:
-          go-version: stable
+          # The simulator supports only the releases that its overlay was tested with. The nightly workflow tries the newest.
+          go-version: '1.26'
       - uses: mamba-org/setup-micromamba@v2
       # Ubuntu restricts user namespaces, which --network namespaces needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -75,23 +75,9 @@ jobs:
       - run: npm run test
         env:
           DISSENT_SEED: ${{ github.run_number }}
+          DISSENT_HUNT_SALT: ${{ github.run_number }}
   long-tests:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 24
-      - uses: actions/setup-go@v7
-        with:
-          go-version: stable
-      - uses: mamba-org/setup-micromamba@v2
-      - run: npm ci --no-audit --no-fund
-      - run: |
-          source .ci/tools.sh
-          install_tools
-          as_root env PATH="$PATH" CI=true npm run test:nightly
+    uses: ./.github/workflows/long-tests.yml
   upstream-toxiproxy:
     runs-on: ubuntu-latest
     timeout-minutes: 45

@@ -7,8 +7,10 @@ permissions:
 jobs:
   gate:
     uses: ./.github/workflows/ci.yml
+  long-tests:
+    uses: ./.github/workflows/long-tests.yml
   publish:
-    needs: gate
+    needs: [gate, long-tests]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:

@@ -18,7 +18,7 @@ const schema = z.looseObject({
     z.string(),
     z.looseObject({
       strategy: z.looseObject({ matrix: z.record(z.string(), z.array(z.unknown())) }).optional(),
-      steps: z.array(z.looseObject({ run: z.string().optional() })),
+      steps: z.array(z.looseObject({ run: z.string().optional() })).default([]),
     }),
   ),
 });
@@ -74,5 +74,12 @@ describe('workflows', () => {
 
   it('CI runs the same script as developers', () => {
     assert.ok(commandsOf('ci.yml').includes('bash .ci/run'));
+  });
+
+  it('a release waits for the gate and the nightly suite, both on a pinned Go', () => {
+    const { jobs } = parse(workflow('release.yml'));
+    const called = jobs.publish.needs.map((job) => jobs[job].uses.split('/').at(-1));
+    assert.match(called.flatMap(commandsOf).join('\n'), /bash \.ci\/run.*npm run test:nightly/s);
+    for (const name of called) assert.match(workflow(name), /go-version: '1\.\d+'/);
   });
 });

@@ -1,0 +1,27 @@
+name: long tests
+on:
+  # By nightly.yml and release.yml.
+  workflow_call:
+permissions:
+  contents: read
+jobs:
+  long-tests:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - uses: actions/setup-go@v7
+        with:
+          # Pinned as in ci.yml.
+          go-version: '1.26'
+      - uses: mamba-org/setup-micromamba@v2
+      # Ubuntu restricts user namespaces, which --network namespaces needs.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: npm ci --no-audit --no-fund
+      - run: |
+          source .ci/tools.sh
+          install_tools
+          as_root env PATH="$PATH" CI=true npm run test:nightly
