@@ -31,7 +31,10 @@ if (Number(process.versions.node.split('.')[0]) >= 24) {
     (folder) => folder && module.enableCompileCache(folder).directory,
   );
   if (cache) process.env.NODE_COMPILE_CACHE = cache;
-  import('#src/cli/main').catch(fail);
+  // The test suites of a checkout bundle its sources; see test/support/bundle.
+  const { DISSENT_TEST_BUNDLE: bundle } = process.env;
+  const main = `../.cache/bundles/${bundle}/src/cli/main.js`;
+  import(bundle && existsSync(path(main)) ? main : '#src/cli/main').catch(fail);
 } else if (existsSync(bundled)) {
   const args = [path('./dissent.js'), ...process.argv.slice(2)];
   const child = spawn(bundled, args, { stdio: 'inherit' });

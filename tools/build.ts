@@ -5,31 +5,21 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { gzipSync } from 'node:zlib';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { buildSync, transformSync } from 'esbuild';
-import { bundleViewer, type ViewerName, viewers } from '../reports/viewers.ts';
+import {
+  entryPoints,
+  exported,
+  type Manifest,
+  manifestIn,
+  root,
+  write,
+  writeViewers,
+} from './contents.ts';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 const carried = 'checkers/porcupine-ts';
-
-interface Manifest {
-  readonly exports: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
-  readonly peerDependencies?: Readonly<Record<string, string>>;
-}
-
-const manifestIn = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
-
-/** The sources behind the exports, relative to the repository. */
-const exported = ({ exports }: Manifest): readonly string[] =>
-  Object.values(exports)
-    .filter((source) => source.endsWith('.ts'))
-    .map((source) => posix.normalize(source));
 
 /** An import by name of what `dist` holds: `porcupine-ts`, `porcupine-ts/history` or `#src/errors`. */
 const named = /(\bfrom\s*|\bimport\s*\(?\s*)(["'])(porcupine-ts|#)([^"']*)\2/g;
@@ -77,14 +67,6 @@ function prune(entries: readonly string[]): void {
   }
 }
 
-/** What Node is told to load by name: threads, and programs of their own, here or on another host. */
-const started = /\b(?:import\.meta\.resolve|mainFile)\(\s*'#([^']+)',?\s*\)/g;
-
-const startedByName = (): readonly string[] =>
-  globSync('{src,packages}/**/*.ts', { cwd: root }).flatMap((file) =>
-    [...readFileSync(join(root, file), 'utf8').matchAll(started)].map(([, name]) => `${name}.ts`),
-  );
-
 /** For programs; the command line says it without a stack. */
 const refusal =
   'if (Number.parseInt(globalThis.process.versions.node) < 24) throw new Error("dissent needs Node 24 or newer, and this is "' +
@@ -104,7 +86,7 @@ function withoutComments(code: string): string {
 function bundle(entries: readonly string[], { dependencies, peerDependencies }: Manifest): void {
   const { outputFiles } = buildSync({
     absWorkingDir: root,
-    entryPoints: [...new Set(entries)],
+    entryPoints: [...entries],
     outdir: dist,
     outbase: root,
     chunkNames: 'shared/[name]-[hash]',
@@ -127,18 +109,9 @@ function bundle(entries: readonly string[], { dependencies, peerDependencies }: 
   }
 }
 
-function write(file: string, content: string | Uint8Array): void {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, content);
-}
-
 const manifest = manifestIn('.');
 rmSync(dist, { recursive: true, force: true });
 declare();
 prune(exported(manifest));
-bundle([...exported(manifest), 'src/cli/main.ts', ...startedByName()], manifest);
-for (const name of Object.keys(viewers) as ViewerName[]) {
-  const { script, style } = bundleViewer(name);
-  write(join(dist, 'reports', 'viewer', `${name}.js.gz`), gzipSync(script));
-  write(join(dist, 'reports', 'viewer', `${name}.css.gz`), gzipSync(style));
-}
+bundle(entryPoints(), manifest);
+writeViewers(dist);

@@ -12,7 +12,7 @@ import type { NodeConfig } from '#src/builtin/node/config';
 import type { NodeStatus } from '#src/builtin/node/protocol';
 import { freePorts } from '#src/cluster/ports';
 
-const mainFile = new URL('../../../../src/builtin/node/main.ts', import.meta.url).pathname;
+const mainFile = new URL(import.meta.resolve('#src/builtin/node/main')).pathname;
 
 /** Polls until `probe` gives something else than undefined. Throws after `timeoutMs`. */
 export async function eventually<T>(

@@ -1,0 +1,120 @@
+/** Bundles the entry points of the package into `.cache/bundles/<id>`. The id changes with any source file, so a bundle is never stale. */
+
+import { hash } from 'node:crypto';
+import {
+  existsSync,
+  globSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, join, relative } from 'node:path';
+import { build, type Plugin } from 'esbuild';
+import { entryPoints, manifestIn, root, write, writeViewers } from '../../../tools/contents.ts';
+import { isSalted, salt, saltedModule } from '../salt.ts';
+
+const bundles = join(root, '.cache', 'bundles');
+const sourceFolders = 'src packages nemesis workloads checkers reports tools test/support'.split(
+  ' ',
+);
+const launcher = 'test/support/bundle/launch.ts';
+
+/** Each of these has about a hundred files. */
+const inlined = ['execa', 'yaml', 'zod'];
+
+/** Longer than any suite that may still use the bundle. */
+const keptMs = 3 * 3600_000;
+
+function currentId(): string {
+  const files = sourceFolders
+    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && /(?<!\.test)\.(ts|js|css|json)$/.test(entry.name))
+    .map(({ parentPath, name }) => join(parentPath, name));
+  const stamps = [...files, join(root, 'package.json'), join(root, 'package-lock.json')].map(
+    (file) => [file, statSync(file).ctimeMs],
+  );
+  return hash('sha256', JSON.stringify([salt, stamps])).slice(0, 16);
+}
+
+/** An ES module has no `require`, with which an inlined CommonJS package loads built-in modules. */
+const requiredBuiltins: Plugin = {
+  name: 'required-builtins',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^[a-z_]+$/ }, ({ kind, path }) =>
+      kind === 'require-call' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}');`,
+    }));
+  },
+};
+
+const salting: Plugin = {
+  name: 'salting',
+  setup({ onResolve }) {
+    onResolve({ filter: /random/ }, ({ path, importer }) =>
+      isSalted(path, importer) ? { path: saltedModule } : undefined,
+    );
+  },
+};
+
+async function buildInto(folder: string): Promise<void> {
+  const { dependencies, peerDependencies } = manifestIn('.');
+  const packages = Object.keys({ ...dependencies, ...peerDependencies });
+  const entries = [...entryPoints(), 'reports/viewers.ts'];
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: [...entries, launcher],
+    outdir: folder,
+    outbase: root,
+    chunkNames: 'shared/[name]-[hash]',
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node24',
+    external: packages.filter((name) => !inlined.includes(name)),
+    plugins: [requiredBuiltins, salting],
+    metafile: true,
+  });
+  const built = (source: string, extension = '.js'): string =>
+    join(folder, source.replace(/\.ts$/, extension));
+  const programs = entries.filter(
+    (source) => metafile.outputs[relative(root, built(source))].exports.length === 0,
+  );
+  for (const source of programs) {
+    renameSync(built(source), built(source, '.bundled.js'));
+    const path = relative(dirname(built(source)), built(launcher));
+    write(
+      built(source),
+      `import { launch } from '${path}';\nawait launch('${source}', import.meta.url);\n`,
+    );
+  }
+  write(join(folder, 'entries.json'), JSON.stringify({ entries, programs }));
+  writeViewers(folder);
+}
+
+/** Returns the id of the bundle of the current sources, which it builds if necessary. */
+export async function ensureBundle(): Promise<string> {
+  const id = currentId();
+  const folder = join(bundles, id);
+  if (!existsSync(folder)) {
+    // Two suites may start at once, so the folder appears atomically.
+    const partial = `${folder}.${process.pid}`;
+    await buildInto(partial);
+    try {
+      renameSync(partial, folder);
+    } catch (error) {
+      if (!existsSync(folder)) throw error;
+    }
+  }
+  utimesSync(folder, new Date(), new Date());
+  for (const name of globSync('*', { cwd: bundles })) {
+    const usedMs = statSync(join(bundles, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (Date.now() - usedMs > keptMs) rmSync(join(bundles, name), { recursive: true, force: true });
+  }
+  return id;
+}

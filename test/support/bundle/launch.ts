@@ -1,0 +1,37 @@
+/** Makes a process or thread resolve entry points to a bundle. This file is itself part of the bundle. */
+
+import { readFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+
+const sourceUrl = (source: string, bundle: URL): string =>
+  new URL(`../../../${source}`, bundle).href;
+
+/** `programs` are the entry points that start a process or a thread; `entries` adds the package's exports. */
+export function redirect(which: 'entries' | 'programs', bundle: URL): void {
+  const sources: string[] = JSON.parse(readFileSync(new URL('entries.json', bundle), 'utf8'))[
+    which
+  ];
+  const targets = new Map(
+    sources.map((source) => [
+      sourceUrl(source, bundle),
+      new URL(source.replace(/\.ts$/, '.js'), bundle).href,
+    ]),
+  );
+  registerHooks({
+    resolve(specifier, context, nextResolve) {
+      const resolved = nextResolve(specifier, context);
+      const url = targets.get(resolved.url);
+      return url === undefined ? resolved : { url, format: 'module' };
+    },
+  });
+}
+
+/** Runs a program for its stub. A preload, such as a mutant, patches source files, so with one the sources run. */
+export async function launch(source: string, stub: string): Promise<void> {
+  const bundle = new URL(stub.slice(0, -source.length));
+  const hasPreload = [process.env['NODE_OPTIONS'], ...process.execArgv]
+    .join(' ')
+    .includes('--import');
+  if (!hasPreload) redirect('entries', bundle);
+  await import(hasPreload ? sourceUrl(source, bundle) : stub.replace(/\.js$/, '.bundled.js'));
+}
