@@ -1,16 +1,41 @@
-// `npm run test:integration`: tests that need a browser, a package install, external servers, root or the corpus.
+// Tests that need a browser, a package install, external servers, root or the corpus. `npm run test:integration` runs them in two pools;
+// see test/support/pools.ts.
+const { globSync } = require('node:fs');
+const { availableParallelism } = require('node:os');
+
+const filesOf = (...patterns) => [...new Set(patterns.flatMap((one) => globSync(one).toSorted()))];
+
+// In each pool the longest files start first, so that no worker is left alone with one at the end.
+const cpuBound = filesOf(
+  'test/integration/compatibility/released.test.ts',
+  'test/integration/sim-*/*.test.ts',
+  'checkers/porcupine-ts/test/integration/*.test.ts',
+  'test/integration/{algorithms,corpus,parts,twin}/*.test.ts',
+  'test/integration/cli/{bad-input,check-own-histories,guided-hunt,hunt,report}.test.ts',
+  'test/integration/browser/**/!(real-recording).test.ts',
+);
+const all = filesOf(
+  'test/integration/{compatibility,package,examples,systems}/*.test.ts',
+  'test/integration/**/*.test.ts',
+  'checkers/porcupine-ts/test/integration/*.test.ts',
+);
+
+const cores = availableParallelism();
+const pools = {
+  'cpu-bound': { spec: cpuBound, jobs: Math.min(Math.max(cores, 2), 8) },
+  'real-time': {
+    spec: all.filter((file) => !cpuBound.includes(file)),
+    jobs: Math.min(cores + 1, 8),
+  },
+};
+const pool = process.env.DISSENT_TEST_POOL;
+
 module.exports = {
   ...require('./.mocharc.cjs'),
-  // The longest files start first, so that no worker is left alone with one at the end.
-  spec: [
-    'test/integration/{compatibility,package,examples,sim-go,sim-programs}/*.test.ts',
-    // mocha would run a file once for each pattern that matches it.
-    'test/integration/!(compatibility|package|examples|sim-go|sim-programs)/**/*.test.ts',
-    'test/integration/*.test.ts',
-    'checkers/porcupine-ts/test/integration/*.test.ts',
-  ],
+  spec: all,
+  ...pools[pool],
   ignore: [],
   fgrep: '@nightly',
   invert: true,
-  'reporter-option': ['output=test-results-integration.xml'],
+  'reporter-option': [`output=test-results-${pool ?? 'integration'}.xml`],
 };

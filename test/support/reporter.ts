@@ -1,9 +1,10 @@
 /**
- * mocha's spec output, the skipped tests with their reasons, a JUnit file, and the closing line `N passed, N failed, N skipped`.
+ * mocha's spec output, the slowest files, the skipped tests with their reasons, a JUnit file, and the closing line `N passed, N failed, N skipped`.
  * With `DISSENT_EXPECTED_SKIPS`, a regular expression, a skip whose reason does not match it is a failure.
  */
 
 import { writeFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import Mocha from 'mocha';
 
 const escapeXml = (text: string): string =>
@@ -44,14 +45,26 @@ function listSkips(heading: string, tests: readonly Mocha.Test[]): void {
   }
 }
 
+function listSlowest(msByFile: ReadonlyMap<string, number>): void {
+  console.log('Slowest files, with their hooks:');
+  for (const [file, ms] of [...msByFile].toSorted((a, b) => b[1] - a[1]).slice(0, 15)) {
+    console.log(`${(ms / 1000).toFixed(1).padStart(8)} s  ${relative('.', file)}`);
+  }
+}
+
 export default class Reporter extends Mocha.reporters.Spec {
   readonly #tests: Mocha.Test[] = [];
+  readonly #msByFile = new Map<string, number>();
   readonly #output: string;
 
   constructor(runner: Mocha.Runner, options?: Mocha.MochaOptions) {
     super(runner, options);
     this.#output = options?.reporterOptions?.output ?? 'test-results.xml';
     runner.on('test end', (test) => this.#tests.push(test));
+    const addTime = ({ file, duration }: Mocha.Runnable): void => {
+      if (file) this.#msByFile.set(file, (this.#msByFile.get(file) ?? 0) + (duration ?? 0));
+    };
+    runner.on('test end', addTime).on('hook end', addTime);
   }
 
   /** `failures` includes failed hooks and files that did not load. */
@@ -62,6 +75,7 @@ export default class Reporter extends Mocha.reporters.Spec {
     const unexpected = pending.filter((test) => !isExpected(test));
     const failed = failures + unexpected.length;
     const passed = tests.filter((test) => test.state === 'passed').length;
+    listSlowest(this.#msByFile);
     listSkips('Skipped:', skipped);
     listSkips('Skipped unexpectedly, and counted as failed:', unexpected);
     writeFileSync(

@@ -1,0 +1,31 @@
+/**
+ * `npm run test:integration`: runs the two pools of `.mocharc.integration.cjs` at once. The CPU-bound pool has a lower priority, so it
+ * uses the time in which real clusters wait without delaying their heartbeats. Arguments are passed to mocha.
+ */
+
+import './compile-cache.ts';
+import './bundle/setup.ts';
+import { execa } from 'execa';
+
+const niceness = { 'real-time': 0, 'cpu-bound': 10 };
+
+async function runPool([pool, nice]: [string, number]) {
+  const mocha = ['mocha', '--config', '.mocharc.integration.cjs', ...process.argv.slice(2)];
+  const run = await execa('nice', ['-n', `${nice}`, ...mocha], {
+    env: { DISSENT_TEST_POOL: pool },
+    stdio: ['ignore', ['pipe', 'inherit'], 'inherit'],
+    reject: false,
+  });
+  const closing = [...run.stdout.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
+  const [passed = 0, failed = 1, skipped = 0] = closing?.slice(1).map(Number) ?? [];
+  const seconds = Math.round(run.durationMs / 1000);
+  return { pool, seconds, passed, failed: Math.max(failed, Number(run.failed)), skipped };
+}
+
+const pools = await Promise.all(Object.entries(niceness).map(runPool));
+const total = (outcome): number => pools.reduce((sum, one) => sum + one[outcome], 0);
+console.log();
+for (const { pool, seconds, failed } of pools)
+  console.log(`${pool} pool: ${seconds} s, ${failed} failed`);
+console.log(`\n${total('passed')} passed, ${total('failed')} failed, ${total('skipped')} skipped`);
+process.exitCode = total('failed') === 0 ? 0 : 1;
