@@ -28,6 +28,7 @@ import {
   GoFailure,
   go,
   goEnvironment,
+  hostTarget,
   type Invocation,
   isDownloaded,
   temporaryName,
@@ -206,7 +207,8 @@ export async function buildGo(
   const directory = cachePath('builds', digest(JSON.stringify([source, world])));
   using _ = await lock(join(directory, 'lock'), signal);
   const cwd = isLocal ? localDirectory(source) : await download(source, options);
-  const native: Invocation = { cwd, env: isLocal ? {} : { GOWORK: 'off' }, signal };
+  const inherited: Invocation = { cwd, env: isLocal ? {} : { GOWORK: 'off' }, signal };
+  const native = { ...inherited, env: { ...inherited.env, ...(await hostTarget(inherited)) } };
   const environment = await goEnvironment(native);
   const simulated = toolchains[world]?.(environment, native);
   const ownShims = userShims(simulated && source.shims);

@@ -42,7 +42,13 @@ function shimsOf({ ImportPath, Dir = '', GoFiles = [] }: GoPackage, own: Files):
   return new Map(needed.map(({ source }, i) => [`dissent${i || ''}_wasip1.go`, source]));
 }
 
-/** By absolute path. A downloaded module with shims is replaced by a link to it, in an overlay of `go.mod`. */
+/** The file whose `replace` directives take precedence, and the `go` command that edits it. */
+const rootManifest = ({ GOMOD, GOWORK }: GoEnvironment) =>
+  ['', 'off'].includes(GOWORK)
+    ? { file: GOMOD, command: 'mod' }
+    : { file: GOWORK, command: 'work' };
+
+/** By absolute path. A downloaded module with shims is replaced by a link to it, in an overlay of `go.mod` or `go.work`. */
 export async function shimFiles(
   packages: readonly GoPackage[],
   own: Files,
@@ -51,6 +57,7 @@ export async function shimFiles(
 ): Promise<Files> {
   const files = new Map<string, string>();
   const replacements = new Set<string>();
+  const root = rootManifest(environment);
   for (const one of packages) {
     const added = shimsOf(one, own);
     const { Module: module } = one;
@@ -62,14 +69,14 @@ export async function shimFiles(
       const manifest = join(link, 'go.mod');
       if (!existsSync(manifest)) files.set(manifest, `module ${module.Path}\n`);
       // The path ends up in the program, which should not depend on where the cache is.
-      const path = relative(dirname(environment.GOMOD), link).replace(/^(?!\.\.\/)/, './');
+      const path = relative(dirname(root.file), link).replace(/^(?!\.\.\/)/, './');
       replacements.add(`-replace=${module.Path}@${module.Version}=${path}`);
     }
     for (const [name, text] of added) files.set(join(directory, name), text);
   }
   if (replacements.size > 0) {
-    const edited = await go(['mod', 'edit', '-print', ...replacements], invocation);
-    files.set(environment.GOMOD, `${edited}\n`);
+    const edited = await go([root.command, 'edit', '-print', ...replacements], invocation);
+    files.set(root.file, `${edited}\n`);
   }
   return files;
 }

@@ -100,11 +100,31 @@ export async function go(args: readonly string[], invocation: Invocation): Promi
 
 export type GoEnvironment = Readonly<Record<(typeof variables)[number], string>>;
 
-const variables = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOMOD', 'GOFLAGS'] as const;
+/** All of them are part of the key of a cached release. */
+const variables = [
+  'GOVERSION',
+  'GOROOT',
+  'GOMODCACHE',
+  'GOMOD',
+  'GOWORK',
+  'GOFLAGS',
+  'CGO_ENABLED',
+  'GOEXPERIMENT',
+  'GOAMD64',
+  'GOARM64',
+  'GOWASM',
+  'GOFIPS140',
+] as const;
 
 /** Of the toolchain that `go` selects for the module in `cwd`. */
 export const goEnvironment = async (invocation: Invocation): Promise<GoEnvironment> =>
   JSON.parse(await go(['env', '-json', ...variables], invocation));
+
+/** Overrides a cross-compiling target from the shell or from `go env -w`, since the server has to run on this machine. */
+export async function hostTarget(invocation: Invocation): Promise<Record<string, string>> {
+  const host = JSON.parse(await go(['env', '-json', 'GOHOSTOS', 'GOHOSTARCH'], invocation));
+  return { GOOS: host.GOHOSTOS, GOARCH: host.GOHOSTARCH };
+}
 
 export const isDownloaded = (path: string, { GOMODCACHE }: GoEnvironment): boolean =>
   path.startsWith(GOMODCACHE + sep);

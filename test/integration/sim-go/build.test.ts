@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { execa } from 'execa';
 import { BadInput, Undecided } from '#packages/core/errors';
 import { buildGo } from '#src/adapter/go/build';
 import { needGo, sourceOf } from './support.ts';
@@ -58,6 +59,30 @@ describe('building a Go server for simulation', function () {
     writeFileSync(join(directory, 'dep', 'dep.go'), 'package dep\n\nfunc F() int { return 3 }\n');
     assert.notEqual((await buildGo(source, 'sim')).hash, first.hash);
     assert.ok(readFileSync(first.file).equals(bytes));
+  });
+
+  it('shims a dependency that go.work replaces', async () => {
+    const cwd = moduleWith('workspace', {
+      'dep/dep.go':
+        'package dep\n\nimport "go.etcd.io/bbolt"\n\nfunc F() int { return bbolt.MaxKeySize }\n',
+    });
+    const go = (line) => execa('go', line.split(' '), { cwd });
+    await go('get go.etcd.io/bbolt@v1.4.3');
+    await go('work init .');
+    await go('work edit -replace go.etcd.io/bbolt=go.etcd.io/bbolt@v1.4.2');
+    const { file } = await buildGo(sourceOf(cwd), 'sim');
+    assert.ok(readFileSync(file).includes('bbolt@v1.4.2'));
+  });
+
+  it('builds for this machine in a shell that is set up for cross-compiling', async () => {
+    const directory = moduleWith('host', {
+      'dep/dep.go': 'package dep\n\nfunc F() int { return 7 }\n',
+    });
+    process.env['GOOS'] = 'windows';
+    const { file } = await buildGo(sourceOf(directory), 'real').finally(
+      () => delete process.env['GOOS'],
+    );
+    assert.equal((await execa(file)).stderr, '7');
   });
 
   it('refuses cgo with its package', async () => {
