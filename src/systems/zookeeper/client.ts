@@ -1,5 +1,6 @@
 /** A ZooKeeper session on one server. Each key is a znode, and compare-and-set uses its version. */
 
+import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Stat } from 'node-zookeeper-client';
 import type { Address, At, Client } from '../../adapter/system.ts';
@@ -54,6 +55,33 @@ const unless =
 const pathOf = (key: string): string => `/key-${encodeURIComponent(key)}`;
 const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value ?? null));
 const anyVersion = -1;
+
+/** A hash of the names, versions and data of all keys in this server's own replica. */
+export async function hashOfKeys(address: Address): Promise<string> {
+  const { zk, request, close } = await openSession(address);
+  const read = (name: string): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      zk.getData(`/${name}`, (error, data, stat) =>
+        error ? reject(error) : resolve([name, stat.version, data?.toString()]),
+      );
+    });
+  try {
+    const children = await request<string[]>((done) => zk.getChildren('/', done));
+    const names = children.filter((name) => `/${name}`.startsWith(pathOf(''))).sort();
+    // Pipelined, since a run may leave thousands of keys.
+    const znodes = await request<unknown[]>((done) => {
+      Promise.all(names.map(read)).then(
+        (all) => done(null, all),
+        (error: unknown) => done(error, []),
+      );
+    });
+    const hash = createHash('sha256');
+    for (const znode of znodes) hash.update(JSON.stringify(znode));
+    return `${names.length} znodes, sha256 ${hash.digest('hex').slice(0, 16)}`;
+  } finally {
+    close();
+  }
+}
 
 /** It never throws `refused()`: a session that moved to another server could read older data there. */
 export async function connect(address: Address, { options }: At): Promise<Client> {

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { At, Digest, Status, System } from '../../adapter/system.ts';
-import { connect } from './client.ts';
+import { connect, hashOfKeys } from './client.ts';
 
 /** ZooKeeper counts its timeouts in ticks. */
 const settings = { tickTime: 500, syncLimit: 4, initLimit: 20 };
@@ -45,13 +45,14 @@ function srvr({ listen }: At): Promise<string> {
   return text(socket);
 }
 
-/** The number of znodes shows a lost create, but not a lost update. */
-async function digest(at: At): Promise<Digest> {
-  const response = await srvr(at);
-  const [, position, count] = /^Zxid: (\w+)$.*^Node count: (\d+)$/ms.exec(response) ?? [];
-  if (position === undefined) throw new Error(response.trim());
-  return { position, hash: `${count} znodes` };
-}
+/**
+ * The zxid cannot be the position, because opening the session that reads the keys advances it. But that is a write, so the server has
+ * applied all earlier ones when it responds, and the clients have stopped.
+ */
+const digest = async ({ listen }: At): Promise<Digest> => ({
+  position: 'its end',
+  hash: await hashOfKeys(listen.client),
+});
 
 /** The `srvr` command has no mode while the server is not part of a quorum. */
 async function leads(at: At): Promise<Status> {

@@ -35,6 +35,9 @@ describe('replicated servers', function () {
     needs(this, zookeeper);
     const results = await passes('zookeeper', 'partition', 'leader');
     assert.match(results.systemVersion, /^3\.\d+/);
+    assert.deepEqual(results.checkers.replicas.compared, ['n1', 'n2', 'n3']);
+    const history = readFileSync(join(latest(store.path), 'history.jsonl'), 'utf8');
+    assert.match(history, /[1-9]\d* znodes, sha256 /);
   });
 
   it('an adapter of at most 60 lines partitions ZooKeeper', async function () {
