@@ -64,7 +64,9 @@ export async function shimFiles(
     let directory = one.Dir;
     if (added.size === 0 || directory === undefined) continue;
     if (module?.Dir !== undefined && isDownloaded(directory, environment)) {
-      const link = cachedLink(module.Dir, relative(environment.GOMODCACHE, module.Dir));
+      const name = relative(environment.GOMODCACHE, module.Dir);
+      // `go work edit` takes an @ in a path for the start of a version.
+      const link = cachedLink(module.Dir, root.command === 'work' ? name.replace('@', '_') : name);
       directory = join(link, relative(module.Dir, directory));
       const manifest = join(link, 'go.mod');
       if (!existsSync(manifest)) files.set(manifest, `module ${module.Path}\n`);

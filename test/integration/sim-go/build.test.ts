@@ -71,7 +71,7 @@ describe('building a Go server for simulation', function () {
     await go('work init .');
     await go('work edit -replace go.etcd.io/bbolt=go.etcd.io/bbolt@v1.4.2');
     const { file } = await buildGo(sourceOf(cwd), 'sim');
-    assert.ok(readFileSync(file).includes('bbolt@v1.4.2'));
+    assert.ok(readFileSync(file).includes('bbolt_v1.4.2'));
   });
 
   it('builds for this machine in a shell that is set up for cross-compiling', async () => {
