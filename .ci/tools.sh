@@ -63,7 +63,7 @@ remove_runner_mysql() {
 install_servers() {
   remove_runner_mysql
   install_debian etcd-server redis-server postgresql mariadb-server zookeeper iproute2 nftables
-  install_go nats-server github.com/nats-io/nats-server/v2@v2.12.1
+  install_go nats-server github.com/nats-io/nats-server/v2@v2.14.10
   install_mongodb
   install_kafka
 }

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { onEach } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { During, Fault, Plan } from './fault.ts';
+import type { During, Fault, Firing, Plan } from './fault.ts';
 import { does, isOrAre, possessive } from './words.ts';
-import type { DiskEffects, Node, World } from './world/world.ts';
+import type { DiskEffects, Node } from './world/world.ts';
 
 const schema = z.strictObject({
   kind: z.literal('disk'),
@@ -24,9 +24,13 @@ const defaults = { code: 'EIO', once: false, fsyncMs: 200 } as const;
 
 /**
  * Reports at the heal how many calls failed or were delayed, including by other faults on the same disks. Undefined if the world does not
- * count them.
+ * count them. A node that needs a restart to recover from its errors is killed here, and started by the heal.
  */
-async function counted(nodes: readonly Node[], { disks }: World): Promise<During | undefined> {
+async function counted(
+  nodes: readonly Node[],
+  { world, owner }: Firing,
+): Promise<During | undefined> {
+  const { disks, needsRestart } = world;
   const look = (node: Node): Promise<DiskEffects | undefined> =>
     disks.effects?.(node) ?? Promise.resolve(undefined);
   const before = new Map<Node, DiskEffects>();
@@ -39,10 +43,16 @@ async function counted(nodes: readonly Node[], { disks }: World): Promise<During
     if (!signal.aborted) {
       await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
     }
+    // No call may fail after the node has reported that it is healthy.
+    if (needsRestart !== undefined) await disks.release(owner);
     const effects = await onEach([...before.keys()], async (node) => {
       const now = await look(node);
       const { failed = 0, delayed = 0 } = before.get(node) ?? {};
-      return now && { failed: now.failed - failed, delayed: now.delayed - delayed };
+      const counts = now && { failed: now.failed - failed, delayed: now.delayed - delayed };
+      if (needsRestart === undefined || !counts?.failed || !(await needsRestart(node)))
+        return counts;
+      await world.processes.kill(owner, node);
+      return { ...counts, restarted: true };
     });
     return { effects };
   };
@@ -95,7 +105,7 @@ export const disk: Fault<Disk> = {
       mode === 'slow'
         ? ({ kind: 'slow', fsyncMs } as const)
         : ({ kind: 'error', code, once } as const);
-    const effects = await counted(eligible, world);
+    const effects = await counted(eligible, firing);
     const seen = await onEach(eligible, (node) => world.disks.trouble(owner, node, trouble));
     const detail = { trouble, seen, ...passedOver(rest) };
     return {
@@ -105,5 +115,8 @@ export const disk: Fault<Disk> = {
       ...(effects === undefined ? {} : { during: effects }),
     };
   },
-  heal: (_, { owner, world }) => world.disks.release(owner),
+  async heal(_, { owner, world }) {
+    await world.disks.release(owner);
+    if (world.needsRestart !== undefined) await world.processes.release(owner);
+  },
 };

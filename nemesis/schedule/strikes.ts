@@ -107,6 +107,7 @@ export class StrikeLog {
       ...(world.lastLeaders && { lastLeaders: world.lastLeaders.bind(world) }),
       shardOf: (node) => world.shardOf?.(node),
       ...(world.notJoined && { notJoined: world.notJoined.bind(world) }),
+      needsRestart: world.needsRestart,
       unresponsive: () => world.unresponsive?.() ?? [],
       nowNs: () => world.nowNs(),
       disks: world.disks,

@@ -93,6 +93,8 @@ export interface World {
   shardOf?(node: Node): string | undefined;
   /** Running nodes that have not rejoined the cluster since their last start. If omitted, there are none. */
   notJoined?(): Promise<readonly Node[]>;
+  /** Whether a node that survived a disk error must be restarted to recover. If undefined, none must. */
+  readonly needsRestart?: ((node: Node) => Promise<boolean>) | undefined;
   /** Running nodes that did not respond when `leaders` last asked them. If omitted, all do. */
   unresponsive?(): readonly Node[];
   /** Nanoseconds since the start of the run. */

@@ -183,6 +183,7 @@ export const systemSchema = fieldsOf(
     members: aFunction,
     transfer: aFunction,
     digest: aFunction,
+    needsRestart: aFunction,
     maintenance: z.record(z.string(), aFunction, 'functions by operation name'),
     // Checked below, like `groups`.
     hunt: z.unknown(),

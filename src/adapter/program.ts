@@ -315,6 +315,15 @@ class Nodes implements UserProgram, Operated {
     return nodes.filter((node) => this.#joining.has(node));
   }
 
+  get needsRestart(): UserProgram['needsRestart'] {
+    const { system } = this.#options;
+    if (system.needsRestart === undefined) return undefined;
+    return (node) =>
+      new Poll(async () => (await system.needsRestart?.(this.at(node))) === true)
+        .within(limits.statusAnswer)
+        .catch(() => true);
+  }
+
   advice(): Promise<string | undefined> {
     return strangersAdvice([...this.#plans.values()]);
   }

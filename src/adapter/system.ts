@@ -311,6 +311,11 @@ export interface System extends NodeSetup, ClientSide {
   readonly maintenance?: Readonly<Record<string, (at: At, signal: AbortSignal) => Promise<string>>>;
   /** Summarizes the node's own data at the end of a run. Nodes at the same position must have the same hash. One that throws is not compared. */
   digest?(at: At): Promise<Digest>;
+  /**
+   * For a server whose manual requires a restart after a disk error: whether this node needs one; throwing means yes. Called when a `disk`
+   * fault that failed one of its calls heals.
+   */
+  needsRestart?(at: At): Promise<boolean>;
   /** What hunts may vary without breaking the system's guarantee; a function if that depends on the options. */
   readonly hunt?: HuntSpace | ((options: Options) => HuntSpace);
 }

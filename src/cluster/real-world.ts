@@ -98,6 +98,7 @@ export interface Program<View extends NodeView> {
   isUp?(plan: NodePlan, timeoutMs: number): Promise<unknown>;
   /** Those of these running nodes that have not joined the cluster since their last start. If omitted, a ready node has joined. */
   notJoined?(nodes: readonly Node[]): Promise<readonly Node[]>;
+  readonly needsRestart?: World['needsRestart'];
   /**
    * Nodes also answer on the connections that others dialled, so what a node sends to another takes both of their links. Left out: only
    * the one who dialled sends.
@@ -261,6 +262,10 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   async notJoined(): Promise<readonly Node[]> {
     const running = this.nodes.filter((node) => this.pid(node) !== undefined);
     return this.#options.program.notJoined?.(running) ?? [];
+  }
+
+  get needsRestart(): World['needsRestart'] {
+    return this.#options.program.needsRestart;
   }
 
   unresponsive(): readonly Node[] {

@@ -154,6 +154,7 @@ export class AdapterCluster {
       lastLeaders: () => leadersIn(this.#lastViews),
       shardOf: (node) => this.#lastViews.get(node)?.shard,
       notJoined: () => this.program.notJoined(members.nodes.filter((node) => !nodeOf(node).isDown)),
+      needsRestart: this.program.needsRestart,
       disks: {
         ...surface.disks,
         choosesFiles: true,

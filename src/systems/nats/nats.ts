@@ -5,6 +5,9 @@ import type { Address, At, Status, System } from '../../adapter/system.ts';
 import { clientSide } from './client.ts';
 import { callApi, open, stream } from './connection.ts';
 
+/** The newest release that builds with Go 1.26, the oldest that the simulator supports. */
+const goPackage = 'github.com/nats-io/nats-server/v2@v2.14.10';
+
 /** JetStream's own limit. */
 const replicasMax = 5;
 
@@ -37,6 +40,17 @@ async function leads({ node, listen }: At): Promise<Status> {
   const { account_details: accounts = [] } = (await response.json()) as Jsz;
   const leader = accounts.flatMap((one) => one.stream_detail ?? [])[0]?.cluster?.leader;
   return { leads: leader === node, leader };
+}
+
+/**
+ * Since 2.14, a write error stops the replica and fails the health check until the server is restarted. The check skips the streams while
+ * the meta layer is unhealthy, so that counts too.
+ */
+async function needsRestart({ listen, options }: At): Promise<boolean> {
+  if (options['restartAfterDiskError'] === false) return false;
+  const url = `http://${hostAndPort(listen['monitor'])}/healthz?details=true`;
+  const response = await fetch(url, { signal: AbortSignal.timeout(2000) });
+  return /write error|meta (?:layer|leader)/.test(await response.text());
 }
 
 /** Sends a request to the JetStream API. */
@@ -78,12 +92,13 @@ export const nats: System = {
     minimumVersion: '2.12',
     requiredVersion: '2.10',
   },
-  go: 'github.com/nats-io/nats-server/v2@v2.12.1',
-  install: 'go install github.com/nats-io/nats-server/v2@v2.12.1',
+  go: goPackage,
+  install: `go install ${goPackage}`,
   drivers: ['@nats-io/transport-node', '@nats-io/jetstream'],
   options: {
     /** The server's own default is `2m`. */
     syncInterval: 'always',
+    restartAfterDiskError: true,
   },
   checkOptions: ({ syncInterval }) =>
     /^(?:always|\d+(?:ms|s|m|h))$/.test(String(syncInterval))
@@ -108,6 +123,7 @@ export const nats: System = {
   command: ({ server, dir }) => [server, '--config', `${dir}/nats.conf`],
   leads,
   form,
+  needsRestart,
   transfer: (to, from) =>
     manage(from, `STREAM.LEADER.STEPDOWN.${stream}`, { placement: { preferred: to.node } }),
   hunt: ({ syncInterval }) => ({

@@ -18,6 +18,7 @@ export const natsCorruption: KnownFinding = {
   anomalies: ['lost-write'],
   test: {
     system: 'nats',
+    systemOptions: { serverVersion: '2.12.1' },
     workload: 'set-full',
     // The Raft log is compacted at 8 MiB. Until then, a restarted node restores its stream from the log.
     workloadOptions: { valueSize: 200_000, operationsPerKey: 4 },

@@ -10,6 +10,10 @@ export const natsStalledConsumer: KnownFinding = {
   classification: 'bug',
   sources: [
     {
+      title: 'The upgrade guide of NATS 2.14 promises that another replica takes over',
+      url: 'https://docs.nats.io/release-notes/whats_new/whats_new_214',
+    },
+    {
       title: 'setWriteErrLocked in NATS 2.15.4 steps down only the stream',
       url: 'https://github.com/nats-io/nats-server/blob/v2.15.4/server/stream.go#L9866',
     },
@@ -18,7 +22,7 @@ export const natsStalledConsumer: KnownFinding = {
   evidence: /Critical write error/,
   test: {
     system: 'nats',
-    systemOptions: { serverVersion: '2.14.5' },
+    systemOptions: { serverVersion: '2.14.5', restartAfterDiskError: false },
     workload: 'ack-queue',
     workloadOptions: { queues: 16 },
     rate: 40,

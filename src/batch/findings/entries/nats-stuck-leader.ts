@@ -16,7 +16,7 @@ export const natsStuckLeader: KnownFinding = {
   evidence: /Critical write error/,
   test: {
     system: 'nats',
-    systemOptions: { serverVersion: '2.12.1' },
+    systemOptions: { serverVersion: '2.12.1', restartAfterDiskError: false },
     workload: 'set-full',
     rate: 20,
     time: 6,
@@ -29,5 +29,8 @@ export const natsStuckLeader: KnownFinding = {
       },
     ],
   },
-  control: { summary: 'version 2.14.5', changes: { systemOptions: { serverVersion: '2.14.5' } } },
+  control: {
+    summary: 'version 2.14.5',
+    changes: { systemOptions: { serverVersion: '2.14.5', restartAfterDiskError: false } },
+  },
 };
