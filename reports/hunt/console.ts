@@ -48,6 +48,8 @@ export interface HuntSummary {
     /** Why the repro file is elsewhere, unshrunk or missing. */
     readonly trouble?: string | undefined;
     readonly unshrunk?: boolean | undefined;
+    readonly again?: { readonly runs: number; readonly failed: number } | undefined;
+    readonly amplified?: boolean | undefined;
     readonly shrinkSeconds: number;
   }[];
 }
@@ -151,10 +153,14 @@ function titleLines({ seed, by, invariant: name, explanation }: Failure): string
 }
 
 /** How large the repro is. */
-export function reproSize({ unshrunk, faults, operations }: Failure): string {
+export function reproSize({ unshrunk, amplified, faults, operations }: Failure): string {
   const size = `${plural(faults, 'fault')} and ${plural(operations, 'operation')}`;
+  if (amplified === true) return `amplified to ${size} by repeating the faults before the failure`;
   return unshrunk === true ? `nothing was removed from its ${size}` : `shrunk to ${size}`;
 }
+
+export const reproductionText = ({ runs, failed }: NonNullable<Failure['again']>): string =>
+  `reproduced in ${failed} of ${plural(runs, 'run')}`;
 
 export const replayLine = ({ repro }: Failure): string => `npx dissent replay ${shellWord(repro)}`;
 
@@ -164,6 +170,7 @@ const failureLines = (failure: Failure): string[] => [
   ...(failure.repro === ''
     ? []
     : [`  ${reproSize(failure)} in ${duration(failure.shrinkSeconds * 1000)}`]),
+  ...(failure.again === undefined ? [] : [`  ${reproductionText(failure.again)}`]),
   ...(failure.stallSites === undefined
     ? []
     : [`  goroutines stall at ${plain(failure.stallSites)}`]),

@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { BadInput, Interrupted } from '#packages/core/errors';
+import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
 import { compareSummary } from '#reports/compare/console';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
@@ -20,6 +20,7 @@ import {
   replayRepro,
 } from '../batch/hunt/repro/replay.ts';
 import { type Repro, readRepro, reproOf } from '../batch/hunt/repro/repro.ts';
+import { defaultAttempts, isProven } from '../batch/hunt/repro/reproduction-rate.ts';
 import { recordSimulated, runSimulated } from '../batch/hunt/run-simulated.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
 import { isSameFailure } from '../run/analyze/verdict.ts';
@@ -145,15 +146,36 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
 
 /** The results are those of the first run that fails in the same way, if any does. */
 async function replayOnCluster(shell: Shell, repro: Repro, flags: ReproFlags): Promise<Outcome> {
-  const attempts = flags.attempts ?? repro.again?.runs ?? 1;
+  const attempts = flags.attempts ?? defaultAttempts(repro.again);
+  const untilFailure = flags.attempts === undefined;
+  if (attempts > 1 && untilFailure)
+    shell.line(`Running the test until it fails, at most ${attempts} times.`);
   const { toxiproxy } = flags;
-  const replayed = await replayReal(repro, { ...runOptions(flags, shell), toxiproxy, attempts });
+  const replayed = await replayReal(repro, {
+    ...runOptions(flags, shell),
+    toxiproxy,
+    attempts,
+    untilFailure,
+  });
   shell.line(`recorded: ${failureText(repro.failure)}`);
   shell.line(describeRealReplay(replayed, repro));
   const { shown } = replayed;
   if (shown === undefined) throw new Interrupted('stopped before there was anything to compare');
   shell.line(`its run folder: ${shown.folder}`);
-  return outcomeOf(shown.results);
+  const { again } = repro;
+  // A repro that always failed is trusted with however many attempts the user chose.
+  const isRare = again !== undefined && again.failed < again.runs;
+  if (shown.results.valid !== true || !isRare || isProven(again, replayed.passed)) {
+    return outcomeOf(shown.results);
+  }
+  const reason = 'the failure is too rare for these passing runs to show that it is fixed';
+  shell.line(`Inconclusive: ${reason}. Raise --attempts.`);
+  return outcomeOf({
+    ...shown.results,
+    valid: 'unknown',
+    exitCode: exitCodes.unknown,
+    reasons: [reason],
+  });
 }
 
 function replayFolder(shell: Shell, folder: string, flags: Flags): Promise<Outcome> {
@@ -228,7 +250,7 @@ export const replayCommand = (): Command =>
     .option('--world <world>', 'real or sim (default: where it was recorded)')
     .option(
       '--attempts <k>',
-      'runs of a repro on a real cluster (default: as many as when it was found, or one)',
+      'runs of a repro on a real cluster (default: until it fails, as often as its reproduction rate requires)',
       number,
     )
     .option(

@@ -59,10 +59,16 @@ export async function shrunkRun(
     );
     const { again } = repro;
     // A smaller test that does not fail again is a worse repro than the original.
-    if (isSmaller(repro, whole) && again !== undefined && again.failed > 0) {
+    if ((repro.amplified || isSmaller(repro, whole)) && again !== undefined && again.failed > 0) {
       writeWhole(own, shrunkFile, serializeRepro(repro));
       const shrunk = { faults: repro.spec.schedule.length, operations: repro.operations };
-      return { ...run, repro: relative(folder, join(own, shrunkFile)), shrunk, again };
+      return {
+        ...run,
+        repro: relative(folder, join(own, shrunkFile)),
+        shrunk,
+        again,
+        ...(repro.amplified && { amplified: true }),
+      };
     }
     if (isSmaller(repro, whole) || again === undefined) return run;
     writeWhole(own, reproFile, serializeRepro({ ...whole, again }));
@@ -79,11 +85,11 @@ const isSmaller = ({ spec: a }: Repro, { spec: b }: Repro): boolean =>
   a.time < b.time;
 
 /** The result of shrinking in a sentence; undefined if the run was not shrunk. */
-export function shrinkingSaid({ shrunk, again }: CampaignRun): string | undefined {
+export function shrinkingSaid({ shrunk, again, amplified }: CampaignRun): string | undefined {
   if (again === undefined) return undefined;
   const { runs, failed } = again;
   const how = `${failed} of ${plural(runs, 'more run')} of it failed in the same way`;
   if (shrunk === undefined) return `nothing smaller failed; ${how}`;
   const { faults, operations } = shrunk;
-  return `shrunk to ${plural(faults, 'fault')} and ${plural(operations, 'operation')}; ${how}`;
+  return `${amplified ? 'amplified' : 'shrunk'} to ${plural(faults, 'fault')} and ${plural(operations, 'operation')}; ${how}`;
 }

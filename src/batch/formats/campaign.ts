@@ -70,6 +70,8 @@ export const campaignRunSchema = z.strictObject({
   shrunk: z.strictObject({ faults: z.number().int(), operations: z.number().int() }).optional(),
   /** How often the repro was repeated, and failed in the same way. */
   again: z.strictObject({ runs: z.number().int(), failed: z.number().int() }).optional(),
+  /** Its repro repeats the faults that preceded the failure. */
+  amplified: z.boolean().optional(),
 });
 export type CampaignRun = z.infer<typeof campaignRunSchema>;
 

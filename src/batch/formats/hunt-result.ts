@@ -29,6 +29,10 @@ export const failureSchema = z.strictObject({
   trouble: z.string().optional(),
   /** Shrinking removed no fault and no operation. */
   unshrunk: z.boolean().optional(),
+  /** On real clusters: how often the repro was run, and how many of those runs failed in the same way. */
+  again: z.strictObject({ runs: z.number().int(), failed: z.number().int() }).optional(),
+  /** The repro repeats the faults that preceded the failure. */
+  amplified: z.boolean().optional(),
   /** Seconds that shrinking took. */
   shrinkSeconds: z.number(),
 });

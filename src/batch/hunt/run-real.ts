@@ -50,8 +50,15 @@ export async function outcomeIn(folder: string, results: Results): Promise<RealO
   const recorded = await readRecorded(folder);
   const { history } = recorded;
   const verdict = verdictOf(results.checkers, findings(recorded, results));
-  const evidence = evidenceIn(results, history, recorded.circumstances.originNs);
+  const evidence =
+    evidenceIn(results, history, recorded.circumstances.originNs) ?? crashIn(results);
   return { verdict, results, history, folder, ...(evidence && { evidence }) };
+}
+
+/** The steps of a crash end with the fatal log line or the exit. */
+function crashIn({ failure, evidence }: Results): Evidence | undefined {
+  const last = evidence?.steps.findLast(({ kind }) => kind === 'log' || kind === 'process');
+  return failure?.by === 'crash' && last !== undefined ? { untilMs: last.timeMs } : undefined;
 }
 
 /** Violations of invariants: only their times are read. */

@@ -170,7 +170,14 @@ describe('a hunt on real processes', function () {
     assert.ok(repro.origin.tried >= 1);
     // Of all runs only the last one that failed is kept.
     assert.equal(readdirSync(join(out, 'runs', 'hunt-raft')).length, 1);
-    const replay = await dissent(['replay', failure.repro, '--out', join(store.path, 'again')]);
+    const replay = await dissent([
+      'replay',
+      failure.repro,
+      '--attempts',
+      '1',
+      '--out',
+      join(store.path, 'again'),
+    ]);
     assert.match(String(replay.stdout), /[01] of 1 attempts on real processes failed in the same/);
     assert.deepEqual(processesWith(store.path), []);
   });

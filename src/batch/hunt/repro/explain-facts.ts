@@ -25,14 +25,17 @@ function changed(given: unknown, defaults: unknown): string[] {
 const sizeOf = (faults: number, operations: number): string =>
   `${plural(faults, 'fault')}, ${plural(operations, 'operation')}`;
 
-export function factsOf({ spec, origin, operations, failure }: Repro): Record<string, string> {
+export function factsOf(repro: Repro): Record<string, string> {
+  const { spec, origin, operations, failure, again, amplified } = repro;
   const options = [
     ...changed(spec.systemOptions, systems.get(spec.system)?.options.safeParse({}).data ?? {}),
     ...changed(spec.sim ?? defaultSimOptions, defaultSimOptions),
   ];
   return {
     found: `${failureTitle(failure)}, with seed ${origin.seed}`,
-    shrunk: `from ${sizeOf(origin.faults, origin.operations)} to ${sizeOf(spec.schedule.length, operations)}, in ${plural(origin.tried, 'test')}`,
+    ...(again && { 'reproduction rate': `${again.failed} of ${plural(again.runs, 'run')}` }),
+    [amplified ? 'amplified' : 'shrunk']:
+      `from ${sizeOf(origin.faults, origin.operations)} to ${sizeOf(spec.schedule.length, operations)}, in ${plural(origin.tried, 'test')}`,
     'non-default options': options.join(', ') || 'none',
   };
 }

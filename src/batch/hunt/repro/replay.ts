@@ -10,6 +10,7 @@ import { runSimulated } from '../run-simulated.ts';
 import { type Outcome, repeated, reproduce } from '../runner.ts';
 import { variationOf } from '../shrink/variations.ts';
 import { pinnedSpec, type Repro } from './repro.ts';
+import { missProbability } from './reproduction-rate.ts';
 
 export type Replayed = {
   /** The trace hash of the stored test in this replay. */
@@ -123,13 +124,17 @@ export interface RealReplayed {
   /** The runs that finished, and how many of them failed in the same way. */
   readonly attempts: number;
   readonly failed: number;
-  /** The first run that failed in the same way, else the last run. Undefined if none finished before an interruption. */
+  /** The runs that were valid. */
+  readonly passed: number;
+  /** The first run that failed in the same way, else the first that failed, else the last. Undefined if none finished before an interruption. */
   readonly shown: RealOutcome | undefined;
 }
 
 export interface RealReplayOptions extends RealOptions {
   /** The number of runs. At least 1. */
   readonly attempts: number;
+  /** Whether to stop at the first run that fails in the same way. Default: false. */
+  readonly untilFailure?: boolean;
   /** Called after each run. */
   readonly onAttempt?: (outcome: RealOutcome, isSame: boolean) => void;
 }
@@ -148,26 +153,36 @@ export async function replayReal(
   const tests = repeated({ ...spec, world: 'real' }, options.attempts);
   const isAborted = (): boolean => options.signal?.aborted === true;
   const runs = reproduce(failure, tests, (test) => runReal(test, options), isAborted);
-  let [attempts, failed] = [0, 0];
+  let [attempts, failed, passed] = [0, 0, 0];
   let shown: RealOutcome | undefined;
   for await (const { outcome, isSame: hasSameName } of runs) {
     const isSame = hasSameName || quotesCrash(outcome.verdict, repro);
     attempts += 1;
-    if (failed === 0) shown = outcome;
+    if (failed === 0 && (isSame || shown?.verdict.kind !== 'failed')) shown = outcome;
+    if (outcome.results.valid === true) passed += 1;
     if (isSame) failed += 1;
     options.onAttempt?.(outcome, isSame);
+    if (isSame && options.untilFailure === true) break;
   }
-  return { attempts, failed, shown };
+  return { attempts, failed, passed, shown };
 }
 
 /** Describes the outcome of `replayReal` in a sentence or two. */
 export function describeRealReplay(
-  { attempts, failed }: Pick<RealReplayed, 'attempts' | 'failed'>,
+  {
+    attempts,
+    failed,
+    passed = 0,
+  }: Pick<RealReplayed, 'attempts' | 'failed'> & { readonly passed?: number },
   { failure, again }: Pick<Repro, 'failure' | 'again'>,
 ): string {
   const before =
     again === undefined
       ? 'It was found in simulation.'
       : `When it was found, ${again.failed} of ${again.runs} did.`;
-  return `${failed} of ${attempts} attempts on real processes failed in the same way (${failureTitle(failure)}). ${before}`;
+  const proof =
+    again === undefined || failed > 0 || passed === 0
+      ? ''
+      : ` If the bug remained, ${plural(passed, 'run')} would pass with a probability of about ${Math.max(1, Math.round(100 * missProbability(again, passed)))} %.`;
+  return `${failed} of ${attempts} attempts on real processes failed in the same way (${failureTitle(failure)}). ${before}${proof}`;
 }

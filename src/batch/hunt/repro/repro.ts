@@ -1,6 +1,7 @@
 /** Repro files: a failing test, and everything that is needed to make it fail again. */
 
 import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { z } from 'zod';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
@@ -9,6 +10,7 @@ import { scriptOf } from '#packages/core/generator/script';
 import { shellWord } from '#packages/core/shell-word';
 import { versionOption } from '../../../adapter/go/source.ts';
 import { readDocument } from '../../../run/folder/document.ts';
+import { withOwnFiles } from '../../../run/folder/folder.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { describeIssues, outlineOf, specSchema } from '../../../run/spec/spec.ts';
 import type { Run } from '../runner.ts';
@@ -34,6 +36,8 @@ const wholeReproSchema = z.strictObject({
   again: z
     .strictObject({ runs: z.number().int().min(1), failed: z.number().int().min(0) })
     .optional(),
+  /** The test repeats the faults that preceded the failure, to raise that rate. */
+  amplified: z.literal(true).optional(),
   /** The operations of the workload. Releases up to 0.2.0 also counted the final operations. */
   operations: z.number().int(),
   /** The seed and the size of the test before shrinking, and the number of runs that shrinking took. */
@@ -122,7 +126,7 @@ export function readRepro(path: string, wanted = replayable): Repro {
   const parsed = reproSchema.safeParse(input);
   if (parsed.success) {
     const { formatVersion: _format, dissentVersion: _writer, ...repro } = parsed.data;
-    return { ...repro, spec: withDefaults(repro.spec, path) };
+    return { ...repro, spec: withDefaults(withOwnFiles(dirname(path), repro.spec), path) };
   }
   if (!z.looseObject({ kind: z.literal('dissent-repro') }).safeParse(input).success) {
     throw new BadInput(

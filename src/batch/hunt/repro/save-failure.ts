@@ -50,6 +50,8 @@ export async function saveFailure(stemPath: string, source: FailureSource): Prom
     ...explained,
     ...(trouble === undefined ? {} : { trouble }),
     ...(isSmaller ? {} : { unshrunk: true }),
+    ...(isDone && repro.again && { again: repro.again }),
+    ...(repro.amplified && { amplified: true }),
     shrinkSeconds,
   };
 }

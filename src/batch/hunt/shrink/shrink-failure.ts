@@ -1,7 +1,7 @@
 /**
  * Turns a failed run into a small repro, in either world:
  *
- *     script the operations  ->  try the guesses  ->  shrink (shrink.ts)  ->  run the smallest test again
+ *     script the operations  ->  try the guesses  ->  shrink (shrink.ts)  ->  run the smallest test again  ->  amplify a rare failure
  *
  * A candidate fails if one of its runs fails in the same way. A deterministic world needs one run for that, a real cluster several.
  */
@@ -9,7 +9,9 @@
 import type { Verdict } from '../../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { operationsIn, originOf, type Repro, reproOf, scripted } from '../repro/repro.ts';
+import type { Rate } from '../repro/reproduction-rate.ts';
 import { type Outcome, type Run, type RunTest, repeated, reproduce } from '../runner.ts';
+import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
 import { type ScriptedTest, type ShrinkOptions, shrink } from './shrink.ts';
 
@@ -30,7 +32,7 @@ export interface Candidates<O extends Outcome> {
 }
 
 export interface ShrinkLimits {
-  /** No candidate starts after this time. Running the final test again takes extra. */
+  /** No candidate starts after this time. Running the final test again takes extra, and a rare failure gets as long again to be amplified. */
   readonly budgetMs: number;
   /** Aborting returns the smallest test so far. */
   readonly signal?: AbortSignal | undefined;
@@ -83,8 +85,30 @@ class FailureShrinker<O extends Outcome> {
     const { spec } = this.#smallest;
     const outcome = await this.#candidates.record?.(spec);
     if (outcome !== undefined) return reproOf({ spec, outcome }, this.#origin());
-    const again = await this.#failureRate(spec);
-    return { ...reproOf(this.#smallest, this.#origin()), again };
+    const again = await this.#amplify(await this.#failureRate(spec));
+    const amplified = this.#smallest.spec !== spec && ({ amplified: true } as const);
+    return { ...reproOf(this.#smallest, this.#origin()), again, ...amplified };
+  }
+
+  /** Replaces the test by the amplification that fails most often, if any fails more often than it does. Returns the final rate. */
+  async #amplify(rate: Rate): Promise<Rate> {
+    const deadlineMs = performance.now() + this.#limits.budgetMs;
+    const { runsPerCandidate } = this.#candidates;
+    let best = rate;
+    for (const spec of amplifications(this.#smallest)) {
+      if (best.failed === best.runs || this.#nowMs() + spec.time * 1000 > deadlineMs) break;
+      const tried = { runs: 0, failed: 0 };
+      const isOver = (): boolean =>
+        this.#limits.signal?.aborted === true ||
+        (best !== tried && tried.failed + runsPerCandidate - tried.runs <= best.failed);
+      for await (const run of this.#runsOf(spec, isOver)) {
+        tried.runs += 1;
+        if (run.isSame) tried.failed += 1;
+        if (tried.failed > best.failed) best = tried;
+        this.#keepIf(run.isSame && best === tried, run);
+      }
+    }
+    return best;
   }
 
   async #shrink(start: ScriptedTest): Promise<void> {
@@ -114,7 +138,7 @@ class FailureShrinker<O extends Outcome> {
   }
 
   /** Keeps the failing run with the fewest operations. */
-  async #failureRate(spec: TestSpec): Promise<NonNullable<Repro['again']>> {
+  async #failureRate(spec: TestSpec): Promise<Rate> {
     let [runs, failed] = [0, 0];
     for await (const run of this.#runsOf(spec, () => this.#limits.signal?.aborted === true)) {
       runs += 1;

@@ -52,7 +52,11 @@ function withFullWorkload(test: TestSpec, random: Random): TestSpec {
 /** Runs the schedule several times with pauses, so that its faults meet the cluster in several states. */
 function repeated(spec: TestSpec, random: Random): TestSpec {
   const roundMs = Math.ceil(spec.time * 1000) + 500 + random.below(1000);
-  const rounds = Math.max(1, Math.floor(repeatedMaxMs / roundMs));
+  return inRounds(spec, roundMs, Math.max(1, Math.floor(repeatedMaxMs / roundMs)));
+}
+
+/** Repeats the schedule. Every fault heals within its round. */
+export function inRounds(spec: TestSpec, roundMs: number, rounds: number): TestSpec {
   const schedule = Array.from({ length: rounds }, (_, round) =>
     spec.schedule.map((entry) => ({
       ...entry,

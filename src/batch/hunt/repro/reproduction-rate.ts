@@ -1,0 +1,32 @@
+/** How much a passing replay proves, given how often the repro failed when it was found. */
+
+import type { Repro } from './repro.ts';
+
+export type Rate = NonNullable<Repro['again']>;
+
+/** The accepted probability that a replay passes although the bug remains. */
+const missAccepted = 0.05;
+
+/** Further attempts take too long for a default. */
+const defaultAttemptsMax = 20;
+
+/**
+ * The probability that this many runs all pass although nothing was fixed. A few runs say little about the true rate, so this averages
+ * over its posterior from a uniform prior (a beta-binomial distribution).
+ */
+export function missProbability({ runs, failed }: Rate, passes: number): number {
+  let probability = 1;
+  for (let i = 0; i < passes; i += 1) probability *= (runs - failed + 1 + i) / (runs + 2 + i);
+  return probability;
+}
+
+/** Tolerates the rounding of a product that equals the bound. */
+export const isProven = (rate: Rate, passes: number): boolean =>
+  missProbability(rate, passes) <= missAccepted + 1e-9;
+
+/** A simulated repro has no rate on real clusters, and runs once. */
+export function defaultAttempts(rate: Rate | undefined): number {
+  let attempts = 1;
+  while (rate && attempts < defaultAttemptsMax && !isProven(rate, attempts)) attempts += 1;
+  return attempts;
+}
