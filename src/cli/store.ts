@@ -7,6 +7,7 @@ import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { byteSize, plain, plural } from '#reports/kit/text';
 import { requireIntegers } from '../batch/require-integers.ts';
+import { bugReportFile } from '../store/bug-report.ts';
 import {
   type StoredVerdict,
   type StoreEntry,
@@ -118,7 +119,12 @@ async function runPack(
   for (const file of packed.missing) {
     shell.line(`${plain(file)} is missing: the run can be viewed, but not analyzed or replayed`);
   }
+  for (const file of packed.included) shell.line(`includes ${plain(shortPath(file))}`);
+  for (const [file, reason] of Object.entries(packed.omitted)) {
+    shell.line(`lacks ${plain(file)}, which the adapter names: ${reason}`);
+  }
   shell.line('Attach it to a bug report. It contains histories, logs and traces of the run.');
+  if (packed.bugReport !== undefined) shell.line(`Its ${bugReportFile} describes the failure.`);
   shell.line(`To open it: npx dissent store unpack ${shellWord(packed.file)}`);
   return { result: packed };
 }
@@ -130,8 +136,9 @@ async function runUnpack(shell: Shell, file: string, flags: Flags): Promise<Outc
   if (unpacked.hasPrograms) {
     shell.line(`It contains programs that the commands below execute: review ${folder}/own first.`);
   }
-  for (const command of ['report', 'analyze', 'replay']) {
-    shell.line(`npx dissent ${command} ${shellWord(folder)}`);
+  const { repro } = unpacked;
+  for (const command of repro === undefined ? ['report', 'analyze', 'replay'] : ['replay']) {
+    shell.line(`npx dissent ${command} ${shellWord(shortPath(repro ?? unpacked.folder))}`);
   }
   return { result: { ...unpacked, folder } };
 }
@@ -162,14 +169,14 @@ const pruneCommand = (): Command =>
 
 const packCommand = (): Command =>
   part('pack', 'dissent store pack store/latest')
-    .description('Pack a run into one archive, for a bug report.')
-    .argument('<run>', 'a run folder, such as store/latest')
+    .description('Pack a run or a repro into one archive, for a bug report.')
+    .argument('<run>', 'a run folder, such as store/latest, or a repro file')
     .option('--file <file>', 'the archive to write (default: <name>-<time>.tgz)')
     .action(inShell(runPack));
 
 const unpackCommand = (): Command =>
   part('unpack', 'dissent store unpack raft-register-2026-01-31T12-00-00.tgz')
-    .description('Unpack an archived run into the store.')
+    .description('Unpack an archived run or repro into the store.')
     .argument('<file>', 'an archive from `dissent store pack`')
     .action(
       inShell((shell, file: string, _: unknown, command: Command) =>

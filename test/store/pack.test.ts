@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
+import { readRepro, serializeRepro } from '#src/batch/hunt/repro/repro';
 import { createRunFolder, readTest, writeTest } from '#src/run/folder/folder';
 import { runFiles } from '#src/run/folder/run-files';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -42,6 +43,54 @@ describe('a packed run', () => {
     assert.deepEqual(circumstances, readTest(run).circumstances);
     assert.match(readFileSync(spec.workloadFile ?? '', 'utf8'), /parts\/a/);
     assert.ok(existsSync(join(other, 'own', 'parts', 'a.ts')));
+  });
+
+  it("packs a repro with the adapter's files and a bug report, and names what it lacks", async () => {
+    const files = {
+      'kv.yaml': `# see ./notes.sh
+command: ./gone --key=tls.key --log {dir}/made.py --config "my conf.toml"
+files: [lib]
+client: { program: 'python3 client.py {port}' }`,
+      'client.py': 'import json\nfrom wire import send\n',
+      'wire.py': '',
+      'my conf.toml': '',
+      'lib/a.txt': '',
+      'tls.key': '',
+      'unrelated.py': '',
+    };
+    mkdirSync(at('kv', 'lib'), { recursive: true });
+    for (const [name, text] of Object.entries(files)) writeFileSync(at('kv', name), text);
+    const schedule = [{ at: 1000, for: 10, fault: 'kill', target: 'leader' }];
+    const repro = {
+      kind: 'dissent-repro',
+      spec: {
+        ...buildSpec({ system: 'raft', schedule }, 1),
+        system: 'unloaded',
+        systemFile: at('kv', 'kv.yaml'),
+      },
+      failure: { by: 'crash', name: 'panic', explanation: 'n1 panicked: <b>no</b>' },
+      again: { runs: 3, failed: 2 },
+      operations: 5,
+      origin: { seed: 1, faults: 1, operations: 5, tried: 0 },
+    };
+    writeFileSync(at('kv-1.repro.json'), serializeRepro(repro));
+    const { file, included, omitted } = await packRun(at('kv-1.repro.json'), at('repro.tgz'));
+    assert.deepEqual(included.map((path) => basename(path)).sort(), [
+      'a.txt',
+      'client.py',
+      'kv.yaml',
+      'my conf.toml',
+      'wire.py',
+    ]);
+    assert.deepEqual(omitted, { './gone': 'it does not exist', 'tls.key': 'it may hold a secret' });
+    rmSync(at('kv'), { recursive: true });
+    const unpacked = await unpackRun(file, at('maintainer'));
+    assert.equal(readFileSync(readRepro(unpacked.repro).spec.systemFile, 'utf8'), files['kv.yaml']);
+    const report = readFileSync(join(unpacked.folder, 'bug-report.md'), 'utf8');
+    assert.match(
+      report,
+      /^# unloaded: .*&lt;b&gt;.*the leader is killed.*2 of 3 runs.*gone, tls\.key/s,
+    );
   });
 
   it('reports missing source files', async () => {
