@@ -11,7 +11,10 @@ const repository = fileURLToPath(new URL('../..', import.meta.url));
 /** `DISSENT_CORPUS`, default `../shared/histories` beside the repository. */
 const folder = process.env['DISSENT_CORPUS'] ?? join(repository, '..', 'shared', 'histories');
 
-/** The folder of the corpora; skips the test, or the suite from its `before`, with a message when it is not there. */
+/**
+ * Returns the corpus folder. If it is missing, skips the test, or the suite when called from
+ * `before`.
+ */
 export function corpusFolder(context: Context): string {
   if (existsSync(folder)) return folder;
   return skip(context, `no histories in ${folder}; set DISSENT_CORPUS to the folder that has them`);

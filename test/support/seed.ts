@@ -1,4 +1,7 @@
-/** Property tests begin with the same seed in every run, so that a commit has one verdict. DISSENT_SEED sets another one, as the nightly runs do. */
+/**
+ * Property tests use a fixed seed, so that results are reproducible. DISSENT_SEED overrides it, as
+ * in the nightly runs.
+ */
 
 import fc from 'fast-check';
 

@@ -1,30 +1,35 @@
-/** Tests that mostly wait, for processes and for time to pass. */
+/** Runs tests concurrently if they mostly wait for processes or timers. */
 
-/** With more, a busy machine would make clusters change their leaders. */
-const usuallyAtOnce = 3;
+/** More would cause spurious elections on a loaded machine. */
+const defaultConcurrency = 3;
 
 type Test = () => Promise<void>;
 
-/** Stands for mocha's `it`: the first test that it declared begins the others as well. Each is reported as if it had run alone. */
-export function sideBySide(atOnce: number = usuallyAtOnce): (title: string, test: Test) => void {
+/**
+ * Returns a replacement for mocha's `it`. The first test to run starts the others too, and each is
+ * reported separately.
+ */
+export function sideBySide(
+  concurrency: number = defaultConcurrency,
+): (title: string, test: Test) => void {
   const tests: Test[] = [];
   let outcomes: readonly Promise<void>[] | undefined;
   return (title, test) => {
     const index = tests.push(test) - 1;
     it(title, () => {
-      outcomes ??= begin(tests, atOnce);
+      outcomes ??= begin(tests, concurrency);
       return outcomes[index];
     });
   };
 }
 
-function begin(tests: readonly Test[], atOnce: number): readonly Promise<void>[] {
+function begin(tests: readonly Test[], concurrency: number): readonly Promise<void>[] {
   const outcomes: Promise<void>[] = [];
-  const over: Promise<void>[] = [];
+  const settled: Promise<void>[] = [];
   for (const [index, test] of tests.entries()) {
-    const outcome = Promise.resolve(over[index - atOnce]).then(test);
+    const outcome = Promise.resolve(settled[index - concurrency]).then(test);
     outcomes.push(outcome);
-    over.push(outcome.catch(() => undefined));
+    settled.push(outcome.catch(() => undefined));
   }
   return outcomes;
 }
