@@ -92,7 +92,7 @@ export const otherBugs: readonly Pick<KnownBug, 'name' | 'system' | 'matches'>[]
   {
     name: 'nats-stalled-consumer',
     system: 'nats',
-    matches: (run) => hasAnomaly(run, 'lost') && hasLogged(run, 'Critical write error'),
+    matches: (run) => hasAnomaly(run, 'stalled-delivery') && hasLogged(run, 'Critical write error'),
   },
   {
     // Until 2.10.23, `sync_interval: always` does not apply to the Raft logs, so a power loss can also lose the stream.

@@ -14,6 +14,8 @@ export interface Consumer {
   via: 'assign' | 'subscribe' | undefined;
   /** The logs that it named, in both spellings that a poll may use. */
   logs: ReadonlySet<string> | undefined;
+  /** Whether its last assignment is indeterminate. It may then have more than `logs`. */
+  isUncertain: boolean;
   readonly positions: Map<string, Position>;
 }
 
@@ -26,22 +28,34 @@ export class Consumers {
   of({ invoke: { process } }: Pair): Consumer {
     const known = this.#byProcess.get(process);
     if (known !== undefined) return known;
-    const consumer: Consumer = { via: undefined, logs: undefined, positions: new Map() };
+    const consumer: Consumer = {
+      via: undefined,
+      logs: undefined,
+      isUncertain: false,
+      positions: new Map(),
+    };
     this.#byProcess.set(process, consumer);
     return consumer;
   }
 
-  /** Applies an `assign` or `subscribe`. Only an `assign` after an `assign` keeps positions, in the logs that both name. */
+  /**
+   * Applies an `assign` or `subscribe`. Only an `assign` after an `assign` keeps positions, in the logs that both name. After an
+   * indeterminate one, only what holds either way is known.
+   */
   reassign(pair: Pair): void {
     const { invoke, completion } = pair;
     const consumer = this.of(pair);
-    const logs = namesIn(completion?.value ?? invoke.value);
+    if (completion?.type === 'fail') return;
+    const isOk = completion?.type === 'ok';
+    const logs = namesIn((isOk ? completion.value : undefined) ?? invoke.value);
     const keeps = invoke.f === 'assign' && consumer.via !== 'subscribe' && !seeksToBeginning(pair);
     for (const key of consumer.positions.keys()) {
       if (!keeps || !logs.has(key)) consumer.positions.delete(key);
     }
-    consumer.via = invoke.f === 'assign' ? 'assign' : 'subscribe';
-    consumer.logs = logs;
+    const isAssigned = invoke.f === 'assign' && (isOk || consumer.via !== 'subscribe');
+    consumer.via = isAssigned ? 'assign' : 'subscribe';
+    consumer.logs = isOk ? logs : logs.intersection(consumer.logs ?? new Set());
+    consumer.isUncertain = !isOk;
   }
 }
 

@@ -83,8 +83,19 @@ export class FinalPolls {
     this.#history = history;
     const finalFrom = phaseIndex(history, 'final') ?? Infinity;
     for (const operation of operations) {
-      if (operation.pair.completion?.type === 'ok') this.#see(operation, finalFrom);
+      const type = operation.pair.completion?.type;
+      if (type === 'ok') this.#see(operation, finalFrom);
+      else if (type !== 'fail') this.#seeIndeterminate(operation.pair);
     }
+  }
+
+  #seeIndeterminate(pair: Pair): void {
+    const { f, process } = pair.invoke;
+    if (isAssignment(f)) this.#reassign(pair);
+    else if (pollsFromPosition(pair.invoke)) this.#consumers.of(pair).positions.clear();
+    else return;
+    this.#hasCommittedOffsets ||= f === 'txn';
+    this.#rewound.delete(process);
   }
 
   #see({ pair, steps }: LogOperation, finalFrom: number): void {

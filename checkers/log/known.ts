@@ -5,7 +5,7 @@ import { processOf, show } from '#packages/core/history/source';
 import type { Deadline, Found } from '../found.ts';
 import { atFirst, isInitial } from '../objects/at-first.ts';
 import { Log, type Message } from './messages.ts';
-import type { LogStep } from './steps.ts';
+import type { LogStep, Send } from './steps.ts';
 
 export interface LogOperation {
   readonly pair: Pair;
@@ -62,7 +62,7 @@ function poll(log: Log, step: LogStep & { readonly kind: 'poll' }, pair: Pair, f
     const until = completion?.index ?? Infinity;
     const message = log.messageAt(value, offset, until) ?? log.add(value, undefined);
     message.lastPoll = pair;
-    message.isConsumed ||= step.from === undefined;
+    message.isConsumed ||= step.from === undefined && completion?.type !== 'fail';
     if (message.sender === undefined) {
       found.add('garbage-read', () => ({
         operations: [invoke, completion],
@@ -87,26 +87,45 @@ function poll(log: Log, step: LogStep & { readonly kind: 'poll' }, pair: Pair, f
         impossible: completion?.index,
         explanation: `Process ${processOf(invoke)} polled ${show(value)} from ${step.key} in the transaction that sent it, before it was committed.`,
       }));
-    } else if (log.isSentOnce(value) && completion?.type === 'ok') {
+    } else if (log.isSentOnce(value)) {
       message.committedBy ??= pair;
     }
     place(step.key, log, message, offset, pair, found);
   }
 }
 
-/** An indeterminate transaction committed if one of its messages was polled, and then so did all the others. */
-function commitIfPolled({ pair, steps }: LogOperation, logOf: (key: string) => Log, found: Found) {
-  const sends = steps.flatMap((step) => {
-    const log = logOf(step.key);
-    if (step.kind !== 'send' || !log.isSentOnce(step.value)) return [];
-    const message = log.messageAt(step.value, step.offset ?? 0, Infinity);
-    return message?.sender === pair ? [{ ...step, log, message }] : [];
-  });
-  const proof = sends.find(({ message }) => message.committedBy)?.message.committedBy;
-  if (proof === undefined) return;
-  for (const { key, log, message, offset } of sends) {
+/** Undefined if the value does not identify this send. */
+export function messageOf({ key, value }: Send, pair: Pair, logs: Logs): Message | undefined {
+  const log = logs.get(key);
+  const message = log?.isSentOnce(value) === true ? log.messageAt(value, 0, Infinity) : undefined;
+  return message?.sender === pair ? message : undefined;
+}
+
+const sendsIn = (steps: readonly LogStep[]): Send[] => steps.filter((step) => step.kind === 'send');
+
+/** The operation that proves that this one committed: itself, or a poll of one of its messages. */
+export function commitProof({ pair, steps }: LogOperation, logs: Logs): Pair | undefined {
+  if (pair.completion?.type === 'ok') return pair;
+  return sendsIn(steps)
+    .map((send) => messageOf(send, pair, logs)?.committedBy)
+    .find((proof) => proof !== undefined);
+}
+
+/** Adds what polls reveal about an operation's sends: that they all committed, and the offsets of acknowledged ones. */
+function completeSends(operation: LogOperation, logs: Logs, found: Found, placed: Placed[]): void {
+  const { pair, steps } = operation;
+  const proof = commitProof(operation, logs);
+  for (const send of proof === undefined ? [] : sendsIn(steps)) {
+    const [log, message] = [logs.get(send.key), messageOf(send, pair, logs)];
+    if (log === undefined || message === undefined) continue;
     message.committedBy ??= proof;
-    if (offset !== undefined) place(key, log, message, offset, pair, found);
+    if (proof !== pair && send.offset !== undefined)
+      place(send.key, log, message, send.offset, pair, found);
+    // An indeterminate send got its offset by its completion only if that reports it.
+    const isNews = (proof === pair) === (send.offset === undefined);
+    if (isNews && pair.completion !== undefined && message.offset !== undefined) {
+      placed.push({ index: pair.completion.index, log, offset: message.offset });
+    }
   }
 }
 
@@ -206,10 +225,7 @@ export function knownLogs(
       }
     }
   }
-  for (const operation of operations) {
-    const type = operation.pair.completion?.type ?? 'info';
-    if (type === 'info') commitIfPolled(operation, logOf, found);
-  }
+  for (const operation of operations) completeSends(operation, logs, found, placed);
   placed.sort((a, b) => a.index - b.index);
   for (const { index, log, offset } of placed) {
     const largest = Math.max(offset, log.acknowledged.at(-1)?.largest ?? -Infinity);

@@ -22,6 +22,7 @@ import { keyName } from '../identity.ts';
 import { type CheckerKind, flag, initFromFirstRead, type OptionTable } from '../kind.ts';
 import { consistencyOption } from '../transactions/checker.ts';
 import { checkCycles } from './cycles.ts';
+import { checkExactlyOnce } from './exactly-once.ts';
 import { FinalPolls } from './final-polls.ts';
 import { knownLogs, type LogOperation, type Logs, type Messages } from './known.ts';
 import { Losses } from './losses.ts';
@@ -37,6 +38,8 @@ export interface LogModelOptions {
   readonly initFromFirstRead?: boolean;
   /** Lets a poll end before the last acknowledged message. Final polls must still be complete. Default: as `consistencyModels` allows. */
   readonly mayBeStale?: boolean;
+  /** Whether at most one committed transaction of the consumer group may consume each message. Default false. */
+  readonly exactlyOnce?: boolean;
 }
 
 export interface LogOptions extends LogModelOptions {
@@ -121,6 +124,8 @@ function check(
     order.finish();
     if (!checkCycles(operations, logs, found, endMs)) checkedUpTo = 0;
   }
+  const unchecked =
+    options.exactlyOnce === true ? checkExactlyOnce(operations, logs, found) : undefined;
   const result = verdict(
     lossesFirst(losses, found, operations, mayBeStale),
     { history, checkedUpTo, answers, observations: 'poll' },
@@ -130,7 +135,8 @@ function check(
   const reason =
     incomplete ??
     (options.allowsUnseen === true ? undefined : finalPolls.unconfirmed()) ??
-    idleConsumers(operations, logs);
+    idleConsumers(operations, logs) ??
+    unchecked;
   return reason === undefined ? result : { ...result, valid: 'unknown', reason };
 }
 
@@ -201,6 +207,7 @@ export const logModelOptions: OptionTable<LogModelOptions> = {
   },
   initFromFirstRead,
   mayBeStale: flag('polls may be stale; the final polls must include every message'),
+  exactlyOnce: flag('no two committed transactions of the consumer group consume the same message'),
 };
 
 export const logKind: CheckerKind<Omit<LogOptions, 'allowsUnseen'>> = {

@@ -12,7 +12,7 @@ export interface Message {
   offset: number | undefined;
   /** The last poll that returned it. */
   lastPoll: Pair | undefined;
-  /** Whether a consumer received it, in a poll from its position. */
+  /** Whether a consumer received it, in a poll from its position that was not aborted. */
   isConsumed: boolean;
   /** The proof that it committed: its acknowledged send, or a poll of any message of its indeterminate transaction. */
   committedBy: Pair | undefined;

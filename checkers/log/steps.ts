@@ -62,17 +62,18 @@ function keyed({ invoke, completion }: Pair): LogStep[] {
   if (invoke.f === 'send')
     return [sent(keyName(invoke.key), invoke.value, answer, completion ?? invoke)];
   if (invoke.f !== 'poll') throw wrong(invoke);
-  if (completion?.type !== 'ok') return [];
+  if (completion === undefined || (completion.type !== 'ok' && !Array.isArray(completion.value)))
+    return [];
   const from = typeof invoke.value === 'number' ? invoke.value : undefined;
-  const messages = messagesOf(answer, completion);
+  const messages = messagesOf(completion.value, completion);
   return [{ kind: 'poll', key: keyName(invoke.key), from, messages }];
 }
 
 function listed({ invoke, completion }: Pair): LogStep[] {
   const { value } = invoke;
   const isOk = completion?.type === 'ok';
-  // An indeterminate transaction may report the offsets and messages that it received before its commit timed out.
-  const answers: unknown = completion?.type === 'fail' ? undefined : completion?.value;
+  // A transaction may report the offsets and messages that it received before it aborted or its commit timed out.
+  const answers: unknown = completion?.value;
   if (!Array.isArray(value) || (isOk && !Array.isArray(answers))) throw wrong(invoke);
   return value.flatMap((step: unknown, i): LogStep[] => {
     if (!Array.isArray(step)) throw wrong(invoke);
@@ -81,7 +82,10 @@ function listed({ invoke, completion }: Pair): LogStep[] {
     if (step[0] === 'send' && step.length === 3) {
       // Poll results are maps with string keys, so 0 and "0" are one log. An indeterminate completion may just repeat the request.
       const isEcho = !isOk && identity(told[2] ?? null) === identity(step[2] ?? null);
-      return [sent(String(step[1]), step[2], isEcho ? undefined : told[2], completion ?? invoke)];
+      const isUnplaced = isEcho || completion?.type === 'fail';
+      return [
+        sent(String(step[1]), step[2], isUnplaced ? undefined : told[2], completion ?? invoke),
+      ];
     }
     if (step[0] === 'abort' && !isOk) return [];
     if (step[0] !== 'poll') throw wrong(invoke);
@@ -102,6 +106,18 @@ export const pollsFromPosition = ({ f, key, value }: Operation): boolean =>
   key === undefined
     ? !isAssignment(f) && Array.isArray(value) && value.some((step) => step?.[0] === 'poll')
     : f === 'poll' && typeof value !== 'number';
+
+/** Whether an operation that did not succeed polls from its consumer's position, and does not report what every poll received. */
+export function hasBlindPoll({ invoke, completion }: Pair): boolean {
+  if (!pollsFromPosition(invoke)) return false;
+  const answers: unknown = completion?.value;
+  if (!Array.isArray(answers)) return true;
+  if (invoke.key !== undefined) return false;
+  return (invoke.value as readonly (readonly unknown[])[]).some(([f, request = null], i) => {
+    const polled: unknown = answers[i]?.[1] ?? request;
+    return f === 'poll' && identity(polled) === identity(request);
+  });
+}
 
 /** Omits polls without a response, but never sends. Throws BadInput for other operations. */
 export function stepsOf(pair: Pair): readonly LogStep[] {

@@ -26,6 +26,9 @@ export interface PollRequest {
   readonly stream: number;
   /** The first revision to deliver; null for the server's current position. */
   readonly from: number | null;
+  /** In a history file: the stream watches only this key, or the keys with this prefix. */
+  readonly key?: string;
+  readonly prefix?: string;
 }
 
 export interface PollResult {
@@ -37,6 +40,8 @@ export interface PollResult {
   readonly start?: number;
   /** The stream ended because its next events were discarded. This revision is still available. */
   readonly compacted?: number;
+  /** A progress notification that followed the batches: every event up to this revision has been delivered. */
+  readonly progress?: number;
 }
 
 /** Only for an operation that succeeded, and whose shape was checked. */
@@ -49,6 +54,13 @@ const isEvent = (value: unknown): boolean =>
   Array.isArray(value) && isRevision(value[0]) && typeof value[1] === 'string' && isValue(value[2]);
 const areValues = (value: unknown): value is Values =>
   isRecord(value) && Object.values(value).every(isValue);
+
+/** A filter that is ignored would make the other keys' events look missing. */
+const isKnownFilter = ([name, value]: readonly [string, unknown]): boolean =>
+  value === null ||
+  (name === 'key' || name === 'prefix'
+    ? typeof value === 'string'
+    : !/^(?:keys|range|filter)/i.test(name));
 
 interface Shape {
   readonly request: string;
@@ -75,12 +87,17 @@ export const shapes: Readonly<Record<'commit' | 'read' | 'poll', Shape>> = {
       isRecord(result) && isRevision(result['revision']) && areValues(result['values']),
   },
   poll: {
-    request: '{ from } with a revision or null',
+    request: '{ from } with a revision or null, and no filter other than a string in key or prefix',
     expected: '{ batches } with arrays of [revision, key, value], whose revisions are integers',
-    isRequest: (value) => isRecord(value) && (value['from'] === null || isRevision(value['from'])),
+    isRequest: (value) =>
+      isRecord(value) &&
+      (value['from'] === null || isRevision(value['from'])) &&
+      Object.entries(value).every(isKnownFilter),
     accepts: (result) =>
       isRecord(result) &&
-      [result['start'], result['compacted']].every((one) => one === undefined || isRevision(one)) &&
+      [result['start'], result['compacted'], result['progress']].every(
+        (one) => one === undefined || isRevision(one),
+      ) &&
       Array.isArray(result['batches']) &&
       result['batches'].every((batch) => Array.isArray(batch) && batch.every(isEvent)),
   },
@@ -108,11 +125,12 @@ export function requireShape({ invoke, completion }: Pair): void {
 /** The revision from which a subscriber continues after this poll. */
 export function positionAfter(
   from: number | null,
-  { batches, compacted }: PollResult,
+  { batches, compacted, progress, start = -Infinity }: PollResult,
 ): number | null {
   let position = from;
   for (const batch of batches) {
     for (const [revision] of batch) position = Math.max(position ?? -Infinity, revision + 1);
   }
+  if (progress !== undefined) position = Math.max(position ?? start + 1, progress + 1);
   return compacted === undefined ? position : Math.max(position ?? -Infinity, compacted);
 }

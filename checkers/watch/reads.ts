@@ -1,8 +1,9 @@
 /** A read must equal the state that the events up to its revision produce. */
 
+import { isRecord } from '#packages/core/fields';
 import type { Pair } from '#packages/core/history/pairs';
 import type { Found } from '../found.ts';
-import { type ReadResult, resultOf } from './operations.ts';
+import { type ReadResult, resultOf, type Values } from './operations.ts';
 import type { Range } from './polls.ts';
 import { describe, evidence, hadNoEffect, partitionPoint, report, type Writes } from './writes.ts';
 
@@ -35,20 +36,39 @@ export class Coverage {
   }
 
   /** The fewest polls that deliver an interval which is covered. */
-  polls(from: number, to: number): readonly Pair[] {
-    const polls: Pair[] = [];
+  polls(from: number, to: number): readonly (Pair | undefined)[] {
+    const polls: (Pair | undefined)[] = [];
     for (let next = from; next <= to; ) {
       const range = this.#ranges[this.#at(next)] as Range;
-      polls.push(range.poll);
+      polls.push(range.poll.pair, range.poll.previous);
       next = range.to + 1;
     }
     return polls;
   }
 }
 
-export function checkRead(read: Pair, writes: Writes, coverage: Coverage, found: Found): void {
-  const { revision, values } = resultOf<ReadResult>(read);
-  for (const [key, value] of Object.entries(values)) {
+/** A key that the request names and the response omits was read as missing. */
+function valuesOf(read: Pair): Values {
+  const { key, value } = read.invoke;
+  const listed = isRecord(value) && Array.isArray(value['keys']) ? value['keys'] : value;
+  const named = isRecord(listed)
+    ? Object.keys(listed).filter((name) => listed[name] === null)
+    : [listed].flat();
+  const absent = [key, ...named].flatMap((name) =>
+    typeof name === 'string' ? [[name, null]] : [],
+  );
+  return { ...Object.fromEntries(absent), ...resultOf<ReadResult>(read).values };
+}
+
+/** `coveragesOf`: one for each scope that includes the key. */
+export function checkRead(
+  read: Pair,
+  writes: Writes,
+  coveragesOf: (key: string) => readonly Coverage[],
+  found: Found,
+): void {
+  const { revision } = resultOf<ReadResult>(read);
+  for (const [key, value] of Object.entries(valuesOf(read))) {
     const latest = writes.latest(key, revision);
     const write = writes.find(key, value)?.write;
     const returned = (): string =>
@@ -77,7 +97,8 @@ export function checkRead(read: Pair, writes: Writes, coverage: Coverage, found:
         (b?.revision ?? -Infinity) > (a?.revision ?? -Infinity) ? b : a,
       );
       const from = (bound?.revision ?? -Infinity) + 1;
-      if (!coverage.covers(from, revision)) continue;
+      const coverage = coveragesOf(key).find((one) => one.covers(from, revision));
+      if (coverage === undefined) continue;
       report(found, from > revision ? 'inconsistent-read' : 'missing-event', () => [
         from > revision
           ? `${returned()}, but that write can only follow revision ${from - 1}.`

@@ -4,13 +4,12 @@
  *     revision      4      5           7      9
  *     writes        a=1    a=2, b=3    b=4    a deleted
  *     poll from 5          [a=2, b=3]         [a deleted]      skips b=4
- *
- * A poll states its position, so each is checked on its own, whether it opens, continues or resumes a stream.
  */
 
 import type { History, Process } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import { isOk } from '../effects.ts';
 import { phaseIndex } from '../final-phase.ts';
 import { Deadline, Found, verdict } from '../found.ts';
 import type { CheckerKind } from '../kind.ts';
@@ -21,8 +20,9 @@ import {
   requireShape,
   resultOf,
 } from './operations.ts';
-import { checkPoll } from './polls.ts';
+import { checkPoll, writesIn } from './polls.ts';
 import { Coverage, checkRead } from './reads.ts';
+import { everyKey, Streams, watches } from './streams.ts';
 import { type Committed, Writes } from './writes.ts';
 
 const sizeOf = (poll: Pair): number =>
@@ -53,6 +53,12 @@ function stalled(history: History, polls: readonly Pair[], log: Committed): stri
   return `after all faults were healed, the watch of ${who.join(', ')} did not reach the last acknowledged write, at revision ${last.revision}`;
 }
 
+const countsOf = (results: readonly PollResult[]) => ({
+  streams: results.filter(({ continued }) => continued !== true).length,
+  compactions: results.filter(({ compacted }) => compacted !== undefined).length,
+  progressNotifications: results.filter(({ progress }) => progress !== undefined).length,
+});
+
 function check({ history, timeLimitMs }: CheckContext): CheckResult {
   const deadline = new Deadline(timeLimitMs);
   const found = new Found();
@@ -62,20 +68,30 @@ function check({ history, timeLimitMs }: CheckContext): CheckResult {
     requireShape(pair);
     if (pair.invoke.f === 'commit') writes.add(pair);
   }
-  const succeeded = (f: string): readonly Pair[] =>
-    all.filter(({ invoke, completion }) => invoke.f === f && completion?.type === 'ok');
-  const polls = succeeded('poll');
+  const attempts = all.filter(({ invoke }) => invoke.f === 'poll');
+  const streams = new Streams();
+  const positioned = attempts.flatMap((pair) => streams.see(pair) ?? []);
+  const polls = positioned.map(({ pair }) => pair);
   const outOfTime = (): CheckResult =>
     verdict(found, { history, checkedUpTo: 0, answers: 0, observations: 'poll' }, {});
   const hasTime = (poll: Pair): boolean => !deadline.isPast(1 + sizeOf(poll));
-  const matching = polls.filter((poll) => hasTime(poll) && writes.observe(poll));
+  const matching = positioned.filter(({ pair }) => hasTime(pair) && writes.observe(pair));
   if (deadline.isPast()) return outOfTime();
   const log = writes.order();
-  const coverage = new Coverage(
-    matching.flatMap((poll) => (hasTime(poll) ? (checkPoll(poll, writes, log, found) ?? []) : [])),
-  );
-  for (const read of succeeded('read')) {
-    if (!deadline.isPast()) checkRead(read, writes, coverage, found);
+  const coverages = new Map([[everyKey, new Coverage([])]]);
+  for (const [scope, some] of Map.groupBy(matching, (poll) => poll.scope)) {
+    if (deadline.isPast(scope.isPrefix ? log.length : 1)) break;
+    const due = writesIn(scope, writes, log);
+    const ranges = some.flatMap((poll) =>
+      hasTime(poll.pair) ? (checkPoll(poll, writes, due, found) ?? []) : [],
+    );
+    coverages.set(scope, new Coverage(ranges));
+  }
+  const coveragesOf = (key: string): readonly Coverage[] =>
+    [...coverages].flatMap(([scope, coverage]) => (watches(scope, key) ? [coverage] : []));
+  for (const read of all) {
+    if (read.invoke.f === 'read' && isOk(read) && !deadline.isPast())
+      checkRead(read, writes, coveragesOf, found);
   }
   if (deadline.isPast(0)) return outOfTime();
   const events = polls.reduce((sum, poll) => sum + sizeOf(poll), 0);
@@ -85,14 +101,12 @@ function check({ history, timeLimitMs }: CheckContext): CheckResult {
     {
       events,
       writes: log.length,
-      unwatched: log.filter(({ revision }) => !coverage.covers(revision, revision)).length,
-      streams: polls.filter((poll) => resultOf<PollResult>(poll).continued !== true).length,
-      compactions: polls.filter((poll) => resultOf<PollResult>(poll).compacted !== undefined)
+      unwatched: log.filter(({ revision }) => !coverages.get(everyKey)?.covers(revision, revision))
         .length,
+      ...countsOf(polls.map((poll) => resultOf<PollResult>(poll))),
     },
   );
   if (result.valid !== true) return result;
-  const attempts = all.filter(({ invoke }) => invoke.f === 'poll');
   const reason = stalled(history, attempts, log);
   return reason === undefined ? result : { ...result, valid: 'unknown', reason };
 }

@@ -112,6 +112,13 @@ export class Writes {
     return this.#changes.get(key)?.get(value);
   }
 
+  /** The committed writes that certainly have an event of this key. */
+  ofKey(key: string): Committed {
+    return (this.#versions.get(key) ?? []).flatMap(({ write, proof }) =>
+      proof ? [write] : [],
+    ) as Committed;
+  }
+
   /** The last committed change of a key up to a revision. */
   latest(key: string, revision: number): Change | undefined {
     const versions = this.#versions.get(key) ?? [];

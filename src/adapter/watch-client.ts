@@ -18,6 +18,8 @@ export interface WatchBatch {
   readonly start?: number;
   /** The next events were discarded, and this revision is still available. It ends the stream. */
   readonly compacted?: number;
+  /** A progress notification: with this batch, every event up to this revision has been delivered. */
+  readonly progress?: number;
 }
 
 /** A key-value store with a change feed. */
@@ -71,13 +73,14 @@ class Stream {
     const continued = this.#isEstablished;
     if (!continued) await this.#next();
     this.#isEstablished = true;
-    const { batches, compacted } = await this.#collect();
+    const { batches, compacted, progress } = await this.#collect();
     const start = this.#position === null ? this.#start : undefined;
     const result = {
       batches,
       ...(continued && { continued }),
       ...(start !== undefined && { start }),
       ...(compacted !== undefined && { compacted }),
+      ...(progress !== undefined && { progress }),
     };
     this.#position = positionAfter(this.#position, result);
     if (compacted !== undefined) this.close();
@@ -97,6 +100,8 @@ class Stream {
         const events = (batch.events ?? []).filter(([, key]) => key !== probeKey);
         if (events.length > 0) batches.push(events);
         if (batch.compacted !== undefined) return { batches, compacted: batch.compacted };
+        // It ends the poll, so that the history shows which events preceded it.
+        if (batch.progress !== undefined) return { batches, progress: batch.progress };
         count += Math.max(1, events.length);
       }
     } catch (error) {

@@ -28,6 +28,10 @@ export interface ModelOptions {
   readonly anyWriteOrder?: boolean;
   /** For `ack-queue`: how long the queue must stay empty before the drain counts as complete. */
   readonly quietMs?: number;
+  /** For `ack-queue`: a message is never delivered again after its ack has succeeded. */
+  readonly durableAcks?: boolean;
+  /** For `log`: no two committed transactions of the consumer group consume the same message. */
+  readonly exactlyOnce?: boolean;
 }
 
 export interface CheckModelOptions extends ModelOptions, Alone {

@@ -1,7 +1,7 @@
 /** Queues whose consumers acknowledge messages, reject them, or abandon them as if they had crashed. */
 
 import { z } from 'zod';
-import { ackQueue } from '#checkers/ack-queue/ack-queue';
+import { ackQueue, ackQueueKind } from '#checkers/ack-queue/ack-queue';
 import type { Invocation } from '#packages/core/history/operation';
 import { pick } from '#packages/core/random/random';
 import { completing } from '../keyed.ts';
@@ -25,6 +25,7 @@ const options = z.strictObject({
     .max(600_000)
     .default(1000)
     .describe('the time after which the system delivers an unacknowledged message again'),
+  durableAcks: z.boolean().optional().describe(ackQueueKind.options.durableAcks.about),
 });
 
 /** The quiet period, in redelivery timeouts. */
@@ -60,6 +61,11 @@ export const ackQueueWorkload: WorkloadKind<AckQueueOptions, Invocation> = {
       () => false,
       (op, result) => ({ type: 'ok', value: op.f === 'receive' ? result : op.value }),
     ),
-    checkers: [ackQueue({ quietMs: quietTimeouts * chosen.redeliveryMs })],
+    checkers: [
+      ackQueue({
+        quietMs: quietTimeouts * chosen.redeliveryMs,
+        durableAcks: chosen.durableAcks === true,
+      }),
+    ],
   }),
 };

@@ -14,6 +14,7 @@ export interface AckQueueOptions {
   readonly batchSize: number;
   readonly abandonShare: number;
   readonly redeliveryMs: number;
+  readonly durableAcks?: boolean | undefined;
 }
 
 /** An ack or nack that a thread has yet to send. */

@@ -82,7 +82,15 @@ const optionsSchema = keyedOptions(3, 120)
   .refine((options) => options.valueSize === undefined || !hasConsumers(options), {
     path: ['valueSize'],
     error: 'cannot be combined with consumers or transactions',
-  });
+  })
+  .refine(
+    (one) =>
+      one.exactlyOnce !== true || (one.consumers === 'subscribe' && one.transactions === true),
+    {
+      path: ['exactlyOnce'],
+      error: 'needs "consumers": "subscribe" and "transactions": true',
+    },
+  );
 type Options = z.infer<typeof optionsSchema>;
 
 function hasConsumers(options: { consumers?: unknown; transactions?: unknown }): boolean {
@@ -99,7 +107,7 @@ function withConsumers(workload: Workload, options: Options): Workload {
   return {
     ...workload,
     name: consumerClient,
-    claim: `${workload.claim} Consumers skip no message.${atomicity}`,
+    claim: `${workload.claim} Consumers skip no message.${atomicity}${options.exactlyOnce === true ? ' The group consumes each message once.' : ''}`,
     generator: new ConsumerGenerator({ ...options, consumers, transactions }),
     // The sweep reads every log.
     finalOperations: () => [],

@@ -36,6 +36,12 @@ function answers(step: unknown, request: LogRequest): boolean {
   return isObject && Object.values(polled as object).every(areMessages);
 }
 
+/** The steps before an abort, with the results that the client reports: what they polled is evidence too. */
+const beforeAbort = (value: unknown, op: Invocation): readonly unknown[] =>
+  stepsOf(op).map((request, i) =>
+    Array.isArray(value) && answers(value[i], request) ? value[i] : request,
+  );
+
 const steps = {
   expected:
     'the same steps, as ["send", key, [offset, value]] and ["poll", {key: [[offset, value], ...]}]',
@@ -46,7 +52,11 @@ const steps = {
       stepsOf(op).every((request, i) => answers(value[i], request))),
   complete: (value, op) =>
     aborts(op)
-      ? { type: 'fail', value: op.value, error: 'precondition: the client chose to abort' }
+      ? {
+          type: 'fail',
+          value: beforeAbort(value, op),
+          error: 'precondition: the client chose to abort',
+        }
       : ok(value),
 } satisfies Result;
 

@@ -255,6 +255,8 @@ export const adapter: System = {
     leaseSeconds: 60,
     /** Polls `/metrics` for the cost per operation. Each response costs a member as much CPU time as dozens of operations. */
     metrics: true,
+    /** Each new watch requests a progress notification. Off by default, because older releases then fail every test of watches. */
+    watchProgress: false,
   },
   checkOptions: ({ heartbeatMs, electionTimeoutMs, compactionMs }) => ({
     ...(Number(compactionMs) >= 0 ? {} : { compactionMs: 'must not be negative' }),

@@ -41,10 +41,17 @@ async function* stream(
   prefix: string,
   from: number | null,
   signal: AbortSignal,
+  requestsProgress: boolean,
 ): AsyncGenerator<WatchBatch> {
   // `0` follows `/`, so this is the range of all keys with the prefix.
   const range = { key: base64(`${prefix}/`), range_end: base64(`${prefix}0`) };
-  const body = JSON.stringify({ create_request: { ...range, start_revision: from ?? 0 } });
+  const body = [
+    { create_request: { ...range, start_revision: from ?? 0 } },
+    // The gateway is half-duplex, so a stream can request progress only when it is opened.
+    ...(requestsProgress ? [{ progress_request: {} }] : []),
+  ]
+    .map((request) => JSON.stringify(request))
+    .join('\n');
   const response = await fetch(`http://${host}:${port}/v3/watch`, { method: 'POST', body, signal });
   if (!response.ok || response.body === null) throw new Error(`watch: status ${response.status}`);
   for await (const line of linesOf(response.body)) {
@@ -54,6 +61,7 @@ async function* stream(
     if (compacted === 0 && result.canceled === true) {
       throw new Error(`the watch was canceled: ${result.cancel_reason ?? 'no reason'}`);
     }
+    const isProgress = result.created !== true && compacted === 0 && !result.events?.length;
     yield {
       events: (result.events ?? []).map(({ type, kv }) => [
         Number(kv.mod_revision),
@@ -64,6 +72,7 @@ async function* stream(
       ]),
       ...(result.created === true && { start: Number(result.header.revision) }),
       ...(compacted > 0 && { compacted }),
+      ...(isProgress && { progress: Number(result.header.revision) }),
     };
   }
 }
@@ -93,7 +102,8 @@ export const watch: Connect<WorkloadClient<'watch'>> = (address, at, { prefix })
         values: Object.fromEntries(keys.map((key, i) => [key, valueAt(pairs[i])])),
       };
     },
-    watch: (from, stop) => stream(address, prefix, from, stop),
+    watch: (from, stop) =>
+      stream(address, prefix, from, stop, at.options['watchProgress'] === true),
     close: () => closing.abort(),
   });
 };

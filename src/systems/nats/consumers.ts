@@ -1,6 +1,6 @@
 /** The client of `ack-queue`. Each queue is a subject with a durable pull consumer, and a receipt is a delivery's reply subject. */
 
-import type { Msg, NatsConnection } from '@nats-io/transport-node';
+import type { Msg, NatsConnection, Subscription } from '@nats-io/transport-node';
 import {
   aborted,
   type Connect,
@@ -19,30 +19,45 @@ const noResponders = 503;
 /** Longer than any operation, whose own timeout closes the connection. */
 const timeout = 600_000;
 
+/** A delivery that arrives more pulls late than this is dropped, and delivered again after its timeout. */
+const subscriptionsMax = 200;
+
 /**
  * Pulls without waiting; the driver's `fetch` waits for at least a second. A server that replicates deliveries may send them after the
- * status that ends the batch, so the subscription stays open, and the next pull returns them.
+ * status that ends the batch, so the subscription stays open, and the next pull returns them. Only its subscription tells which
+ * pull a delivery belongs to, so with `datesDeliveries` each pull has its own.
  */
-function puller(connection: NatsConnection, inbox: string, queue: string) {
-  const arrived: Msg[] = [];
+function puller(
+  connection: NatsConnection,
+  inbox: string,
+  queue: string,
+  datesDeliveries: boolean,
+) {
+  const arrived: { readonly message: Msg; readonly pulledMs: number }[] = [];
+  const subscriptions: Subscription[] = [];
   let pulls = 0;
   let status: Msg['headers'];
   let wake = (): void => undefined;
-  connection.subscribe(`${inbox}.*`, {
-    callback(_, message) {
-      if (message.reply) arrived.push(message);
+  const subscribe = (subject: string, pulledMs: number): void => {
+    const callback = (_: unknown, message: Msg): void => {
+      if (message.reply) arrived.push({ message, pulledMs });
       else if (message.subject === `${inbox}.${pulls}`) status = message.headers;
       wake();
-    },
-  });
+    };
+    subscriptions.push(connection.subscribe(subject, { callback }));
+    if (subscriptions.length > subscriptionsMax) subscriptions.shift()?.unsubscribe();
+  };
+  if (!datesDeliveries) subscribe(`${inbox}.*`, Infinity);
   void connection.closed().then(() => wake());
   return async (batch: number): Promise<readonly Delivery[]> => {
+    const nowMs = performance.now();
     pulls += 1;
     status = undefined;
     const isOver = (): boolean => arrived.length >= batch || status !== undefined;
     if (!isOver()) {
       const body = JSON.stringify({ batch: batch - arrived.length, no_wait: true });
       const reply = `${inbox}.${pulls}`;
+      if (datesDeliveries) subscribe(reply, nowMs);
       connection.publish(`$JS.API.CONSUMER.MSG.NEXT.${stream}.${queue}`, body, { reply });
     }
     while (!isOver()) {
@@ -53,7 +68,10 @@ function puller(connection: NatsConnection, inbox: string, queue: string) {
     }
     const { code = 0, description = '' } = (status as Msg['headers']) ?? {};
     if (arrived.length > 0 || endsOfBatch.has(code)) {
-      return arrived.splice(0, batch).map((message) => [message.json(), message.reply ?? '']);
+      return arrived.splice(0, batch).map(({ message, pulledMs }) => {
+        const delivery = [message.json<number>(), message.reply ?? ''] as const;
+        return pulledMs < nowMs ? [...delivery, Math.ceil(nowMs - pulledMs)] : delivery;
+      });
     }
     throw code === noResponders
       ? refused('the consumer has no leader')
@@ -99,7 +117,9 @@ export const ackQueue: Connect<WorkloadClient<'ack-queue'>> = async (address, _,
     async invoke({ f, key, value }) {
       if (f === 'enqueue') return void (await publish(subjectOf(key, 'value'), value));
       if (f !== 'receive') return reply(connection, value, f === 'ack' ? '+ACK' : '-NAK');
-      const pull = pullers.get(key) ?? puller(connection, createInbox(), key);
+      const pull =
+        pullers.get(key) ??
+        puller(connection, createInbox(), key, run.options['durableAcks'] === true);
       pullers.set(key, pull);
       return pull(value);
     },

@@ -12,13 +12,15 @@ import {
 import { simulate } from '#packages/core/generator/simulate';
 import { emit, pending } from '#packages/core/generator/source';
 import { pick, stream } from '#packages/core/random/random';
+import { violationHeadline } from '#reports/verdict/headline';
 import { finalPhase, lazily } from '#src/run/interpreter/phases';
 import { workloadNamed } from '../claims/valid.ts';
 import { Broker, bugs } from './broker.ts';
-import { isExplicable } from './oracle.ts';
+import { isExplicable, redeliversAfterAck } from './oracle.ts';
 
 const quietMs = 3;
-const check = (history) => ackQueue({ quietMs }).check({ history, timeLimitMs: 60_000 });
+const check = (history, durableAcks = false) =>
+  ackQueue({ quietMs, durableAcks }).check({ history, timeLimitMs: 60_000 });
 
 /** Events are 1 ms apart. */
 const timed = (events) => events.map((event, index) => ({ ...event, index, time: index * 1e6 }));
@@ -83,9 +85,13 @@ describe('the ack-queue checker', () => {
       const { valid, anomalies } = check(history);
       assert.equal(valid !== false, isExplicable(history, quietMs), JSON.stringify(history));
       for (const { operations } of anomalies) assert.ok(!isExplicable(operations, quietMs));
+      assert.equal(check(history, true).valid, !redeliversAfterAck(history) && valid);
       seen.add(anomalies[0]?.name ?? valid);
     }
-    assert.deepEqual(seen, new Set([true, 'unknown', 'lost', 'not-redelivered', 'unexpected']));
+    assert.deepEqual(
+      seen,
+      new Set([true, 'unknown', 'lost', 'stalled-delivery', 'not-redelivered', 'unexpected']),
+    );
   });
 
   it("names only a message's enqueue, its last delivery and the ends of the quiet period", () => {
@@ -93,6 +99,25 @@ describe('the ack-queue checker', () => {
     const twice = [enqueue(1, 'info'), receive(1), receive(1), ack(1, 'fail')];
     assert.deepEqual(finding(...twice, ...quiet), ['not-redelivered', [0, 2, 4, 6]]);
     assert.deepEqual(finding(...settled, enqueue(1, 'fail'), receive(1)), ['unexpected', [3, 4]]);
+  });
+
+  it('calls an undelivered message lost only if a later one was delivered', () => {
+    const word = (...calls) =>
+      violationHeadline({ 'ack-queue': check(sequence(...calls, ...quiet)) }).word;
+    assert.equal(finding(...settled, enqueue(1), ...quiet)[0], 'stalled-delivery');
+    assert.equal(word(enqueue(1), ...settled, enqueue(2)), 'Lost write');
+  });
+
+  it('excuses a redelivery that the client had requested before the ack', () => {
+    const prefetched = (ms) =>
+      check(sequence(...settled, ['receive', 9, 'ok', [[9, 'r', ms]]]), true).valid;
+    assert.deepEqual([prefetched(0.5), prefetched(2)], [false, true]);
+  });
+
+  it('says what a file lacks to prove a loss', () => {
+    const history = sequence(enqueue(1), ...settled, receive());
+    assert.match(check(history).reason, /lower --quiet-ms/);
+    assert.match(check(history.map((op) => ({ ...op, time: op.index }))).reason, /has no times/);
   });
 
   it('accepts duplicates, and an indeterminate enqueue or ack either way', () => {
@@ -133,7 +158,7 @@ describe('the ack-queue checker', () => {
 
 /** The workload and its final phase, in virtual time. A tenth of the operations of the main phase fail or are indeterminate. */
 async function run(seed, bug?, script?) {
-  const workload = workloadNamed('ack-queue');
+  const workload = workloadNamed('ack-queue', { durableAcks: true });
   const broker = new Broker(bug);
   const history = [];
   const recording = (inner) => ({

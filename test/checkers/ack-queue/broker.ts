@@ -10,6 +10,8 @@ export const bugs = {
   'takes a nack for an ack': 'not-redelivered',
   'acknowledges cumulatively': 'not-redelivered',
   'misroutes messages': 'unexpected',
+  'ignores acks': 'redelivered-after-ack',
+  'stops delivering new messages': 'stalled-delivery',
 } as const;
 
 const redeliveryMs = 1000;
@@ -42,6 +44,7 @@ export class Broker {
   }
 
   #enqueue(key: unknown, value: number): void {
+    if (this.#bug === 'stops delivering new messages' && value > 100) return;
     const bug = value % 20 === 0 ? this.#bug : undefined;
     if (bug === 'misroutes messages') this.#queue('q0').set(value, 0);
     if (bug !== 'drops messages') this.#queue(key).set(value, 0);
@@ -59,6 +62,7 @@ export class Broker {
   }
 
   #reply(f: string, queue: Map<number, number>, value: number): void {
+    if (this.#bug === 'ignores acks' && value === 20) return;
     if (f === 'ack' || this.#bug === 'takes a nack for an ack') queue.delete(value);
     else if (queue.has(value)) queue.set(value, 0);
     if (f !== 'ack' || this.#bug !== 'acknowledges cumulatively') return;

@@ -21,6 +21,20 @@ function endsQuietly(all: readonly Pair[], quietMs: number): boolean {
   );
 }
 
+export function redeliversAfterAck(history: History): boolean {
+  const all = pairs(history);
+  const acks = all.filter(
+    ({ invoke, completion }) => invoke.f === 'ack' && completion?.type === 'ok',
+  );
+  return acks.some((ack) =>
+    all.some(
+      (later) =>
+        Number(ack.completion?.index) < later.invoke.index &&
+        received(later)?.some((one) => valuesOf(ack.invoke.value).includes(one)),
+    ),
+  );
+}
+
 /** Whether some choice of the indeterminate operations that took effect explains every delivery, and a queue that is empty in the end. */
 export function isExplicable(history: History, quietMs: number): boolean {
   const all = pairs(history);

@@ -20,6 +20,7 @@ export const bugs = {
   'advances an assigned consumer too far': 'poll-skip',
   'advances the group too far': 'poll-skip',
   'rewinds an assigned consumer': 'nonmonotonic-poll',
+  'rewinds the group': 'consumed-twice',
   'omits the middle of a batch': 'int-poll-skip',
   'reverses a batch': 'int-nonmonotonic-poll',
   "inserts a message before its producer's last": 'nonmonotonic-send',
@@ -129,14 +130,16 @@ class Broker {
     const results = steps.map((step) =>
       step[0] === 'send'
         ? ['send', step[1], [offsets.shift(), step[2]]]
-        : ['poll', Object.fromEntries([...positions].map(poll))],
+        : step[0] === 'abort'
+          ? step
+          : ['poll', Object.fromEntries([...positions].map(poll))],
     );
     transaction.isOpen = false;
     for (const [key, position] of transaction.commits ? positions : []) {
       const jumps = this.#has(
         isMember ? 'advances the group too far' : 'advances an assigned consumer too far',
       );
-      const rewinds = !isMember && this.#has('rewinds an assigned consumer');
+      const rewinds = this.#has(isMember ? 'rewinds the group' : 'rewinds an assigned consumer');
       stored.set(key, rewinds ? 0 : position + (jumps ? 2 : 0));
     }
     return results;
@@ -150,6 +153,8 @@ export interface Shape {
   readonly troubleOneIn: number;
   readonly options: object;
   readonly bug?: Bug;
+  /** `all`: also the results of operations that did not succeed. `no offsets`: sends return none. */
+  readonly reports?: 'all' | 'no offsets';
 }
 
 /** The invocations and their outcomes, without results. */
@@ -168,6 +173,13 @@ function skeleton(random: Random, shape: Shape): readonly Operation[] {
     },
   });
   return events.map(({ operation }) => operation);
+}
+
+function reported({ type, value }: Operation, results, { reports }: Shape): unknown {
+  if (type !== 'ok' && reports !== 'all') return value;
+  return results.map((step) =>
+    step[0] === 'send' && reports === 'no offsets' ? step.with(2, [null, step[2][1]]) : step,
+  );
 }
 
 /** Sends take effect at the invocation, and polls and the commit at the completion. Every log is polled at the end. */
@@ -209,7 +221,7 @@ export function consumerHistory(random: Random, shape: Shape): History {
       open.set(process, transaction);
     } else {
       const results = broker.end(open.get(process) as Transaction, steps);
-      if (type === 'ok') value = results;
+      value = reported(line, results, shape);
     }
     add({ type, process, f, value });
   }

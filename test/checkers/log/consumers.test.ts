@@ -8,12 +8,17 @@ import { type Bug, bugs, consumerHistory } from './broker.ts';
 import { isValid } from './oracle.ts';
 
 const fuzz = Number(process.env['DISSENT_FUZZ'] ?? 1);
-const check = (history) => log().check({ history, timeLimitMs: 60_000 });
+const check = (history, exactlyOnce = false) =>
+  log({ exactlyOnce }).check({ history, timeLimitMs: 60_000 });
 const show = (history) => history.map((op) => JSON.stringify(op)).join('\n');
 
 const modes = ['assign', 'subscribe'].flatMap((consumers) =>
   [false, true].map((transactions) => ({ consumers, transactions })),
 );
+
+const reporting = [undefined, 'all', 'no offsets'];
+const isTransactionalGroup = ({ consumers, transactions }) =>
+  consumers === 'subscribe' && transactions;
 
 describe('log: consumers and transactions', () => {
   it('accepts a correct broker', () => {
@@ -21,7 +26,10 @@ describe('log: consumers and transactions', () => {
       const random = stream(seed, 'log');
       const options = { ...modes[seed % modes.length], operationsPerKey: 20 };
       const shape = { operations: 200, concurrency: 1 + random.below(8), troubleOneIn: 8, options };
-      const result = check(consumerHistory(random, shape));
+      const result = check(
+        consumerHistory(random, { ...shape, reports: reporting[seed % 3] }),
+        isTransactionalGroup(options),
+      );
       assert.equal(result.valid, true, `seed ${seed}: ${JSON.stringify(result)}`);
     }
   });
@@ -33,7 +41,7 @@ describe('log: consumers and transactions', () => {
       const troubleOneIn = bug.includes('indeterminate') ? 4 : 0;
       const shape = { operations: 60, concurrency: 4, troubleOneIn, options, bug };
       const history = consumerHistory(stream(1, 'log'), shape);
-      const { valid, anomalies } = await withReduction(log()).check({
+      const { valid, anomalies } = await withReduction(log({ exactlyOnce: isGroup })).check({
         history,
         timeLimitMs: 60_000,
       });
@@ -51,10 +59,15 @@ describe('log: consumers and transactions', () => {
       const options = { ...pick(random, modes), activeKeys: 1 + random.below(2) };
       const bug = pick(random, Object.keys(bugs)) as Bug;
       const shape = { operations: 14, concurrency: 1, troubleOneIn: 5, options, bug };
-      const history = consumerHistory(random, shape);
-      const expected = isValid(history);
+      const history = consumerHistory(random, { ...shape, reports: reporting[seed % 3] });
+      const exactlyOnce = isTransactionalGroup(options) && seed % 2 === 0;
+      const expected = isValid(history, exactlyOnce);
       tally[expected] += 1;
-      assert.equal(check(history).valid !== false, expected, `${bug}\n${show(history)}`);
+      assert.equal(
+        check(history, exactlyOnce).valid !== false,
+        expected,
+        `${bug}\n${show(history)}`,
+      );
     }
     assert.ok(Math.min(tally.true, tally.false) > 100, JSON.stringify(tally));
   });
@@ -74,6 +87,7 @@ describe('log: consumers and transactions', () => {
     assert.throws(() => build('nats', { transactions: true }), /log and log-consumer, which nats/);
     assert.throws(() => build('raft', { consumers: 'assign' }), /log and log-consumer, which raft/);
     assert.throws(() => build('kafka', { consumers: 'assign', valueSize: 64 }), /valueSize/);
+    assert.throws(() => build('kafka', { transactions: true, exactlyOnce: true }), /subscribe/);
   });
 
   it('is generated only in hunts of systems with a consumer client', () => {

@@ -235,3 +235,59 @@ describe('log: transactions', () => {
     assert.equal(outcome(history), true);
   });
 });
+
+describe('log: operations that did not succeed', () => {
+  const [a, b, c]: Message[] = [
+    [0, 'a'],
+    [1, 'b'],
+    [2, 'c'],
+  ];
+  const abc = [...sent, ...send('c', 2)];
+  const ending = (type, [invoke, completion]) => [invoke, { ...completion, type }];
+  const blind = call({ process: 1, f: 'poll', value: [['poll']] }, [['poll']], 'info');
+  const relay = (type, got, message) =>
+    call(
+      { process: 1, f: 'txn', value: [['poll'], ['send', 'y', message[1]]] },
+      [
+        ['poll', got],
+        ['send', 'y', message],
+      ],
+      type,
+    );
+
+  it('advances the consumer of an indeterminate transaction once that is known to have committed', () => {
+    const twice = [abc, relay('info', { x: [a] }, [0, 'p']), consume(1, { x: [a, b, c] })];
+    assert.equal(outcome(historyOf(...twice)), true);
+    assert.deepEqual(outcome(historyOf(...twice, consume(2, { y: [[0, 'p']] }))), {
+      'nonmonotonic-poll': 1,
+    });
+  });
+
+  it('lets a poll without a result advance its consumer', () => {
+    const rest = consume(1, { x: [c] }, final);
+    assert.equal(
+      outcome(
+        historyOf(abc, poll('abc', { process: 2 }), assign(1), consume(1, { x: [a] }), blind, rest),
+      ),
+      true,
+    );
+  });
+
+  it('keeps the positions that an indeterminate assign leaves either way', () => {
+    const all = consume(1, { x: [a, b, c] });
+    const repeating = (lines) => outcome(historyOf(abc, assign(1), all, lines, all));
+    assert.deepEqual(repeating(ending('info', assign(1))), { 'nonmonotonic-poll': 1 });
+    assert.deepEqual(repeating(ending('fail', assign(1, { f: 'subscribe' }))), {
+      'nonmonotonic-poll': 1,
+    });
+    assert.equal(repeating(ending('info', assign(1, { f: 'subscribe' }))), true);
+    assert.equal(repeating(ending('info', assign(1, { seeksToBeginning: true }))), true);
+  });
+
+  it('does not pass exactly-once consumption without a transaction of a group', () => {
+    assert.equal(
+      outcome(historyOf(abc, consume(1, { x: [a, b, c] })), { exactlyOnce: true }),
+      'unknown',
+    );
+  });
+});

@@ -18,6 +18,7 @@ export const bugs = {
   'drops a batch': 'missing-event',
   'drops deletions': 'missing-event',
   'compacts silently': 'missing-event',
+  'reports progress early': 'premature-progress',
   'splits transactions': 'fractured-transaction',
   'corrupts values': 'garbage-event',
   'renumbers events': 'inconsistent-revision',
@@ -79,7 +80,12 @@ export class Feed {
     }
     const shift = this.#bug === 'resumes early' ? -1 : this.#bug === 'resumes late' ? 1 : 0;
     const batches = this.#log.filter(([event]) => Number(event?.[0]) > start + shift);
-    return { batches: this.#distort(batches), ...(from === null && { start }) };
+    const notifies = this.#revision % 3 === 0;
+    return {
+      batches: this.#distort(batches),
+      ...(notifies && { progress: this.#revision }),
+      ...(from === null && { start }),
+    };
   }
 
   #distort(batches: WatchEvent[][]): WatchEvent[][] {
@@ -88,6 +94,7 @@ export class Feed {
     const distortions: Partial<Record<Bug, () => WatchEvent[][]>> = {
       'swaps batches': () => batches.toReversed(),
       'repeats a batch': () => [...batches, ...batches.slice(-1)],
+      'reports progress early': () => batches.slice(0, -1),
       'drops a batch': () => batches.toSpliced(1, 1),
       'drops deletions': () => each((event) => (event[2] === null ? [] : [event])),
       'splits transactions': () => batches.flat().map((event) => [event]),

@@ -23,11 +23,13 @@ function eventsOf(log) {
 }
 
 function explainsPoll({ invoke, completion }, events) {
-  const { batches, start = Infinity } = completion.value;
+  const { batches, start = Infinity, progress = -Infinity } = completion.value;
   const delivered = batches.flat();
-  if (delivered.length === 0) return true;
-  const from = invoke.value.from ?? Math.min(start + 1, delivered[0][0]);
-  const due = events.filter(({ event: [at] }) => at >= from && at <= delivered.at(-1)[0]);
+  const from = invoke.value.from ?? Math.min(start + 1, delivered[0]?.[0] ?? Infinity);
+  const to = Math.max(progress, delivered.at(-1)?.[0] ?? -Infinity);
+  const due = events.filter(
+    ({ event: [at, key] }) => at >= from && at <= to && key === (invoke.key ?? key),
+  );
   const expected = due.map(({ event }) => event);
   const isWhole = (batch) =>
     same(

@@ -77,6 +77,51 @@ describe('the watch checker', () => {
     assert.deepEqual(finding(abc[0], ...rest), ['fractured-transaction', [0, 1, 2]]);
   });
 
+  it('holds a progress notification to every earlier event', () => {
+    assert.equal(validity(...abc, poll(2, [a, b], { progress: 5 })), true);
+    assert.deepEqual(finding(...abc, poll(2, [], { progress: 2 })), ['premature-progress', [0, 3]]);
+    assert.deepEqual(
+      finding(...abc, poll(null, [], { progress: 4 }), poll(null, [b], { continued: true })),
+      ['stale-event', [3, 4]],
+    );
+  });
+
+  it('continues a stream where its previous poll ended', () => {
+    const then = (from, ...batches) => poll(from, batches, { continued: true });
+    assert.deepEqual(finding(...abc, poll(2, [a]), then(2), then(6, c)), [
+      'missing-event',
+      [1, 3, 5],
+    ]);
+    assert.equal(validity(...abc, poll(null, [], { start: 2 }), then(null, c)), false);
+    assert.equal(validity(...abc, poll(null, [a]), then(null, a)), false);
+    const afterTimeout = (batch) =>
+      check(
+        sequence(
+          ...abc,
+          poll(2, [a]),
+          ['poll', { stream: 1, from: 2 }, 'info'],
+          then(2, batch),
+        ).map((op) => ({ ...op, process: 0 })),
+      ).valid;
+    assert.deepEqual([afterTimeout(c), afterTimeout(a)], [true, false]);
+  });
+
+  it('checks a watch of a prefix against its keys only', () => {
+    const calls = [commit({ a: 1, x: 1 }, 2), abc[1], commit({ ab: 3 }, 6)];
+    const ofPrefix = (...batches) =>
+      validity(...calls, ['poll', { from: 2, prefix: 'a' }, { batches }]);
+    const ab = [[6, 'ab', 3]];
+    assert.deepEqual([ofPrefix(a, ab), ofPrefix(ab), ofPrefix(a, b, ab)], [true, false, false]);
+  });
+
+  it('reads a requested key that the response omits as missing', () => {
+    for (const request of [{ b: null }, ['b'], { keys: ['b'] }]) {
+      const at = (revision) =>
+        validity(...abc, poll(2, [a]), ['read', request, { revision, values: {} }]);
+      assert.deepEqual([at(3), at(4)], [true, false]);
+    }
+  });
+
   it('rejects the event of a failed write, and of one that has not begun', () => {
     assert.deepEqual(finding(commit({ a: 1 }, 'fail'), poll(1, [a])), ['aborted-event', [0, 1]]);
     assert.deepEqual(finding(poll(1, [a]), abc[0]), ['garbage-event', [0, 1]]);
@@ -96,6 +141,7 @@ describe('the watch checker', () => {
       [abc[0], commit({ a: 1 }, 3)],
       [commit({ a: 1 }, null)],
       [poll(1, [[['2', 'a', 1]]])],
+      [['poll', { from: 1, keys: ['a'] }, 'fail']],
       [['cas', [1, 2], 'fail']],
     ]) {
       assert.throws(() => check(sequence(...calls)), BadInput);
@@ -158,12 +204,40 @@ function mutated(history, random) {
     () => batches.splice(at, 0, batch.splice(0, 1)),
     () => batches.splice(at, 2, batches.slice(at, at + 2).flat()),
     () => batches.push(batch),
+    () => Object.assign(value, { progress: shift(batch[0][0]), batches: batches.slice(0, at) }),
     () => batches.reverse(),
     () => batch.reverse(),
     () => batch.push([batch[0][0], ...pick(random, written)]),
     () => batch.splice(0, Infinity, ...batch.map(([at, ...rest]) => [at + 1, ...rest])),
   ])();
   return copy;
+}
+
+/** Makes every poll a watch of one key. */
+const ofOneKey = (history) =>
+  history.map((op) => {
+    if (op.f !== 'poll') return op;
+    const batches = op.value.batches?.map((batch) => batch.filter(([, key]) => key === 'w0'));
+    return { ...op, key: 'w0', value: { ...op.value, batches } };
+  });
+
+/** Delivers each batch in a poll of its own, which repeats the request that opened the stream. */
+function inSeveralPolls(history) {
+  const requests = new Map();
+  const split = (op) => {
+    if (op.type === 'invoke') requests.set(op.process, op);
+    const { batches = [], progress, start } = op.value;
+    if (batches.length === 0) return [op];
+    const results = [...batches.map((batch) => ({ batches: [batch] })), { batches: [], progress }];
+    return [
+      { ...op, value: { batches: [], start } },
+      ...results.flatMap((result) => [
+        requests.get(op.process),
+        { ...op, value: { ...result, continued: true } },
+      ]),
+    ];
+  };
+  return renumbered(history.flatMap(split));
 }
 
 /** Whether the revision of every indeterminate write is known from an event. */
@@ -198,7 +272,8 @@ describe('the watch checker against brute force', () => {
         troubleOneIn: 4,
         options,
       };
-      const history = mutated(validHistory('watch', random, shape), random);
+      const whole = mutated(validHistory('watch', random, shape), random);
+      const history = seed % 4 === 0 ? ofOneKey(whole) : whole;
       const commits = history.filter(({ type, f }) => type === 'invoke' && f === 'commit');
       if (commits.length <= 5) yield { seed, history, commits: commits.length };
     }
@@ -209,6 +284,7 @@ describe('the watch checker against brute force', () => {
     for (const { seed, history } of cases(2000)) {
       const [claimed, expected] = [check(history).valid !== false, isValid(history, revisionMax)];
       if (expected || isDetermined(history)) assert.equal(claimed, expected, `seed ${seed}`);
+      assert.equal(check(inSeveralPolls(history)).valid !== false, claimed, `seed ${seed}, split`);
       seen[claimed ? 'valid' : 'invalid'] += 1;
     }
     assert.ok(seen.valid > 200 && seen.invalid > 200, JSON.stringify(seen));

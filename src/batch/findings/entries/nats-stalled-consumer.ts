@@ -18,7 +18,7 @@ export const natsStalledConsumer: KnownFinding = {
       url: 'https://github.com/nats-io/nats-server/blob/v2.15.4/server/stream.go#L9866',
     },
   ],
-  anomalies: ['lost'],
+  anomalies: ['stalled-delivery'],
   evidence: /Critical write error/,
   test: {
     system: 'nats',
