@@ -18,6 +18,7 @@ export const otherAnomalies = [
   'G1a',
   'G1b',
   'OTV',
+  'OTV-process',
   'causality-violation',
   'causality-violation-process',
   'cyclic-versions',
@@ -31,6 +32,9 @@ export const otherAnomalies = [
   'incompatible-order',
   'internal',
   'lost-update',
+  'own-write-missed',
+  'prefix-violation',
+  'prefix-violation-process',
   'session-violation',
 ] as const;
 export type AnomalyName = CycleName | (typeof otherAnomalies)[number];
@@ -70,6 +74,7 @@ const implications: ReadonlyMap<AnomalyName, readonly AnomalyName[]> = new Map<
   ...impliedByCycles(),
   ['cyclic-versions', ['cyclic-versions-process', 'cyclic-versions-realtime']],
   ['cyclic-versions-process', ['cyclic-versions-realtime']],
+  ['prefix-violation', ['prefix-violation-process']],
   // Of two lists where neither is a prefix of the other, one was never committed.
   ['incompatible-order', ['G1a']],
   ['dirty-update', ['G1a']],

@@ -10,11 +10,22 @@ export class OutOfTime extends Error {
 export class Budget {
   readonly endMs: number;
   readonly nowMs: () => number;
+  readonly #startMs: number;
   #untilClockRead = stepsPerClockRead;
 
   constructor(endMs: number, nowMs: () => number) {
     this.endMs = endMs;
     this.nowMs = nowMs;
+    this.#startMs = nowMs();
+  }
+
+  /** A budget that ends after this time at the latest. */
+  atMost(ms: number): Budget {
+    return new Budget(Math.min(this.endMs, this.nowMs() + ms), this.nowMs);
+  }
+
+  get spentMs(): number {
+    return this.nowMs() - this.#startMs;
   }
 
   get leftMs(): number {

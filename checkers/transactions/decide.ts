@@ -3,19 +3,12 @@
  * holds once a version order is found that satisfies it.
  */
 
-import {
-  type AnomalyName,
-  type CycleName,
-  cyclePhenomena,
-  type Order,
-  orders,
-  withImplied,
-} from './anomalies.ts';
-import { Budget, OutOfTime } from './budget.ts';
-import { components } from './components.ts';
+import { type AnomalyName, cyclePhenomena, type Order, orders, withImplied } from './anomalies.ts';
+import { type Budget, OutOfTime } from './budget.ts';
 import type { Finding } from './findings.ts';
-import { dependency, filterEdges, type Graph } from './graph.ts';
+import { dependency } from './graph.ts';
 import type { Inference } from './inference.ts';
+import { LevelSearch } from './level-search.ts';
 import { bitsOf, type Level } from './levels.ts';
 import {
   type ConsistencyModel,
@@ -28,10 +21,16 @@ import {
 } from './models.ts';
 import { isOpen } from './open-orders.ts';
 import { OrderSearch } from './order-search.ts';
-import type { Cycle, CycleStep, FoundCycles } from './search.ts';
+import type { CycleStep, FoundCycles } from './search.ts';
+import { type Views, viewCycleWitness } from './views.ts';
 import type { Accesses } from './visibility/accesses.ts';
 import { TooManyChains } from './visibility/causal.ts';
 import { type Visibility, violationOf, visibilities } from './visibility/visibility.ts';
+
+interface Cycle {
+  readonly name: AnomalyName;
+  readonly steps: readonly CycleStep[];
+}
 
 export interface Decision {
   /** The models that the history satisfies. */
@@ -43,29 +42,24 @@ export interface Decision {
   readonly hasTooManyChains: boolean;
 }
 
-const levelOf = (model: ConsistencyModel): Level => ({
-  phenomenon: cyclePhenomena.findLast((name) => forbids(model, name)) ?? 'G0',
-  order: orderOf([model]),
-});
+function levelOf(model: ConsistencyModel): Level {
+  const order = orderOf([model]);
+  if (forbids(model, 'prefix-violation') && !forbids(model, 'G-single')) {
+    return { phenomenon: 'G-nonadjacent', order, allowsWriteConflicts: true };
+  }
+  return { phenomenon: cyclePhenomena.findLast((name) => forbids(model, name)) ?? 'G0', order };
+}
 
-const nameOf = ({ phenomenon, order }: Level): CycleName => `${phenomenon}${order}`;
+function nameOf({ phenomenon, order, allowsWriteConflicts = false }: Level): AnomalyName {
+  if (!allowsWriteConflicts) return `${phenomenon}${order}`;
+  return order === '' ? 'prefix-violation' : 'prefix-violation-process';
+}
 
-const monotonicAtomicView = 'monotonic-atomic-view';
-
-/** Once the requested models are decided in polynomial time, searching for the strongest model that holds may take this long. */
+/** Once the requested models are decided, the others may take this long, plus a multiple of the time so far. */
 const extraSearchMs = 2000;
+const extraSearchFactor = 4;
 
 const visibilityModels = [...visibilities.keys()].map(consistencyModel);
-
-/** Removes the process and real-time edges on cycles, except for those that the level respects. */
-function withoutContradictions(graph: Graph, level: Level): Graph {
-  const { of } = components(graph, 255);
-  const order = (dependency.process | dependency.realtime) & ~bitsOf(level);
-  return filterEdges(graph, (from, edge) => {
-    const isOrder = ((graph.kind[edge] as number) & order) !== 0;
-    return !isOrder || of[from] === -1 || of[from] !== of[graph.to[edge] as number];
-  });
-}
 
 class Decider {
   readonly #inference: Inference;
@@ -73,8 +67,9 @@ class Decider {
   #budget: Budget;
   #accesses: Accesses | undefined;
   readonly #violations = new Map<ConsistencyModel, Finding | 'none' | 'undecided'>();
-  readonly #inTime = new Map<Order, Graph>();
-  readonly #tried = new Map<CycleName, readonly CycleStep[] | undefined>();
+  #search: LevelSearch | undefined;
+  #views: Views | undefined;
+  readonly #tried = new Map<AnomalyName, readonly CycleStep[] | undefined>();
   readonly names: Set<AnomalyName>;
   readonly held = new Set<ConsistencyModel>();
   readonly failed: Cycle[] = [];
@@ -92,7 +87,7 @@ class Decider {
     this.#budget = budget;
   }
 
-  /** The polynomial algorithms run first, so that a search for a stronger model cannot use up their time. */
+  /** The polynomial algorithms and the requested models come first, so that a search for another model cannot use up their time. */
   run(
     order: Order,
     requested: readonly ConsistencyModel[],
@@ -102,14 +97,12 @@ class Decider {
       const implied = visibilityModels.filter((one) => isAtLeast(model, one));
       for (const one of implied.toReversed()) this.#decide(one);
     }
-    const isSettled = (one: ConsistencyModel): boolean =>
-      visibilityModels.includes(one) && (this.held.has(one) || this.#isRuledOut(one));
-    if (requested.every(isSettled)) {
-      const { endMs, nowMs } = this.#budget;
-      this.#budget = new Budget(Math.min(endMs, nowMs() + extraSearchMs), nowMs);
-    }
     const isExamined = (one: ConsistencyModel): boolean =>
       orders.indexOf(orderOf([one])) <= orders.indexOf(order);
+    for (const model of modelsToDecide(requested).filter(isExamined).reverse()) this.#decide(model);
+    if (requested.every((one) => this.held.has(one) || this.#isRuledOut(one))) {
+      this.#budget = this.#budget.atMost(extraSearchMs + extraSearchFactor * this.#budget.spentMs);
+    }
     // From strong to weak: a model that holds implies all weaker ones.
     for (const model of (wanted ?? consistencyModels).filter(isExamined).reverse()) {
       this.#decide(model);
@@ -170,7 +163,7 @@ class Decider {
     if (visibilities.has(model.name)) return this.#hasVisibility(model);
     const level = levelOf(model);
     if (!this.#fits(level)) return false;
-    return model.name !== monotonicAtomicView || this.#hasMonotonicViews(level);
+    return !model.name.endsWith('monotonic-atomic-view') || this.#hasMonotonicViews(level);
   }
 
   #fits(level: Level): boolean {
@@ -178,10 +171,12 @@ class Decider {
     const isFree = this.#found.components === 0;
     // Without cycles among the known dependencies, the writers can be ordered, unless their readers' anti-dependencies count.
     if (isFree && (!hasReaders || (bitsOf(level) & dependency.rw) === 0)) return true;
-    if (!isOpen(open) && !this.#found.exhausted) return true;
+    const isSearched = !this.#found.exhausted && level.allowsWriteConflicts !== true;
+    if (!isOpen(open) && isSearched) return true;
     const name = nameOf(level);
     if (!this.#tried.has(name)) {
-      this.#tried.set(name, this.#fitsInTime(level) ? undefined : this.#search(level, []));
+      this.#search ??= new LevelSearch(this.#inference);
+      this.#tried.set(name, this.#search.contradiction(level, this.#budget));
     }
     const why = this.#tried.get(name);
     if (why === undefined) return true;
@@ -190,42 +185,35 @@ class Decider {
     return false;
   }
 
-  /**
-   * Whether some version order also respects real time wherever it can. That is the fastest search, because real time leaves most
-   * transactions only one position.
-   */
-  #fitsInTime(level: Level): boolean {
-    if (level.order === '-realtime') return false;
-    const graph =
-      this.#inTime.get(level.order) ?? withoutContradictions(this.#inference.graph, level);
-    this.#inTime.set(level.order, graph);
-    const problem = { ...this.#inference, graph, known: [] };
-    const strict: Level = { ...level, order: '-realtime' };
-    return new OrderSearch(problem, strict, this.#budget).contradiction() === undefined;
-  }
-
-  #search(
-    level: Level,
-    known: readonly { readonly before: number; readonly after: number }[],
-  ): readonly CycleStep[] | undefined {
-    return new OrderSearch({ ...this.#inference, known }, level, this.#budget).contradiction();
-  }
-
   #hasMonotonicViews(level: Level): boolean {
-    const { broken, pairs } = this.#inference.views();
-    const [first] = broken;
-    const why = first !== undefined || pairs.length === 0 ? undefined : this.#search(level, pairs);
-    if (first === undefined && why === undefined) return true;
-    this.names.add('OTV');
-    this.findings.push({
-      name: 'OTV',
-      transactions: first ?? (why ?? []).map(({ from }) => from),
-      words:
-        first === undefined
-          ? 'In every order of the versions some transaction sees one write of another, and then misses another one.'
-          : 'T1 read something that T2 wrote, and then missed something else that T2 wrote.',
-    });
+    this.#views ??= this.#inference.views();
+    const hasSessions = level.order !== '';
+    const [own] = hasSessions ? this.#views.missesOwn : [];
+    let finding = own ?? this.#vanished(this.#views, level);
+    if (finding === undefined) return true;
+    // Sessions are blamed only if the anomaly needs them.
+    if (finding.name === 'OTV-process')
+      finding = this.#vanished(this.#views, { ...level, order: '' }) ?? finding;
+    this.names.add(finding.name);
+    this.findings.push(finding);
     return false;
+  }
+
+  #vanished({ broken: [first], pairs: known }: Views, level: Level): Finding | undefined {
+    if (first !== undefined) {
+      const words =
+        'T1 read something that T2 wrote, and then missed something else that T2 wrote.';
+      return { name: 'OTV', transactions: first, words };
+    }
+    if (known.length === 0) return undefined;
+    const cycle = new OrderSearch(
+      { ...this.#inference, known },
+      level,
+      this.#budget,
+    ).contradiction();
+    if (cycle === undefined) return undefined;
+    const name = level.order === '' ? 'OTV' : 'OTV-process';
+    return { name, ...viewCycleWitness(cycle, known, this.#inference) };
   }
 }
 

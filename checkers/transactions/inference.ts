@@ -5,6 +5,7 @@ import type { Budget } from './budget.ts';
 import type { Finding } from './findings.ts';
 import type { Graph } from './graph.ts';
 import type { OpenOrders } from './open-orders.ts';
+import type { ValuesIn } from './reads-from.ts';
 import type { CycleStep } from './search.ts';
 import type { StepNames, Transaction } from './transactions.ts';
 import type { Views } from './views.ts';
@@ -50,6 +51,7 @@ export interface Needs {
 
 export interface TransactionKind {
   readonly names: StepNames;
+  readonly valuesIn: ValuesIn;
   /**
    * With anti-dependencies, the graph has process and real-time edges whatever the models, because they guide the search for a version
    * order. Throws OutOfTime, and BadInput for a history that cannot be checked.

@@ -25,8 +25,8 @@ export function firstReads(
   counts: (key: unknown, value: unknown) => boolean,
 ): ReadonlyMap<string | number, unknown> {
   const first = new Map<string | number, { readonly at: number; readonly value: unknown }>();
-  for (const { status, isAnswered, completion, steps } of transactions) {
-    if (status !== 'ok' || !isAnswered) continue;
+  for (const { isAnswered, completion, steps } of transactions) {
+    if (!isAnswered) continue;
     const at = completion?.index ?? 0;
     for (const [f, name, value] of steps) {
       if (!isReadStep(f) || !counts(name, value)) continue;

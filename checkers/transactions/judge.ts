@@ -15,8 +15,9 @@ import { dependency } from './graph.ts';
 import type { Inference, TransactionKind } from './inference.ts';
 import { bytesPerStep, listedMax, probeFrom, probeShare } from './limits.ts';
 import { boundary, type ConsistencyModel, forbids, isDecidable, orderOf } from './models.ts';
-import { type Cycle, type CycleStep, type FoundCycles, findCycles } from './search.ts';
-import { type Transaction, transactionsOf, untilIndex } from './transactions.ts';
+import { prefixOf, withIndeterminateReads } from './reads-from.ts';
+import { type CycleStep, type FoundCycles, findCycles } from './search.ts';
+import { type Transaction, transactionsOf } from './transactions.ts';
 import { visibilities } from './visibility/visibility.ts';
 
 export interface JudgeOptions {
@@ -67,17 +68,19 @@ interface Checked {
   readonly decision: Decision;
   /** All anomalies that were found. */
   readonly names: ReadonlySet<AnomalyName>;
+  /** The number of transactions that were checked in full, and the index of the first operation after them. */
+  readonly size: number;
   readonly end: number;
 }
 
 export function judge(history: History, options: JudgeOptions): TransactionsResult {
   const { kind, nowMs } = options;
   const budget = new Budget(nowMs() + options.timeLimitMs, nowMs);
-  const all = transactionsOf(history, kind.names);
+  const all = withIndeterminateReads(transactionsOf(history, kind.names), kind.valuesIn);
   const end = (history.at(-1)?.index ?? -1) + 1;
   const affordable = withinMemory(all, options.memoryLimitBytes);
   const checked = checkGrowing(all, affordable, end, budget, options);
-  const limitedBy = checked?.transactions.length === affordable ? 'memory' : 'time';
+  const limitedBy = checked?.size === affordable ? 'memory' : 'time';
   const result = resultOf(checked, { operations: all.length, end, limitedBy }, options);
   const late = result.valid === true && options.isSingle === true ? lateIn(checked) : undefined;
   return late === undefined ? result : { ...result, lateEffects: late };
@@ -133,7 +136,8 @@ function checkGrowing(
     const startedMs = options.nowMs();
     const cut = size < all.length ? (all[size]?.invoke.index ?? end) : end;
     try {
-      best = check(cut === end ? all : untilIndex(all, cut), cut, budget, { ...options, wanted });
+      const prefix = prefixOf(all, size, options.kind.valuesIn, budget);
+      best = { ...check(prefix, budget, { ...options, wanted }), size, end: cut };
     } catch (error) {
       if (error instanceof OutOfTime) return best;
       throw error;
@@ -153,7 +157,6 @@ function checkGrowing(
 
 function check(
   transactions: readonly Transaction[],
-  end: number,
   budget: Budget,
   {
     kind,
@@ -161,11 +164,12 @@ function check(
     nowMs,
     wanted,
   }: JudgeOptions & { readonly wanted: readonly ConsistencyModel[] | undefined },
-): Checked {
+): Omit<Checked, 'size' | 'end'> {
   // Read atomic and causal consistency add session order themselves, and need none of the version order that it implies.
   const isVisibilityOnly = wanted?.every(({ name }) => visibilities.has(name)) ?? false;
   const order = isVisibilityOnly ? '' : orderOf(models);
-  const antiDependencies = wanted?.some((one) => forbids(one, 'G-single')) ?? true;
+  const antiDependencies =
+    wanted?.some((one) => forbids(one, 'G-single') || forbids(one, 'prefix-violation')) ?? true;
   const needs = { order, isFocused: wanted !== undefined, antiDependencies };
   const inference = kind.infer(transactions, needs, budget);
   const found = findCycles(inference.graph, { order, endMs: budget.endMs, nowMs });
@@ -176,7 +180,7 @@ function check(
     ...decision.cycles.map(({ name }) => name),
     ...decision.findings.map(({ name }) => name),
   ]);
-  return { transactions, inference, found, decision, names, end };
+  return { transactions, inference, found, decision, names };
 }
 
 function resultOf(
@@ -217,7 +221,7 @@ function resultOf(
     possible,
     anomalyCounts: checked === undefined ? {} : countsOf(checked, isReported(models)),
     allowedAnomalies: [...names].filter((name) => isReported(models)(name) && !isForbidden(name)),
-    checkedOperations: isPartial ? (checked?.transactions.length ?? 0) : operations,
+    checkedOperations: isPartial ? (checked?.size ?? 0) : operations,
     committed: checked?.inference.committed ?? 0,
     dependencies: checked?.inference.graph.to.length ?? 0,
     components: checked?.found.components ?? 0,
@@ -229,8 +233,8 @@ function resultOf(
 }
 
 /** Whether its response could have shown an anomaly. */
-const hasRead = ({ status, isAnswered, steps }: Transaction, reads: readonly string[]): boolean =>
-  status === 'ok' && isAnswered && steps.some(([f]) => reads.includes(f));
+const hasRead = ({ isAnswered, steps }: Transaction, reads: readonly string[]): boolean =>
+  isAnswered && steps.some(([f]) => reads.includes(f));
 
 /** Why the verdict is inconclusive although no forbidden anomaly was found, if it is. */
 function doubtOf(
@@ -254,10 +258,14 @@ function doubtOf(
 
 const specialCases: ReadonlySet<AnomalyName> = new Set([
   'OTV',
+  'OTV-process',
+  'own-write-missed',
+  'prefix-violation',
+  'prefix-violation-process',
   ...visibilities.values().map(({ anomaly }) => anomaly),
 ]);
 
-/** A special case of G-single is named only under a model that forbids it and allows G-single. */
+/** A special case of a more common anomaly is named only under a model that forbids it and allows G-single. */
 const isReported =
   (models: readonly ConsistencyModel[]) =>
   (name: AnomalyName): boolean =>
@@ -345,7 +353,7 @@ const kindName = ({ kind }: CycleStep) =>
   kindNames.find(([bit]) => (kind & bit) !== 0)?.[1] ?? 'realtime';
 
 function cycleAnomaly(
-  { name, steps }: Cycle,
+  { name, steps }: Decision['cycles'][number],
   inference: Inference,
   all: readonly Transaction[],
 ): Anomaly {

@@ -12,6 +12,8 @@ const { pass, ww, wr, rw, process, realtime } = dependency;
 export interface Level {
   readonly phenomenon: CyclePhenomenon;
   readonly order: Order;
+  /** With snapshots: writers of a key may overlap, as under prefix consistency. */
+  readonly allowsWriteConflicts?: boolean;
 }
 
 export const orderBits: Readonly<Record<Order, number>> = {
@@ -41,6 +43,10 @@ export const readEvent = (level: Level, node: number): number =>
 export const writeEvent = (level: Level, node: number): number =>
   hasSnapshots(level) ? 2 * node + 1 : node;
 
+/** The event of a writer that follows the commit of the version that it overwrites. */
+export const overwriteEvent = (level: Level, node: number): number =>
+  level.allowsWriteConflicts === true ? writeEvent(level, node) : readEvent(level, node);
+
 /** Encodes the number of an edge of the dependency graph as the `about` of a level's edge, below all element numbers. */
 const aboutBase = (edge: number): number => -2 - edge;
 export const baseOf = (about: number): number => -2 - about;
@@ -62,7 +68,8 @@ export function levelGraph(graph: Graph, level: Level): Graph {
     if (from >= graph.transactions) {
       result.add(2 * from, 2 * to, kind, about);
       result.add(2 * from + 1, 2 * to + 1, kind, about);
-    } else if ((kind & rw) === 0) result.add(2 * from + 1, 2 * to, kind, about);
+    } else if ((kind & ww) !== 0) result.add(2 * from + 1, overwriteEvent(level, to), kind, about);
+    else if ((kind & rw) === 0) result.add(2 * from + 1, 2 * to, kind, about);
     else result.add(2 * from, 2 * to + 1, kind, about);
   };
   for (let node = 0; node < graph.nodes; node += 1) {

@@ -4,6 +4,7 @@
  */
 
 import type { Budget } from './budget.ts';
+import { asList } from './effects.ts';
 import { none } from './elements.ts';
 import { dependency, GraphBuilder, wwIfCommitted } from './graph.ts';
 import type { Inference, Needs, TransactionKind } from './inference.ts';
@@ -140,5 +141,6 @@ export type ListKindOptions = KeyAssumptions & InitialOptions;
 
 export const listTransactions = (options: ListKindOptions = {}): TransactionKind => ({
   names,
+  valuesIn: asList,
   infer: (transactions, needs, budget) => infer(transactions, needs, budget, options),
 });

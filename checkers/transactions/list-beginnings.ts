@@ -72,7 +72,7 @@ export function withoutBeginnings(
   for (const { invoke, steps } of transactions) refuseWritten(invoke, steps, beginningOf);
   const lost: LostBeginning[] = [];
   const shorter = transactions.map((one, id): Transaction => {
-    if (one.status !== 'ok' || !one.isAnswered) return one;
+    if (!one.isAnswered) return one;
     const steps = one.steps.flatMap(([f, key, value]): Step[] => {
       const beginning = beginningOf(key);
       if (!isReadStep(f) || beginning.length === 0) return [[f, key, value]];

@@ -105,7 +105,7 @@ export class ListHistory {
       this.#budget.step(steps.length);
       for (const step of steps) {
         if (isReadStep(step[0])) {
-          if (status === 'ok' && isAnswered) this.#noteRead(id, transaction, step);
+          if (isAnswered) this.#noteRead(id, transaction, step);
           continue;
         }
         const key = this.elements.keyOf(step[1]);
@@ -141,8 +141,8 @@ export class ListHistory {
 
   *#disputedReads(): Generator<readonly [id: number, key: number, list: List]> {
     if (!this.isDisputed.includes(true)) return;
-    for (const [id, { steps, status, isAnswered }] of this.transactions.entries()) {
-      if (status !== 'ok' || !isAnswered) continue;
+    for (const [id, { steps, isAnswered }] of this.transactions.entries()) {
+      if (!isAnswered) continue;
       this.#budget.step(steps.length);
       for (const [f, name, value] of steps) {
         const key = this.elements.keyOf(name);
@@ -205,8 +205,8 @@ export class ListHistory {
   }
 
   #decideCommitted(): void {
-    for (const [id, { status }] of this.transactions.entries()) {
-      if (status === 'ok') this.isCommitted[id] = 1;
+    for (const [id, { status, isAnswered }] of this.transactions.entries()) {
+      if (status === 'ok' || isAnswered) this.isCommitted[id] = 1;
     }
     for (let element = 0; element < this.elements.count; element += 1) {
       const writer = this.elements.writer[element] as number;

@@ -34,9 +34,9 @@ export class ListReads {
     for (const [element, writer] of history.elements.writer.entries()) {
       if (history.nextOwn[element] !== none) appendsTwice[writer] = 1;
     }
-    for (const [id, { status, isAnswered, steps }] of history.transactions.entries()) {
+    for (const [id, { isAnswered, steps }] of history.transactions.entries()) {
       if (history.isCommitted[id] === 1 && appendsTwice[id] === 1) this.#checkOwnOrder(id, steps);
-      if (status !== 'ok' || !isAnswered) continue;
+      if (!isAnswered) continue;
       budget.step(steps.length);
       this.#transaction(id, steps);
     }

@@ -60,7 +60,7 @@ export const consistencyModels: readonly ConsistencyModel[] = [
   ),
   model('update-atomic', ['ROLA'], ['read-atomic'], ['lost-update']),
   model('causal-cerone', [], ['read-atomic'], ['causality-violation']),
-  model('prefix', [], ['causal-cerone'], []),
+  model('prefix', [], ['causal-cerone'], ['prefix-violation']),
   model(
     'parallel-snapshot-isolation',
     ['PSI'],
@@ -93,10 +93,17 @@ export const consistencyModels: readonly ConsistencyModel[] = [
     ['read-committed', 'strong-session-read-uncommitted'],
     ['G1c-process'],
   ),
+  // Read committed as Biswas and Enea define it.
+  model(
+    'strong-session-monotonic-atomic-view',
+    ['strong-session-MAV'],
+    ['monotonic-atomic-view', 'strong-session-read-committed'],
+    ['OTV-process', 'own-write-missed'],
+  ),
   model(
     'strong-session-read-atomic',
     [],
-    ['read-atomic', 'strong-session-read-committed'],
+    ['read-atomic', 'strong-session-monotonic-atomic-view'],
     ['session-violation'],
   ),
   model(
@@ -106,9 +113,15 @@ export const consistencyModels: readonly ConsistencyModel[] = [
     ['causality-violation-process'],
   ),
   model(
+    'strong-session-prefix',
+    [],
+    ['prefix', 'strong-session-causal'],
+    ['prefix-violation-process'],
+  ),
+  model(
     'strong-session-snapshot-isolation',
     ['strong-session-SI'],
-    ['snapshot-isolation', 'strong-session-causal'],
+    ['snapshot-isolation', 'strong-session-prefix'],
     ['G-nonadjacent-process', 'cyclic-versions-process'],
   ),
   model(
@@ -144,7 +157,7 @@ export const consistencyModels: readonly ConsistencyModel[] = [
 ];
 
 /**
- * Models that also forbid anomalies which are not searched for: long forks, cursor phenomena, and cycles among updates. Such a model is
+ * Models that also forbid anomalies which are not searched for: cursor phenomena, and cycles among updates. Such a model is
  * known to hold only if a stronger one outside this set does.
  */
 const partiallySearched: ReadonlySet<string> = new Set([
@@ -154,7 +167,6 @@ const partiallySearched: ReadonlySet<string> = new Set([
   'forward-consistent-view',
   'update-serializable',
   'update-atomic',
-  'prefix',
 ]);
 
 const byName: ReadonlyMap<string, ConsistencyModel> = new Map(

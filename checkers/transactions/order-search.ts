@@ -17,9 +17,11 @@ import {
   hasSnapshots,
   type Level,
   levelGraph,
+  overwriteEvent,
   readEvent,
   writeEvent,
 } from './levels.ts';
+import { solve } from './polygraph/solve.ts';
 import { Scheduler } from './schedule.ts';
 import type { CycleStep } from './search.ts';
 import { type EdgeSource, everything, type Surroundings, surroundings } from './surroundings.ts';
@@ -46,14 +48,18 @@ export class OrderSearch {
   readonly #budget: Budget;
   /** The known dependencies, as a graph of the level. */
   readonly #graph: Graph;
-  readonly #scheduler: Scheduler;
+  #scheduler: Scheduler | undefined;
 
   constructor(problem: OrderProblem, level: Level, budget: Budget) {
     this.#problem = problem;
     this.#level = level;
     this.#budget = budget;
-    const { graph, deadline, invoked, orders, versions } = problem;
-    this.#graph = levelGraph(graph, level);
+    this.#graph = levelGraph(problem.graph, level);
+  }
+
+  #newScheduler(): Scheduler {
+    const { graph, deadline, invoked, orders, versions } = this.#problem;
+    const level = this.#level;
     const ordering: Level = { ...level, phenomenon: this.#isLoose ? 'G1c' : level.phenomenon };
     const times = {
       deadline: new Float64Array(this.#graph.nodes).fill(Infinity),
@@ -64,13 +70,13 @@ export class OrderSearch {
       times.invoked[readEvent(level, id)] = invoked[id] as number;
       times.invoked[writeEvent(level, id)] = invoked[id] as number;
     }
-    this.#scheduler = new Scheduler(
+    return new Scheduler(
       levelGraph(graph, { ...ordering, order: '-realtime' }),
       ordering,
       orders,
       versions,
       times,
-      budget,
+      this.#budget,
     );
   }
 
@@ -79,9 +85,19 @@ export class OrderSearch {
     return this.#level.phenomenon === 'G-single';
   }
 
+  /** Tries constraint propagation, and verifies the order that it finds. Only for levels that forbid more than G-single. Throws OutOfTime. */
+  propagate(): { readonly holds: boolean; readonly implied: readonly Pair[] } {
+    const { graph, orders } = this.#problem;
+    const events = readEvent(this.#level, graph.transactions);
+    const { place, implied } = solve(this.#graph, events, orders, this.#level, this.#budget);
+    const holds =
+      place !== undefined && this.#search([], this.#guess(place), place).conflicts.length === 0;
+    return { holds, implied };
+  }
+
   /** A cycle that proves that no such order exists; undefined if one does. Throws OutOfTime. */
-  contradiction(): readonly CycleStep[] | undefined {
-    const trials = new Trials(this.#problem.known);
+  contradiction(implied: readonly Pair[] = []): readonly CycleStep[] | undefined {
+    const trials = new Trials([...this.#problem.known, ...implied]);
     let place: Int32Array | undefined;
     for (;;) {
       const known = trials.known();
@@ -99,6 +115,7 @@ export class OrderSearch {
       const round = this.#search(known, [], last);
       if (round.conflicts.length > 0) return round;
     }
+    this.#scheduler ??= this.#newScheduler();
     const schedule = this.#scheduler.place(this.#targetsOf(known));
     if (!schedule.isComplete) return this.#search(known, [], undefined);
     return this.#search(known, this.#guess(schedule.place), schedule.place);
@@ -132,7 +149,7 @@ export class OrderSearch {
     const { orders } = this.#problem;
     const to = orders.writerOf(after);
     const level = this.#level;
-    visit(writeEvent(level, orders.writerOf(before)), readEvent(level, to), ww, about);
+    visit(writeEvent(level, orders.writerOf(before)), overwriteEvent(level, to), ww, about);
     if ((bitsOf(level) & rw) === 0) return;
     for (const reader of orders.readersOf(before)) {
       if (reader !== to) visit(readEvent(level, reader), writeEvent(level, to), rw, about);

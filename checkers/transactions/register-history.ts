@@ -67,12 +67,13 @@ export class RegisterHistory {
     if (options.initFromFirstRead === true) this.#takeFirstReads();
     for (const [id, transaction] of transactions.entries()) {
       this.#budget.step(transaction.steps.length);
-      if (transaction.status === 'ok') this.isCommitted[id] = 1;
-      this.touches.push(transaction.status === 'ok' ? this.#touchesOf(id, transaction) : nothing);
+      const isCommitted = transaction.status === 'ok' || transaction.isAnswered;
+      if (isCommitted) this.isCommitted[id] = 1;
+      this.touches.push(isCommitted ? this.#touchesOf(id, transaction) : nothing);
     }
     // By now the reads have shown which indeterminate transactions took effect.
     for (const [id, transaction] of transactions.entries()) {
-      if (transaction.status !== 'info' || this.isCommitted[id] === 0) continue;
+      if (this.touches[id] !== nothing || this.isCommitted[id] === 0) continue;
       this.touches[id] = this.#touchesOf(id, transaction);
     }
     this.#findLostUpdates();
@@ -138,8 +139,7 @@ export class RegisterHistory {
     }
   }
 
-  #touchesOf(id: number, { steps, status, isAnswered }: Transaction): readonly Touch[] {
-    const isRead = status === 'ok' && isAnswered;
+  #touchesOf(id: number, { steps, isAnswered }: Transaction): readonly Touch[] {
     const found: OpenTouch[] = [];
     for (let at = 0; at < steps.length; at += 1) {
       const step = steps[at] as Step;
@@ -154,7 +154,7 @@ export class RegisterHistory {
       if (!isReadStep(step[0])) {
         touch.known = step;
         touch.write = this.elements.find(key, value);
-      } else if (isRead) {
+      } else if (isAnswered) {
         if (!this.#checkFuture(id, key, value, steps, at)) this.#readBy(id, touch, value);
         touch.known = step;
       }

@@ -144,7 +144,7 @@ function infer(
   const { writerOf } = history;
   if (needs.isFocused && needs.antiDependencies && hasSerialOrder(history, times, budget)) {
     const nothingOpen = { keys: [], writerOf, readersOf: () => [] };
-    const views = () => ({ broken: [], pairs: [] });
+    const views = () => ({ broken: [], pairs: [], missesOwn: [] });
     return { ...known, graph: graph.build(), orders: nothingOpen, hasReaders: false, views };
   }
   const access = addReads(history, graph);
@@ -172,5 +172,6 @@ export type RegisterKindOptions = KeyAssumptions & InitialOptions;
 
 export const registerTransactions = (options: RegisterKindOptions): TransactionKind => ({
   names,
+  valuesIn: (result) => [result ?? null],
   infer: (transactions, needs, budget) => infer(transactions, needs, budget, options),
 });

@@ -17,7 +17,7 @@ export interface Transaction {
   readonly status: Status;
   /** From the completion if known, else from the invocation, whose reads have no values. */
   readonly steps: readonly Step[];
-  /** Reads have their results. */
+  /** It is known to have committed, and its reads have their results. */
   readonly isAnswered: boolean;
 }
 
@@ -40,27 +40,6 @@ export function transactionsOf(history: History, names: StepNames): Transaction[
     const steps = (isAnswered ? answer : invoke.value) as readonly Step[];
     return { invoke, completion, status, steps, isAnswered };
   });
-}
-
-/** The transactions as if the history ended before index `end`. Later completions become indeterminate, except for failures. */
-export function untilIndex(all: readonly Transaction[], end: number): Transaction[] {
-  const early: Transaction[] = [];
-  for (const one of all) {
-    if (one.invoke.index >= end) break;
-    const isLate = one.completion !== undefined && one.completion.index >= end;
-    early.push(
-      isLate && one.status === 'ok'
-        ? {
-            invoke: one.invoke,
-            completion: undefined,
-            status: 'info',
-            steps: one.invoke.value as readonly Step[],
-            isAnswered: false,
-          }
-        : one,
-    );
-  }
-  return early;
 }
 
 function stepChecker(names: StepNames): (op: Operation) => void {

@@ -41,7 +41,8 @@ export class Trials {
   #begun = 0;
 
   constructor(given: readonly Pair[]) {
-    this.#given = given.map((pair) => ({ ...pair, because: new Set() }));
+    const because = new Set<number>();
+    this.#given = given.map((pair) => ({ ...pair, because }));
   }
 
   known(): readonly Known[] {

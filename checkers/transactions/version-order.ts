@@ -3,6 +3,7 @@
  * wrote. That holds if transactions respect that order, or if single registers do.
  */
 
+import { pushTo } from '#packages/core/maps';
 import { type AnomalyName, type Order, orders } from './anomalies.ts';
 import { components } from './components.ts';
 import { none } from './elements.ts';
@@ -39,6 +40,12 @@ function dependencyOf(earlier: Touch, later: Touch): number {
   return earlier.write === none ? wwIfCommitted : ww;
 }
 
+/** Whether a writer is listed after its reader, so that the order of the history is not real time. */
+const readsFromFuture = ({ touches, transactions, writerOf }: RegisterHistory): boolean =>
+  touches.some((own, id) =>
+    own.some(({ read }) => read >= 0 && isBefore(transactions[id], transactions[writerOf(read)])),
+  );
+
 export class VersionOrder {
   readonly #history: RegisterHistory;
   readonly #order: Order;
@@ -56,7 +63,9 @@ export class VersionOrder {
     this.#latest = new Int32Array(history.elements.count).fill(none);
     this.#fromProcesses();
     this.#latest.fill(none);
-    this.#fromClock();
+    const isNeeded = order === '-realtime' || assumptions.linearizableKeys === true;
+    // Otherwise real time only guides the search.
+    if (isNeeded || !readsFromFuture(history)) this.#fromClock();
     this.#dropCycles();
   }
 
@@ -135,6 +144,7 @@ export class VersionOrder {
     ];
     const wanted = orders.slice(0, orders.indexOf(this.#order) + 1);
     for (const [order, newest, allowed] of levels) {
+      if (newest !== 0 && !this.#pairs.some(({ source }) => source === newest)) continue;
       const keys = this.#cyclicKeys(allowed);
       for (const [key, versions] of wanted.includes(order) ? keys : []) {
         this.#report(`cyclic-versions${order}`, key, versions);
@@ -163,7 +173,7 @@ export class VersionOrder {
     for (let element = 0; element < elements.count; element += 1) {
       if ((parts.of[element] as number) < 0) continue;
       const key = elements.key[element] as number;
-      cyclic.set(key, [...(cyclic.get(key) ?? []), element]);
+      pushTo(cyclic, key, element);
     }
     return cyclic;
   }

@@ -3,16 +3,29 @@
  * other's writes. What misses one is called OTV, "observed transaction vanishes".
  */
 
+import { pushTo } from '#packages/core/maps';
 import { isReadStep } from './effects.ts';
 import { none } from './elements.ts';
+import type { Finding } from './findings.ts';
+import { dependency } from './graph.ts';
+import type { Inference } from './inference.ts';
 import type { List, ListHistory } from './list-history.ts';
 import { initial, type RegisterHistory } from './register-history.ts';
+import type { CycleStep } from './search.ts';
+import type { Pair } from './trials.ts';
+
+/** The reader saw a write of the writer of `before`, and then read `after`. */
+interface ViewPair extends Pair {
+  readonly reader: number;
+}
 
 export interface Views {
   /** A reader, and a writer of which it saw one write and then missed another, under every version order. */
   readonly broken: readonly (readonly [reader: number, writer: number])[];
   /** Pairs of versions that must be in this order for all views to be atomic. */
-  readonly pairs: readonly { readonly before: number; readonly after: number }[];
+  readonly pairs: readonly ViewPair[];
+  /** The first read that lacks an earlier write of its own transaction, if there is one. */
+  readonly missesOwn: readonly Finding[];
 }
 
 /** What reads of one kind show. */
@@ -26,8 +39,8 @@ interface Reader {
 
 /** Visits the reads of every transaction in order. */
 function observe({ transactions, elements }: ListHistory | RegisterHistory, reader: Reader): void {
-  for (const [id, { status, isAnswered, steps }] of transactions.entries()) {
-    if (status !== 'ok' || !isAnswered || steps.length < 2) continue;
+  for (const [id, { isAnswered, steps }] of transactions.entries()) {
+    if (!isAnswered || steps.length < 2) continue;
     const reads = steps.filter(([f]) => reader.isRead(f));
     const observed = new Set([id]);
     // By key that is read, then by observed transaction.
@@ -51,6 +64,26 @@ function observe({ transactions, elements }: ListHistory | RegisterHistory, read
   }
 }
 
+/** `missed`: which of the transaction's earlier writes to the key a read should show and does not. */
+function missedOwnWrite(
+  { transactions, elements, findings }: ListHistory | RegisterHistory,
+  missed: (key: number, value: unknown, own: readonly number[]) => number | undefined,
+): readonly Finding[] {
+  if (!findings.counts.has('internal')) return [];
+  for (const [id, { isAnswered, steps }] of transactions.entries()) {
+    const own = new Map<number, number[]>();
+    for (const [f, name, value] of isAnswered ? steps : []) {
+      const key = elements.keyOf(name);
+      if (!isReadStep(f)) pushTo(own, key, elements.find(key, value));
+      const element = isReadStep(f) ? missed(key, value, own.get(key) ?? []) : undefined;
+      if (element === undefined) continue;
+      const words = `T1 wrote ${elements.show(element).value} to ${elements.showKey(key)}, and its later read does not show that.`;
+      return [{ name: 'own-write-missed', transactions: [id], words }];
+    }
+  }
+  return [];
+}
+
 /** A list shows the effects of every transaction that appended to it, not only those of the last one. */
 export const listViews = (history: ListHistory) => (): Views => {
   const { elements } = history;
@@ -68,12 +101,16 @@ export const listViews = (history: ListHistory) => (): Views => {
       }
     },
   });
-  return { broken, pairs: [] };
+  const missesOwn = missedOwnWrite(history, (key, value, own) => {
+    const shown = new Set(elementsIn(key, value));
+    return own.find((element) => !shown.has(element));
+  });
+  return { broken, pairs: [], missesOwn };
 };
 
 export const registerViews = (history: RegisterHistory) => (): Views => {
   const broken: (readonly [number, number])[] = [];
-  const pairs: { before: number; after: number }[] = [];
+  const pairs: ViewPair[] = [];
   observe(history, {
     isRead: isReadStep,
     writersOf(key, value) {
@@ -85,9 +122,45 @@ export const registerViews = (history: RegisterHistory) => (): Views => {
       for (const element of owed) {
         if (element === read) continue;
         if (read === initial) broken.push([id, history.writerOf(element)]);
-        else if (history.isVersion(read)) pairs.push({ before: element, after: read });
+        else if (history.isVersion(read)) pairs.push({ before: element, after: read, reader: id });
       }
     },
   });
-  return { broken, pairs };
+  const missesOwn = missedOwnWrite(history, (key, value, own) =>
+    history.versionOf(key, value) === own.at(-1) ? undefined : own.at(-1),
+  );
+  return { broken, pairs, missesOwn };
 };
+
+/** Explains a cycle among writers, with the readers whose views order them. */
+export function viewCycleWitness(
+  cycle: readonly CycleStep[],
+  pairs: readonly ViewPair[],
+  inference: Inference,
+): Omit<Finding, 'name'> {
+  const numbers = new Map<number, number>();
+  const nameOf = (id: number): string => {
+    if (!numbers.has(id)) numbers.set(id, numbers.size + 1);
+    return `T${numbers.get(id)}`;
+  };
+  // Session order is transitive.
+  const isSession = (at: number): boolean => cycle[at]?.kind === dependency.process;
+  const steps = cycle.filter((_, at) => !(isSession(at) && isSession(at - 1)));
+  const byLater = Map.groupBy(pairs, ({ after }) => after);
+  const sentences = steps.map((first, at) => {
+    const step = { ...first, to: (steps[(at + 1) % steps.length] as CycleStep).from };
+    const [from, to] = [nameOf(step.from), nameOf(step.to)];
+    const pair = byLater
+      .get(step.about)
+      ?.find(({ before }) => inference.orders.writerOf(before) === step.from);
+    const reason =
+      pair === undefined
+        ? inference.explain(step, nameOf)
+        : `${nameOf(pair.reader)} read from ${from}, and then read the version of ${to} of a key that both wrote`;
+    return `${from} comes before ${to}: ${reason}.`;
+  });
+  return {
+    words: [...sentences, 'These dependencies form a cycle.'].join('\n'),
+    transactions: [...numbers.keys()],
+  };
+}

@@ -1,19 +1,40 @@
 /** Histories that order transactions only within sessions: dbcop's and Plume's. A model with real-time order would blame the order of the file. */
 
 import { ordersWritesInRealTime } from '#checkers/consistency';
+import {
+  consistencyModels as allModels,
+  type ConsistencyModel,
+  consistencyModel,
+  isAtLeast,
+  orderOf,
+} from '#checkers/transactions/models';
 import { BadInput } from '#packages/core/errors';
 import type { ReadHistory } from '#packages/core/history/index';
 import type { ModelOptions } from './models.ts';
 
 const strongest = 'strong-session-serializable';
 
-/** The tools that write these formats include session order under these names. */
-const withSessionsElsewhere = [
-  'serializable',
-  'snapshot-isolation',
-  'read-atomic',
-  'read-committed',
-];
+/** What the tools that write these formats call read committed. */
+const theirReadCommitted = 'strong-session-monotonic-atomic-view';
+
+const isPrefix = (name: string): boolean => consistencyModel(name).name === 'prefix';
+
+/** How a model differs from the level that the tools of these formats would check, if it does. */
+function differenceOf(model: ConsistencyModel): string | undefined {
+  const { name } = model;
+  if (isPrefix(name))
+    return 'prefix includes session order in this format; checked as strong-session-prefix';
+  if (name.endsWith('read-committed')) {
+    const sessions =
+      name === 'read-committed'
+        ? 'ignores the order within sessions, unlike strong-session-read-committed, and '
+        : '';
+    return `${name} ${sessions}lets a transaction miss its own write, or read an older version after a newer one; for read committed as in dbcop and AWDIT, use ${theirReadCommitted}`;
+  }
+  if (orderOf([model]) !== '') return undefined;
+  const withSessions = allModels.find((one) => orderOf([one]) !== '' && isAtLeast(one, model));
+  return `${name} ignores the order within sessions, which dbcop, Plume, PolySI and AWDIT include; use ${withSessions?.name}`;
+}
 
 /** The options to check such a history with, and warnings about them. Throws BadInput for an option that needs real time. */
 export function sessionOptions(
@@ -31,10 +52,10 @@ export function sessionOptions(
     options.consistencyModels === undefined
       ? [`${file}: the format ${format} records no real-time order; checked as ${strongest}`]
       : consistencyModels
-          .filter((name) => withSessionsElsewhere.includes(name))
-          .map(
-            (name) =>
-              `${file}: ${name} ignores the order within sessions; dbcop, Plume, PolySI and AWDIT mean strong-session-${name}`,
-          );
-  return { options: { ...options, consistencyModels }, warnings };
+          .flatMap((name) => differenceOf(consistencyModel(name)) ?? [])
+          .map((difference) => `${file}: ${difference}`);
+  const checked = consistencyModels.map((name) =>
+    isPrefix(name) ? 'strong-session-prefix' : name,
+  );
+  return { options: { ...options, consistencyModels: checked }, warnings };
 }

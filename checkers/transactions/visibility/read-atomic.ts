@@ -35,14 +35,14 @@ export function visibleBySession(accesses: Accesses, budget: Budget, on: OnVisib
   const { start, key, read, write, history } = accesses;
   const sessions = new Map<unknown, Map<number, number>>();
   for (const [id, { invoke, status }] of history.transactions.entries()) {
-    if (status !== 'ok') continue;
+    if (history.isCommitted[id] === 0) continue;
     budget.step();
     const lastWriters = sessions.get(invoke.process) ?? new Map<number, number>();
     sessions.set(invoke.process, lastWriters);
     for (let at = start[id] as number; at < (start[id + 1] as number); at += 1) {
       const writer = read[at] === none ? undefined : lastWriters.get(key[at] as number);
       if (writer !== undefined) on(writer, at);
-      if (write[at] !== none) lastWriters.set(key[at] as number, id);
+      if (write[at] !== none && status === 'ok') lastWriters.set(key[at] as number, id);
     }
   }
 }

@@ -18,6 +18,8 @@ const executions: readonly (readonly [name: string, semantics: Semantics])[] = [
   ['serializable', { isolation: 'serializable', order: 'none' }],
   ['strong-session-serializable', { isolation: 'serializable', order: 'process' }],
   ['strict-serializable', { isolation: 'serializable', order: 'realtime' }],
+  ['prefix', { isolation: 'prefix', order: 'none' }],
+  ['strong-session-prefix', { isolation: 'prefix', order: 'process' }],
   ['snapshot-isolation', { isolation: 'snapshot', order: 'none' }],
   ['strong-session-snapshot-isolation', { isolation: 'snapshot', order: 'process' }],
   ['strong-snapshot-isolation', { isolation: 'snapshot', order: 'realtime' }],
@@ -108,6 +110,8 @@ export function compareExecutions(random: Random, kind: Kind): void {
   const history = draw(random, kind);
   const right = levelsByDefinition(history, kind);
   for (const [name, semantics] of executions) {
+    // A commit replaces the whole value, which would drop a concurrent append.
+    if (kind === 'list' && semantics.isolation === 'prefix') continue;
     assert.equal(right.has(name), isPossible(history, semantics), `${name}\n${show(history)}`);
   }
 }

@@ -14,6 +14,7 @@ type Order = 'none' | 'process' | 'realtime';
 interface Txn {
   readonly pair: Pair;
   readonly type: 'ok' | 'info' | 'fail';
+  /** Without the reads that have no result. */
   readonly steps: readonly Step[];
 }
 
@@ -28,8 +29,9 @@ interface Write {
 const txnsOf = (history: History): Txn[] =>
   pairs(history).map((pair) => {
     const type = pair.completion?.type ?? 'info';
-    const value = type === 'ok' ? pair.completion?.value : pair.invoke.value;
-    return { pair, type: type as Txn['type'], steps: value as readonly Step[] };
+    const all = (pair.completion ?? pair.invoke).value as readonly Step[];
+    const steps = all.filter(([, , value]) => type === 'ok' || value !== null);
+    return { pair, type: type as Txn['type'], steps };
   });
 
 const isRead = ([f]: Step): boolean => f === 'r';
@@ -115,7 +117,6 @@ function dependencies(txns: readonly Txn[], versions: Versions, kind: Kind): Dep
     }
   }
   for (const txn of txns) {
-    if (txn.type !== 'ok') continue;
     for (const [, key, value] of readsOfOthers(txn, kind)) {
       const order = versions.get(key) ?? [];
       const count = versionRead(order, value, kind);
@@ -142,8 +143,7 @@ function orderOf(txns: readonly Txn[], order: Order): Relation {
 }
 
 /** Whether each read shows what the transaction has read or written just before. */
-function isConsistentInside({ type, steps }: Txn, kind: Kind): boolean {
-  if (type !== 'ok') return true;
+function isConsistentInside({ steps }: Txn, kind: Kind): boolean {
   const known = new Map<string, { read: boolean; value: readonly unknown[] }>();
   return steps.every((step) => {
     const [, key, value] = step;
@@ -164,10 +164,16 @@ function isConsistentInside({ type, steps }: Txn, kind: Kind): boolean {
   });
 }
 
+const readsOwnWrites = ({ steps }: Txn, kind: Kind): boolean =>
+  steps.every(([f, key, result], at) => {
+    const own = steps.slice(0, at).filter((step) => !isRead(step) && step[1] === key);
+    const due = kind === 'list' ? own : own.slice(-1);
+    return f !== 'r' || due.every(([, , value]) => [result].flat().includes(value));
+  });
+
 /** Whether no transaction sees a write of another and then misses one. */
 function hasMonotonicViews(txns: readonly Txn[], versions: Versions, kind: Kind): boolean {
   return txns.every((txn) => {
-    if (txn.type !== 'ok') return true;
     const observed = new Set<Txn>();
     return readsOfOthers(txn, kind).every(([, key, value]) => {
       const order = versions.get(key) ?? [];
@@ -193,7 +199,7 @@ function seesAllVisible(
   isTransitive: boolean,
 ): boolean {
   const reads = txns.flatMap((txn, reader) =>
-    (txn.type === 'ok' ? readsOfOthers(txn, kind) : []).map(([, key, value]) => {
+    readsOfOthers(txn, kind).map(([, key, value]) => {
       const order = versions.get(key) ?? [];
       const count = versionRead(order, value, kind);
       const shown = order.slice(kind === 'list' ? 0 : Math.max(0, count - 1), count);
@@ -232,6 +238,13 @@ function levelsOf(txns: readonly Txn[], versions: Versions, kind: Kind): string[
     if (order === 'none' && hasMonotonicViews(txns, versions, kind)) {
       found.push('monotonic-atomic-view');
     }
+    if (
+      order === 'process' &&
+      hasMonotonicViews(txns, versions, kind) &&
+      txns.every((txn) => readsOwnWrites(txn, kind))
+    ) {
+      found.push('strong-session-monotonic-atomic-view');
+    }
     const after = closure(depends);
     const oneMissed = union(after, then(after, rw));
     const hasSingle = then(after, rw).some((row, i) => (row >> i) & 1);
@@ -246,6 +259,9 @@ function levelsOf(txns: readonly Txn[], versions: Versions, kind: Kind): string[
     if (order !== 'realtime' && seesAllVisible(txns, versions, kind, before, true)) {
       found.push(order === 'none' ? 'causal-cerone' : 'strong-session-causal');
     }
+    if (order !== 'realtime' && !hasCircle(union(depends, then(union(wr, before), rw)))) {
+      found.push(`${prefix}prefix`);
+    }
     if (!hasCircle(oneMissed)) found.push(`${prefix}snapshot-isolation`);
     if (hasCircle(union(depends, rw))) continue;
     found.push(order === 'realtime' ? 'strict-serializable' : `${prefix}serializable`);
@@ -254,51 +270,56 @@ function levelsOf(txns: readonly Txn[], versions: Versions, kind: Kind): string[
   return found;
 }
 
+/** The acknowledged transactions, and the indeterminate ones that they read from, transitively. */
+function observed(txns: readonly Txn[]): Txn[] {
+  const found = new Set(txns.filter(({ type }) => type === 'ok'));
+  for (const { steps } of found) {
+    for (const [, key, result] of steps.filter(isRead)) {
+      for (const { txn, value } of writesTo(key, txns)) {
+        if (txn.type === 'info' && [result].flat().includes(value)) found.add(txn);
+      }
+    }
+  }
+  return [...found];
+}
+
 /** Reads of values that were never written, and lists with an element twice: no level allows for these. */
 function isNonsense(txns: readonly Txn[], kind: Kind): boolean {
-  return txns.some(
-    ({ type, steps }) =>
-      type === 'ok' &&
-      steps.filter(isRead).some(([, key, value]) => {
-        const values =
-          kind === 'list' ? ((value ?? []) as readonly unknown[]) : [value ?? undefined];
-        const written = new Set(writesTo(key, txns).map((write) => write.value));
-        return (
-          values.some((one) => one !== undefined && !written.has(one)) ||
-          new Set(values).size < values.length
-        );
-      }),
+  return observed(txns).some(({ steps }) =>
+    steps.filter(isRead).some(([, key, value]) => {
+      const values = kind === 'list' ? ((value ?? []) as readonly unknown[]) : [value ?? undefined];
+      const written = new Set(writesTo(key, txns).map((write) => write.value));
+      return (
+        values.some((one) => one !== undefined && !written.has(one)) ||
+        new Set(values).size < values.length
+      );
+    }),
   );
 }
 
 /** Reads only of final writes of committed transactions, and never of what the reader writes later. */
 function readsCommitted(committed: readonly Txn[], kind: Kind): boolean {
-  return committed.every(
-    (txn) =>
-      txn.type !== 'ok' ||
-      txn.steps.every((step, at) => {
-        if (!isRead(step)) return true;
-        const [, key, value] = step;
-        const values = (
-          kind === 'list' ? (value ?? []) : [value ?? undefined]
-        ) as readonly unknown[];
-        const writes = writesTo(key, committed);
-        const writeOf = (one: unknown) => writes.find((write) => write.value === one);
-        const later = txn.steps.slice(at + 1).filter((one) => !isRead(one) && one[1] === key);
-        const others = values.filter((one) => writeOf(one)?.txn !== txn);
-        const last = writeOf(others.at(-1));
-        return (
-          values.every((one) => one === undefined || writeOf(one) !== undefined) &&
-          !later.some(([, , written]) => values.includes(written)) &&
-          (last === undefined || last.isLast)
-        );
-      }),
+  return committed.every((txn) =>
+    txn.steps.every((step, at) => {
+      if (!isRead(step)) return true;
+      const [, key, value] = step;
+      const values = (kind === 'list' ? (value ?? []) : [value ?? undefined]) as readonly unknown[];
+      const writes = writesTo(key, committed);
+      const writeOf = (one: unknown) => writes.find((write) => write.value === one);
+      const later = txn.steps.slice(at + 1).filter((one) => !isRead(one) && one[1] === key);
+      const others = values.filter((one) => writeOf(one)?.txn !== txn);
+      const last = writeOf(others.at(-1));
+      return (
+        values.every((one) => one === undefined || writeOf(one) !== undefined) &&
+        !later.some(([, , written]) => values.includes(written)) &&
+        (last === undefined || last.isLast)
+      );
+    }),
   );
 }
 
 const listsOf = (key: string, txns: readonly Txn[]): (readonly unknown[])[] =>
   txns
-    .filter(({ type }) => type === 'ok')
     .flatMap(({ steps }) => steps.filter((step) => isRead(step) && step[1] === key))
     .map(([, , value]) => (value ?? []) as readonly unknown[]);
 
@@ -311,10 +332,15 @@ const isInTurn = (order: readonly Write[]): boolean =>
   );
 
 /** All orders of the versions of a key that its reads allow. */
-function ordersOf(key: string, committed: readonly Txn[], kind: Kind): Write[][] {
+function ordersOf(
+  key: string,
+  committed: readonly Txn[],
+  kind: Kind,
+  readers = committed,
+): Write[][] {
   const writes = writesTo(key, committed);
   if (kind === 'register') return permutations(writes.filter(({ isLast }) => isLast));
-  const longest = listsOf(key, committed).reduce((a, b) => (b.length > a.length ? b : a), []);
+  const longest = listsOf(key, readers).reduce((a, b) => (b.length > a.length ? b : a), []);
   const seen = longest.flatMap((value) => writes.find((write) => write.value === value) ?? []);
   const rest = writes.filter((write) => !seen.includes(write));
   return permutations(rest)
@@ -332,8 +358,8 @@ const isOneLine = (lists: readonly (readonly unknown[])[]): boolean =>
 function uncommittedLevels(txns: readonly Txn[], keys: readonly string[], kind: Kind): string[] {
   const sure = txns.filter(({ type }) => type === 'ok');
   const orders = keys.map((key) =>
-    kind === 'register' || isOneLine(listsOf(key, sure))
-      ? ordersOf(key, sure, kind)
+    kind === 'register' || isOneLine(listsOf(key, observed(txns)))
+      ? ordersOf(key, sure, kind, observed(txns))
       : permutations(writesTo(key, sure)),
   );
   const found = new Set<string>();
@@ -376,6 +402,9 @@ export const definedLevels: readonly string[] = [
   'causal-cerone',
   'strong-session-read-atomic',
   'strong-session-causal',
+  'strong-session-monotonic-atomic-view',
+  'prefix',
+  'strong-session-prefix',
   'consistent-view',
   'repeatable-read',
   'parallel-snapshot-isolation',

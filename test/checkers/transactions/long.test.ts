@@ -53,7 +53,10 @@ describe('transactions: long histories', () => {
   });
 
   it('decides a model that no search decides through the weakest one above it', () => {
-    assert.equal(focused(concurrent(['ax1 ry', 'ay1 rx']), 'prefix', listAppend).valid, true);
+    assert.equal(
+      focused(concurrent(['ax1 ry', 'ay1 rx']), 'update-atomic', listAppend).valid,
+      true,
+    );
     const skew = concurrent(['wx1 ry_', 'wy1 rx_'], registerSteps);
     assert.equal(focused(skew, 'read-atomic').valid, true);
     assert.equal(focused(skew, 'serializable').valid, false);

@@ -11,7 +11,7 @@ type State = Readonly<Record<string, unknown>>;
 
 /** Where transactions take effect at one moment, or read from a snapshot and commit later. */
 export interface Semantics {
-  readonly isolation: 'serializable' | 'snapshot';
+  readonly isolation: 'serializable' | 'snapshot' | 'prefix';
   /** What an execution must respect besides. */
   readonly order: 'none' | 'process' | 'realtime';
 }
@@ -31,7 +31,7 @@ function txnsOf(history: History): Txn[] {
     .map((pair) => {
       const ok = pair.completion?.type === 'ok';
       const isAnswered = ok && pair.completion?.value !== undefined;
-      const steps = (isAnswered ? pair.completion?.value : pair.invoke.value) as readonly Step[];
+      const steps = (pair.completion?.value ?? pair.invoke.value) as readonly Step[];
       const writes = new Set(steps.filter(([f]) => f !== 'r').map(([, key]) => key));
       return { pair, mustHappen: ok, steps, isAnswered, writes };
     });
@@ -54,7 +54,7 @@ function run(txn: Txn, state: State): State | undefined {
   for (const [f, key, value] of txn.steps) {
     if (f === 'append') after[key] = [...((after[key] as unknown[] | undefined) ?? []), value];
     else if (f === 'w') after[key] = value;
-    else if (txn.isAnswered) {
+    else if (txn.isAnswered || value !== null) {
       const seen = after[key];
       const isFine = Array.isArray(value) ? same(seen ?? [], value) : same(seen, value);
       if (!isFine) return undefined;
@@ -140,7 +140,7 @@ class Execution {
   ): boolean {
     const { txn, after, at } = one;
     const conflicts = commits.slice(at).some((other) => !other.writes.isDisjointFrom(txn.writes));
-    if (conflicts) return false;
+    if (conflicts && this.#semantics.isolation !== 'prefix') return false;
     const written = Object.fromEntries([...txn.writes].map((key) => [key, after[key]]));
     return this.#from({ ...state, ...written }, new Set([...done, txn]), begun, [...commits, txn]);
   }

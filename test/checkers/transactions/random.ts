@@ -77,7 +77,8 @@ export function randomHistory(random: Random, shape: Shape): History {
     const old = shape.isolation === 'loose' ? one.snapshot : undefined;
     const seen = execute(new Map(isOld ? one.snapshot : store), one.steps, old);
     if (happens) execute(store, one.steps);
-    lines.push({ process: one.process, type, steps: type === 'ok' ? seen : one.steps });
+    const hasResults = type === 'ok' || (type === 'info' && random.below(2) === 0);
+    lines.push({ process: one.process, type, steps: hasResults ? seen : one.steps });
     if (type === 'info') {
       processes[slot] = nextProcess;
       nextProcess += 1;
