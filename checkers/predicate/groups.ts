@@ -3,6 +3,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { History, Operation, Process } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
+import type { Budget } from '../transactions/budget.ts';
 import { type Summary, summaryOf } from './serial.ts';
 import { answersSteps, areSteps, isWrite, type PredicateStep, rangeMax } from './steps.ts';
 
@@ -34,12 +35,13 @@ export interface Member extends Summary {
 }
 
 /** One pass, since a long history parses its values on every access. */
-function membersOf(history: History): Member[] {
+function membersOf(history: History, budget: Budget | undefined): Member[] {
   const members: Member[] = [];
   const open = new Map<Process, readonly [position: number, invoke: Operation]>();
   const add = (position: number, pair: Pair): void => {
     const [low, high] = spanOf(pair);
     const { packed, start, end, hasSelected } = summaryOf(pair);
+    budget?.step(1 + (packed?.length ?? 0));
     members.push({ position, low, high, packed, start, end, hasSelected });
   };
   let invoked = 0;
@@ -59,8 +61,8 @@ function membersOf(history: History): Member[] {
 }
 
 /** Yields each group in invocation order. Throws BadInput for other operations. */
-export function* groupsOf(history: History): Generator<readonly Member[]> {
-  const members = membersOf(history).sort((a, b) => a.low - b.low);
+export function* groupsOf(history: History, budget?: Budget): Generator<readonly Member[]> {
+  const members = membersOf(history, budget).sort((a, b) => a.low - b.low);
   for (let start = 0, end = 0; start < members.length; start = end) {
     let { high } = members[start] as Member;
     for (end = start + 1; end < members.length; end += 1) {

@@ -4,7 +4,7 @@
  */
 
 import type { Pair } from '#packages/core/history/pairs';
-import type { PredicateStep } from './steps.ts';
+import { isOpenCount, type PredicateStep, recordedSteps } from './steps.ts';
 
 /** The versions of a row. */
 const [absent, present, deleted] = [0, 1, 2];
@@ -21,7 +21,7 @@ interface Access {
 
 /** What the proof needs of a transaction, compact enough to keep for a whole history. */
 export interface Summary {
-  /** Each access as one number. Empty if it failed, and undefined if it contradicts itself. */
+  /** Each access as one number. Empty if it failed, and undefined if they are contradictory or not all known. */
   readonly packed: readonly number[] | undefined;
   readonly start: number;
   /** Infinity unless it certainly committed. */
@@ -45,8 +45,8 @@ interface Transaction {
   readonly end: number;
 }
 
-/** Undefined if the steps contradict each other. */
-function accessesOf(steps: readonly PredicateStep[], isOk: boolean): Access[] | undefined {
+/** Undefined if the steps contradict each other, or a count leaves its rows open. */
+function accessesOf(steps: readonly PredicateStep[]): Access[] | undefined {
   const rows = new Map<number, Access>();
   const touch = (row: number, before: number, after = before): boolean => {
     if (row > rowMax) return false;
@@ -59,9 +59,8 @@ function accessesOf(steps: readonly PredicateStep[], isOk: boolean): Access[] | 
   const isConsistent = steps.every((step, i) => {
     if (step[0] === 'insert') return touch(step[1], absent, present);
     if (step[0] === 'delete') return touch(step[1], present, deleted);
-    if (!isOk) return true;
-    const previous = steps[i - 1];
-    if (step[0] === 'count') return previous?.[0] === 'select' && previous[2]?.length === step[2];
+    if (step[2] === null) return true;
+    if (step[0] === 'count') return !isOpenCount(steps, i);
     const [[from, to], ids] = step.slice(1) as [readonly [number, number], readonly number[]];
     let found = 0;
     for (let row = from; row <= to; row += 1) {
@@ -76,9 +75,9 @@ function accessesOf(steps: readonly PredicateStep[], isOk: boolean): Access[] | 
 
 export function summaryOf({ invoke, completion }: Pair): Summary {
   const isOk = completion?.type === 'ok';
-  const steps = (isOk ? completion : invoke).value as readonly PredicateStep[];
+  const steps = recordedSteps({ invoke, completion });
   return {
-    packed: completion?.type === 'fail' ? [] : accessesOf(steps, isOk)?.map(pack),
+    packed: completion?.type === 'fail' ? [] : accessesOf(steps)?.map(pack),
     start: invoke.index,
     end: isOk ? completion.index : Infinity,
     hasSelected: isOk && steps.some(([f]) => f === 'select'),
@@ -98,7 +97,8 @@ function committedOf(group: readonly Summary[]): Transaction[] | undefined {
       if (before > (seen.get(row) ?? absent)) seen.set(row, before);
     }
   }
-  const wasSeen = ({ row, after }: Access): boolean => after <= (seen.get(row) ?? absent);
+  const wasSeen = ({ row, before, after }: Access): boolean =>
+    before < after && after <= (seen.get(row) ?? absent);
   return all.filter(({ accesses, end }) => end < Infinity || accesses.some(wasSeen));
 }
 

@@ -1,5 +1,7 @@
 /** Transactions on a table of numbered rows. A row is inserted at most once, and deleted at most once. */
 
+import type { Pair } from '#packages/core/history/pairs';
+
 export const plans = ['index', 'bitmap', 'scan'] as const;
 
 /** The rows with numbers in this inclusive range, and the access path that the database is asked to use. */
@@ -47,3 +49,30 @@ export const answersSteps = (result: unknown, sent: readonly PredicateStep[]): b
   areSteps(result, true) &&
   result.length === sent.length &&
   sent.every(([f, target], i) => result[i]?.[0] === f && isSameTarget(result[i][1], target));
+
+/** The steps of a valid transaction with the results that are known, and null for the others. An indeterminate one may have some. */
+export function recordedSteps({ invoke, completion }: Pair): readonly PredicateStep[] {
+  if (completion?.type === 'ok') return completion.value as readonly PredicateStep[];
+  const results: readonly unknown[] =
+    completion?.type === 'info' && Array.isArray(completion.value) ? completion.value : [];
+  return (invoke.value as readonly PredicateStep[]).map((sent, at) => {
+    const isKnown =
+      answersSteps([results[at]], [sent]) && JSON.stringify(results[at]) !== JSON.stringify(sent);
+    return (isKnown ? results[at] : [sent[0], sent[1], null]) as PredicateStep;
+  });
+}
+
+/** The number of rows that the step before this read found, if it read the same range. */
+export function previousCount(steps: readonly PredicateStep[], at: number): number | undefined {
+  const [previous, step] = [steps[at - 1], steps[at]];
+  if (previous === undefined || step === undefined || isWrite(previous) || isWrite(step))
+    return undefined;
+  if (previous[1][0] !== step[1][0] || previous[1][1] !== step[1][1]) return undefined;
+  return previous[0] === 'select' ? previous[2]?.length : (previous[2] ?? undefined);
+}
+
+/** Whether the step is a count that says more than the step before it. */
+export function isOpenCount(steps: readonly PredicateStep[], at: number): boolean {
+  const step = steps[at];
+  return step?.[0] === 'count' && step[2] !== null && step[2] !== previousCount(steps, at);
+}

@@ -35,7 +35,10 @@ export class Budget {
   /** Counts steps. Throws OutOfTime when time is up. */
   step(steps = 1): void {
     this.#untilClockRead -= steps;
-    if (this.#untilClockRead > 0) return;
+    if (this.#untilClockRead <= 0) this.poll();
+  }
+
+  poll(): void {
     this.#untilClockRead = stepsPerClockRead;
     if (this.leftMs <= 0) throw new OutOfTime();
   }

@@ -49,7 +49,7 @@ export function transactionsChecker(options: Described): Checker {
   };
 }
 
-function memoryLeft(): number {
+export function memoryLeft(): number {
   const { limit, used } = oldGeneration();
   return limit - used;
 }

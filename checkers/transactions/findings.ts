@@ -8,6 +8,8 @@ export interface Finding {
   /** The transactions that witness it. Explanations call them T1, T2, ... in this order. */
   readonly transactions: readonly number[];
   readonly words: string;
+  /** The number of the key that it is about, for lists. */
+  readonly key?: number | undefined;
 }
 
 export class Findings {
@@ -15,9 +17,9 @@ export class Findings {
   readonly counts = new Map<AnomalyName, number>();
 
   /** `words` is called only for findings that are kept. */
-  add(name: AnomalyName, transactions: readonly number[], words: () => string): void {
+  add(name: AnomalyName, transactions: readonly number[], words: () => string, key?: number): void {
     const count = this.counts.get(name) ?? 0;
     this.counts.set(name, count + 1);
-    if (count < examplesPerNameMax) this.kept.push({ name, transactions, words: words() });
+    if (count < examplesPerNameMax) this.kept.push({ name, transactions, words: words(), key });
   }
 }

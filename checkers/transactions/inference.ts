@@ -33,6 +33,8 @@ export interface Inference {
   readonly views: () => Views;
   /** Called only for read atomic and causal consistency. */
   readonly accesses: () => Accesses;
+  /** The steps of a transaction, if the user knows them in another form. */
+  readonly describe?: (transaction: Transaction) => string;
   /** Why the first comes before the second, in a sentence without its full stop. */
   explain(step: CycleStep, nameOf: (transaction: number) => string): string;
   /** The same in a few words, for a drawing. */

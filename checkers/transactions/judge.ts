@@ -1,24 +1,20 @@
 /** Checks a history of transactions within time and memory limits: infers dependencies, searches for cycles, and decides the models. */
 
-import type { History, Operation } from '#packages/core/history/operation';
-import { processOf, show } from '#packages/core/history/source';
-import type { Anomaly, AnomalyCycle, CheckResult } from '../checker.ts';
+import type { History } from '#packages/core/history/operation';
+import type { Anomaly, CheckResult } from '../checker.ts';
 import { nothingRead } from '../found.ts';
 import { describeLateEffects, type LateEffects, shownByReads } from '../late-effects.ts';
-import { brief } from '../lists.ts';
-import { linesOf } from '../objects/findings.ts';
 import type { AnomalyName } from './anomalies.ts';
 import { Budget, OutOfTime } from './budget.ts';
 import { type Decision, decide, modelsToDecide } from './decide.ts';
-import type { Finding } from './findings.ts';
-import { dependency } from './graph.ts';
 import type { Inference, TransactionKind } from './inference.ts';
-import { bytesPerStep, listedMax, probeFrom, probeShare } from './limits.ts';
+import { bytesPerStep, probeFrom, probeShare } from './limits.ts';
 import { boundary, type ConsistencyModel, forbids, isDecidable, orderOf } from './models.ts';
 import { prefixOf, withIndeterminateReads } from './reads-from.ts';
-import { type CycleStep, type FoundCycles, findCycles } from './search.ts';
+import { type FoundCycles, findCycles } from './search.ts';
 import { type Transaction, transactionsOf } from './transactions.ts';
 import { visibilities } from './visibility/visibility.ts';
+import { cycleAnomaly, findingAnomaly } from './witnesses.ts';
 
 export interface JudgeOptions {
   readonly kind: TransactionKind;
@@ -295,126 +291,6 @@ function anomaliesOf(checked: Checked, isForbidden: (name: AnomalyName) => boole
   );
   return [
     ...cycles.map((cycle) => cycleAnomaly(cycle, inference, transactions)),
-    ...findings.map((finding) => findingAnomaly(finding, transactions)),
+    ...findings.map((finding) => findingAnomaly(finding, inference, transactions)),
   ];
-}
-
-const called = (at: number): string => `T${at + 1}`;
-
-/** `T1 is operation 3 of process 0: append x 1, r y [2]`. */
-function introduction(transaction: Transaction | undefined, at: number): string {
-  if (transaction === undefined) return '';
-  const { invoke, status } = transaction;
-  const outcome =
-    status === 'ok' ? '' : status === 'fail' ? ', which failed' : ', which is indeterminate';
-  return `${called(at)} is operation ${invoke.index} of process ${processOf(invoke)}${outcome}: ${inWords(transaction)}.`;
-}
-
-function inWords({ steps, isAnswered }: Transaction): string {
-  return steps
-    .map(([f, key, value]) => {
-      const isUnknown = f.startsWith('r') && !isAnswered;
-      return `${f} ${typeof key === 'string' ? key : show(key)} ${isUnknown ? '?' : brief(value ?? null)}`;
-    })
-    .join(', ');
-}
-
-function ruledOut(name: AnomalyName): string {
-  const { not } = boundary([name]);
-  return not.length === 0 ? '' : `This rules out ${not.join(' and ')}.`;
-}
-
-const operationsOf = (ids: readonly number[], all: readonly Transaction[]): readonly Operation[] =>
-  linesOf(ids.flatMap((id) => all[id] ?? []));
-
-function findingAnomaly(
-  { name, transactions: ids, words }: Finding,
-  all: readonly Transaction[],
-): Anomaly {
-  const who = ids.map((id, at) => introduction(all[id], at));
-  const impossible = all[ids[0] ?? -1]?.completion;
-  return {
-    name,
-    explanation: [...who, words, ruledOut(name)].join('\n'),
-    operations: operationsOf(ids, all),
-    ...(impossible === undefined ? {} : { impossible: impossible.index }),
-  };
-}
-
-const kindNames: readonly (readonly [number, AnomalyCycle['dependencies'][number]['kind']])[] = [
-  [dependency.ww, 'ww'],
-  [dependency.wr, 'wr'],
-  [dependency.rw, 'rw'],
-  [dependency.process, 'process'],
-  [dependency.realtime, 'realtime'],
-];
-
-const kindName = ({ kind }: CycleStep) =>
-  kindNames.find(([bit]) => (kind & bit) !== 0)?.[1] ?? 'realtime';
-
-function cycleAnomaly(
-  { name, steps }: Decision['cycles'][number],
-  inference: Inference,
-  all: readonly Transaction[],
-): Anomaly {
-  // The transaction that was invoked first is T1.
-  const first = steps.reduce(
-    (min, step, i) => (step.from < (steps[min]?.from ?? Infinity) ? i : min),
-    0,
-  );
-  const ordered = [...steps.slice(first), ...steps.slice(0, first)];
-  const ids = ordered.map((step) => step.from);
-  const places = new Map(ids.map((id, at) => [id, at]));
-  const nameOf = (id: number): string => called(places.get(id) ?? -1);
-  const sentences = ordered.map((step, i) => {
-    const start = i === ordered.length - 1 && i > 0 ? 'But ' : '';
-    return `${start}${nameOf(step.from)} comes before ${nameOf(step.to)}: ${inference.explain(step, nameOf)}.`;
-  });
-  const who = ids.map((id, at) => introduction(all[id], at));
-  return {
-    name,
-    explanation: [
-      ...fewOf(who),
-      ...fewOf(sentences),
-      `These dependencies form a cycle. ${ruledOut(name)}`,
-    ].join('\n'),
-    operations: operationsOf(fewIds(ids), all),
-    ...(ids.length > listedMax ? {} : { cycle: drawing(ordered, ids, inference, all) }),
-  };
-}
-
-const fewIds = (ids: readonly number[]): readonly number[] =>
-  ids.length <= listedMax ? ids : [...ids.slice(0, listedMax / 2), ...ids.slice(-listedMax / 2)];
-
-/** Elides the middle of a long list. */
-function fewOf(sentences: readonly string[]): readonly string[] {
-  const left = sentences.length - listedMax;
-  if (left <= 0) return sentences;
-  const half = listedMax / 2;
-  return [
-    ...sentences.slice(0, half),
-    `... and so on, ${left} more ...`,
-    ...sentences.slice(-half),
-  ];
-}
-
-function drawing(
-  ordered: readonly CycleStep[],
-  ids: readonly number[],
-  inference: Inference,
-  all: readonly Transaction[],
-): AnomalyCycle {
-  return {
-    transactions: ids.map((id, at) => ({
-      name: called(at),
-      operation: all[id]?.invoke.index ?? -1,
-      text: all[id] === undefined ? '' : inWords(all[id]),
-    })),
-    dependencies: ordered.map((step) => ({
-      from: ids.indexOf(step.from),
-      to: ids.indexOf(step.to),
-      kind: kindName(step),
-      label: inference.label(step),
-    })),
-  };
 }

@@ -13,7 +13,7 @@ import { withoutBeginnings } from './list-beginnings.ts';
 import { ListHistory } from './list-history.ts';
 import { addKeyOrder } from './list-keys.ts';
 import { ListReads } from './list-reads.ts';
-import { listWords } from './list-words.ts';
+import { type ListWording, listWords } from './list-words.ts';
 import { addOrders, timesOf } from './orders.ts';
 import type { StepNames, Transaction } from './transactions.ts';
 import type { KeyAssumptions } from './version-order.ts';
@@ -98,7 +98,7 @@ class VersionEdges {
       const words = (): string =>
         `T1 failed, so it did not append ${elements.show(dirty).value} to ${elements.show(dirty).key}; T2 appended ${elements.show(element).value} after it, as a read of ${this.#history.show(key, longest[key] ?? [])} shows.`;
       const writers = [dirty, element].map((one) => elements.writer[one] as number);
-      findings.add('dirty-update', writers, words);
+      findings.add('dirty-update', writers, words, key);
       failed = none;
     }
   }
@@ -109,6 +109,7 @@ function infer(
   needs: Needs,
   budget: Budget,
   options: ListKindOptions,
+  wording: ListWording,
 ): Inference {
   const history = new ListHistory(withoutBeginnings(transactions, options), budget);
   const graph = new GraphBuilder(transactions.length);
@@ -133,14 +134,17 @@ function infer(
     ...timesOf(transactions),
     views: listViews(history),
     accesses: () => new Accesses(history),
-    ...listWords(history),
+    ...wording(history),
   };
 }
 
 export type ListKindOptions = KeyAssumptions & InitialOptions;
 
-export const listTransactions = (options: ListKindOptions = {}): TransactionKind => ({
+export const listTransactions = (
+  options: ListKindOptions = {},
+  wording: ListWording = listWords,
+): TransactionKind => ({
   names,
   valuesIn: asList,
-  infer: (transactions, needs, budget) => infer(transactions, needs, budget, options),
+  infer: (transactions, needs, budget) => infer(transactions, needs, budget, options, wording),
 });

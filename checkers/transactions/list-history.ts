@@ -177,7 +177,7 @@ export class ListHistory {
         isLong(list, longest)
           ? `T1 read ${this.elements.showKey(key)} with ${list.length} elements, T2 with ${longest.length}: ${parting(list, longest, ['T1', 'T2'])}. Neither is a prefix of the other.`
           : `T1 read ${this.elements.showKey(key)} as ${this.show(key, list)}, T2 read it as ${this.show(key, longest)}: neither is a prefix of the other.`;
-      this.findings.add('incompatible-order', [id, reader], words);
+      this.findings.add('incompatible-order', [id, reader], words, key);
       this.#reportStrangeElements(id, key, list);
       for (const value of list) {
         const element = this.elements.find(key, value);
@@ -194,13 +194,13 @@ export class ListHistory {
       if (seen.has(identity(value))) {
         const words = (): string =>
           `T1 read ${name} as ${this.show(key, list)}: ${show(value)} is there twice, and it was appended once.`;
-        this.findings.add('duplicate-elements', [id], words);
+        this.findings.add('duplicate-elements', [id], words, key);
       }
       seen.add(identity(value));
       if (this.elements.find(key, value) !== none) continue;
       const words = (): string =>
         `T1 read ${name} as ${this.show(key, list)}: no transaction of this history ever appended ${show(value)} to it.`;
-      this.findings.add('garbage-read', [id], words);
+      this.findings.add('garbage-read', [id], words, key);
     }
   }
 

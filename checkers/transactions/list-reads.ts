@@ -118,6 +118,7 @@ export class ListReads {
       [id],
       () =>
         `T1 read ${name} as ${this.#history.show(key, list)}, with ${value} in it, which T1 itself appended only later.`,
+      key,
     );
   }
 
@@ -166,7 +167,7 @@ export class ListReads {
     }
     const words = (): string =>
       `T1 and T2 both read ${elements.showKey(key)} as ${this.#history.show(key, list)} and then appended to it: whichever came second did not see the first.`;
-    findings.add('lost-update', [other, id], words);
+    findings.add('lost-update', [other, id], words, key);
   }
 
   #isExpected(list: List, { read, own }: Known): boolean {
@@ -188,7 +189,7 @@ export class ListReads {
         : this.#history.show(key, [...read, ...own]);
     const words = (): string =>
       `T1 read ${elements.showKey(key)} as ${this.#history.show(key, list)}; given its own earlier steps, it could only be ${expected}.`;
-    findings.add('internal', [id], words);
+    findings.add('internal', [id], words, key);
   }
 
   /** Aborted and intermediate reads. */
@@ -203,7 +204,7 @@ export class ListReads {
       if (!this.#history.hasFailed(element)) continue;
       const words = (): string =>
         `T1 read ${elements.showKey(key)} as ${this.#history.show(key, list)}, with ${show(list[i])} in it. T2 tried to append that and aborted.`;
-      findings.add('G1a', [id, elements.writer[element] as number], words);
+      findings.add('G1a', [id, elements.writer[element] as number], words, key);
       break;
     }
     let end = list.length - 1;
@@ -215,7 +216,7 @@ export class ListReads {
     if (next === none || this.#history.hasFailed(last)) return;
     const words = (): string =>
       `T1 read ${elements.showKey(key)} as ${this.#history.show(key, list)}. T2 appended ${elements.show(last).value} and then ${elements.show(next).value}: T1 saw an intermediate state.`;
-    findings.add('G1b', [id, writer], words);
+    findings.add('G1b', [id, writer], words, key);
   }
 
   readonly #failedFrom = new Map<number, number>();
@@ -245,7 +246,7 @@ export class ListReads {
         continue;
       const words = (): string =>
         `T1 appended ${elements.show(element).value} and then ${elements.show(next).value} to ${elements.showKey(key)}, but it was read as ${this.#history.show(key, longest[key] ?? [])}.`;
-      findings.add('internal', [id], words);
+      findings.add('internal', [id], words, key);
     }
   }
 }

@@ -10,6 +10,11 @@ import type { CycleStep } from './search.ts';
 
 type Words = Pick<Inference, 'explain' | 'label'>;
 
+/** Explains a history whose lists stand for something else. */
+export type ListWording = (
+  history: ListHistory,
+) => Words & Partial<Pick<Inference, 'describe' | 'findings'>>;
+
 export function listWords(history: ListHistory): Words {
   const { elements, transactions } = history;
   /** The first list that the transaction read of the key of this element, with the element or without it. */

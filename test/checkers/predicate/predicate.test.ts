@@ -45,7 +45,10 @@ function run(level, seed, operations, leaks = false, windowRows = 6) {
       states.push(next);
     }
     const type = fate === 1 || fate === 2 ? 'info' : isAborted ? 'fail' : 'ok';
-    const completion = { type, value: type === 'ok' ? results : value };
+    const completion = {
+      type,
+      value: type === 'ok' || (type === 'info' && !isAborted && seed % 3 === 0) ? results : value,
+    };
     return { afterNs: 1 + random.below(1000), completion };
   };
   const { generator } = workloadNamed('predicate', { windowRows });
@@ -66,9 +69,9 @@ function isSerializable(history, isStrict = false) {
       const precedes = (other) => isOk(other) && other.completion.index < pair.invoke.index;
       if (isStrict && left.some(precedes)) return false;
       const next = new Set(ids);
-      const fits = (isOk(pair) ? pair.completion : pair.invoke).value.every((step) => {
+      const fits = pair.completion.value.every((step) => {
         const result = apply(next, step);
-        return result && (!isOk(pair) || JSON.stringify(result) === JSON.stringify(step));
+        return result && (step[2] === null || JSON.stringify(result) === JSON.stringify(step));
       });
       return fits && search(next, left.toSpliced(left.indexOf(pair), 1));
     });
@@ -77,6 +80,17 @@ function isSerializable(history, isStrict = false) {
     pairs(history).filter(({ completion }) => completion.type !== 'fail'),
   );
 }
+
+/** Replaces two in three selects with their counts. */
+const withCounts = (history) =>
+  history.map((op) => ({
+    ...op,
+    value: op.value.map(([f, target, rows], at) =>
+      f === 'select' && (target[0] + at) % 3 > 0
+        ? ['count', target, rows?.length ?? null]
+        : [f, target, rows],
+    ),
+  }));
 
 const namesIn = async (history, model) =>
   new Set((await check(history, model)).anomalies.map(({ name }) => name));
@@ -124,14 +138,40 @@ describe('the predicate checker', () => {
     assert.equal((await check(history, 'snapshot-isolation')).valid, true);
   });
 
-  it('finds phantoms with a snapshot per statement, which repeatable read allows', async () => {
+  it('finds phantoms with a snapshot per statement, which monotonic atomic view allows', async () => {
     const history = run('statement', 1, 300);
     assert.ok((await namesIn(history, 'snapshot-isolation')).has('PMP'));
-    assert.equal((await check(history, 'repeatable-read')).valid, true);
+    assert.equal((await check(history, 'monotonic-atomic-view')).valid, true);
   });
 
   it('finds rows of aborted transactions', async () => {
     assert.ok((await namesIn(run('serial', 1, 300, true), 'read-committed')).has('G1a'));
+  });
+
+  it('agrees with brute force on counts that follow no select', async () => {
+    const seen = { true: 0, false: 0 };
+    for (let seed = 0; seed < 300 * Number(process.env['DISSENT_FUZZ'] ?? 1); seed += 1) {
+      const history = withCounts(run(Object.keys(levels)[seed % 4], seed, 6, seed % 7 === 0));
+      const isStrict = seed % 5 === 0;
+      const expected = isSerializable(history, isStrict);
+      const { valid, provesNothing } = await check(
+        history,
+        isStrict ? 'strict-serializable' : 'serializable',
+      );
+      assert.equal(provesNothing ?? valid, expected, `seed ${seed}`);
+      seen[expected] += 1;
+    }
+    assert.ok(seen.true > 50 && seen.false > 50, JSON.stringify(seen));
+  });
+
+  it('passes the counts of correct tables at weaker levels', async () => {
+    for (const [level, model] of [
+      ['snapshot', 'snapshot-isolation'],
+      ['statement', 'monotonic-atomic-view'],
+      ['arbitrary', 'read-committed'],
+    ]) {
+      assert.equal((await check(withCounts(run(level, 1, 200)), model)).valid, true, model);
+    }
   });
 
   const sequence = (...transactions) =>
@@ -147,9 +187,99 @@ describe('the predicate checker', () => {
     const history = sequence([select(), insert(1)], [insert(9)], [select(), insert(2)]);
     const [{ name, operations, explanation }] = (await check(history, 'serializable')).anomalies;
     assert.equal(name, 'G2');
-    assert.doesNotMatch(explanation, /repeatable-read/);
+    assert.doesNotMatch(explanation, /repeatable-read|append/);
+    assert.match(explanation, /process 0: select 1 to 3: no rows; insert 1\./);
+    assert.match(explanation, /T1 did not see the insert of row 2 by T2/);
     assert.deepEqual(new Set(operations), new Set(history.filter(({ process }) => process !== 1)));
   });
+
+  const remove = (row) => ['delete', row, null];
+  const count = (rows, to = 3) => ['count', [1, to, 'index'], rows];
+  const ending = (history, outcomes) =>
+    history.map((op) => ({ ...op, type: (op.type === 'ok' && outcomes[op.process]) || op.type }));
+
+  for (const [title, model, expected, history] of [
+    ['a phantom', 'repeatable-read', true, sequence([insert(1)], [select(), select(1)])],
+    [
+      'write skew of inserts',
+      'repeatable-read',
+      true,
+      sequence([select(), insert(1)], [select(), insert(2)]),
+    ],
+    [
+      'write skew of deletes',
+      'repeatable-read',
+      'G2-item',
+      sequence([insert(1), insert(2)], [select(1, 2), remove(1)], [select(1, 2), remove(2)]),
+    ],
+    [
+      'a non-repeatable read',
+      'repeatable-read',
+      'G-single',
+      sequence([insert(1)], [remove(1)], [select(1), select(-1)]),
+    ],
+    ['a missed own insert', 'repeatable-read', 'internal', sequence([insert(1), select()])],
+    [
+      'a count of too many rows',
+      'read-uncommitted',
+      'garbage-read',
+      sequence([insert(1)], [count(2)]),
+    ],
+    [
+      'a count of a row and its tombstone',
+      'read-uncommitted',
+      true,
+      sequence([insert(1)], [remove(1)], [count(2)]),
+    ],
+    [
+      'a count of a row and its tombstone',
+      'serializable',
+      'internal',
+      sequence([insert(1)], [remove(1)], [count(2)]),
+    ],
+    ['a negative count', 'read-committed', 'garbage-read', sequence([count(-1)])],
+    ['a count of an empty table', 'serializable', true, sequence([count(0)])],
+    [
+      'a count of an aborted row',
+      'read-committed',
+      'G1a',
+      ending(sequence([insert(1)], [select(), count(1)]), ['fail']),
+    ],
+    [
+      'a count of half a transaction',
+      'read-atomic',
+      'fractured-read',
+      ending(sequence([insert(1), insert(2)], [count(1)]), ['info']),
+    ],
+    [
+      'a count of another range',
+      'serializable',
+      'internal',
+      sequence([insert(3)], [select(3), count(0, 4)]),
+    ],
+    [
+      'a count of the later insert',
+      'serializable',
+      true,
+      sequence([count(1), insert(1)], [insert(2)], [count(1)]),
+    ],
+    [
+      'an indeterminate delete of an aborted row',
+      'read-committed',
+      'G1a',
+      ending(sequence([insert(9)], [remove(9), insert(1)], [select(1)]), ['fail', 'info']),
+    ],
+  ]) {
+    it(`decides ${title} under ${model}`, async () => {
+      const { valid, anomalies } = await check(history, model);
+      if (expected === true) assert.equal(valid, true);
+      else
+        assert.ok(
+          anomalies.some(({ name }) => name === expected),
+          JSON.stringify(anomalies),
+        );
+    });
+  }
 
   it('follows sessions across groups of rows', async () => {
     const far = ['select', [9, 9, 'index'], []];
