@@ -5,7 +5,7 @@ import { compare, compareExecutions, type Tally } from './agreement.ts';
 /** DISSENT_FUZZ multiplies the number of histories: 1000 makes a million of each model. */
 const runs = 1000 * Number(process.env['DISSENT_FUZZ'] ?? 1);
 
-/** The seed is what fast-check prints when a history is judged wrongly. */
+/** Runs `test` on many seeds. fast-check prints the seed of a disagreement. */
 function agree(share: number, test: (random: Random) => void): void {
   fc.assert(
     fc.property(fc.integer(), (seed) => test(stream(seed, 'agreement'))),
@@ -13,16 +13,16 @@ function agree(share: number, test: (random: Random) => void): void {
   );
 }
 
-describe('transactions: the checkers and the definitions of the isolation levels', () => {
+describe('transaction checkers against the isolation level definitions', () => {
   for (const kind of ['list', 'register'] as const) {
-    it(`${kind}: every level is ruled out or possible as it should be`, function () {
+    it(`${kind}: the checker agrees on every level`, function () {
       this.timeout(0);
       const tally: Tally = new Map();
       agree(1, (random) => compare(random, kind, tally));
       if (runs > 1000) console.log(`      ${JSON.stringify([...tally])}`);
     });
 
-    it(`${kind}: the definitions allow for what can be executed`, function () {
+    it(`${kind}: the definitions agree with exhaustive execution`, function () {
       this.timeout(0);
       agree(0.2, (random) => compareExecutions(random, kind));
     });

@@ -1,4 +1,4 @@
-/** Does a checker say what the definitions say? One random history at a time. */
+/** Compares a checker with the isolation level definitions on one random history. */
 
 import assert from 'node:assert/strict';
 import type { CheckResult } from '#checkers/checker';
@@ -13,7 +13,7 @@ import { definedLevels, type Kind, levelsByDefinition } from './definitions.ts';
 import { isPossible, type Semantics } from './oracle.ts';
 import { randomHistory, show } from './random.ts';
 
-/** Levels that say how transactions are executed, which can be tried out as well. */
+/** Levels with operational semantics, whose executions can also be enumerated. */
 const executions: readonly (readonly [name: string, semantics: Semantics])[] = [
   ['serializable', { isolation: 'serializable', order: 'none' }],
   ['strong-session-serializable', { isolation: 'serializable', order: 'process' }],
@@ -25,10 +25,10 @@ const executions: readonly (readonly [name: string, semantics: Semantics])[] = [
   ['strong-snapshot-isolation', { isolation: 'snapshot', order: 'realtime' }],
 ];
 
-/** Per level: histories that are of it, and histories that are not. */
+/** Per level, the number of histories that satisfy and violate it. */
 export type Tally = Map<string, { held: number; not: number }>;
 
-/** More writes than that take the definitions too long. */
+/** The brute-force definitions are too slow beyond this many writes. */
 const writesMax = 8;
 
 const countWrites = (history: History): number =>
@@ -37,7 +37,10 @@ const countWrites = (history: History): number =>
     .flatMap((op) => op.value as readonly (readonly unknown[])[])
     .filter(([f]) => f !== 'r').length;
 
-/** As it is read from a file without an index: there, what has the same time is concurrent. Undefined: that leaves the order open. */
+/**
+ * Round-trips the history through a file without indices, where equal times are concurrent.
+ * Undefined if that makes the order ambiguous.
+ */
 function asRead(history: History): History | undefined {
   const text = history.map((op) => `${JSON.stringify({ ...op, index: undefined })}\n`).join('');
   const read = parseHistory(text, { format: 'jsonl' });
@@ -75,7 +78,10 @@ function check(
 const explained = ({ anomalies = [] }: CheckResult): string =>
   anomalies.map((one) => `${one.name}: ${one.explanation}`).join('\n\n');
 
-/** Draws a history and compares what is ruled out, what is called possible, and the verdict on one of the models. */
+/**
+ * Generates a history and compares the excluded levels, the possible levels and the verdict for one
+ * model.
+ */
 export function compare(random: Random, kind: Kind, tally: Tally): void {
   const history = draw(random, kind);
   const right = levelsByDefinition(history, kind);
@@ -88,24 +94,27 @@ export function compare(random: Random, kind: Kind, tally: Tally): void {
     tally.set(name, count);
     count[isRight ? 'held' : 'not'] += 1;
     const model = consistencyModel(name);
-    const said = { out: out.has(name), possible: possible.some((one) => isAtLeast(one, model)) };
+    const reported = {
+      out: out.has(name),
+      possible: possible.some((one) => isAtLeast(one, model)),
+    };
     const about = `${name}: ${isRight}\n${show(history)}\n${JSON.stringify(result.anomalyCounts)}\n${explained(result)}`;
-    assert.deepEqual(said, { out: !isRight, possible: isRight }, about);
+    assert.deepEqual(reported, { out: !isRight, possible: isRight }, about);
   }
-  const asked = pick(random, definedLevels);
-  // Also as a long history is checked, with only the work that this model needs.
+  const requested = pick(random, definedLevels);
+  // focusFrom 0 takes the long-history path, which does only the work that this model needs.
   for (const focusFrom of [Infinity, 0]) {
-    const verdict = check(history, kind, [asked], focusFrom);
+    const verdict = check(history, kind, [requested], focusFrom);
     if (verdict.provesNothing === true) continue;
     assert.equal(
       verdict.valid,
-      right.has(asked),
-      `${asked}\n${show(history)}\n${explained(verdict)}`,
+      right.has(requested),
+      `${requested}\n${show(history)}\n${explained(verdict)}`,
     );
   }
 }
 
-/** Whether the definitions themselves agree with all ways in which the transactions can be executed. */
+/** Cross-checks the definitions against exhaustive execution. */
 export function compareExecutions(random: Random, kind: Kind): void {
   const history = draw(random, kind);
   const right = levelsByDefinition(history, kind);

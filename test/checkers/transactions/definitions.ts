@@ -1,8 +1,8 @@
 /**
- * The isolation levels by their definitions: a history is of a level if some of its transactions of unknown outcome committed and the
- * versions of every key have some order, so that the direct serialization graph has no cycle that the level forbids (Adya 1999; Bailis
- * et al. 2013 for monotonic atomic view; Cerone and Gotsman 2016 for the snapshots). Everything is tried. Knows nothing of the
- * checkers.
+ * Brute-force definitions of the isolation levels, independent of the checkers. A history satisfies
+ * a level if, for some set of committed indeterminate transactions and some version order, the
+ * direct serialization graph has no cycle that the level forbids (Adya 1999; Bailis et al. 2013 for
+ * monotonic atomic view; Cerone and Gotsman 2016 for snapshot isolation).
  */
 
 import type { History } from '#packages/core/history/operation';
@@ -18,7 +18,7 @@ interface Txn {
   readonly steps: readonly Step[];
 }
 
-/** What was written to a key: by whom, and whether the same transaction went on to write it again. */
+/** A write, its transaction, and whether it is that transaction's final write to the key. */
 interface Write {
   readonly txn: Txn;
   readonly step: Step;
@@ -72,10 +72,10 @@ const closure = (relation: Relation): Relation => {
   return rows;
 };
 const union = (a: Relation, b: Relation): Relation => a.map((row, i) => row | (b[i] as number));
-/** First `a`, then `b`. */
-const then = (a: Relation, b: Relation): Relation =>
+/** Relational composition: `a`, then `b`. */
+const compose = (a: Relation, b: Relation): Relation =>
   a.map((row) => b.reduce((all, next, k) => ((row >> k) & 1 ? all | next : all), 0));
-const hasCircle = (relation: Relation): boolean =>
+const hasCycle = (relation: Relation): boolean =>
   closure(relation).some((row, i) => (row >> i) & 1);
 
 /** Direct dependencies of committed transactions. */
@@ -87,17 +87,17 @@ interface Dependencies {
 
 export type Kind = 'list' | 'register';
 
-/** The versions of a key from the first to the last, as the values that were written. */
+/** The version order of each key. */
 type Versions = ReadonlyMap<string, readonly Write[]>;
 
-/** How many versions a read shows; the initial state is 0. */
+/** The position of the version that a read observed; 0 is the initial state. */
 const versionRead = (versions: readonly Write[], value: unknown, kind: Kind): number =>
   kind === 'list'
     ? ((value ?? []) as readonly unknown[]).length
     : versions.findIndex((write) => write.value === (value ?? undefined)) + 1;
 
-/** Reads that show what others left. Of a list, every read does. */
-const readsOfOthers = ({ steps }: Txn, kind: Kind): readonly Step[] =>
+/** External reads. Every list read is one, since it includes other transactions' appends. */
+const externalReads = ({ steps }: Txn, kind: Kind): readonly Step[] =>
   steps.filter(
     (step) =>
       isRead(step) &&
@@ -117,7 +117,7 @@ function dependencies(txns: readonly Txn[], versions: Versions, kind: Kind): Dep
     }
   }
   for (const txn of txns) {
-    for (const [, key, value] of readsOfOthers(txn, kind)) {
+    for (const [, key, value] of externalReads(txn, kind)) {
       const order = versions.get(key) ?? [];
       const count = versionRead(order, value, kind);
       const last = order.slice(0, count).findLast((write) => write.txn !== txn);
@@ -128,7 +128,7 @@ function dependencies(txns: readonly Txn[], versions: Versions, kind: Kind): Dep
   return { ww, wr, rw };
 }
 
-/** What must come first besides: by the same process, or answered before the other was asked. */
+/** Process-order or real-time edges. */
 function orderOf(txns: readonly Txn[], order: Order): Relation {
   return txns.map(({ pair: a, type }) =>
     txns.reduce((row, { pair: b }, i) => {
@@ -142,8 +142,8 @@ function orderOf(txns: readonly Txn[], order: Order): Relation {
   );
 }
 
-/** Whether each read shows what the transaction has read or written just before. */
-function isConsistentInside({ steps }: Txn, kind: Kind): boolean {
+/** Internal consistency: reads agree with the transaction's own earlier reads and writes. */
+function isInternallyConsistent({ steps }: Txn, kind: Kind): boolean {
   const known = new Map<string, { read: boolean; value: readonly unknown[] }>();
   return steps.every((step) => {
     const [, key, value] = step;
@@ -175,7 +175,7 @@ const readsOwnWrites = ({ steps }: Txn, kind: Kind): boolean =>
 function hasMonotonicViews(txns: readonly Txn[], versions: Versions, kind: Kind): boolean {
   return txns.every((txn) => {
     const observed = new Set<Txn>();
-    return readsOfOthers(txn, kind).every(([, key, value]) => {
+    return externalReads(txn, kind).every(([, key, value]) => {
       const order = versions.get(key) ?? [];
       const count = versionRead(order, value, kind);
       const misses = order.slice(count).some((write) => write.isLast && observed.has(write.txn));
@@ -188,8 +188,9 @@ function hasMonotonicViews(txns: readonly Txn[], versions: Versions, kind: Kind)
 }
 
 /**
- * Biswas and Enea 2019: no read misses a write of a visible transaction. Visible are those that the reader read from and those in
- * `session`; under causal consistency, transitively.
+ * Biswas and Enea 2019: no read misses a write of a visible transaction. A transaction is visible
+ * if the reader read from it or follows it in `session`. Under causal consistency, visibility is
+ * transitive.
  */
 function seesAllVisible(
   txns: readonly Txn[],
@@ -199,7 +200,7 @@ function seesAllVisible(
   isTransitive: boolean,
 ): boolean {
   const reads = txns.flatMap((txn, reader) =>
-    readsOfOthers(txn, kind).map(([, key, value]) => {
+    externalReads(txn, kind).map(([, key, value]) => {
       const order = versions.get(key) ?? [];
       const count = versionRead(order, value, kind);
       const shown = order.slice(kind === 'list' ? 0 : Math.max(0, count - 1), count);
@@ -224,16 +225,17 @@ const orderNames: readonly (readonly [Order, string])[] = [
   ['realtime', 'strong-'],
 ];
 
-/** Levels without any forbidden cycle, by their names. */
+/** The levels that have no forbidden cycle under this version order. */
 function levelsOf(txns: readonly Txn[], versions: Versions, kind: Kind): string[] {
   const { ww, wr, rw } = dependencies(txns, versions, kind);
   const isInside =
-    txns.every((txn) => isConsistentInside(txn, kind)) && versions.values().every(isInTurn);
+    txns.every((txn) => isInternallyConsistent(txn, kind)) &&
+    versions.values().every(preservesWriteOrder);
   const found: string[] = [];
   for (const [order, prefix] of orderNames) {
     const before = orderOf(txns, order);
     const depends = union(union(ww, wr), before);
-    if (hasCircle(depends)) continue;
+    if (hasCycle(depends)) continue;
     found.push(`${prefix}read-committed`);
     if (order === 'none' && hasMonotonicViews(txns, versions, kind)) {
       found.push('monotonic-atomic-view');
@@ -246,8 +248,8 @@ function levelsOf(txns: readonly Txn[], versions: Versions, kind: Kind): string[
       found.push('strong-session-monotonic-atomic-view');
     }
     const after = closure(depends);
-    const oneMissed = union(after, then(after, rw));
-    const hasSingle = then(after, rw).some((row, i) => (row >> i) & 1);
+    const oneMissed = union(after, compose(after, rw));
+    const hasSingle = compose(after, rw).some((row, i) => (row >> i) & 1);
     if (order === 'none' && !hasSingle) {
       found.push('consistent-view');
       if (isInside) found.push('parallel-snapshot-isolation');
@@ -259,11 +261,11 @@ function levelsOf(txns: readonly Txn[], versions: Versions, kind: Kind): string[
     if (order !== 'realtime' && seesAllVisible(txns, versions, kind, before, true)) {
       found.push(order === 'none' ? 'causal-cerone' : 'strong-session-causal');
     }
-    if (order !== 'realtime' && !hasCircle(union(depends, then(union(wr, before), rw)))) {
+    if (order !== 'realtime' && !hasCycle(union(depends, compose(union(wr, before), rw)))) {
       found.push(`${prefix}prefix`);
     }
-    if (!hasCircle(oneMissed)) found.push(`${prefix}snapshot-isolation`);
-    if (hasCircle(union(depends, rw))) continue;
+    if (!hasCycle(oneMissed)) found.push(`${prefix}snapshot-isolation`);
+    if (hasCycle(union(depends, rw))) continue;
     found.push(order === 'realtime' ? 'strict-serializable' : `${prefix}serializable`);
     if (order === 'none') found.push('repeatable-read');
   }
@@ -283,8 +285,8 @@ function observed(txns: readonly Txn[]): Txn[] {
   return [...found];
 }
 
-/** Reads of values that were never written, and lists with an element twice: no level allows for these. */
-function isNonsense(txns: readonly Txn[], kind: Kind): boolean {
+/** Garbage reads and duplicate elements, which every level forbids. */
+function hasGarbageRead(txns: readonly Txn[], kind: Kind): boolean {
   return observed(txns).some(({ steps }) =>
     steps.filter(isRead).some(([, key, value]) => {
       const values = kind === 'list' ? ((value ?? []) as readonly unknown[]) : [value ?? undefined];
@@ -297,7 +299,9 @@ function isNonsense(txns: readonly Txn[], kind: Kind): boolean {
   );
 }
 
-/** Reads only of final writes of committed transactions, and never of what the reader writes later. */
+/**
+ * No aborted reads (G1a), intermediate reads (G1b) or reads of the transaction's own later writes.
+ */
 function readsCommitted(committed: readonly Txn[], kind: Kind): boolean {
   return committed.every((txn) =>
     txn.steps.every((step, at) => {
@@ -323,15 +327,15 @@ const listsOf = (key: string, txns: readonly Txn[]): (readonly unknown[])[] =>
     .flatMap(({ steps }) => steps.filter((step) => isRead(step) && step[1] === key))
     .map(([, , value]) => (value ?? []) as readonly unknown[]);
 
-/** Whether what each transaction wrote stands in the order in which it wrote it. */
-const isInTurn = (order: readonly Write[]): boolean =>
+/** Whether the version order preserves each transaction's write order. */
+const preservesWriteOrder = (order: readonly Write[]): boolean =>
   order.every((a, i) =>
     order
       .slice(i + 1)
       .every((b) => a.txn !== b.txn || a.txn.steps.indexOf(a.step) < a.txn.steps.indexOf(b.step)),
   );
 
-/** All orders of the versions of a key that its reads allow. */
+/** All version orders of a key that are consistent with its reads. */
 function ordersOf(
   key: string,
   committed: readonly Txn[],
@@ -344,21 +348,21 @@ function ordersOf(
   const seen = longest.flatMap((value) => writes.find((write) => write.value === value) ?? []);
   const rest = writes.filter((write) => !seen.includes(write));
   return permutations(rest)
-    .filter(isInTurn)
+    .filter(preservesWriteOrder)
     .map((order) => [...seen, ...order]);
 }
 
-const isOneLine = (lists: readonly (readonly unknown[])[]): boolean =>
+const arePrefixCompatible = (lists: readonly (readonly unknown[])[]): boolean =>
   lists.every((a) => lists.every((b) => startsWith(a, b) || startsWith(b, a)));
 
 /**
- * Reads may be of what was aborted, so that all of unknown outcome may have been: of the rest, only the order of writes counts. Where the
- * reads of a list contradict each other, they tell no order.
+ * Read uncommitted allows aborted reads, so all indeterminate transactions can be assumed aborted
+ * and only write cycles matter. Incompatible list reads imply no version order.
  */
 function uncommittedLevels(txns: readonly Txn[], keys: readonly string[], kind: Kind): string[] {
   const sure = txns.filter(({ type }) => type === 'ok');
   const orders = keys.map((key) =>
-    kind === 'register' || isOneLine(listsOf(key, observed(txns)))
+    kind === 'register' || arePrefixCompatible(listsOf(key, observed(txns)))
       ? ordersOf(key, sure, kind, observed(txns))
       : permutations(writesTo(key, sure)),
   );
@@ -367,24 +371,25 @@ function uncommittedLevels(txns: readonly Txn[], keys: readonly string[], kind: 
     const versions = new Map(keys.map((key, i) => [key, choice[i] as Write[]]));
     const { ww } = dependencies(sure, versions, kind);
     for (const [order, prefix] of orderNames) {
-      if (!hasCircle(union(ww, orderOf(sure, order)))) found.add(`${prefix}read-uncommitted`);
+      if (!hasCycle(union(ww, orderOf(sure, order)))) found.add(`${prefix}read-uncommitted`);
     }
   }
   return [...found];
 }
 
-/** Names of all consistency models that the history is of, among those that are defined here. Exponential. */
+/** The levels that the history satisfies. Takes exponential time. */
 export function levelsByDefinition(history: History, kind: Kind): ReadonlySet<string> {
   const txns = txnsOf(history);
   const found = new Set<string>();
-  if (isNonsense(txns, kind)) return found;
+  if (hasGarbageRead(txns, kind)) return found;
   const keys = [...new Set(txns.flatMap(({ steps }) => steps.map(([, key]) => key)))];
   for (const name of uncommittedLevels(txns, keys, kind)) found.add(name);
   const unsure = txns.filter(({ type }) => type === 'info');
   for (const happened of subsets(unsure)) {
     const committed = txns.filter((txn) => txn.type === 'ok' || happened.includes(txn));
     if (!readsCommitted(committed, kind)) continue;
-    if (kind === 'list' && !keys.every((key) => isOneLine(listsOf(key, committed)))) continue;
+    if (kind === 'list' && !keys.every((key) => arePrefixCompatible(listsOf(key, committed))))
+      continue;
     for (const choice of product(keys.map((key) => ordersOf(key, committed, kind)))) {
       const versions = new Map(keys.map((key, i) => [key, choice[i] as Write[]]));
       for (const name of levelsOf(committed, versions, kind)) found.add(name);
@@ -393,7 +398,7 @@ export function levelsByDefinition(history: History, kind: Kind): ReadonlySet<st
   return found;
 }
 
-/** Every name that `levelsByDefinition` may give. */
+/** Every name that `levelsByDefinition` can return. */
 export const definedLevels: readonly string[] = [
   'read-uncommitted',
   'read-committed',

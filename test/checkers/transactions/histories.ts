@@ -1,4 +1,4 @@
-/** Histories of transactions in a few characters. */
+/** A compact notation for transaction histories. */
 
 import type { History, Operation, OperationType } from '#packages/core/history/operation';
 
@@ -17,7 +17,7 @@ export function steps(text: string): Step[] {
   });
 }
 
-/** The same where reads are of registers. */
+/** Like `steps`, with reads of single values. */
 export const registerSteps = (text: string): Step[] =>
   steps(text).map(([f, key, value]) =>
     f === 'r' && Array.isArray(value) ? [f, key, value[0] ?? null] : [f, key, value],
@@ -29,10 +29,10 @@ export interface Line {
   readonly steps: readonly Step[];
 }
 
-const asked = (all: readonly Step[]): Step[] =>
+const withoutResults = (all: readonly Step[]): Step[] =>
   all.map(([f, key, value]) => (f === 'r' ? [f, key, null] : [f, key, value]));
 
-/** A history of these lines, in order. Reads of invocations lose their results. */
+/** Builds a history. Only ok completions keep their read results. */
 export const historyOf = (lines: readonly Line[]): History =>
   lines.map(
     (line, index): Operation => ({
@@ -41,11 +41,11 @@ export const historyOf = (lines: readonly Line[]): History =>
       type: line.type,
       process: line.process,
       f: 'txn',
-      value: line.type === 'ok' ? line.steps : asked(line.steps),
+      value: line.type === 'ok' ? line.steps : withoutResults(line.steps),
     }),
   );
 
-/** How a transaction ends; `+` for ok is left out. */
+/** Outcome suffixes; no suffix means ok. */
 const endings: Readonly<Record<string, OperationType>> = { '!': 'fail', '?': 'info' };
 
 function line(text: string, process: number, parse: (text: string) => Step[]): Line {
@@ -53,13 +53,13 @@ function line(text: string, process: number, parse: (text: string) => Step[]): L
   return { process, type, steps: parse(text) };
 }
 
-/** All at once: every transaction is asked before the first is answered, each by a process of its own. `!` failed, `?` info. */
+/** Fully concurrent transactions, one process each. Suffix `!` is fail and `?` is info. */
 export function concurrent(texts: readonly string[], parse = steps): History {
   const lines = texts.map((text, process) => line(text, process, parse));
   return historyOf([...lines.map((one) => ({ ...one, type: 'invoke' as const })), ...lines]);
 }
 
-/** One after the other. A number and a colon before a transaction name its process, else each has its own. */
+/** Sequential transactions. A prefix such as `1:` sets the process; by default each has its own. */
 export function sequential(texts: readonly string[], parse = steps): History {
   return historyOf(
     texts.flatMap((text, i) => {

@@ -1,4 +1,7 @@
-/** Long histories, of which only the models that were asked for are decided. `focusFrom: 0` treats short ones the same way. */
+/**
+ * On long histories, only the requested models are checked. `focusFrom: 0` forces that path on
+ * short ones.
+ */
 
 import assert from 'node:assert/strict';
 import { listAppend } from '#checkers/list-append';
@@ -52,7 +55,7 @@ describe('transactions: long histories', () => {
     assert.ok(dependencies > 0 && dependencies <= reads.length);
   });
 
-  it('decides a model that no search decides through the weakest one above it', () => {
+  it('checks a model without a search of its own through the weakest stronger model', () => {
     assert.equal(
       focused(concurrent(['ax1 ry', 'ay1 rx']), 'update-atomic', listAppend).valid,
       true,

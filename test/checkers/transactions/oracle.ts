@@ -1,6 +1,6 @@
 /**
- * What a consistency model means, taken literally: try all ways in which the transactions of a tiny history can have happened.
- * Knows nothing of graphs, version orders or anomalies.
+ * An operational oracle that enumerates every execution of a tiny history. It uses no graphs,
+ * version orders or anomaly definitions.
  */
 
 import type { History } from '#packages/core/history/operation';
@@ -9,19 +9,19 @@ import { type Pair, pairs } from '#packages/core/history/pairs';
 type Step = readonly [f: string, key: string, value: unknown];
 type State = Readonly<Record<string, unknown>>;
 
-/** Where transactions take effect at one moment, or read from a snapshot and commit later. */
+/** Transactions either execute atomically, or read from a snapshot and commit later. */
 export interface Semantics {
   readonly isolation: 'serializable' | 'snapshot' | 'prefix';
-  /** What an execution must respect besides. */
+  /** The additional order that an execution must respect. */
   readonly order: 'none' | 'process' | 'realtime';
 }
 
 interface Txn {
   readonly pair: Pair;
   readonly mustHappen: boolean;
-  /** Reads have results. */
+  /** With read results, if known. */
   readonly steps: readonly Step[];
-  readonly isAnswered: boolean;
+  readonly hasResults: boolean;
   readonly writes: ReadonlySet<string>;
 }
 
@@ -30,14 +30,14 @@ function txnsOf(history: History): Txn[] {
     .filter(({ completion }) => completion?.type !== 'fail')
     .map((pair) => {
       const ok = pair.completion?.type === 'ok';
-      const isAnswered = ok && pair.completion?.value !== undefined;
+      const hasResults = ok && pair.completion?.value !== undefined;
       const steps = (pair.completion?.value ?? pair.invoke.value) as readonly Step[];
       const writes = new Set(steps.filter(([f]) => f !== 'r').map(([, key]) => key));
-      return { pair, mustHappen: ok, steps, isAnswered, writes };
+      return { pair, mustHappen: ok, steps, hasResults, writes };
     });
 }
 
-/** Whether `a` must be over before `b` begins. */
+/** Whether `a` must commit before `b` begins. */
 function precedes(a: Txn, b: Txn, order: Semantics['order']): boolean {
   const end = a.pair.completion;
   if (order === 'none' || end?.type !== 'ok' || end.index > b.pair.invoke.index) return false;
@@ -48,13 +48,13 @@ function precedes(a: Txn, b: Txn, order: Semantics['order']): boolean {
 const same = (a: unknown, b: unknown): boolean =>
   JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
 
-/** What the transaction makes of the state; undefined when it cannot have read what it says. */
+/** The state after the transaction, or undefined if its reads do not match. */
 function run(txn: Txn, state: State): State | undefined {
   const after: Record<string, unknown> = { ...state };
   for (const [f, key, value] of txn.steps) {
     if (f === 'append') after[key] = [...((after[key] as unknown[] | undefined) ?? []), value];
     else if (f === 'w') after[key] = value;
-    else if (txn.isAnswered || value !== null) {
+    else if (txn.hasResults || value !== null) {
       const seen = after[key];
       const isFine = Array.isArray(value) ? same(seen ?? [], value) : same(seen, value);
       if (!isFine) return undefined;
@@ -65,9 +65,9 @@ function run(txn: Txn, state: State): State | undefined {
 
 interface Begun {
   readonly txn: Txn;
-  /** What it will leave of the keys that it writes. */
+  /** The transaction's private state, from which its writes are committed. */
   readonly after: State;
-  /** Commits that had happened when it began. */
+  /** The number of commits before it began. */
   readonly at: number;
 }
 
@@ -81,7 +81,7 @@ class Execution {
     this.#semantics = semantics;
   }
 
-  /** Whether some execution explains everything. */
+  /** Whether some execution produces the history. */
   exists(): boolean {
     return this.#from({}, new Set(), [], []);
   }
@@ -103,7 +103,7 @@ class Execution {
         (other) =>
           !done.has(other) &&
           precedes(other, txn, this.#semantics.order) &&
-          // What may not have happened keeps nobody waiting, unless it did and comes later.
+          // An indeterminate predecessor blocks only once it has begun.
           (other.mustHappen || begun.some((one) => one.txn === other)),
       );
       if (waits || this.#comesTooLate(txn, done, begun)) continue;
@@ -124,7 +124,7 @@ class Execution {
     return false;
   }
 
-  /** An optional transaction may not happen after one that had to come after it. */
+  /** An indeterminate transaction cannot begin after one of its successors. */
   #comesTooLate(txn: Txn, done: ReadonlySet<Txn>, begun: readonly Begun[]): boolean {
     return [...done, ...begun.map((one) => one.txn)].some((other) =>
       precedes(txn, other, this.#semantics.order),

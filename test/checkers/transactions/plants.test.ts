@@ -18,10 +18,10 @@ for (const [kind, plants] of [
   ['list', listPlants],
   ['register', registerPlants],
 ] as const) {
-  describe(`transactions: plants in histories of a ${kind === 'list' ? 'list' : 'register'} store`, () => {
+  describe(`transactions: anomalies injected into ${kind === 'list' ? 'list' : 'register'} histories`, () => {
     const lengths = isLong ? [500, 5_000, 50_000] : [500];
     for (const transactions of lengths) {
-      it(`finds each by name, and nothing else, among ${transactions} transactions`, function () {
+      it(`reports exactly the injected anomaly among ${transactions} transactions`, function () {
         this.timeout(0);
         const random = stream(transactions, 'plants');
         const base = simulate(random, { ...simulation, kind, transactions });
@@ -49,10 +49,10 @@ for (const [kind, plants] of [
       assert.deepEqual(found, wanted);
     });
 
-    it('raises no alarm over valid histories', function () {
+    it('accepts valid histories', function () {
       this.timeout(0);
       const histories = isLong ? 10_000 : 150;
-      let withoutAnswers = 0;
+      let vacuous = 0;
       for (let seed = 0; seed < histories; seed += 1) {
         const random = stream(seed, 'valid');
         const history = simulate(random, {
@@ -65,12 +65,12 @@ for (const [kind, plants] of [
           troubleOneIn: random.below(10),
         });
         const result = check(history, kind);
-        // Among so much trouble a short history can be without any answer.
-        if (result.provesNothing === true) withoutAnswers += 1;
+        // At high failure rates, a short history may have no successful transaction.
+        if (result.provesNothing === true) vacuous += 1;
         else assert.equal(result.valid, true, `seed ${seed}: ${JSON.stringify(result.anomalies)}`);
         assert.deepEqual(result.anomalyCounts, {});
       }
-      assert.ok(withoutAnswers < histories / 5, `${withoutAnswers} histories without answers`);
+      assert.ok(vacuous < histories / 5, `${vacuous} vacuous histories`);
     });
   });
 }

@@ -1,20 +1,20 @@
-/** Every anomaly by name, in the fewest transactions that show it and nothing else. */
+/** A minimal example of each anomaly. */
 
 import type { AnomalyName } from '#checkers/transactions/anomalies';
 import type { Planted } from './simulate.ts';
 
 export interface Plant {
-  /** All names that must be found, and no others. */
+  /** Exactly the anomalies that must be reported. */
   readonly names: readonly AnomalyName[];
   readonly transactions: readonly Planted[];
 }
 
-/** All open at the same time. */
-const together = (...texts: string[]): Planted[] =>
+/** Fully concurrent transactions. */
+const concurrent = (...texts: string[]): Planted[] =>
   texts.map((text, i) => ({ text, from: i, to: 100 + i }));
 
-/** One after the other, by one process; `reader`, if any, is open all the time. */
-function inTurn(
+/** Sequential transactions, on `process` if given. Those in `around` overlap all of them. */
+function sequential(
   process: string | undefined,
   texts: readonly string[],
   ...around: string[]
@@ -32,24 +32,24 @@ function inTurn(
 
 const plain = (name: AnomalyName, ...texts: string[]): Plant => ({
   names: [name],
-  transactions: together(...texts),
+  transactions: concurrent(...texts),
 });
 
-/** The same circle closed by a process, and by the clock. */
+/** The same cycle closed by a process edge and by a real-time edge. */
 const ordered = (
   phenomenon: 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item',
   texts: readonly string[],
   ...around: string[]
 ): Plant[] => [
-  { names: [`${phenomenon}-process`], transactions: inTurn('one', texts, ...around) },
-  { names: [`${phenomenon}-realtime`], transactions: inTurn(undefined, texts, ...around) },
+  { names: [`${phenomenon}-process`], transactions: sequential('one', texts, ...around) },
+  { names: [`${phenomenon}-realtime`], transactions: sequential(undefined, texts, ...around) },
 ];
 
 export const listPlants: readonly Plant[] = [
   plain('G0', 'ax1ay1', 'ax2ay2', 'rx12', 'ry21'),
   plain('G1a', 'ax1!', 'rx1'),
-  // Who sees the half of it does not see the other half.
-  { names: ['G1b', 'G-single'], transactions: together('ax1ax2', 'rx1', 'rx12') },
+  // An intermediate read also misses the final write, which adds a G-single.
+  { names: ['G1b', 'G-single'], transactions: concurrent('ax1ax2', 'rx1', 'rx12') },
   plain('G1c', 'ax1ry1', 'ax2ay1', 'rx12ry1'),
   plain('G-single', 'ax1ay1', 'ax2ry', 'rx12'),
   plain('G-nonadjacent', 'ax1', 'rx1ry', 'ay1', 'ry1rx'),
@@ -59,8 +59,8 @@ export const listPlants: readonly Plant[] = [
   ...ordered('G-single', ['ax1', 'rx']),
   ...ordered('G-nonadjacent', ['ac1', 'ra'], 'aa1ab1', 'rb1rc'),
   ...ordered('G2-item', ['ay1', 'rx'], 'ax1ry'),
-  { names: ['lost-update', 'G2-item'], transactions: together('ax1', 'rx1ax2', 'rx1ax3') },
-  { names: ['dirty-update', 'G1a'], transactions: together('ax1!', 'ax2', 'rx12') },
+  { names: ['lost-update', 'G2-item'], transactions: concurrent('ax1', 'rx1ax2', 'rx1ax3') },
+  { names: ['dirty-update', 'G1a'], transactions: concurrent('ax1!', 'ax2', 'rx12') },
   plain('internal', 'ax1rx'),
   plain('duplicate-elements', 'ax1', 'ax2', 'rx121'),
   plain('incompatible-order', 'ax1', 'ax2', 'rx1', 'rx2'),
@@ -78,31 +78,31 @@ export const registerPlants: readonly Plant[] = [
   {
     names: ['G-nonadjacent-process'],
     transactions: [
-      ...inTurn('one', ['rx1', 'rx2'], 'wx1wy1', 'wx2wy2'),
-      ...inTurn('two', ['ry2', 'ry1']),
+      ...sequential('one', ['rx1', 'rx2'], 'wx1wy1', 'wx2wy2'),
+      ...sequential('two', ['ry2', 'ry1']),
     ],
   },
   {
     names: ['G-nonadjacent-realtime'],
     transactions: [
-      ...inTurn(undefined, ['rx1', 'rx2'], 'wx1wy1', 'wx2wy2'),
-      ...inTurn(undefined, ['ry2', 'ry1']),
+      ...sequential(undefined, ['rx1', 'rx2'], 'wx1wy1', 'wx2wy2'),
+      ...sequential(undefined, ['ry2', 'ry1']),
     ],
   },
   ...ordered('G1c', ['rx1', 'wx1']),
   ...ordered('G-single', ['wx1', 'rx_']),
   ...ordered('G-nonadjacent', ['wc1', 'ra_'], 'wa1wb1', 'rb1rc_'),
   ...ordered('G2-item', ['wy1', 'rx_'], 'wx1ry_'),
-  { names: ['lost-update', 'G2-item'], transactions: together('wx1', 'rx1wx2', 'rx1wx3') },
+  { names: ['lost-update', 'G2-item'], transactions: concurrent('wx1', 'rx1wx2', 'rx1wx3') },
   plain('internal', 'wx1rx2', 'wx2'),
   plain('future-read', 'rx1wx1'),
   plain('garbage-read', 'wx1', 'rx7'),
   {
     names: ['cyclic-versions-process'],
-    transactions: inTurn('one', ['rx1', 'rx2', 'rx1'], 'wx1', 'wx2'),
+    transactions: sequential('one', ['rx1', 'rx2', 'rx1'], 'wx1', 'wx2'),
   },
   {
     names: ['cyclic-versions-realtime'],
-    transactions: inTurn(undefined, ['rx1', 'rx2', 'rx1'], 'wx1', 'wx2'),
+    transactions: sequential(undefined, ['rx1', 'rx2', 'rx1'], 'wx1', 'wx2'),
   },
 ];

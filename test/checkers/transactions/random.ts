@@ -1,4 +1,4 @@
-/** Random small histories: some right, some slightly wrong, some nonsense. */
+/** Small random transaction histories, ranging from valid to garbage. */
 
 import type { History, OperationType } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
@@ -8,15 +8,18 @@ export interface Shape {
   readonly kind: 'list' | 'register';
   readonly transactions: number;
   readonly keys: number;
-  /** One in so many results is spoilt; 0: none. */
+  /** One in this many results is corrupted; 0 for none. */
   readonly spoilOneIn: number;
-  /** Whether transactions may fail or stay unknown. */
+  /** Whether transactions may fail or be indeterminate. */
   readonly outcomes: boolean;
   /** A last transaction, after all others, reads every key. */
   readonly readsAll: boolean;
-  /** 'snapshot': reads are old. 'none': all reads of some transactions are old. 'loose': some reads are. */
+  /**
+   * Which reads are stale: all ('snapshot'), all of some transactions ('none'), or individual ones
+   * ('loose').
+   */
   readonly isolation: 'serial' | 'snapshot' | 'none' | 'loose';
-  /** One in so many lines happens at the time of the line before it; 0: none. */
+  /** One in this many events repeats the previous timestamp; 0 for none. */
   readonly equalTimesOneIn: number;
 }
 
@@ -28,7 +31,7 @@ interface Open {
 
 type Store = Map<string, readonly unknown[]>;
 
-/** Runs random transactions by a few processes on a store with the wanted isolation, and tells what clients saw. */
+/** Runs random transactions on a store with the given isolation, and returns the history. */
 export function randomHistory(random: Random, shape: Shape): History {
   const lines: { process: number; type: OperationType; steps: readonly Step[] }[] = [];
   const store: Store = new Map();
@@ -48,7 +51,7 @@ export function randomHistory(random: Random, shape: Shape): History {
     });
   const view = (list: readonly unknown[]): unknown =>
     shape.kind === 'list' ? list : (list.at(-1) ?? null);
-  const spoil = (list: readonly unknown[]): readonly unknown[] => {
+  const corrupt = (list: readonly unknown[]): readonly unknown[] => {
     if (shape.spoilOneIn === 0 || random.below(shape.spoilOneIn) > 0) return list;
     const choice = random.below(5);
     if (choice === 0 && nextValue > 1) return [...list, 1 + random.below(nextValue - 1)];
@@ -62,7 +65,7 @@ export function randomHistory(random: Random, shape: Shape): History {
         on.set(key, [...before, value]);
         return [f, key, value];
       }
-      return [f, key, view(spoil(before))];
+      return [f, key, view(corrupt(before))];
     });
   const finish = (slot: number, one: Open): void => {
     open[slot] = undefined;
@@ -102,7 +105,7 @@ export function randomHistory(random: Random, shape: Shape): History {
     lines.push({ process: 99, type: 'invoke', steps });
     lines.push({ process: 99, type: 'ok', steps: execute(new Map(store), steps) });
   }
-  // Times that are all 0 are those of a history without a clock.
+  // Start at 1, because all-zero times mean that a history has no clock.
   let time = 1;
   const isLater = (): boolean =>
     shape.equalTimesOneIn === 0 || random.below(shape.equalTimesOneIn) > 0;
@@ -116,7 +119,7 @@ export function randomHistory(random: Random, shape: Shape): History {
   }));
 }
 
-/** A history with one transaction per line, to read in a failed assertion. */
+/** Formats a history for assertion messages. */
 export const show = (history: History): string =>
   history
     .map((op) => `${op.time}: ${op.process} ${op.type} ${JSON.stringify(op.value)}`)

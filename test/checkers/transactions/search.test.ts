@@ -15,7 +15,7 @@ const nodes = 6;
 const { ww, wr, rw, process, realtime } = dependency;
 const everything = ww | wr | rw | process | realtime;
 
-/** Processes and clocks only lead forwards. */
+/** Process and real-time edges only point forwards. */
 const isSensible = ({ from, to, kind }: Edge): boolean =>
   from < to || (kind & (process | realtime)) === 0;
 
@@ -60,10 +60,10 @@ function allCycles(edges: readonly Edge[]): Edge[][] {
 const search = (edges: readonly Edge[]) =>
   findCycles(graphOf(edges), { order: '-realtime', endMs: Infinity, nowMs: () => 0 });
 
-describe('the search for cycles', () => {
+describe('cycle search', () => {
   const kinds = [ww, wr, rw, rw, rw, process, realtime];
 
-  it('components: two nodes are in the same one when each reaches the other', () => {
+  it('strongly connected components match mutual reachability', () => {
     fc.assert(
       fc.property(someEdges(kinds), fc.nat(everything), (edges, allowed) => {
         const own = edges.filter(({ kind }) => (kind & ~allowed) === 0);
@@ -84,7 +84,7 @@ describe('the search for cycles', () => {
     );
   });
 
-  it('shows nothing but cycles that are there, by their right names', () => {
+  it('reports only existing simple cycles, correctly classified', () => {
     fc.assert(
       fc.property(someEdges(kinds), (edges) => {
         for (const { name, steps } of search(edges).cycles) {
@@ -101,15 +101,15 @@ describe('the search for cycles', () => {
     );
   });
 
-  it('misses no kind of cycle, unless something worse is in the same component', () => {
+  it('finds every cycle type, unless a stronger anomaly in the component implies it', () => {
     fc.assert(
       fc.property(someEdges(kinds), (edges) => {
         const { of } = components(graphOf(edges), everything);
-        const said = search(edges).cycles;
+        const reported = search(edges).cycles;
         for (const cycle of allCycles(edges)) {
           const name = nameOfCycle(cycle.map((edge) => edge.kind));
-          const home = of[(cycle[0] as Edge).from];
-          const near = said.filter(({ steps }) => of[steps[0]?.from ?? -1] === home);
+          const component = of[(cycle[0] as Edge).from];
+          const near = reported.filter(({ steps }) => of[steps[0]?.from ?? -1] === component);
           assert.ok(
             near.some((one) => withImplied([one.name]).has(name)),
             `${name} is missing among ${near.map((one) => one.name).join(', ')}`,
@@ -120,7 +120,7 @@ describe('the search for cycles', () => {
     );
   });
 
-  it('shows a shortest cycle', () => {
+  it('reports a shortest cycle', () => {
     const ring = (from: number, length: number): Edge[] =>
       Array.from({ length }, (_, i) => ({
         from: i === 0 ? 0 : from + i,
@@ -139,7 +139,7 @@ describe('the search for cycles', () => {
     assert.equal(found.largest, 18);
   });
 
-  it('takes the short way through a chain of moments', () => {
+  it('treats a chain of virtual time nodes as one real-time edge', () => {
     const graph = new GraphBuilder(50);
     const moments = Array.from({ length: 50 }, () => graph.addVirtualNode());
     for (let n = 0; n < 50; n += 1) {
@@ -178,7 +178,7 @@ describe('the search for cycles', () => {
     );
   });
 
-  it('all of some before all of others: the same order with virtual nodes as without', () => {
+  it('finds the same cycles when virtual nodes replace all-to-all edges', () => {
     const side = fc.uniqueArray(fc.nat(nodes - 1), { maxLength: nodes });
     fc.assert(
       fc.property(side, side, someEdges([ww, wr]), (before, after, others) => {
@@ -199,7 +199,7 @@ describe('the search for cycles', () => {
     );
   });
 
-  it('out of time it still shows that there is a cycle, and says that it stopped', () => {
+  it('still reports a cycle at the time limit, and flags the search as incomplete', () => {
     let now = 0;
     const nowMs = (): number => {
       now += 1;

@@ -1,4 +1,7 @@
-/** Long histories of a store that is strictly serializable, with concurrency, failures and unknown outcomes; and plants in them. */
+/**
+ * Long concurrent histories of a strictly serializable store, with failed and indeterminate
+ * transactions, and anomaly injection.
+ */
 
 import type { History, Operation, OperationType } from '#packages/core/history/operation';
 import type { Random } from '#packages/core/random/random';
@@ -8,11 +11,11 @@ export interface Simulation {
   readonly kind: 'list' | 'register';
   readonly transactions: number;
   readonly clients: number;
-  /** Keys in use at a time, and writes to a key before a fresh one takes its place. */
+  /** The number of active keys, and the writes after which a key is retired. */
   readonly activeKeys: number;
   readonly writesPerKey: number;
   readonly stepsMax: number;
-  /** One in so many transactions fails, and as many stay unknown; 0: none. */
+  /** One in this many transactions fails, and as many are indeterminate; 0 for none. */
   readonly troubleOneIn: number;
 }
 
@@ -43,7 +46,7 @@ class Store {
     this.#kind = kind;
   }
 
-  /** Everything at one moment. */
+  /** Executes a transaction atomically. */
   execute(all: readonly AnyStep[]): AnyStep[] {
     return all.map(([f, key, value]) => {
       const before = this.#values.get(key) ?? [];
@@ -88,7 +91,7 @@ class Keys {
   }
 }
 
-/** Valid in every model that there is. */
+/** Generates a history that is valid under every model. */
 export function simulate(random: Random, settings: Simulation): History {
   const history: Operation[] = [];
   const store = new Store(settings.kind);
@@ -98,8 +101,8 @@ export function simulate(random: Random, settings: Simulation): History {
     steps: undefined,
     done: undefined,
   }));
-  /** Of unknown outcome; some take effect late. */
-  const ghosts: (readonly AnyStep[])[] = [];
+  /** Indeterminate transactions, some of which take effect later. */
+  const indeterminate: (readonly AnyStep[])[] = [];
   let nextProcess = settings.clients;
   let left = settings.transactions;
   let busy = 0;
@@ -110,24 +113,24 @@ export function simulate(random: Random, settings: Simulation): History {
   const trouble = (): number =>
     settings.troubleOneIn === 0 ? 2 : random.below(2 * settings.troubleOneIn);
 
-  const finish = (client: Client, asked: readonly AnyStep[], done: readonly AnyStep[]): void => {
+  const finish = (client: Client, request: readonly AnyStep[], done: readonly AnyStep[]): void => {
     busy -= 1;
     client.steps = undefined;
     client.done = undefined;
     line(client, 'ok', done);
-    if (asked.length === 0) throw new Error('a transaction without steps');
+    if (request.length === 0) throw new Error('a transaction without steps');
   };
-  const act = (client: Client, asked: readonly AnyStep[]): void => {
+  const act = (client: Client, request: readonly AnyStep[]): void => {
     const fate = trouble();
     if (fate > 1) {
-      client.done = store.execute(asked);
+      client.done = store.execute(request);
       return;
     }
     busy -= 1;
     client.steps = undefined;
-    line(client, fate === 0 ? 'fail' : 'info', asked);
+    line(client, fate === 0 ? 'fail' : 'info', request);
     if (fate === 0) return;
-    ghosts.push(asked);
+    indeterminate.push(request);
     client.process = nextProcess;
     nextProcess += 1;
   };
@@ -142,29 +145,29 @@ export function simulate(random: Random, settings: Simulation): History {
       client.steps = keys.draw(random);
       line(client, 'invoke', client.steps);
     }
-    if (ghosts.length > 0 && random.below(10) === 0) {
-      const ghost = ghosts.splice(random.below(ghosts.length), 1)[0] ?? [];
-      if (random.below(2) === 0) store.execute(ghost);
+    if (indeterminate.length > 0 && random.below(10) === 0) {
+      const late = indeterminate.splice(random.below(indeterminate.length), 1)[0] ?? [];
+      if (random.below(2) === 0) store.execute(late);
     }
   }
   return history;
 }
 
-/** One transaction of a plant. */
+/** One transaction of an injected anomaly. */
 export interface Planted {
-  /** In the language of `histories.ts`; `!` and `?` at the end for failed and unknown. */
+  /** In the notation of `histories.ts`. */
   readonly text: string;
-  /** When it is asked and answered, among the others of the plant. */
+  /** Invocation and completion times, relative to the anomaly's other transactions. */
   readonly from: number;
   readonly to: number;
-  /** Transactions with the same name are of one process. */
+  /** Transactions with the same name share a process. */
   readonly process?: string;
 }
 
 const outcome = (text: string): OperationType =>
   text.endsWith('!') ? 'fail' : text.endsWith('?') ? 'info' : 'ok';
 
-/** The history with a plant at some place. `number` keeps its keys and processes apart from those of others. */
+/** Inserts an anomaly at index `at`. `number` makes its keys and processes unique. */
 export function plant(
   history: History,
   planted: readonly Planted[],
@@ -179,11 +182,11 @@ export function plant(
     const process = processes.get(name) ?? 1_000_000 + number * 100 + processes.size;
     processes.set(name, process);
     const own = parse(one.text).map(([f, key, value]): Step => [f, `${key}-${number}`, value]);
-    const asked = own.map(([f, key, value]): Step => [f, key, f === 'r' ? null : value]);
+    const request = own.map(([f, key, value]): Step => [f, key, f === 'r' ? null : value]);
     const type = outcome(one.text);
     return [
-      { when: one.from, type: 'invoke' as const, process, value: asked },
-      { when: one.to, type, process, value: type === 'ok' ? own : asked },
+      { when: one.from, type: 'invoke' as const, process, value: request },
+      { when: one.to, type, process, value: type === 'ok' ? own : request },
     ];
   });
   const lines = events

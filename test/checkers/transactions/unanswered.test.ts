@@ -5,17 +5,17 @@ import type { History } from '#packages/core/history/operation';
 import { stream } from '#packages/core/random/random';
 import { type Planted, plant, type Simulation, simulate, simulation } from './simulate.ts';
 
-/** A tenth of the transactions stays without an answer. */
+/** About a tenth of the transactions are indeterminate. */
 const unanswered: Simulation = { ...simulation, transactions: 5000, troubleOneIn: 5 };
 
-/** Few keys for the whole history, or new ones all the time. */
+/** A few long-lived keys, or many short-lived ones. */
 const loads: readonly (readonly [name: string, settings: Partial<Simulation>])[] = [
   ['three keys', { activeKeys: 3, writesPerKey: 100_000 }],
   ['many keys', { activeKeys: 10, writesPerKey: 20 }],
   ['50 clients', { clients: 50, activeKeys: 5, writesPerKey: 100 }],
 ];
 
-/** One after the other: the second misses what the first wrote. */
+/** Sequential transactions, so that a read that misses an earlier write is stale. */
 const stale = (texts: readonly string[]): Planted[] =>
   texts.map((text, i) => ({ text, from: 10 * i, to: 10 * i + 5 }));
 
@@ -26,10 +26,10 @@ const verdict = (history: History, kind: Simulation['kind'], model?: string): un
   return (result as { readonly valid: unknown }).valid;
 };
 
-describe('transactions: hundreds of unknown outcomes among thousands', () => {
+describe('transactions: hundreds of indeterminate outcomes', () => {
   for (const kind of ['list', 'register'] as const) {
     for (const [name, settings] of loads) {
-      it(`${kind}, ${name}: a working store is valid, a broken one is not`, function () {
+      it(`${kind}, ${name}: accepts a correct store and detects a stale read`, function () {
         this.timeout(0);
         const random = stream(5, `unanswered ${name}`);
         const history = simulate(random, { ...unanswered, ...settings, kind });

@@ -114,7 +114,7 @@ describe('transactions: read atomic and causal consistency', () => {
     ['a lost update', ['rx_wx1', 'rx_wx2'], [true, true, true, true]],
   ];
   for (const [title, texts, names] of cases) {
-    it(`decides ${title}`, () => {
+    it(`classifies ${title}`, () => {
       const lists = texts.map((text) => text.replaceAll('w', 'a'));
       for (const [kind, history] of [
         ['register', sequential(texts, registerSteps)],
@@ -165,7 +165,7 @@ describe('transactions: read atomic and causal consistency', () => {
     ]);
   });
 
-  it('explains a violation by the transactions that it needs', async () => {
+  it('explains a violation with a minimal set of transactions', async () => {
     const texts = ['0:wx1', '0:wz1', '0:wx2', '0:wz2', '0:wy1', '1:ry1', '1:rz2', '1:rx1'];
     const history = sequential(texts, registerSteps);
     const [found] = check(history, 'causal').anomalies ?? [];

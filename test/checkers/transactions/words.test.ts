@@ -1,4 +1,4 @@
-/** An explanation quotes the read that shows what it says, also where a transaction read a list twice. */
+/** If a transaction reads a list twice, each edge's explanation quotes the relevant read. */
 
 import assert from 'node:assert/strict';
 import type { CheckResult } from '#checkers/checker';
@@ -28,7 +28,7 @@ const lines: readonly Line[] = [
   [1, 'ok', [['append', 'x', 1]]],
 ];
 
-describe('words about transactions', () => {
+describe('explanations of transaction cycles', () => {
   it('quote the read that did not see an element, and the one that did', () => {
     const history = lines.map(([process, type, value], index) => {
       return { process, type, f: 'txn', value, index, time: index };
