@@ -29,7 +29,7 @@ export { type FieldMap, parseFieldMap } from './field-map.ts';
 export { looksIndependent } from './independent.ts';
 export { serializeHistory, serializeOperation } from './jsonl.ts';
 export { forEachLine, type Line } from './lines.ts';
-export { oldGeneration } from './memory.ts';
+export { isHeapFull, oldGeneration } from './memory.ts';
 export { missingInit } from './missing-init.ts';
 export { type TextOfNull, textOfNull } from './nothing-there.ts';
 export { numberOrText } from './number-or-text.ts';

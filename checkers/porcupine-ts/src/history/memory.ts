@@ -1,6 +1,7 @@
-/** Refuses a history that does not fit into the heap, before V8 aborts the process. */
+/** The memory guard of readers and checkers: notices a full heap before V8 aborts the process. */
 
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { BadInput } from '../errors.ts';
 
 const mebibyte = 2 ** 20;
@@ -28,12 +29,36 @@ export function oldGeneration(): { readonly limit: number; readonly used: number
   return { limit, used };
 }
 
+/** V8 aborts when repeated collections leave more than 80 % in use. */
+const checkShare = 0.78;
+/** Garbage may take this much more before a collection is forced, which keeps collections rare. */
+const garbageShare = 0.08;
+
+let knownLimit: number | undefined;
+let collectGarbage: (() => void) | undefined;
+
+/**
+ * Whether live objects, with `extraBytes` that are about to be allocated, exceed a share of the heap. Young objects count, because they can
+ * be promoted all at once. Call it every few thousand allocations.
+ */
+export function isHeapFull(extraBytes = 0, share = checkShare): boolean {
+  knownLimit ??= oldGeneration().limit;
+  const limit = knownLimit;
+  const usedShare = (): number => (getHeapStatistics().used_heap_size + extraBytes) / limit;
+  if (usedShare() <= share + garbageShare) return false;
+  if (collectGarbage === undefined) {
+    setFlagsFromString('--expose-gc');
+    collectGarbage = runInNewContext('gc') as () => void;
+  }
+  collectGarbage();
+  return usedShare() > share;
+}
+
 /** Called for each operation that is kept. `extraBytes`: what is about to be allocated at once. Throws BadInput. */
 export function refuseIfFull(file: string, operations: number, extraBytes = 0): void {
   if (extraBytes === 0 && (operations === 0 || operations % operationsPerCheck !== 0)) return;
-  const { limit, used } = oldGeneration();
-  if (used + extraBytes <= historyShare * limit) return;
-  const mebibytes = Math.round(limit / mebibyte);
+  if (!isHeapFull(extraBytes, historyShare)) return;
+  const mebibytes = Math.round(oldGeneration().limit / mebibyte);
   throw new BadInput(
     `${file}: the history does not fit into memory: stopped after ${operations} records, with a heap limit of ${mebibytes} MiB.\n` +
       `next: raise the limit, as in NODE_OPTIONS=--max-old-space-size=${4 * mebibytes}, or check a part of the history`,
