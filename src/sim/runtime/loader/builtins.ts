@@ -142,7 +142,8 @@ const simulated: Readonly<Record<string, () => unknown>> = {
   fs: () => fsOf(),
   'fs/promises': () => fsOf().promises,
   http: httpModule,
-  http2: () => allExcept('http2', 'getDefaultSettings', 'getPackedSettings', 'getUnpackedSettings'),
+  http2: () =>
+    allExcept('http2', 'connect', 'getDefaultSettings', 'getPackedSettings', 'getUnpackedSettings'),
   https: () => allExcept('https', 'Agent'),
   net: () => ({ ...copyOf('net'), Socket, Stream: Socket }),
   os: osModule,

@@ -4,6 +4,7 @@ import type { Agent } from 'node:http';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
 import { perProcess, virtualize } from '../kernel/running.ts';
 import { Exchange } from './http-client.ts';
+import { connectHttp2 } from './http2/connect.ts';
 import { installPlainFetch, plainFetch, plainRequest } from './plain-fetch.ts';
 
 /** Loaded on demand, because it must not be loaded before the virtual timers are installed. */
@@ -123,4 +124,5 @@ export function installHttp(): void {
   // Loads the implementation now, and not within the first run.
   installPlainFetch();
   virtualize(globalThis, 'fetch', fetchOver(fetch));
+  virtualize(process.getBuiltinModule('node:http2'), 'connect', connectHttp2);
 }

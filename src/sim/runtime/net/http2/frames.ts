@@ -1,0 +1,68 @@
+/** The framing layer of HTTP/2 (RFC 9113). */
+
+export const types = {
+  data: 0,
+  headers: 1,
+  reset: 3,
+  settings: 4,
+  ping: 6,
+  goaway: 7,
+  windowUpdate: 8,
+  continuation: 9,
+} as const;
+export const flags = { endStream: 1, ack: 1, endHeaders: 4, padded: 8, priority: 32 } as const;
+export const settings = { enablePush: 2, maxConcurrentStreams: 3, initialWindowSize: 4 } as const;
+export const errorCodes = { none: 0, internal: 2, refusedStream: 7, cancel: 8 } as const;
+
+export const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+export const defaultWindow = 65_535;
+/** The largest payload that every peer accepts. */
+export const payloadMax = 16_384;
+
+const headerBytes = 9;
+
+export interface Frame {
+  readonly type: number;
+  readonly bits: number;
+  readonly id: number;
+  readonly payload: Buffer;
+}
+
+export function uint32(value: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32BE(value);
+  return bytes;
+}
+
+export const encodeFrame = ({ type, bits, id, payload }: Frame): Buffer =>
+  Buffer.concat([uint32(payload.length).subarray(1), Buffer.of(type, bits), uint32(id), payload]);
+
+/** The payload of DATA or HEADERS, without padding and priority. */
+export function contentOf({ type, bits, payload }: Frame): Buffer {
+  const unpadded =
+    bits & flags.padded ? payload.subarray(1, payload.length - payload.readUInt8()) : payload;
+  return type === types.headers && bits & flags.priority ? unpadded.subarray(5) : unpadded;
+}
+
+export class FrameReader {
+  #rest: Buffer = Buffer.alloc(0);
+
+  /** The frames that this chunk completes. Throws RangeError if the peer does not speak HTTP/2. */
+  *read(chunk: Buffer): Generator<Frame> {
+    this.#rest = Buffer.concat([this.#rest, chunk]);
+    while (this.#rest.length >= headerBytes) {
+      const bytes = this.#rest;
+      const end = headerBytes + bytes.readUIntBE(0, 3);
+      if (end > headerBytes + payloadMax) throw new RangeError('frame too large');
+      if (bytes.length < end) return;
+      this.#rest = bytes.subarray(end);
+      const id = bytes.readUInt32BE(5) & 0x7fffffff;
+      yield {
+        type: bytes.readUInt8(3),
+        bits: bytes.readUInt8(4),
+        id,
+        payload: bytes.subarray(headerBytes, end),
+      };
+    }
+  }
+}

@@ -1,0 +1,189 @@
+/** `ClientHttp2Stream`: one request and its response. */
+
+import { Duplex } from 'node:stream';
+import { nodeError } from '../../system-error.ts';
+import { errorCodes, flags, payloadMax, types, uint32 } from './frames.ts';
+import { encodeFields, type Field } from './hpack.ts';
+
+type Done = (error?: Error | null) => void;
+
+/** The session, as its streams see it. */
+export interface Transport {
+  /** The connection's send window. */
+  window: number;
+  /** The send window of a new stream. */
+  initialWindow: number;
+  send(type: number, bits: number, id: number, payload?: Buffer): void;
+  release(stream: ClientStream): void;
+}
+
+function headersOf(fields: readonly Field[]): Record<string, unknown> {
+  const headers = Object.create(null) as Record<string, unknown>;
+  for (const [name, same] of Map.groupBy(fields, ([one]) => one)) {
+    const values = same.map(([, value]) => value);
+    if (name === ':status') headers[name] = Number(values[0]);
+    else headers[name] = name === 'set-cookie' ? values : values.join(', ');
+  }
+  return headers;
+}
+
+export class ClientStream extends Duplex {
+  /** Undefined while it waits for the connection, or for other streams to end. */
+  id: number | undefined;
+  rstCode: number = errorCodes.none;
+  readonly #transport: Transport;
+  readonly #fields: readonly Field[];
+  readonly #hasBody: boolean;
+  /** The send window, relative to the initial one. */
+  #credit = 0;
+  /** Received bytes that the peer has not been given credit for. */
+  #owed = 0;
+  /** `bytes` is undefined for the end of the request. */
+  #outgoing: { bytes: Buffer | undefined; readonly done: Done } | undefined;
+  #hasResponse = false;
+  #hasSentEnd = false;
+  #hasReceivedEnd = false;
+  #isReset = false;
+  #idle: NodeJS.Timeout | undefined;
+
+  constructor(transport: Transport, fields: readonly Field[], hasBody: boolean) {
+    super();
+    this.#transport = transport;
+    this.#fields = fields;
+    this.#hasBody = hasBody;
+    if (!hasBody) this.end();
+  }
+
+  get pending(): boolean {
+    return this.id === undefined;
+  }
+
+  close(code: number = errorCodes.none, closed?: () => void): void {
+    if (closed) this.once('close', closed);
+    if (this.#isOpen) this.#transport.send(types.reset, 0, this.id as number, uint32(code));
+    this.onReset(code);
+  }
+
+  setTimeout(ms: number, callback?: () => void): this {
+    clearTimeout(this.#idle);
+    this.#idle = ms > 0 ? setTimeout(() => this.emit('timeout'), ms).unref() : undefined;
+    return callback ? this.once('timeout', callback) : this;
+  }
+
+  onOpen(id: number): void {
+    this.id = id;
+    const block = encodeFields(this.#fields);
+    for (let at = 0; at < block.length; at += payloadMax) {
+      const bits =
+        (at + payloadMax >= block.length ? flags.endHeaders : 0) |
+        (at === 0 && !this.#hasBody ? flags.endStream : 0);
+      this.#transport.send(
+        at === 0 ? types.headers : types.continuation,
+        bits,
+        id,
+        block.subarray(at, at + payloadMax),
+      );
+    }
+    process.nextTick(() => this.emit('ready'));
+    this.onCredit(0);
+  }
+
+  onHeaders(fields: readonly Field[], bits: number): void {
+    const headers = headersOf(fields);
+    const isInterim = Number(headers[':status']) < 200;
+    const event = isInterim ? 'headers' : this.#hasResponse ? 'trailers' : 'response';
+    this.#hasResponse ||= !isInterim;
+    this.emit(event, headers, bits);
+    this.onData(Buffer.alloc(0), 0, bits);
+  }
+
+  /** `size` includes padding. */
+  onData(bytes: Buffer, size: number, bits: number): void {
+    if (this.#hasReceivedEnd) return;
+    this.#idle?.refresh();
+    this.#owed += size;
+    if (bytes.length > 0 && this.push(bytes)) this._read();
+    if (bits & flags.endStream) this.#endResponse();
+  }
+
+  /** Sends as much as flow control allows. */
+  onCredit(increment: number): void {
+    this.#credit += increment;
+    const [id, outgoing, transport] = [this.id, this.#outgoing, this.#transport];
+    if (outgoing === undefined || (id === undefined && !this.#isReset)) return;
+    while (this.#isOpen && outgoing.bytes?.length) {
+      const size = Math.min(
+        outgoing.bytes.length,
+        payloadMax,
+        transport.window,
+        transport.initialWindow + this.#credit,
+      );
+      if (size <= 0) return;
+      transport.send(types.data, 0, id as number, outgoing.bytes.subarray(0, size));
+      outgoing.bytes = outgoing.bytes.subarray(size);
+      transport.window -= size;
+      this.#credit -= size;
+    }
+    this.#outgoing = undefined;
+    if (outgoing.bytes === undefined) {
+      if (this.#isOpen && this.#hasBody) transport.send(types.data, flags.endStream, id as number);
+      this.#hasSentEnd = true;
+      if (!this.#isOpen) transport.release(this);
+    }
+    outgoing.done();
+  }
+
+  /** As in Node, a cancelled stream ends without an error. */
+  onReset(code: number): void {
+    if (this.#isReset) return;
+    this.#isReset = true;
+    this.rstCode = code;
+    if (code !== errorCodes.none && code !== errorCodes.cancel) {
+      this.destroy(
+        nodeError(Error, 'ERR_HTTP2_STREAM_ERROR', `Stream closed with error code ${code}`),
+      );
+      return;
+    }
+    this.#endResponse();
+    this.onCredit(0);
+    if (!this.writableEnded) this.end();
+  }
+
+  get #isOpen(): boolean {
+    return !this.pending && !this.#isReset && !(this.#hasSentEnd && this.#hasReceivedEnd);
+  }
+
+  #endResponse(): void {
+    this.#hasReceivedEnd = true;
+    this.push(null);
+    this.read(0);
+    if (!this.#isOpen) this.#transport.release(this);
+  }
+
+  override _read(): void {
+    if (this.#owed < payloadMax || !this.#isOpen) return;
+    this.#transport.send(types.windowUpdate, 0, this.id as number, uint32(this.#owed));
+    this.#owed = 0;
+  }
+
+  override _write(bytes: Buffer | undefined, _encoding: string, done: Done): void {
+    this.#idle?.refresh();
+    this.#outgoing = { bytes, done };
+    this.onCredit(0);
+  }
+
+  override _final(done: Done): void {
+    this._write(undefined, '', done);
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    if (this.#isOpen) {
+      this.rstCode = error && error.name !== 'AbortError' ? errorCodes.internal : errorCodes.cancel;
+      this.#transport.send(types.reset, 0, this.id as number, uint32(this.rstCode));
+    }
+    this.#isReset = true;
+    clearTimeout(this.#idle);
+    this.#transport.release(this);
+    done(error);
+  }
+}
