@@ -128,7 +128,7 @@ const operationRow = (op: EvidenceOperation): string[] => [
   op.impossible ? `**${md(op.text)}** (illegal)` : md(op.text),
   md(op.process),
   md(op.node),
-  op.outcome,
+  op.rawResponse === undefined ? op.outcome : `${op.outcome} (${md(op.rawResponse)})`,
   (op.startMs / 1000).toFixed(6),
   op.endMs === null ? 'unknown' : (op.endMs / 1000).toFixed(6),
 ];

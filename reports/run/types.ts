@@ -73,6 +73,8 @@ export interface EvidenceOperation {
   readonly text: string;
   readonly outcome: Exclude<OutcomeName, 'refused'>;
   readonly error?: string;
+  /** An excerpt of the server's response, if the client reports it. */
+  readonly rawResponse?: string;
   readonly startMs: number;
   /** Null if it is indeterminate, and may take effect at any later time. */
   readonly endMs: number | null;

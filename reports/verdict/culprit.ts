@@ -3,7 +3,7 @@
 import type { Anomaly, CheckResult } from '#checkers/checker';
 import { type Attempt, attemptsOf, nodeOf } from '#packages/core/metrics/attempts';
 import type { FaultFigures } from '#packages/core/metrics/types';
-import { duration, plain } from '../kit/text.ts';
+import { duration, plain, shorten } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
 import { faultsAroundLoss, struck } from './circumstances.ts';
 import { firstWords, isTooLongToTell, operationText } from './evidence.ts';
@@ -49,7 +49,9 @@ export function culpritOf(
   const at = node === '' ? '' : ` at ${plain(node)}`;
   const from = duration(invoke.time / 1e6);
   const to = completion === undefined ? 'the end' : duration(completion.time / 1e6);
-  return `${what} by process ${invoke.process}${at} (${from} to ${to}) is illegal${underFault(blamed, node, faults)}`;
+  const raw = completion?.rawResponse;
+  const response = raw === undefined ? '' : `; the response was ${shorten(plain(raw), 120)}`;
+  return `${what} by process ${invoke.process}${at} (${from} to ${to}) is illegal${underFault(blamed, node, faults)}${response}`;
 }
 
 /** The reason of a checker, with the operation that it blames. */

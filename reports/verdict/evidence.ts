@@ -131,6 +131,7 @@ export function operationOf(attempt: Attempt, impossible: boolean): EvidenceOper
     text: operationText(attempt),
     outcome,
     ...(error === undefined ? {} : { error: shorten(plain(error), 200) }),
+    ...(completion?.rawResponse && { rawResponse: shorten(plain(completion.rawResponse), 320) }),
     startMs: invoke.time / 1e6,
     endMs: outcome === 'info' || completion === undefined ? null : completion.time / 1e6,
     impossible,

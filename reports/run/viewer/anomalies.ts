@@ -38,6 +38,7 @@ function timelineButton(
 }
 
 function operationsTable(operations: readonly EvidenceOperation[]): HTMLElement {
+  const hasResponses = operations.some((op) => op.rawResponse !== undefined);
   return table(
     'Operations of this anomaly, in order of invocation',
     [
@@ -49,6 +50,7 @@ function operationsTable(operations: readonly EvidenceOperation[]): HTMLElement 
       { head: 'invoked, s', number: true },
       { head: 'completed, s', number: true },
       { head: '' },
+      ...(hasResponses ? [{ head: 'response' }] : []),
     ],
     operations.map((op) => ({
       ...(op.impossible ? { mark: 'impossible' } : {}),
@@ -61,6 +63,7 @@ function operationsTable(operations: readonly EvidenceOperation[]): HTMLElement 
         (op.startMs / 1000).toFixed(6),
         op.endMs === null ? 'unknown' : (op.endMs / 1000).toFixed(6),
         op.impossible ? h('b', {}, 'illegal') : null,
+        ...(hasResponses ? [h('code', {}, op.rawResponse ?? '')] : []),
       ],
     })),
   );

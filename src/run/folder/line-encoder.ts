@@ -23,6 +23,7 @@ const part = {
   error: bytesOf(',"error":'),
   node: bytesOf(',"node":'),
   due: bytesOf(',"due":'),
+  rawResponse: bytesOf(',"rawResponse":'),
   null: bytesOf('null'),
   end: bytesOf('}\n'),
 } as const;
@@ -96,7 +97,7 @@ export class LineEncoder {
     else this.#integer(op.process);
     this.#copy(part.f);
     this.#name(op.f);
-    const { key, value, error, node, due } = op;
+    const { key, value, error, node, due, rawResponse } = op;
     if (key !== undefined) {
       this.#copy(part.key);
       if (typeof key === 'string') this.#name(key);
@@ -114,6 +115,10 @@ export class LineEncoder {
     if (due !== undefined) {
       this.#copy(part.due);
       this.#integer(due);
+    }
+    if (rawResponse !== undefined) {
+      this.#copy(part.rawResponse);
+      this.#text(JSON.stringify(rawResponse));
     }
     this.#copy(part.end);
   }

@@ -17,7 +17,9 @@ export function processClient<Request>(
 ): ProcessClient {
   const complete = (op: Invocation, outcome: Outcome): Completed => {
     const completion = workload.completion(op, outcome);
-    return outcome.node === undefined ? completion : { ...completion, node: outcome.node };
+    const { node, rawResponse } = outcome;
+    const located = node === undefined ? completion : { ...completion, node };
+    return rawResponse === undefined ? located : { ...located, rawResponse };
   };
   const client: ProcessClient = {
     invoke: (op) =>

@@ -223,9 +223,9 @@ class Interpreter {
 
   #recordAnswer(worker: ThreadWorker, op: Invocation, answer: Answer): Operation {
     const { process, answeredNs } = worker;
-    const { type, value, error, node = worker.node } = answer;
+    const { type, value, error, node = worker.node, rawResponse: raw } = answer;
     try {
-      return this.#recorder.add(answeredNs, type, process, op, value, error, node);
+      return this.#recorder.add(answeredNs, type, process, op, value, error, node, undefined, raw);
     } catch (cause) {
       if (!(cause instanceof TypeError)) throw cause;
       // The result is lost, so an `ok` becomes indeterminate.

@@ -102,6 +102,7 @@ export class Recorder {
     error: string | undefined,
     node: string | undefined,
     dueNs?: number,
+    rawResponse?: string,
   ): Operation {
     const time = timeNs > this.#lastNs ? timeNs : this.#lastNs;
     const index = this.#operations.length;
@@ -112,6 +113,7 @@ export class Recorder {
     if (error !== undefined) operation.error = error;
     if (node !== undefined && !isPlain) operation.node = node;
     if (dueNs !== undefined) operation.due = dueNs;
+    if (rawResponse !== undefined) operation.rawResponse = rawResponse;
     this.#file?.append(operation);
     this.#operations.push(operation);
     this.#lastNs = time;

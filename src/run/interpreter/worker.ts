@@ -11,7 +11,7 @@ import type {
 import type { Wake } from '../../system-kind/timeline.ts';
 
 /** `node` is the node that responded, if the request was redirected. */
-export type Completed = Completion & { readonly node?: string };
+export type Completed = Completion & { readonly node?: string; readonly rawResponse?: string };
 
 /**
  * Executes the operations of one process, one at a time. It returns `fail` only if the operation definitely had and will have no effect.
@@ -37,6 +37,7 @@ export interface Answer {
   readonly value: unknown;
   readonly error: string | undefined;
   readonly node?: string | undefined;
+  readonly rawResponse?: string | undefined;
 }
 
 /** The interpreter, as a worker sees it. */
@@ -108,7 +109,7 @@ export class ThreadWorker {
   readonly #onAnswer = (completion: Completed): void => {
     const type: unknown = completion?.type;
     if (type === 'ok' || type === 'fail' || type === 'info') {
-      this.#end(type, completion.value, completion.error, completion.node);
+      this.#end(type, completion.value, completion.error, completion.node, completion.rawResponse);
     } else {
       // Whatever the client meant, the operation may have taken effect.
       this.#end('info', undefined, `indeterminate: the client answered with type ${String(type)}`);
@@ -119,10 +120,22 @@ export class ThreadWorker {
     this.#end('info', undefined, `indeterminate: ${messageOf(error)}`);
   };
 
-  #end(type: Answer['type'], value: unknown, error: string | undefined, node?: string): void {
+  #end(
+    type: Answer['type'],
+    value: unknown,
+    error: string | undefined,
+    node?: string,
+    rawResponse?: string,
+  ): void {
     // The operation was abandoned in the meantime.
     if (this.op === undefined) return;
-    this.answer = { type, value: value === undefined ? this.op.value : value, error, node };
+    this.answer = {
+      type,
+      value: value === undefined ? this.op.value : value,
+      error,
+      node,
+      rawResponse,
+    };
     this.answeredNs = this.#listener.nowNs();
     this.#listener.answered(this);
   }

@@ -45,6 +45,7 @@ export interface RawOperation {
   readonly error?: unknown;
   readonly node?: unknown;
   readonly due?: unknown;
+  readonly rawResponse?: unknown;
   readonly 'final?'?: unknown;
   readonly 'seek-to-beginning?'?: unknown;
 }
@@ -146,6 +147,7 @@ export class Collector {
     if (!isNil(raw.error)) op.error = asText(raw.error);
     if (!isNil(raw.node)) op.node = asText(raw.node);
     if (typeof raw.due === 'number') op.due = raw.due;
+    if (typeof raw.rawResponse === 'string') op.rawResponse = raw.rawResponse;
     if (raw['final?'] === true) op.isFinal = true;
     if (raw['seek-to-beginning?'] === true) op.seeksToBeginning = true;
     if (!this.#timed) this.#stamps.add(raw, op.index);

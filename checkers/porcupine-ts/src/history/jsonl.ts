@@ -62,7 +62,7 @@ export const tornLine = (
  * JSON value. Throws TypeError for a value that has no JSON (a bigint, a cycle).
  */
 export function serializeOperation(op: Operation): string {
-  const { index, time, type, f, key, value, error, node, due } = op;
+  const { index, time, type, f, key, value, error, node, due, rawResponse } = op;
   const process = op.processName ?? op.process;
   // Fields that are undefined are left out. One plain stringify was measured faster than putting the line together by hand.
   const fields = {
@@ -76,6 +76,7 @@ export function serializeOperation(op: Operation): string {
     error,
     node,
     due,
+    rawResponse,
     'final?': op.isFinal,
     'seek-to-beginning?': op.seeksToBeginning,
   };

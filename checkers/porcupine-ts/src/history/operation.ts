@@ -31,6 +31,8 @@ export interface Operation {
    * corrects for coordinated omission.
    */
   readonly due?: number;
+  /** An excerpt of the response that the client decoded. It is shown in witnesses, and never checked. */
+  readonly rawResponse?: string;
   /** Jepsen's `:final? true`: a read that was made after the system had time to converge. */
   readonly isFinal?: true;
   /** Jepsen's `:seek-to-beginning? true`: an `assign` that rewinds the consumer in all of its logs. */

@@ -20,6 +20,7 @@ const words = {
   error: bytesOf(',"error":'),
   node: bytesOf(',"node":'),
   due: bytesOf(',"due":'),
+  rawResponse: bytesOf(',"rawResponse":'),
 } as const;
 
 /** In the order of their codes. */
@@ -79,6 +80,8 @@ export class LineParser {
       row.late = row.time - this.#number();
       if (!(row.late > 0)) return 'other';
     }
+    // Raw responses are mostly unique, and would take more memory than all other fields.
+    if (this.#skip(words.rawResponse)) this.#at = this.#endOfValue();
     return this.#at === end - 1 && bytes[this.#at] === closing ? 'client' : 'other';
   }
 
