@@ -49,6 +49,13 @@ export function fieldsOf(
   });
 }
 
+/** Unlike a union, it reports the problems of the alternative that was meant. */
+export const chosenBy = (choose: (given: unknown) => z.ZodType): z.ZodType =>
+  z.unknown().superRefine((given, context) => {
+    for (const issue of choose(given).safeParse(given).error?.issues ?? [])
+      context.addIssue({ ...issue });
+  });
+
 const pathText = (path: readonly PropertyKey[]): string =>
   path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))

@@ -24,6 +24,7 @@ export interface Current
     | 'joins'
     | 'hasStarted'
     | 'container'
+    | 'home'
     | 'group'
     | 'groups'
     | 'run'
@@ -44,9 +45,13 @@ export function atOf(
   const { machine, dataDir } = plan;
   const numberOf = (node: string): number => [...plans.keys()].indexOf(node) + 1;
   const number = numberOf(plan.node);
-  const listener = (node: string, name: string): Address => {
+  const listenOf = (node: string): At['listen'] => {
     const of = plans.get(node);
-    const found = of && (listenersOf(of) as At['listen'])[name];
+    if (of === undefined) throw new RangeError(`no such node: ${node}`);
+    return listenersOf(of);
+  };
+  const listener = (node: string, name: string): Address => {
+    const found = listenOf(node)[name];
     if (found === undefined) throw new RangeError(`${node} has no listener ${name}`);
     return found;
   };
@@ -69,6 +74,7 @@ export function atOf(
     server: serverOf(system, now.options),
     dir: resolve(machine.path(dataDir)),
     listen: listenersOf(plan),
+    listenOf,
     peers: Object.fromEntries(
       others.map((node) => [
         node,

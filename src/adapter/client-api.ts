@@ -67,6 +67,8 @@ export interface Client extends Revisioned {
   acquire?(key: string): Promise<number | null>;
   /** Releases a lock. Returns whether it was held with this token. */
   release?(key: string, token: number): Promise<boolean>;
+  /** A short excerpt of the latest raw response, read after each successful operation. Witnesses show it. */
+  lastResponse?(): string | undefined;
   /** Called once, also after a call that timed out. */
   close?(): unknown;
 }
@@ -118,6 +120,8 @@ export type Endpoint = string | Address;
 /** The fields of a `System` that concern its clients. It needs `clients`, `connect`, or both. */
 export interface ClientSide {
   readonly clients?: Clients;
+  /** The operations that are sent only to a node for which `leads` holds: all, or all but reads. */
+  readonly leaderOnly?: 'writes' | 'all';
   /** The key-value client, for workloads without a native one. If it throws, nothing was sent. */
   connect?(address: Address, at: At): Client | Promise<Client>;
   /**

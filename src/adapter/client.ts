@@ -12,12 +12,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection, Outcome } from '#packages/core/client/connection';
 import { retryPauseMs } from '#packages/core/client/retries';
-import { Inapplicable, isMistake, messageOf, placeOf } from './mistakes.ts';
+import { redact } from '#packages/core/credentials';
+import { Inapplicable, isMistake, messageOf, placeOf, UnexplainedResponse } from './mistakes.ts';
 import { isAborted, isRefusal } from './system.ts';
 
 /** A native or key-value client, reduced to what a connection needs. */
 export interface Invoker<Request> {
   invoke(request: Request): Promise<unknown>;
+  lastResponse?(): string | undefined;
   close?(): unknown;
 }
 
@@ -28,6 +30,8 @@ export interface Dialler<Request> {
   connect(node: string): Promise<Invoker<Request>>;
   /** Reports a bug in the adapter's code. */
   onMistake(what: string): void;
+  /** Receives the description of a response that the adapter cannot classify. */
+  onUnexplained(what: string): void;
   /** Overrides the pause after every node has refused a request. */
   readonly retryPauseMs?: number | undefined;
 }
@@ -154,7 +158,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     try {
       const response = client.invoke(call);
       const result = await withTimeout(response, leftMs - (performance.now() - startedMs), signal);
-      return { kind: 'ok', result };
+      const raw = client.lastResponse?.();
+      return raw ? { kind: 'ok', result, rawResponse: redact(raw) } : { kind: 'ok', result };
     } catch (error) {
       return this.#classifyError(node, call, error);
     }
@@ -170,6 +175,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     }
     this.#disconnect(node);
     if (this.#closing.signal.aborted) return { kind: 'unknown', error: closedError };
+    if (error instanceof UnexplainedResponse) this.#dialler.onUnexplained(messageOf(error));
     if (error instanceof TimedOut) return { kind: 'unknown', error: 'no response in time' };
     if (isMistake(error)) return this.#adapterBug(call.f, error);
     return { kind: 'unknown', error: messageOf(error) };

@@ -2,6 +2,7 @@
 
 import type { RunningSystem, Session, StartContext } from '../system-kind/system.ts';
 import { unwatched } from './driver-errors.ts';
+import { refuseLeftoverData } from './leftover-data.ts';
 import { type ProxiedCluster, refuseWrongRefusals } from './lost-answers.ts';
 import { type AdapterSession, keyValueSession, nativeSession, type Target } from './session.ts';
 
@@ -13,10 +14,12 @@ const checked = new WeakMap<object, boolean>();
 async function verified<Request>(
   session: AdapterSession<Request>,
   client: object,
-  file: string,
+  target: Target,
   cluster: ProxiedCluster,
 ): Promise<Clients> {
+  const { file } = target;
   try {
+    await refuseLeftoverData(target, session);
     const isConclusive = checked.get(client) ?? (await refuseWrongRefusals(file, cluster, session));
     if (session.marker !== undefined) checked.set(client, isConclusive);
     return isConclusive ? session : { ...session, lostAnswersUntried: true };
@@ -30,19 +33,19 @@ export async function openClients(
   cluster: ProxiedCluster,
   target: Target & { readonly context: StartContext<unknown> },
 ): Promise<Clients> {
-  const { system, file, context } = target;
+  const { system, context } = target;
   const original = unwatched(system);
   const { clients = {} } = original;
   const session: NonNullable<Clients['session']> = async (workload) =>
     verified(
       await nativeSession(target, workload),
       clients[workload.name] as object,
-      file,
+      target,
       cluster,
     );
   const opened =
     context.workload === undefined
-      ? await verified(await keyValueSession(target), original, file, cluster)
+      ? await verified(await keyValueSession(target), original, target, cluster)
       : await session(context.workload);
   return { ...opened, session };
 }

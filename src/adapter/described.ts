@@ -14,25 +14,36 @@ import {
 import type { NodeSetup, Server, System } from './system.ts';
 import { filled } from './template.ts';
 import { referenceProblems } from './yaml/check.ts';
+import { grpcProblems } from './yaml/check-grpc.ts';
 import { connectorOf } from './yaml/client.ts';
-import { commandsOf, probed } from './yaml/commands.ts';
-import { commandFor, commandWords, nodeValues, valuesIn } from './yaml/placeholders.ts';
+import { type Adapter, commandsOf, probed } from './yaml/commands.ts';
+import { formCluster } from './yaml/form.ts';
+import {
+  commandFor,
+  commandWords,
+  nodeValues,
+  startCommand,
+  valuesIn,
+} from './yaml/placeholders.ts';
+import { loadMethods } from './yaml/proto.ts';
+import { dialOf } from './yaml/requests.ts';
 import { type Described, type DescribedNode, yamlSchema } from './yaml/schema.ts';
 
 /** The fields of `from` that this part of the schema has. */
 const picked = (from: object, schema: object): object =>
   Object.fromEntries(Object.entries(from).filter(([name]) => Object.hasOwn(schema, name)));
 
-function nodeOf(node: DescribedNode, described: Described, cwd: string): NodeSetup {
-  const { init, env, config, ready, joined, leads } = node;
+function nodeOf(node: DescribedNode, adapter: Adapter): NodeSetup {
+  const { described } = adapter;
+  const { cwd, init, env, config, ready, joined, leads } = node;
   // A group inherits each of the two on its own.
   const { command = described.command, firstStart = described.firstStart ?? [] } = node;
   return {
     ...picked(node, nodeData),
     ...(command && {
-      command: (at) =>
-        [command, at.hasStarted ? [] : firstStart].flatMap((one) => commandFor(one, described, at)),
+      command: (at) => startCommand(command, firstStart, described, at),
     }),
+    ...(cwd && { cwd: (at) => filled(cwd, nodeValues(described, at)) }),
     ...(init && { init: (at) => at.run(commandFor(init, described, at)) }),
     ...(env && {
       env: (at) =>
@@ -50,9 +61,9 @@ function nodeOf(node: DescribedNode, described: Described, cwd: string): NodeSet
         }
       },
     }),
-    ...(ready && { ready: async (at) => (await probed(ready, described, at, cwd)).leads }),
-    ...(joined && { joined: async (at) => (await probed(joined, described, at, cwd)).leads }),
-    ...(leads && { leads: (at) => probed(leads, described, at, cwd) }),
+    ...(ready && { ready: async (at) => (await probed(ready, adapter, at)).leads }),
+    ...(joined && { joined: async (at) => (await probed(joined, adapter, at)).leads }),
+    ...(leads && { leads: (at) => probed(leads, adapter, at) }),
   };
 }
 
@@ -69,18 +80,20 @@ function serverOf(server: NonNullable<Described['server']>): Server {
   };
 }
 
-function systemOf(described: Described, source: string): System {
+function systemOf(adapter: Adapter, source: string): System {
+  const { described, dial } = adapter;
   const { name, groups, server, endpoints, consistencyModel, options } = described;
-  const cwd = dirname(resolve(source));
   const eachGroup = Object.entries(groups ?? {}).map(([group, fields]) => [
     group,
-    { ...picked(fields, groupData), ...nodeOf(fields, described, cwd) },
+    { ...picked(fields, groupData), ...nodeOf(fields, adapter) },
   ]);
   return {
+    ...(described.join && { startOrder: 'leader-first' }),
     ...picked(described, systemData),
     name,
-    ...nodeOf(described, described, cwd),
-    ...commandsOf(described, cwd),
+    ...nodeOf(described, adapter),
+    ...commandsOf(adapter),
+    ...(described.form && { form: (all) => formCluster(adapter, all) }),
     ...(groups && { groups: Object.fromEntries(eachGroup) }),
     ...(server && { server: serverOf(server) }),
     ...(endpoints && { endpoints }),
@@ -88,14 +101,31 @@ function systemOf(described: Described, source: string): System {
     ...(consistencyModel !== undefined && {
       consistencyModel: modelFromDescription(consistencyModel, options, source),
     }),
-    connect: connectorOf(described.client),
+    connect: connectorOf(described.client, dial),
   };
 }
 
-/** Throws BadInput that lists everything that is wrong. */
-export function describedSystem(value: unknown, source: string): System {
-  const shapes = problemsIn(yamlSchema, value, 'the file');
-  const problems = shapes.length > 0 ? shapes : referenceProblems(value as Described);
-  if (problems.length > 0) throw notASystem(source, problems);
-  return checkedSystem(systemOf(value as Described, source), source);
+/**
+ * Validates the adapter once, and returns a function that creates its system. Each system learns from its own responses only. Throws
+ * BadInput that lists everything that is wrong.
+ */
+export function systemFactory(value: unknown, source: string): () => System {
+  const refuse = (problems: readonly string[]): void => {
+    if (problems.length > 0) throw notASystem(source, problems);
+  };
+  refuse(problemsIn(yamlSchema, value, 'the file'));
+  const described = value as Described;
+  const grpc =
+    described.proto === undefined ? undefined : loadMethods([described.proto].flat(), source);
+  refuse([...referenceProblems(described), ...grpcProblems(described, grpc)]);
+  const adapter = {
+    described,
+    cwd: dirname(resolve(source)),
+    dial: dialOf(described.client, grpc),
+  };
+  checkedSystem(systemOf(adapter, source), source);
+  return () => systemOf(adapter, source);
 }
+
+export const describedSystem = (value: unknown, source: string): System =>
+  systemFactory(value, source)();

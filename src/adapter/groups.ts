@@ -50,6 +50,7 @@ const fields = [
   'init',
   'setup',
   'command',
+  'cwd',
   'env',
   'ready',
   'joined',

@@ -8,6 +8,11 @@ export class Mistake extends Error {
   override readonly name = 'Mistake';
 }
 
+/** The adapter's rules do not say what a response means. The run ends as inconclusive. */
+export class UnexplainedResponse extends Error {
+  override readonly name = 'UnexplainedResponse';
+}
+
 /** An emulated command does not apply to the key's value, such as an append to a number. A retry would fail again. */
 export class Inapplicable extends Error {
   override readonly name = 'Inapplicable';
@@ -31,9 +36,12 @@ export function isMistake(error: unknown): boolean {
  * BadInput if `file` is a user's adapter, and HarnessFailure if it is the name of a shipped system.
  */
 export const wrongAdapter = (file: string, what: string, cause?: unknown): Error =>
-  /\.\w+$/.test(file)
+  isUserFile(file)
     ? new BadInput(`${file}: ${what}`, { cause })
     : new HarnessFailure(`${file}: ${what}`, { cause });
+
+/** Otherwise it is the name of a shipped system. */
+export const isUserFile = (file: string): boolean => /\.\w+$/.test(file);
 
 export const messageOf = (error: unknown): string =>
   redact(error instanceof Error ? error.message || error.name : String(error));

@@ -8,6 +8,7 @@ import {
   aFunction,
   allowed,
   aName,
+  chosenBy,
   fieldsOf,
   problemsIn,
   shown,
@@ -67,6 +68,16 @@ const goPackage = z
   .string()
   .refine((name) => localPackage.test(name) || remotePackage.test(name), goPackages);
 
+const goServer = fieldsOf(
+  {
+    package: allowed(goPackage, goPackages),
+    tags: allowed(z.array(z.string().regex(/^[\w.]+$/)), 'a list of build tags'),
+    shims: allowed(z.string().min(1), 'a directory'),
+    env: allowed(scalars, 'names with a string, a number, true or false'),
+  },
+  ['package'],
+);
+
 export const huntData = fieldsOf({
   faults: allowed(z.array(z.enum(shippedKinds)), `a list of ${shippedKinds.join(', ')}`),
   nodes: allowed(z.array(z.int().min(1).max(25)).min(1), 'a list of cluster sizes from 1 to 25'),
@@ -77,17 +88,10 @@ export const huntData = fieldsOf({
 const huntField = z.object({ hunt: huntData });
 
 export const systemData = {
-  go: allowed(
-    z.union([
-      goPackage,
-      z.strictObject({
-        package: goPackage,
-        tags: z.array(z.string().regex(/^[\w.]+$/)).exactOptional(),
-        shims: z.string().min(1).exactOptional(),
-        env: z.record(z.string(), z.string()).exactOptional(),
-      }),
-    ]),
-    `${goPackages}; or {package, tags, shims, env}`,
+  go: chosenBy((given) =>
+    typeof given === 'object'
+      ? goServer
+      : allowed(goPackage, `${goPackages}; or {package, tags, shims, env}`),
   ),
   name: aName,
   summary: line,
@@ -107,6 +111,8 @@ export const systemData = {
     'a list of files and folders, named from the folder of this file',
   ),
   install: line,
+  startOrder: allowed(z.enum(['together', 'leader-first']), 'together, leader-first'),
+  leaderOnly: allowed(z.enum(['writes', 'all']), 'writes, all'),
   electionTimeoutMs: between(1, 60_000),
   workloads: allowed(z.array(z.string()).min(1), 'a list of workload names'),
   defaults: fieldsOf({
@@ -143,6 +149,7 @@ const nodeFields = {
   init: aFunction,
   setup: aFunction,
   command: aFunction,
+  cwd: aFunction,
   env: aFunction,
   ready: aFunction,
   joined: aFunction,
@@ -253,6 +260,9 @@ function conflicts(system: System): readonly string[] {
     system.transfer === undefined ||
       !isLeaderless(system) ||
       'leads is missing: it verifies that `transfer` took effect',
+    system.leaderOnly === undefined ||
+      !isLeaderless(system) ||
+      'leads is missing: it finds the leader for `leaderOnly`',
     system.network !== 'namespaces' ||
       system.engine === undefined ||
       'network: namespaces cannot be combined with engine: a container does not run in the namespace of its node',

@@ -18,6 +18,7 @@ import type { ClusterAccess, Program, StartUp } from '../cluster/real-world.ts';
 import { temporaryFolder } from '../cluster/temporary-folder.ts';
 import { atOf } from './at.ts';
 import { relayListeners, startCrossings, strangersAdvice } from './crossings.ts';
+import { untilLeads } from './first-leader.ts';
 import { type FollowedLogs, followLogs } from './followed-logs.ts';
 import { type Layout, layoutOf } from './groups.ts';
 import { type HttpLinks, httpLinks, httpProxyListener } from './http-links.ts';
@@ -30,6 +31,7 @@ import { type Account, accountOf } from './run-as.ts';
 import { runToEnd } from './run-to-end.ts';
 import type { At, NodeSetup, Options, Status, System } from './system.ts';
 import { wordsOf } from './template.ts';
+import { relocated } from './working-directory.ts';
 
 export interface UserProgramOptions {
   readonly system: System;
@@ -158,6 +160,7 @@ class Nodes implements UserProgram, Operated {
       hasStarted: this.#leaderships.hasStarted(node),
       isSimulated: this.#options.isSimulated === true,
       container,
+      home: this.#homes.get(node),
       group: this.layout.groupOf(node),
       groups: this.layout.members(nodes),
       run: (words) => this.#run(plan, words),
@@ -180,10 +183,19 @@ class Nodes implements UserProgram, Operated {
   async startUp({ start, backingDir }: StartUp): Promise<void> {
     for (const [stage, nodes] of this.layout.stages.entries()) {
       if (stage > 0) await this.#provision(nodes, backingDir);
-      await start(nodes).catch((error: unknown) => {
+      await this.#startInOrder(nodes, start).catch((error: unknown) => {
         if (error instanceof HarnessFailure) error.message += this.#whyNotReady(nodes);
         throw error;
       });
+    }
+  }
+
+  async #startInOrder(nodes: readonly string[], start: StartUp['start']): Promise<void> {
+    if (this.#options.system.startOrder !== 'leader-first') return start(nodes);
+    for (const node of nodes) {
+      await start([node]);
+      if (node === this.#first[0])
+        await untilLeads(this, this.#plans.get(node) as NodePlan, this.#options.file);
     }
   }
 
@@ -253,8 +265,12 @@ class Nodes implements UserProgram, Operated {
 
   async command(plan: NodePlan): Promise<NodeCommand> {
     const { trace } = this.#options;
-    const cwd = this.#homes.get(plan.node);
-    const { words, env } = await this.#startedWith(plan.node);
+    const { words: given, env } = await this.#startedWith(plan.node);
+    const at = this.at(plan.node);
+    const wanted = await own(this.#options.file, 'cwd', () =>
+      this.layout.setupOf(plan.node).cwd?.(at),
+    );
+    const { cwd, words } = relocated(given, wanted, at.home, this.#options.cwd);
     const [program, ...args] = this.#accounts.get(plan.node)?.wrap(words) ?? words;
     this.#polls.delete(plan.node);
     if (this.layout.setupOf(plan.node).joined !== undefined) this.#joining.add(plan.node);

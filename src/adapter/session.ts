@@ -4,13 +4,14 @@ import { randomBytes } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { Address } from '#packages/core/address';
 import type { Call, Connection } from '#packages/core/client/connection';
-import { BadInput } from '#packages/core/errors';
+import { BadInput, Undecided } from '#packages/core/errors';
 import type { Invocation } from '#packages/core/history/operation';
 import type { Marker, NativeWorkload } from '#workloads/native';
 import type { Session, StartContext } from '../system-kind/system.ts';
 import { connectUser, type Dialler, type Invoker } from './client.ts';
 import { keyValueInvoker, keyValueMarker } from './kv/invoker.ts';
 import { canServe, emulationOf } from './kv/requests.ts';
+import { leaderOnly } from './leader-only.ts';
 import { isMistake, Mistake, messageOf, placeOf, wrongAdapter } from './mistakes.ts';
 import { watchReplicas } from './replicas.ts';
 import { type At, aborted, type Connect, type NativeClient, type System } from './system.ts';
@@ -42,7 +43,7 @@ export interface AdapterSession<Request> extends Session {
 
 const newPrefix = (): string => `dissent_${randomBytes(4).toString('hex')}`;
 
-const diallerOf = <Request>(
+const diallerOf = <Request extends { readonly f: string }>(
   target: Target,
   connect: Dialler<Request>['connect'],
 ): Dialler<Request> => ({
@@ -50,8 +51,9 @@ const diallerOf = <Request>(
     return target.nodes();
   },
   isUp: (node) => target.isUp(node),
-  connect,
+  connect: leaderOnly(target, connect),
   retryPauseMs: target.retryPauseMs,
+  onUnexplained: (what) => target.context.onBadInput(new Undecided(`${target.file}: ${what}`)),
   onMistake(what) {
     const error = failure(target, what);
     if (error instanceof BadInput) target.context.onBadInput(error);

@@ -37,11 +37,15 @@ export interface At {
   readonly container: string;
   /** Its data folder. Empty before the run, and kept when the node is killed and restarted. */
   readonly dir: string;
+  /** The adapter's folder on the node's host. Undefined for a shipped system and a running cluster. */
+  readonly home?: string | undefined;
   /** The addresses on which its program must listen: `client`, `peer`, and those in `System.ports`. */
   readonly listen: Readonly<Record<string, Address>> & {
     readonly client: Address;
     readonly peer: Address;
   };
+  /** The `listen` of any node. Traffic to these addresses bypasses the proxies. Undefined for a running cluster. */
+  listenOf?(node: string): At['listen'];
   /** Where this node reaches the first peer port of each other node. Network faults affect only these addresses. */
   readonly peers: Readonly<Record<string, Address>>;
   /** Where this node reaches one of `System.peerPorts` (by default the first) of any node, itself included. Valid in every addressing mode. */
@@ -99,8 +103,10 @@ export interface NodeSetup {
   init?(at: At, all: readonly At[]): unknown;
   /** Writes the configuration. Called once, after `init` and before the first start. */
   setup?(at: At, all: readonly At[]): unknown;
-  /** The program and its arguments; called before every start. It runs in the adapter's folder. */
+  /** The program and its arguments; called before every start. It runs in `cwd`. */
   command?(at: At): readonly string[];
+  /** The working directory of `command`, usually `at.dir` (default: the adapter's folder). Words that name a file in the adapter's folder still find it. */
+  cwd?(at: At): string;
   /** Added to the environment of the program; undefined removes a variable. */
   env?(at: At): Readonly<Record<string, string | undefined>>;
   /**
@@ -160,7 +166,7 @@ export interface GoServer {
   /** A directory with files to add to dependencies in simulation, each as `IMPORT/PATH/NAME.go`. */
   readonly shims?: string;
   /** Added to its environment in simulation. */
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string | number | boolean>>;
 }
 
 /** A flag of `dissent test` that sets an option. */
@@ -285,6 +291,8 @@ export interface System extends NodeSetup, ClientSide {
    * polling `leads`.
    */
   roleIn?(line: string): RoleChange | undefined;
+  /** With `leader-first`, the first node starts alone, and the others one at a time once it leads. By default they start together. */
+  readonly startOrder?: 'together' | 'leader-first';
   /** Called once when all nodes are running. Joins them into a cluster, or waits until they have formed one. */
   form?(all: readonly At[]): Promise<unknown>;
   /**

@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { HarnessFailure } from '#packages/core/errors';
+import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { storeRequests } from '#packages/core/kv/probes';
 import type { NodeStatus } from '#packages/core/node-status';
 import { extendedBy } from '#workloads/extension';
@@ -22,6 +22,10 @@ import { formed, untilAllAnswer, untilAllJoined, untilLinksAreUsed } from './rea
 import type { Options, System } from './system.ts';
 
 const defaultElectionTimeoutMs = 1000;
+
+/** Ends the error of a cluster that did not form behind proxies. */
+export const namespacesAdvice =
+  'next: if nodes identify each other by address, proxies confuse them: try --network namespaces';
 
 const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
   startCluster({
@@ -95,6 +99,16 @@ async function start(
   } catch (error) {
     const advice = await program.advice();
     if (advice !== undefined && error instanceof Error) error.message += `\n${advice}`;
+    const mayBeProxies =
+      isHere && context.network !== 'namespaces' && networksOf(system).length > 1;
+    if (
+      mayBeProxies &&
+      error instanceof BadInput &&
+      nodes.length > 1 &&
+      cluster.exits.length === 0
+    ) {
+      error.message += `\n  ${namespacesAdvice}`;
+    }
     throw error;
   }
   const session = starting.use(

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { BadInput, exitCodes, Undecided } from '#packages/core/errors';
+import { BadInput, exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
+import { namespacesAdvice } from '../adapter/user-system.ts';
 import { exampleFile } from '../batch/example-file.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { checkAdapter } from '../run/doctor/adapter-check.ts';
@@ -54,6 +55,38 @@ async function reportStart(system: RunningSystem, shell: Shell): Promise<string 
   return links;
 }
 
+type Start = (network: NetworkKind | undefined) => ReturnType<typeof startAlone>;
+
+/** Starts the cluster once more, in network namespaces, and says whether that works. */
+async function tryNamespaces(start: Start, shell: Shell): Promise<string> {
+  shell.line('Trying network namespaces instead of proxies…');
+  try {
+    await using system = (await start('namespaces')).system;
+    await system.verifyLinks?.();
+    return 'In network namespaces, the cluster forms and its peer traffic goes through the links.\nnext: add `network: namespaces` to the adapter';
+  } catch (error) {
+    if (!(error instanceof BadInput || error instanceof HarnessFailure)) throw error;
+    return `Network namespaces do not help: ${error.message.split('\n')[0]?.replace(/:$/, '')}`;
+  }
+}
+
+async function startOrDiagnose(start: Start, { network }: Flags, shell: Shell): ReturnType<Start> {
+  try {
+    return await start(network);
+  } catch (error) {
+    if (
+      network === undefined &&
+      error instanceof BadInput &&
+      error.message.endsWith(namespacesAdvice)
+    ) {
+      shell.line('✗ the cluster does not form behind proxies');
+      const reason = error.message.slice(0, -namespacesAdvice.length).trimEnd();
+      error.message = `${reason}\n${await tryNamespaces(start, shell)}`;
+    }
+    throw error;
+  }
+}
+
 async function run(shell: Shell, file: string, flags: Flags, command: Command): Promise<Outcome> {
   const kind = systems.get(await systemNamed(exampleFile(file)));
   if (kind === undefined || (kind.file ?? adapterOf(kind.name)) === undefined) {
@@ -61,17 +94,20 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
   }
   const folder = mkdtempSync(join(tmpdir(), 'dissent-adapter-'));
   let valid = false;
-  try {
-    const { system, broken } = await startAlone(kind, {
-      folder,
+  const start: Start = (network) =>
+    startAlone(kind, {
+      folder: network === flags.network ? folder : join(folder, 'namespaces'),
       systemOptions: flags.systemOptions,
       nodes: command.getOptionValueSource('nodes') === 'default' ? undefined : flags.nodes,
-      network: flags.network,
+      network,
       signal: shell.signal,
       onNodeExit: (node, message) => shell.line(`✗ ${node}: ${message}`),
     });
+  try {
+    const { system, broken } = await startOrDiagnose(start, flags, shell);
     await using _ = system;
     const { nodes } = system.world;
+    broken.throwIfAborted();
     const links = await reportStart(system, shell);
     const checks = await checkAdapter(
       system,
@@ -91,6 +127,8 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
     );
     if (valid && links !== undefined) {
       shell.line('Network faults would have no effect on it; the other faults work.');
+      const hasChoice = flags.network === undefined && (kind.networks?.length ?? 0) > 1;
+      if (hasChoice) shell.line(await tryNamespaces(start, shell));
       return {
         result: { valid: 'unknown', reasons: [links], checks, workloads },
         exitCode: exitCodes.unknown,

@@ -5,7 +5,7 @@ import type { CheckResult } from '#checkers/checker';
 import type { ReplicaEvidence } from '#checkers/replicas';
 import type { CutStyle, NodePart, World } from '#nemesis/world/world';
 import type { Call, Connection } from '#packages/core/client/connection';
-import type { BadInput } from '#packages/core/errors';
+import type { BadInput, Undecided } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import type { NodeStatus } from '#packages/core/node-status';
 import type { OptionFlag } from '#packages/core/option-flag';
@@ -49,7 +49,7 @@ export interface StartContext<Options> extends Pick<NetworkOptions, 'network' | 
   /** Called when a part of the harness fails, such as the proxy server. What follows says nothing about the system. */
   readonly onHarnessFailure: (reason: string) => void;
   /** Called when the user's program turns out to be unusable during the run, which ends it. */
-  readonly onBadInput: (error: BadInput) => void;
+  readonly onBadInput: (error: BadInput | Undecided) => void;
   /** Called when code that the adapter loaded, such as a database driver, throws outside any call. */
   readonly onDriverError?: (description: string) => void;
   /** For problems that do not affect the verdict. */

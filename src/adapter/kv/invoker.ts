@@ -26,12 +26,15 @@ async function performWithin(client: Client, call: Call, prefix: string): Promis
 /** The system sees every key with `prefix` in front; the history does not. */
 export const keyValueInvoker = (client: Client, prefix = ''): Invoker<Call> => ({
   invoke: (call) => (prefix === '' ? perform(client, call) : performWithin(client, call, prefix)),
+  lastResponse: () => client.lastResponse?.(),
   close: () => client.close?.(),
 });
 
+export const markerKey = 'progress';
+
 /** A write, or for a log an append, to a key that no workload uses. */
 export function keyValueMarker(client: Client): Marker<Call> | undefined {
-  const key = 'progress';
+  const key = markerKey;
   const f = (['write', 'append'] as const).find((f) => canServe(client, { f, key, value: 0 }));
   if (f === undefined) return undefined;
   return {

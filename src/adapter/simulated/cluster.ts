@@ -102,7 +102,7 @@ export class AdapterCluster {
     return leadersIn(views);
   }
 
-  #createNode(node: string, cwd: string): ProgramNode {
+  #createNode(node: string, home: string): ProgramNode {
     const { program, traces } = this;
     const { simulation, onEnd, goModule } = this.#context;
     const onLine = (line: string): void =>
@@ -112,12 +112,22 @@ export class AdapterCluster {
       });
     return new ProgramNode(simulation, node, {
       command: async () => {
-        const { file, args, env = {} } = await program.command(this.planOf(node), this.world.nodes);
+        const {
+          file,
+          args,
+          env = {},
+          cwd = home,
+        } = await program.command(this.planOf(node), this.world.nodes);
         traces.started(node);
         simulation.harness.machine.volume.syncAll();
         const own = {
           ...env,
-          ...simulatedEnvironment(this.#system),
+          ...Object.fromEntries(
+            Object.entries(simulatedEnvironment(this.#system) ?? {}).map(([name, value]) => [
+              name,
+              String(value),
+            ]),
+          ),
           ANTITHESIS_SDK_LOCAL_OUTPUT: assertionsPath,
         };
         return { words: [file, ...args], cwd, env: own, hasInput: false, goModule };

@@ -7,7 +7,7 @@ import { modulesOf } from '../../sim/runtime/loader/modules.ts';
 import { resolveModule } from '../../sim/runtime/loader/resolve.ts';
 import { readSource } from '../../sim/runtime/loader/sources.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
-import { describedSystem } from '../described.ts';
+import { systemFactory } from '../described.ts';
 import { simulatedServer } from '../go/server.ts';
 import { checkedSystem } from '../problems.ts';
 import type { Options, System } from '../system.ts';
@@ -50,8 +50,8 @@ function starterOf(file: string): Start {
   const path = resolve(file);
   readSource(path);
   if (/\.ya?ml$/i.test(file)) {
-    const system = describedSystem(readUserYaml(file, 'the system'), file);
-    return (context) => startAdapter(system, file, context);
+    const createSystem = systemFactory(readUserYaml(file, 'the system'), file);
+    return (context) => startAdapter(createSystem(), file, context);
   }
   const id = resolveModule(path, path, 'require');
   return async (context) => {

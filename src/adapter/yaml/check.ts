@@ -3,13 +3,23 @@
 import { shown } from '#packages/core/shape';
 import { filters, placeholdersIn } from '../template.ts';
 import { addressNames, commandWords, dialledPorts, nodeNames, portsOf } from './placeholders.ts';
-import type { Command, Described, DescribedNode, Probe, Request } from './schema.ts';
+import {
+  type Command,
+  type Described,
+  type DescribedNode,
+  type Probe,
+  type Request,
+  type Rules,
+  stepsOf,
+} from './schema.ts';
 
 type Problems = readonly string[];
 
 function textsIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === 'object' && value !== null
+    ? Object.entries(value).flat().flatMap(textsIn)
+    : [];
 }
 
 function inTexts(where: string, value: unknown, known: readonly string[]): Problems {
@@ -35,9 +45,12 @@ function inCommand(
   where: string,
   command: Command | undefined,
   known: readonly string[],
+  slots: readonly string[] = [],
 ): Problems {
   try {
-    const words = commandWords(command ?? []).filter((word) => word !== '{peers}');
+    const words = commandWords(command ?? []).filter(
+      (word) => !['{peers}', ...slots].includes(word),
+    );
     return inTexts(where, words, known);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -47,13 +60,14 @@ function inCommand(
   }
 }
 
-function inNode(
-  prefix: string,
-  node: DescribedNode,
+function inProbe(
+  where: string,
+  probe: Probe | undefined,
   ports: readonly string[],
   known: readonly string[],
 ): Problems {
-  const inProbe = (where: string, { run, port = 'client', ...request }: Probe = {}): Problems => [
+  const { run, port = 'client', ...request } = probe ?? {};
+  return [
     ...inCommand(`${where}.run`, run, known),
     // Braces in a regular expression are no placeholders.
     ...inTexts(where, { ...request, shard: undefined }, known),
@@ -61,32 +75,66 @@ function inNode(
       ? []
       : [`${where}.port is ${shown(port)}; allowed: ${ports.join(', ')}`]),
   ];
+}
+
+/** `slots`: further placeholders that work as whole words of `command`. */
+function inNode(
+  prefix: string,
+  node: DescribedNode,
+  ports: readonly string[],
+  known: readonly string[],
+  slots: readonly string[],
+): Problems {
   return [
-    ...inCommand(`${prefix}command`, node.command, known),
-    ...inCommand(`${prefix}firstStart`, node.firstStart, known),
-    ...inCommand(`${prefix}init`, node.init, known),
-    ...inTexts(`${prefix}env`, node.env, known),
-    ...inTexts(`${prefix}config`, node.config, known),
-    ...inProbe(`${prefix}ready`, node.ready),
-    ...inProbe(`${prefix}joined`, node.joined),
-    ...inProbe(`${prefix}leads`, node.leads),
+    ...inCommand(`${prefix}command`, node.command, known, slots),
+    ...(['firstStart', 'init'] as const).flatMap((name) =>
+      inCommand(prefix + name, node[name], known),
+    ),
+    ...inTexts(`${prefix}cwd`, node.cwd, known),
+    ...(['env', 'config'] as const).flatMap((name) =>
+      inTexts(prefix + name, Object.values(node[name] ?? {}), known),
+    ),
+    ...(['ready', 'joined', 'leads'] as const).flatMap((name) =>
+      inProbe(prefix + name, node[name], ports, known),
+    ),
   ];
 }
 
-function inClient(
-  { read, write, cas, headers }: Described['client'],
-  options: readonly string[],
-): Problems {
-  const isResp = (request: Request): boolean => request.send !== undefined;
-  const requests = [read, write, cas, cas?.ifMissing].filter((one) => one !== undefined);
-  return [
-    ...inTexts('client.read', read, ['key', ...options]),
-    ...inTexts('client.write', write, ['key', 'value', ...options]),
-    ...inTexts('client.cas', cas, ['key', 'from', 'to', ...options]),
-    ...inTexts('client.headers', headers, options),
-    ...(requests.every((one) => isResp(one) === isResp(read))
+function inForm(described: Described, known: readonly string[]): Problems {
+  const steps = stepsOf(described.form);
+  if (steps === undefined) return inCommand('form', described.form as Command | undefined, known);
+  const selections = ['first', 'others', 'all', ...Object.keys(described.groups ?? {})];
+  return steps.flatMap((step, i) => [
+    ...inProbe(`form[${i}]`, step, portsOf(described), known),
+    ...(selections.includes(step.for ?? 'first')
       ? []
-      : ['client mixes HTTP requests with `send`; use one protocol']),
+      : [`form[${i}].for is ${shown(step.for)}; allowed: ${selections.join(', ')}`]),
+  ]);
+}
+
+function inClient(client: Described['client'], options: readonly string[]): Problems {
+  const { read, write, cas, headers, ok, refused, indeterminate, leader } = client;
+  const protocolOf = ({ send, rpc }: Request): string =>
+    (send && '`send`') ?? (rpc && '`rpc`') ?? 'HTTP requests';
+  const requests = [read, write, cas, cas?.ifMissing].filter((one) => one !== undefined);
+  const protocols = [...new Set(requests.map(protocolOf))].sort();
+  const inRequest = (
+    name: string,
+    request: Rules | undefined,
+    ...own: readonly string[]
+  ): Problems =>
+    inTexts(`client.${name}`, { ...request, leader: request?.leader?.field }, [
+      'key',
+      ...own,
+      ...options,
+    ]);
+  return [
+    ...inRequest('read', read),
+    ...inRequest('write', write, 'value'),
+    ...inRequest('cas', cas, 'from', 'to'),
+    ...inTexts('client.headers', headers, options),
+    ...inTexts('client', [ok, refused, indeterminate, leader?.field], ['key', ...options]),
+    ...(protocols.length > 1 ? [`client mixes ${protocols.join(' with ')}; use one protocol`] : []),
   ];
 }
 
@@ -95,7 +143,13 @@ export function referenceProblems(described: Described): Problems {
   const options = Object.keys(described.options ?? {});
   const ports = portsOf(described);
   const own = [...nodeNames, ...ports.flatMap(addressNames), ...(server ? ['server'] : [])];
-  const known = [...own, ...options, ...Object.keys(lists)];
+  const known = [
+    ...own,
+    ...options,
+    ...Object.keys(lists),
+    ...ports.flatMap((port) => addressNames(`first.${port}`)),
+  ];
+  const slots = (described.bootstrap ?? described.join) === undefined ? [] : ['{join}'];
   const ofPeer = [
     'node',
     'number',
@@ -106,14 +160,14 @@ export function referenceProblems(described: Described): Problems {
   ];
   const selections = ['all', 'others', 'self', ...Object.keys(groups)];
   return [
-    ...inNode('', described, ports, known),
+    ...inNode('', described, ports, known, slots),
     ...Object.entries(groups).flatMap(([name, group]) =>
-      inNode(`groups.${name}.`, group, ports, known),
+      inNode(`groups.${name}.`, group, ports, known, slots),
     ),
     ...inCommand('peers', described.peers, ofPeer),
     ...Object.entries(lists).flatMap(([name, { each, of = 'all' }]) => [
       ...inTexts(`lists.${name}.each`, each, ofPeer),
-      ...([...own, ...options, 'peers'].includes(name)
+      ...([...own, ...options, 'peers'].includes(name) && name !== 'home'
         ? [`lists.${name} has the name of another placeholder`]
         : []),
       ...(selections.includes(of)
@@ -121,7 +175,10 @@ export function referenceProblems(described: Described): Problems {
         : [`lists.${name}.of is ${shown(of)}; allowed: ${selections.join(', ')}`]),
     ]),
     ...inCommand('server.versionCommand', server?.versionCommand, ['server']),
-    ...(['form', 'members'] as const).flatMap((name) => inCommand(name, described[name], known)),
+    ...inForm(described, known),
+    ...(['bootstrap', 'join', 'members'] as const).flatMap((name) =>
+      inCommand(name, described[name], known),
+    ),
     ...(['add', 'remove', 'transfer'] as const).flatMap((name) =>
       inCommand(name, described[name], [...known, 'leader']),
     ),

@@ -1,154 +1,189 @@
 /**
- * The key-value client of a YAML adapter. Many servers omit a field to say "no value" or "false", so a misspelt `field` would blame a correct
- * server. Until a field has been seen once, its absence is therefore checked against a key of known value.
+ * The key-value client of a YAML adapter. A misread response can hide a lost write or blame a correct server. An ambiguous one is therefore
+ * compared with the responses for a probe key, whose value is known, until the ambiguity has been resolved once.
  */
 
 import { randomInt } from 'node:crypto';
-import { Mistake } from '../mistakes.ts';
-import { type Address, type At, type Client, refused } from '../system.ts';
+import { Mistake, UnexplainedResponse } from '../mistakes.ts';
+import type { Address, At, Client } from '../system.ts';
 import { filters } from '../template.ts';
-import { optionValues, valuesIn } from './placeholders.ts';
-import { excerpt, fieldIn, isOneOf, openChannel, type Response } from './requests.ts';
-import type { Code, DescribedClient, Request } from './schema.ts';
+import { Exchange, typeOf } from './exchange.ts';
+import { Observations, unexplained } from './observations.ts';
+import type { Dial } from './requests.ts';
+import { excerpt, type Response } from './responses.ts';
+import { type ClientRequest, type DescribedClient, resultFields } from './schema.ts';
 
-type Table = Readonly<Record<string, string>>;
 type Cas = NonNullable<DescribedClient['cas']>;
-/** Throws for an error response, unless its code is `expected`. */
-type Call = (
-  request: Request,
-  values: Table,
-  expected?: Code | readonly Code[],
-) => Promise<Response>;
-
-const json = (value: unknown): string => JSON.stringify(value ?? null);
-
-const parsed = ({ text }: Response): unknown => (text ? JSON.parse(text) : null);
 
 /** Whether the value occurs in the response, plainly or encoded. */
 const mentions = ({ text }: Response, value: number): boolean =>
   [...filters.values()].some((encode) => text?.includes(encode(String(value))));
 
-function decoded(found: unknown, { decode }: DescribedClient['read']): unknown {
-  if (decode === undefined || found === null) return found;
-  if (typeof found !== 'string') {
-    throw new Mistake(
-      `client.read has decode: ${decode}, but the value is no text: ${json(found)}`,
-    );
-  }
-  const text = decode === 'json' ? found : Buffer.from(found, decode).toString();
-  return text === '' ? null : JSON.parse(text);
+const probeKey = (beside: string): string => `${beside}-field-check-${randomInt(1e6)}`;
+
+/** Transient errors are unlikely to imitate a missing key this many times in a row. */
+const missingRounds = 5;
+
+/** The operation itself was sent and may have succeeded, so a refusal of a probe must not pass for its own. */
+function ignoreTransient(error: unknown): 'failed' {
+  if (error instanceof Mistake || error instanceof UnexplainedResponse) throw error;
+  return 'failed';
 }
 
-class DescribedConnection {
-  readonly #described: DescribedClient;
-  readonly #call: Call;
-  readonly #seen: Set<Request>;
+/** `ifMissing` inherits the rules of its cas. */
+const withRulesOf = (cas: Cas, request: ClientRequest): ClientRequest => ({
+  ...Object.fromEntries(Object.entries(cas).filter(([name]) => resultFields.includes(name))),
+  ...request,
+});
 
-  /** `seen`: the requests whose `field` some response has had. */
-  constructor(described: DescribedClient, call: Call, seen: Set<Request>) {
+class DescribedConnection {
+  /** The response that decided the latest operation. */
+  last: Response | undefined;
+  readonly #described: DescribedClient;
+  readonly #exchange: Exchange;
+  readonly #seen: Observations;
+
+  constructor(described: DescribedClient, exchange: Exchange, seen: Observations) {
     this.#described = described;
-    this.#call = call;
+    this.#exchange = exchange;
     this.#seen = seen;
   }
 
-  write(key: string, value: unknown): Promise<Response> {
-    return this.#call(this.#described.write, { key, value: json(value) });
+  async write(key: string, value: unknown): Promise<void> {
+    this.last = await this.#exchange.write(key, value);
   }
 
   async read(key: string): Promise<unknown> {
-    const { read } = this.#described;
-    const response = await this.#call(read, { key }, read.missing);
-    if (isOneOf(read.missing, response) || !response.text) return null;
-    if (read.field === undefined) {
-      return decoded(read.decode === undefined ? parsed(response) : response.text, read);
+    const seen = this.#seen;
+    const { response, value, assumed } = await this.#exchange.read(key);
+    if (value === undefined) {
+      if (!seen.hasReadMissing) await this.#verifyError(key).catch(ignoreTransient);
+      throw new Error(excerpt(response));
     }
-    const found = this.#field(read, response);
-    if (found === undefined && !this.#seen.has(read)) await this.#verifyRead(key);
-    return decoded(found ?? null, read);
+    if (assumed === 'field' && !seen.fields.has('read')) await this.#verifyField(key);
+    if (assumed === 'status' && !seen.hasReadValue) await this.#verifyPath(key);
+    const isForeign =
+      value !== null && typeof value !== 'number' && !seen.writtenTypes.has(typeOf(value));
+    if (isForeign && !seen.isEncodingVerified) await this.#verifyEncoding(key);
+    this.last = response;
+    return value;
   }
 
   async cas(cas: Cas, key: string, from: unknown, to: unknown): Promise<boolean> {
     // A null may also have been written, which the ordinary request compares with.
-    const requests = from === null && cas.ifMissing !== undefined ? [cas.ifMissing, cas] : [cas];
+    const requests =
+      from === null && cas.ifMissing ? [withRulesOf(cas, cas.ifMissing), cas] : [cas];
     for (const request of requests) {
-      const response = await this.#call(request, { key, from: json(from), to: json(to) }, cas.no);
-      if (isOneOf(cas.no, response)) continue;
-      if (cas.field === undefined) return true;
-      const found = this.#field(cas, response);
-      if (found === true) return true;
-      if (found !== undefined && found !== false) {
-        throw new Mistake(
-          `client.cas.field is not true or false in the response ${excerpt(response)}`,
-        );
+      const { response, value, assumed } = await this.#exchange.cas(request, key, from, to);
+      this.last = response;
+      if (value === true) return true;
+      if (assumed === undefined || this.#seen.fields.has('cas')) continue;
+      if ((await this.#verifyCas(cas, key).catch(ignoreTransient)) === 'failed') {
+        throw new Error('client.cas.field could not be verified');
       }
-      if (!this.#seen.has(cas)) await this.#verifyCas(cas, key).catch(unverified);
     }
     return false;
   }
 
-  #field(request: Request & { readonly field?: string }, response: Response): unknown {
-    const found = fieldIn(parsed(response), request.field ?? '');
-    if (found !== undefined) this.#seen.add(request);
-    return found;
+  /** Writes a value that is unlikely to occur by chance to a new key. */
+  async #writeProbe(beside: string): Promise<{ readonly key: string; readonly written: number }> {
+    const written = randomInt(1e8, 1e9);
+    const key = probeKey(beside);
+    await this.#exchange.write(key, written);
+    return { key, written };
   }
 
-  /** Writes a value that is unlikely to occur by chance to a new key beside `key`. */
-  async #probe(key: string): Promise<{ readonly key: string; readonly value: number }> {
-    const value = randomInt(1e8, 1e9);
-    const probe = { key: `${key}-field-check-${randomInt(1e6)}`, value };
-    await this.write(probe.key, value);
-    return probe;
+  async #roundTrip(beside: string) {
+    const { key, written } = await this.#writeProbe(beside);
+    return { written, ...(await this.#exchange.read(key)) };
   }
 
-  async #verifyRead(beside: string): Promise<void> {
-    const { read } = this.#described;
-    const { key, value } = await this.#probe(beside);
-    const response = await this.#call(read, { key }, read.missing);
+  /** Many servers omit a field to say "no value", and a misspelt `field` looks the same. */
+  async #verifyField(beside: string): Promise<void> {
+    const { written, response, assumed } = await this.#roundTrip(beside);
     // A stale response proves nothing.
-    if (!mentions(response, value) || this.#field(read, response) !== undefined) return;
+    if (!mentions(response, written) || assumed !== 'field') return;
     throw new Mistake(
-      `client.read.field is "${read.field}", but the response for the value ${value} has no such field: ${excerpt(response)}`,
+      `client.read.field is "${this.#described.read.field}", but the response for the value ${written} has no such field: ${excerpt(response)}`,
+    );
+  }
+
+  /** A wrong path yields 404 too, so reads are indeterminate until one has found a value. */
+  async #verifyPath(beside: string): Promise<void> {
+    const { response } = await this.#roundTrip(beside);
+    if (this.#seen.hasReadValue) return;
+    if (!this.#seen.keepsFailing('path'))
+      throw new Error(`${excerpt(response)}, even after a write`);
+    const next = `check the request in client.read; if it is right, add \`missing: ${response.code}\``;
+    throw unexplained('read', response, 'never has a value, even after a write', next);
+  }
+
+  /** An error that means "no value" would hide every lost write. */
+  async #verifyError(beside: string): Promise<void> {
+    for (let round = 1; ; round += 1) {
+      const { value, response } = await this.#exchange.read(probeKey(beside));
+      if (value !== undefined || this.#seen.hasReadMissing) return;
+      if (round === missingRounds) {
+        const next = `add client.read.missing, such as \`missing: { status: ${response.code}, has: TEXT }\``;
+        throw unexplained('read', response, 'of a missing key matches no rule', next);
+      }
+      if ((await this.#roundTrip(beside)).value === undefined) return;
+    }
+  }
+
+  /** A value of a type that nobody wrote is either corrupt, or still in its envelope. */
+  async #verifyEncoding(beside: string): Promise<void> {
+    const { written, response, value } = await this.#roundTrip(beside);
+    if (value === written) {
+      const absent = await this.#exchange.read(probeKey(beside));
+      this.#seen.isEncodingVerified ||= absent.value === null;
+      if (absent.value === null || absent.value === undefined) return;
+      throw unexplained(
+        'read',
+        absent.response,
+        'of a missing key counts as a value',
+        'add client.read.missing',
+      );
+    }
+    if (value === undefined || !mentions(response, written)) return;
+    const next =
+      typeof value === 'string'
+        ? 'client.read.decode to json, base64 or hex'
+        : 'client.read.field to the path of the value';
+    throw unexplained(
+      'read',
+      response,
+      `does not decode to the written value ${written}`,
+      `set ${next}`,
     );
   }
 
   async #verifyCas(cas: Cas, beside: string): Promise<void> {
-    const { read } = this.#described;
-    const { key, value } = await this.#probe(beside);
-    const response = await this.#call(cas, { key, from: json(value), to: json(value + 1) }, cas.no);
-    if (isOneOf(cas.no, response) || this.#field(cas, response) !== undefined) return;
-    if (!mentions(await this.#call(read, { key }, read.missing), value + 1)) return;
+    const { key, written } = await this.#writeProbe(beside);
+    const { response, assumed } = await this.#exchange.cas(cas, key, written, written + 1);
+    if (assumed === undefined) return;
+    if (!mentions((await this.#exchange.read(key)).response, written + 1)) return;
     throw new Mistake(
       `client.cas.field is "${cas.field}", but the response to a successful cas has no such field: ${excerpt(response)}`,
     );
   }
 }
 
-/** The cas itself was sent and may have succeeded, so a refusal of the check must not pass for its own. */
-function unverified(error: unknown): never {
-  throw error instanceof Mistake
-    ? error
-    : new Error('client.cas.field could not be verified', { cause: error });
-}
-
 export function connectorOf(
   described: DescribedClient,
+  dial: Dial,
 ): (address: Address, at: At) => Promise<Client> {
-  const seen = new Set<Request>();
+  const seen = new Observations();
   const { cas } = described;
   return async (address, at) => {
-    const channel = await openChannel(address, described.read, described.headers);
-    const call: Call = async (request, values, expected) => {
-      const response = await channel.send(request, valuesIn(values, optionValues(at)));
-      if (isOneOf(expected, response)) return response;
-      if (isOneOf(described.refused, response)) throw refused(`refused with ${response.code}`);
-      if (response.isError) throw new Error(`${response.code}: ${response.text ?? ''}`);
-      return response;
-    };
-    const connection = new DescribedConnection(described, call, seen);
+    const channel = await dial(address, described.read);
+    const exchange = new Exchange(described, channel, at, seen);
+    const connection = new DescribedConnection(described, exchange, seen);
     return {
       read: (key) => connection.read(key),
       write: (key, value) => connection.write(key, value),
       ...(cas && { cas: (key, from, to) => connection.cas(cas, key, from, to) }),
+      lastResponse: () => connection.last && excerpt(connection.last),
       close: () => channel.close(),
     };
   };

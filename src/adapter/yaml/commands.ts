@@ -1,11 +1,19 @@
-/** The commands and status checks of a YAML adapter. Except for `form`, commands run beside the harness, in the folder of the file. */
+/** The commands and status checks of a YAML adapter. Commands run on the harness's machine, in the adapter's folder. */
 
 import { execa } from 'execa';
 import { type At, refused, type Status, type System } from '../system.ts';
-import { filled } from '../template.ts';
 import { commandFor, nodeValues } from './placeholders.ts';
-import { excerpt, fieldIn, openChannel, type Response } from './requests.ts';
+import type { Dial } from './requests.ts';
+import { excerpt, parseJson, type Response, satisfies } from './responses.ts';
 import type { Command, Described, Probe } from './schema.ts';
+
+/** A validated YAML adapter. */
+export interface Adapter {
+  readonly described: Described;
+  /** The folder of its file. */
+  readonly cwd: string;
+  readonly dial: Dial;
+}
 
 const commandTimeoutMs = 8_000;
 
@@ -21,15 +29,21 @@ async function run(words: readonly string[], cwd: string): Promise<string> {
   throw new Error([shortMessage, ...stderr.trim().split('\n').slice(-1)].join(': '));
 }
 
-async function respond(probe: Probe, described: Described, at: At, cwd: string): Promise<Response> {
+/** Runs a command, or sends a request to the node `to`, with the placeholders of `at`. */
+export async function respond(
+  probe: Probe,
+  { described, cwd, dial }: Adapter,
+  at: At,
+  to = at,
+): Promise<Response> {
   if (probe.run !== undefined) {
     const ended = await execute(commandFor(probe.run, described, at), cwd);
     if (ended.exitCode === undefined) throw new Error(ended.shortMessage);
     const text = ended.failed ? ended.stderr : ended.stdout;
     return { code: `exit code ${ended.exitCode}`, text, isError: ended.failed };
   }
-  const address = at.listen[probe.port ?? 'client'] ?? at.listen.client;
-  const channel = await openChannel(address, probe, described.client.headers);
+  const address = to.listen[probe.port ?? 'client'] ?? to.listen.client;
+  const channel = await dial(address, probe);
   try {
     return await channel.send(probe, nodeValues(described, at));
   } finally {
@@ -38,27 +52,28 @@ async function respond(probe: Probe, described: Described, at: At, cwd: string):
 }
 
 /** Whether the node responds as the probe expects, and what it responded. */
-export async function probed(
-  probe: Probe,
-  described: Described,
-  at: At,
-  cwd: string,
-): Promise<Status> {
-  const response = await respond(probe, described, at, cwd);
+export async function probed(probe: Probe, adapter: Adapter, at: At): Promise<Status> {
+  const response = await respond(probe, adapter, at);
   const text = response.text ?? '';
-  const expected = (value: unknown): string => filled(String(value), nodeValues(described, at));
-  const { has, field, is = true } = probe;
+  const { status, has, field, is = true } = probe;
   // An error status may carry the text or field all the same.
-  const isRefused = response.isError && (probe.run !== undefined || (has ?? field) === undefined);
+  const hasFailed =
+    response.isError && (probe.run !== undefined || (status ?? has ?? field) === undefined);
+  if (
+    !hasFailed &&
+    (status ?? has) === undefined &&
+    field !== undefined &&
+    parseJson(text) === undefined
+  ) {
+    throw new Error(`the response is not JSON: ${excerpt(response)}`);
+  }
   const matches =
-    !isRefused &&
-    (has === undefined || text.includes(expected(has))) &&
-    (field === undefined || String(fieldIn(JSON.parse(text), field)) === expected(is));
+    !hasFailed && satisfies(response, { ...probe, is }, nodeValues(adapter.described, at));
   const shard = probe.shard === undefined ? undefined : new RegExp(probe.shard).exec(text)?.[1];
   return { leads: matches, answer: `it responded ${excerpt(response)}`, ...(shard && { shard }) };
 }
 
-export function commandsOf(described: Described, cwd: string): Partial<System> {
+export function commandsOf({ described, cwd }: Adapter): Partial<System> {
   const change = (command: Command, at: At, leader: At | undefined): Promise<string> => {
     if (leader === undefined) throw refused('no other node runs');
     const { host, port } = leader.listen.client;
@@ -68,9 +83,8 @@ export function commandsOf(described: Described, cwd: string): Partial<System> {
     (command: Command) =>
     async (at: At): Promise<string> =>
       (await run(commandFor(command, described, at), cwd)).trim().slice(-evidenceLength);
-  const { form, add, remove, members, transfer, maintenance } = described;
+  const { add, remove, members, transfer, maintenance } = described;
   return {
-    ...(form && { form: async ([first]) => first?.run(commandFor(form, described, first)) }),
     ...(add && {
       async add(at, [leader], start) {
         await start();

@@ -24,7 +24,7 @@ export const valuesIn =
 export const optionValues = ({ options }: Pick<At, 'options'>): Values =>
   valuesIn(Object.fromEntries(Object.entries(options).map(([name, one]) => [name, String(one)])));
 
-export const nodeNames = ['node', 'number', 'container', 'dir', 'group', 'from'] as const;
+export const nodeNames = ['node', 'number', 'container', 'dir', 'group', 'from', 'home'] as const;
 
 /** The ports that one node can dial on another. */
 export const dialledPorts = (described: Described): readonly string[] =>
@@ -58,9 +58,20 @@ function nodesIn({ of = 'all' }: NodeList, at: At): readonly string[] {
   return of === 'self' ? [at.node] : (at.groups[of] ?? []);
 }
 
+/** `{first.client}`: where the first member listens, other than a node that is joining. */
+const firstValues =
+  (at: At): Values =>
+  (name) => {
+    const [scope, port = ''] = name.split('.');
+    if (scope !== 'first') return undefined;
+    const first = at.nodes.find((node) => !at.joins || node !== at.node) ?? at.node;
+    const address = at.listenOf?.(first)[port];
+    return address && addressValues(`first.${port}`, address)[name];
+  };
+
 export function nodeValues(described: Described, at: At): Values {
   const { lists = {}, server } = described;
-  const { node, number, container, dir, group, from, listen } = at;
+  const { node, number, container, dir, group, from, listen, home = '.' } = at;
   const own = Object.assign(
     { node, number: String(number), container, dir },
     server === undefined ? {} : { server: at.server },
@@ -72,10 +83,13 @@ export function nodeValues(described: Described, at: At): Values {
     const each = nodesIn(list, at).map((one) => filled(list.each, peerValues(described, at, one)));
     return each.join(list.join ?? ',');
   };
-  // Options may be called `group` or `from`, as they could before these placeholders existed.
+  // Options may be called `group`, `from` or `home`, as they could before these placeholders existed.
   return valuesIn(
     own,
-    (name) => listed(name) ?? optionValues(at)(name) ?? valuesIn({ group, from })(name),
+    (name) =>
+      listed(name) ??
+      optionValues(at)(name) ??
+      valuesIn({ group, from, home }, firstValues(at))(name),
   );
 }
 
@@ -96,4 +110,25 @@ export function commandFor(
       wordsOf(described.peers ?? '').map((one) => filled(one, peerValues(described, at, node))),
     );
   });
+}
+
+/** A node's command, with the words for its first start. Those of `bootstrap` or `join` replace `{join}`, or else come last. */
+export function startCommand(
+  command: Command,
+  firstStart: Command,
+  described: Described,
+  at: At,
+): readonly string[] {
+  const { bootstrap = [], join } = described;
+  const isFirst = !at.joins && at.node === at.nodes[0];
+  const once = (words: Command = []): readonly string[] =>
+    at.hasStarted ? [] : commandWords(words);
+  const role = once(isFirst ? bootstrap : join);
+  const words = [...commandWords(command), ...once(firstStart)];
+  const slot = (described.bootstrap ?? join) === undefined ? -1 : words.indexOf('{join}');
+  return commandFor(
+    slot < 0 ? [...words, ...role] : words.toSpliced(slot, 1, ...role),
+    described,
+    at,
+  );
 }

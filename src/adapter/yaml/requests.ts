@@ -1,39 +1,80 @@
-/** Sends a YAML adapter's requests over HTTP or in the Redis protocol, and reads fields of the responses. */
+/** Sends a YAML adapter's requests over HTTP, gRPC or the Redis protocol. */
 
+import { Mistake } from '../mistakes.ts';
 import { connectResp, RespError } from '../resp.ts';
 import type { Address } from '../system.ts';
 import { filled, type Values } from '../template.ts';
-import { type Code, methods, type Request, type Texts } from './schema.ts';
-
-export interface Response {
-  /** The HTTP status, or the Redis reply or error. */
-  readonly code: Code;
-  readonly text: string | null;
-  readonly isError: boolean;
-}
+import { GrpcConnection } from './grpc.ts';
+import type { Methods } from './proto.ts';
+import { conditionsOf, parseJson, type Response } from './responses.ts';
+import { type DescribedClient, methods, type Request, type Rules, type Texts } from './schema.ts';
 
 export interface Channel {
-  send(request: Request, values: Values): Promise<Response>;
+  send(request: Request & Rules, values: Values): Promise<Response>;
   /** Also ends the requests that are pending. */
   close(): void;
 }
 
-function httpChannel({ host, port }: Address, common: Texts): Channel {
+/** Opens a channel in the protocol of this request. */
+export type Dial = (address: Address, request: Request) => Promise<Channel>;
+
+type Common = Pick<DescribedClient, 'headers' | 'refused'>;
+
+function headersOf(values: Values, ...tables: readonly (Texts | undefined)[]): Headers {
+  const headers = new Headers();
+  for (const [name, value] of tables.flatMap((one) => Object.entries(one ?? {}))) {
+    headers.set(name, filled(String(value), values));
+  }
+  return headers;
+}
+
+/** Fills the placeholders in all names and strings of a structured body. */
+function filledBody(body: unknown, values: Values): unknown {
+  if (typeof body === 'string') return filled(body, values);
+  if (typeof body !== 'object' || body === null) return body;
+  if (Array.isArray(body)) return body.map((one) => filledBody(one, values));
+  return Object.fromEntries(
+    Object.entries(body).map(([name, one]) => [filled(name, values), filledBody(one, values)]),
+  );
+}
+
+const refusesRedirects = (...rules: readonly Rules[]): boolean =>
+  conditionsOf(...rules.map(({ refused }) => refused)).some(({ status = [] }) =>
+    [status].flat().some((code) => /^30\d$/.test(`${code}`)),
+  );
+
+function httpChannel({ host, port }: Address, common: Common): Channel {
   const closing = new AbortController();
   return {
     close: () => closing.abort(),
     async send(request, values) {
       const method = methods.find((name) => request[name] !== undefined) ?? 'GET';
       const url = `http://${host}:${port}${filled(request[method] ?? '', values, true)}`;
-      const headers = new Headers();
-      for (const [name, value] of [common, request.headers ?? {}].flatMap((one) =>
-        Object.entries(one),
-      )) {
-        headers.set(name, filled(String(value), values));
-      }
-      const body = request.body === undefined ? {} : { body: filled(request.body, values) };
-      const response = await fetch(url, { method, headers, ...body, signal: closing.signal });
-      return { code: response.status, text: await response.text(), isError: !response.ok };
+      const body = filledBody(request.body, values);
+      const implied: Texts = typeof body === 'object' ? { 'content-type': 'application/json' } : {};
+      const response = await fetch(url, {
+        method,
+        headers: headersOf(values, implied, common.headers, request.headers),
+        ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
+        ...(refusesRedirects(common, request) && { redirect: 'manual' }),
+        signal: closing.signal,
+      });
+      const header = (name: string) => response.headers.get(name);
+      return { code: response.status, text: await response.text(), isError: !response.ok, header };
+    },
+  };
+}
+
+function grpcChannel(address: Address, common: Common, methodNamed: Methods): Channel {
+  const connection = new GrpcConnection(address);
+  return {
+    close: () => connection.close(),
+    async send({ rpc = '', body = {}, headers }, values) {
+      const given = filledBody(body, values);
+      const message = typeof given === 'string' ? parseJson(given) : given;
+      if (message === undefined)
+        throw new Mistake(`the body of ${rpc} is not JSON: ${given as string}`);
+      return connection.call(methodNamed(rpc), message, headersOf(values, common.headers, headers));
     },
   };
 }
@@ -55,27 +96,10 @@ async function respChannel(address: Address): Promise<Channel> {
   };
 }
 
-/** A channel in the protocol of this request. */
-export const openChannel = async (
-  address: Address,
-  { send }: Request,
-  headers: Texts = {},
-): Promise<Channel> => (send === undefined ? httpChannel(address, headers) : respChannel(address));
-
-/** A Redis error also matches by its first words. */
-export const isOneOf = (codes: Code | readonly Code[] | undefined, { code }: Response): boolean =>
-  [codes ?? []].flat().some((one) => `${code}` === `${one}` || `${code}`.startsWith(`${one} `));
-
-const child = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null && Object.hasOwn(value, name)
-    ? Reflect.get(value, name)
-    : undefined;
-
-/** Follows a path such as `kvs[0].value`; undefined if it leads nowhere. A field whose own name has dots is found too. */
-export function fieldIn(value: unknown, path: string): unknown {
-  const whole = child(value, path);
-  return whole === undefined ? (path.match(/[^.[\]]+/g) ?? []).reduce(child, value) : whole;
-}
-
-export const excerpt = ({ code, text }: Response): string =>
-  `${code}: ${(text ?? '').slice(0, 300)}`;
+/** `grpc`: the methods of the adapter's `proto`. */
+export const dialOf =
+  (common: Common, grpc: Methods | undefined): Dial =>
+  async (address, { send, rpc }) => {
+    if (send !== undefined) return respChannel(address);
+    return rpc && grpc ? grpcChannel(address, common, grpc) : httpChannel(address, common);
+  };

@@ -1,7 +1,7 @@
 /** The fields of a YAML adapter. Those that are plain data in a `System` too are shared with it. */
 
 import { z } from 'zod';
-import { allowed, fieldsOf } from '#packages/core/shape';
+import { allowed, chosenBy, fieldsOf } from '#packages/core/shape';
 import { describedModel } from '../consistency-model.ts';
 import {
   groupData,
@@ -22,40 +22,69 @@ export type Command = string | readonly Scalar[];
 export type Texts = Readonly<Record<string, Scalar>>;
 
 export interface Request extends Partial<Readonly<Record<(typeof methods)[number], string>>> {
-  readonly body?: string;
+  /** Text, or a mapping or list that is sent as JSON or as a gRPC message. */
+  readonly body?: string | object;
   readonly headers?: Texts;
   readonly send?: readonly Code[];
+  readonly rpc?: string;
 }
 
-export interface Probe extends Request {
-  readonly run?: Command;
-  readonly port?: string;
+/** All of its parts must hold. */
+export interface Condition {
+  readonly status?: Code | readonly Code[];
   readonly has?: Scalar;
   readonly field?: string;
-  readonly is?: Scalar;
+  readonly is?: Scalar | null;
+}
+
+/** A response matches if it has one of the statuses, or satisfies one of the conditions. */
+export type Rule = Code | Condition | readonly (Code | Condition)[];
+
+export interface LeaderHint {
+  readonly field?: string;
+  readonly header?: string;
+  readonly pattern?: string;
+}
+
+/** On the client, or on one of its requests. */
+export interface Rules {
+  readonly ok?: Rule;
+  readonly refused?: Rule;
+  readonly indeterminate?: Rule;
+  readonly leader?: LeaderHint;
+}
+
+export interface ClientRequest extends Request, Rules {
+  readonly field?: string;
+  /** In `read` only. */
+  readonly missing?: Rule;
+  /** In `cas` only. */
+  readonly no?: Rule;
+}
+
+export interface Probe extends Request, Condition {
+  readonly run?: Command;
+  readonly port?: string;
   /** In `leads` only. */
   readonly shard?: string;
 }
 
-export interface DescribedClient {
-  readonly read: Request & {
-    readonly missing?: Code | readonly Code[];
-    readonly field?: string;
-    readonly decode?: 'base64' | 'hex' | 'json';
-  };
-  readonly write: Request;
-  readonly cas?: Request & {
-    readonly no?: Code | readonly Code[];
-    readonly field?: string;
-    readonly ifMissing?: Request;
-  };
+export interface Step extends Request, Pick<Probe, 'run' | 'port'>, Pick<Rules, 'ok'> {
+  readonly for?: string;
+  readonly to?: 'first' | 'self';
+}
+
+export interface DescribedClient extends Rules {
+  readonly read: ClientRequest & { readonly decode?: 'base64' | 'hex' | 'json' };
+  readonly write: ClientRequest;
+  readonly cas?: ClientRequest & { readonly ifMissing?: ClientRequest };
   readonly headers?: Texts;
-  readonly refused?: Code | readonly Code[];
 }
 
 export interface DescribedNode extends Pick<Group, keyof typeof nodeData> {
   readonly command?: Command;
   readonly firstStart?: Command;
+  readonly cwd?: string;
   readonly init?: Command;
   readonly env?: Texts;
   readonly config?: Readonly<Record<string, string>>;
@@ -80,7 +109,10 @@ export interface Described extends DescribedNode, Pick<System, keyof typeof syst
   readonly consistencyModel?: z.infer<typeof describedModel>;
   readonly peers?: string;
   readonly lists?: Readonly<Record<string, NodeList>>;
-  readonly form?: Command;
+  readonly proto?: string | readonly string[];
+  readonly bootstrap?: Command;
+  readonly join?: Command;
+  readonly form?: Command | Step | readonly Step[];
   readonly add?: Command;
   readonly remove?: Command;
   readonly members?: Command;
@@ -101,13 +133,31 @@ const command = allowed(
   z.union([z.string().regex(/\S/), z.array(scalar).min(1)]),
   "a command line, or a list of its words; quote a word that begins with a brace: '{dir}'",
 );
-const field = allowed(z.string().min(1), 'a path such as item.value or kvs[0].value');
+const field = allowed(z.string().min(1), "a path such as item.value, kvs[0].value or '{key}'");
+
+/** An unquoted `{value}` is a mapping with one empty field. */
+function hasBarePlaceholder(given: unknown): boolean {
+  if (typeof given !== 'object' || given === null) return false;
+  const inner = Object.values(given);
+  return (
+    (!Array.isArray(given) && inner.length === 1 && inner[0] === null) ||
+    inner.some(hasBarePlaceholder)
+  );
+}
+
+const body = allowed(
+  z
+    .union([z.string(), z.array(z.unknown()), z.looseObject({})])
+    .refine((given) => !hasBarePlaceholder(given)),
+  "text or a mapping; quote text if it begins with a brace: '{value}'",
+);
 
 const requestFields = {
   ...Object.fromEntries(
     methods.map((name) => [name, allowed(z.string().startsWith('/'), 'a path that begins with /')]),
   ),
-  body: text,
+  body,
+  rpc: allowed(z.string().min(1), 'a gRPC method, such as Get or KV/Get'),
   headers: texts,
   send: allowed(z.array(code).min(1), "a list of words, such as [GET, '{key}']"),
 };
@@ -116,7 +166,7 @@ const count = (fields: object, names: readonly string[]): number =>
   names.filter((name) => Reflect.get(fields, name) !== undefined).length;
 
 function request(more: Readonly<Record<string, z.ZodType>> = {}): z.ZodObject {
-  const ways = [...methods, 'send', ...('run' in more ? ['run'] : [])];
+  const ways = [...methods, 'send', 'rpc', ...('run' in more ? ['run'] : [])];
   return fieldsOf({ ...requestFields, ...more }).refine(
     (given) => count(given, ways) === 1,
     `exactly one of ${ways.join(', ')}`,
@@ -125,34 +175,79 @@ function request(more: Readonly<Record<string, z.ZodType>> = {}): z.ZodObject {
 
 const pattern = allowed(z.string().refine(isPattern), 'a regular expression with one group');
 
-const probe = (more: Readonly<Record<string, z.ZodType>> = {}) =>
-  request({
-    ...more,
-    run: command,
-    port: allowed(z.string(), 'the name of a port'),
-    has: allowed(
-      scalar.refine((one) => one !== ''),
-      'text that the response contains',
-    ),
-    field,
-    is: value,
-  }).refine(
+const oneOrMore = (one: z.ZodType): z.ZodType =>
+  chosenBy((given) => (Array.isArray(given) ? z.array(one) : one));
+
+export const conditionFields = {
+  status: codes,
+  has: allowed(
+    scalar.refine((one) => one !== ''),
+    'text that the response contains',
+  ),
+  field,
+  is: value.nullable(),
+};
+
+const comparing = (schema: z.ZodObject): z.ZodObject =>
+  schema.refine(
     (given) => count(given, ['field']) >= count(given, ['is']),
     '`is` together with `field`',
   );
+
+const condition = comparing(fieldsOf(conditionFields)).refine(
+  (given) => count(given, ['status', 'has', 'field']) > 0,
+  'a condition with `status`, `has` or `field`',
+);
+
+const rule = oneOrMore(chosenBy((given) => (code.safeParse(given).success ? code : condition)));
+
+const ruleFields = {
+  ok: rule,
+  refused: rule,
+  indeterminate: rule,
+  leader: fieldsOf({
+    field,
+    header: allowed(z.string().regex(/^[\w-]+$/), 'the name of a header'),
+    pattern,
+  }),
+};
+
+const casFields = { ...ruleFields, no: rule, field };
+
+/** The fields of a cas that describe its response. */
+export const resultFields: readonly string[] = Object.keys(casFields);
+
+const targetFields = { run: command, port: allowed(z.string(), 'the name of a port') };
+
+const probe = (more: Readonly<Record<string, z.ZodType>> = {}) =>
+  comparing(request({ ...more, ...targetFields, ...conditionFields }));
+
+export const stepSchema = request({
+  ...targetFields,
+  ok: rule,
+  for: allowed(z.string(), 'first, others, all, or a group'),
+  to: allowed(z.enum(['first', 'self']), 'first, self'),
+});
+
+/** The steps of `form`; undefined if it is a command. */
+export function stepsOf(form: unknown): readonly Step[] | undefined {
+  const steps = [form].flat();
+  return typeof steps[0] === 'object' && steps[0] !== null ? (steps as readonly Step[]) : undefined;
+}
 
 const nodeFields = {
   ...nodeData,
   command,
   firstStart: command,
+  cwd: text,
   init: command,
   env: texts,
   config: z.record(z.string(), text, 'file names with their contents'),
   ready: probe(),
   joined: probe(),
   leads: probe({ shard: pattern }).refine(
-    (given) => count(given, ['has', 'field', 'run']) > 0,
-    'a request with `has` or `field`, or a command to `run`',
+    (given) => count(given, ['status', 'has', 'field', 'run']) > 0,
+    'a request with `status`, `has` or `field`, or a command to `run`',
   ),
 };
 
@@ -185,7 +280,13 @@ export const yamlSchema = fieldsOf(
       fieldsOf({ each: text, join: text, of: text }, ['each']),
       'names with {each, join, of}',
     ),
-    form: command,
+    proto: allowed(
+      z.union([z.string().min(1), z.array(z.string().min(1)).min(1)]),
+      'a .proto file, or a list of them',
+    ),
+    bootstrap: command,
+    join: command,
+    form: chosenBy((given) => (stepsOf(given) === undefined ? command : oneOrMore(stepSchema))),
     add: command,
     remove: command,
     members: command,
@@ -195,17 +296,18 @@ export const yamlSchema = fieldsOf(
     client: fieldsOf(
       {
         read: request({
-          missing: codes,
+          ...ruleFields,
+          missing: rule,
           field,
           decode: allowed(z.enum(['base64', 'hex', 'json']), 'base64, hex, json'),
         }),
-        write: request(),
-        cas: request({ no: codes, field, ifMissing: request() }).refine(
+        write: request(ruleFields),
+        cas: request({ ...casFields, ifMissing: request(casFields) }).refine(
           (given) => count(given, ['no', 'field']) > 0,
           'a request with `no` or `field`, which identify a failed comparison',
         ),
         headers: texts,
-        refused: codes,
+        ...ruleFields,
       },
       ['read', 'write'],
     ),

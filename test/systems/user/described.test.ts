@@ -143,7 +143,7 @@ describe('a system in YAML', () => {
     const server = createHttp((request, response) => {
       void request.toArray().then((parts) => {
         asked.push(`${request.method} ${request.url} ${parts.join('')}`);
-        response.writeHead(status).end('{"leader":"n2"}');
+        response.writeHead(status).end(request.url === '/status' ? '{"leader":"n2"}' : '7');
       });
     });
     const port = await listening(server);
@@ -154,7 +154,7 @@ describe('a system in YAML', () => {
         answer: 'it responded 200: {"leader":"n2"}',
       });
       const client = await system.connect(address(port), atPort(port));
-      assert.deepEqual(await client.read?.('a/b'), { leader: 'n2' });
+      assert.deepEqual(await client.read?.('a/b'), 7);
       assert.equal(await client.cas?.('k', null, [1]), true);
       assert.deepEqual(asked.slice(1), ['GET /kv/a%2Fb ', 'POST /kv/k {"from":null,"to":[1]}']);
       status = 409;

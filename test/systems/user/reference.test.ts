@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { groupSchema, systemSchema } from '#src/adapter/problems';
-import { yamlSchema } from '#src/adapter/yaml/schema';
+import { conditionFields, stepSchema, yamlSchema } from '#src/adapter/yaml/schema';
 
 const sections = new Map(
   readFileSync('docs/adapter-reference.md', 'utf8')
@@ -44,10 +44,15 @@ describe('the adapter reference', () => {
   it('has the fields of requests, probes and lists', () => {
     const { client, lists, leads } = yamlSchema.shape;
     const { read, write, cas } = client.shape;
-    assert.deepEqual(documented('YAML', 'Client'), fields(client));
+    assert.deepEqual(documented('YAML', 'Client', 'Responses'), fields(client));
     assert.deepEqual(documented('YAML', 'Lists'), fields(lists));
-    assert.deepEqual(documented('YAML', 'Requests'), fields(read, write, cas));
-    assert.deepEqual(documented('YAML', 'Probes'), fields(leads).difference(fields(write)));
+    assert.deepEqual(documented('YAML', 'Requests', 'Responses'), fields(read, write, cas));
+    assert.deepEqual(
+      documented('YAML', 'Probes', 'Conditions'),
+      fields(leads).difference(fields(write)),
+    );
+    assert.deepEqual(documented('YAML', 'Conditions'), fields({ shape: conditionFields }));
+    assert.deepEqual(documented('YAML', 'Steps'), fields(stepSchema).difference(fields(leads)));
   });
 
   it('has the properties of `At` and `Status`', () => {

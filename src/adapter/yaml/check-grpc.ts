@@ -1,0 +1,62 @@
+/** Checks the gRPC requests of a YAML adapter against its `.proto` files, before anything starts. */
+
+import { shown } from '#packages/core/shape';
+import { messageOf } from '../mistakes.ts';
+import { grpcStatuses } from './grpc.ts';
+import type { Methods } from './proto.ts';
+import { conditionsOf } from './responses.ts';
+import {
+  type ClientRequest,
+  type Described,
+  type DescribedNode,
+  type Probe,
+  type Rules,
+  stepsOf,
+} from './schema.ts';
+
+type Placed = readonly [where: string, request: (ClientRequest & Probe) | undefined];
+
+function requestsOf(described: Described): readonly Placed[] {
+  const { client, groups = {}, form } = described;
+  const probes = (prefix: string, node: DescribedNode): readonly Placed[] =>
+    (['ready', 'joined', 'leads'] as const).map((name) => [prefix + name, node[name]]);
+  return [
+    ...(['read', 'write', 'cas'] as const).map((name): Placed => [`client.${name}`, client[name]]),
+    ['client.cas.ifMissing', client.cas?.ifMissing],
+    ...probes('', described),
+    ...Object.entries(groups).flatMap(([name, group]) => probes(`groups.${name}.`, group)),
+    ...(stepsOf(form) ?? []).map((step, i): Placed => [`form[${i}]`, step]),
+  ];
+}
+
+function statusProblems(where: string, rules: Rules & ClientRequest & Probe): readonly string[] {
+  const { ok, refused, indeterminate, missing, no, status } = rules;
+  return conditionsOf(ok, refused, indeterminate, missing, no, status)
+    .flatMap((one) => one.status ?? [])
+    .filter((code) => !grpcStatuses.includes(`${code}`))
+    .map((code) => `${where} has the status ${shown(code)}; allowed: ${grpcStatuses.join(', ')}`);
+}
+
+export function grpcProblems(
+  described: Described,
+  methodNamed: Methods | undefined,
+): readonly string[] {
+  return requestsOf(described).flatMap(([where, request]) => {
+    if (request?.rpc === undefined) return [];
+    if (methodNamed === undefined) return `proto is missing: it defines the method of ${where}`;
+    try {
+      const method = methodNamed(request.rpc);
+      if (typeof request.body === 'object') method.check(request.body);
+    } catch (error) {
+      return `${where}: ${messageOf(error)}`;
+    }
+    if (where !== 'client.read') return statusProblems(where, request);
+    return [
+      ...statusProblems(where, request),
+      ...statusProblems('client', described.client),
+      ...(request.field === undefined
+        ? ['client.read.field is missing: it names the value in the response']
+        : []),
+    ];
+  });
+}

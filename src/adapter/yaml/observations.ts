@@ -1,0 +1,65 @@
+/** What the clients of a YAML adapter have seen of its server's responses, and when that shows a gap in the adapter's rules. */
+
+import { UnexplainedResponse } from '../mistakes.ts';
+import { excerpt, type Response } from './responses.ts';
+import { areDifferent, type Shape, shapeOf } from './suspicion.ts';
+
+export type Operation = 'read' | 'write' | 'cas';
+
+/** `problem` continues a sentence about the response. */
+export const unexplained = (
+  f: Operation,
+  response: Response,
+  problem: string,
+  next: string,
+): Error =>
+  new UnexplainedResponse(
+    `the response to a ${f} ${problem}:\n  ${excerpt(response)}\nnext: ${next}; see docs/adapter-reference.md#responses`,
+  );
+
+/** An error is not transient once it has recurred this often and this long, without any success before. */
+const persistent = { count: 10, ms: 3000 };
+
+export class Observations {
+  /** The operations whose `field` some response has had. */
+  readonly fields = new Set<Operation>();
+  /** The JSON types of the values that were sent. */
+  readonly writtenTypes = new Set<string>();
+  hasReadValue = false;
+  hasReadMissing = false;
+  /** Whether a known value was read back unchanged. */
+  isEncodingVerified = false;
+  readonly #shapes = new Map<Operation, Shape>();
+  readonly #succeeded = new Set<string>();
+  readonly #failures = new Map<string, { readonly sinceMs: number; count: number }>();
+
+  succeeded(subject: string): void {
+    this.#succeeded.add(subject);
+  }
+
+  /** Counts a failure, and returns whether `subject` has failed persistently. */
+  keepsFailing(subject: string): boolean {
+    if (this.#succeeded.has(subject)) return false;
+    const failures = this.#failures.get(subject) ?? { sinceMs: performance.now(), count: 0 };
+    this.#failures.set(subject, failures);
+    failures.count += 1;
+    return (
+      failures.count >= persistent.count && performance.now() - failures.sinceMs >= persistent.ms
+    );
+  }
+
+  /** For responses that mean "written" or "no value" only by default. Throws unless all of them are alike. */
+  requireAlike(f: 'read' | 'write', response: Response, key: string): void {
+    const shape = shapeOf(response, key);
+    const first = this.#shapes.get(f) ?? shape;
+    this.#shapes.set(f, first);
+    if (!areDifferent(first, shape)) return;
+    const [meaning, field] = f === 'read' ? ['"no value"', 'missing'] : ['success', 'ok'];
+    throw unexplained(
+      f,
+      response,
+      `would count as ${meaning}, although it is unlike an earlier one (${excerpt(first.response)})`,
+      `add client.${f}.${field} for the responses that mean ${meaning}, and \`refused\` or \`indeterminate\` for errors`,
+    );
+  }
+}

@@ -1,0 +1,95 @@
+/** A response in any protocol, and the rules of a YAML adapter that match one. */
+
+import { filled, type Values } from '../template.ts';
+import type { Code, Condition, Rule } from './schema.ts';
+
+export interface Response {
+  /** The HTTP status, the name of the gRPC status, or the Redis reply or error. */
+  readonly code: Code;
+  /** The body. A gRPC message is converted to JSON. */
+  readonly text: string | null;
+  readonly isError: boolean;
+  header?(name: string): string | null | undefined;
+}
+
+const excerptLength = 300;
+
+/** A Redis reply is its own code, and is shown once. */
+export const excerpt = ({ code, text, header }: Response): string =>
+  !text || (header === undefined && text === `${code}`)
+    ? `${code}`.slice(0, excerptLength)
+    : `${code}: ${text.slice(0, excerptLength).trimEnd()}`;
+
+/** Undefined if the text is not JSON. */
+export function parseJson(text: string | null): unknown {
+  try {
+    return text ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const child = (value: unknown, name: string): unknown =>
+  typeof value === 'object' && value !== null && Object.hasOwn(value, name)
+    ? Reflect.get(value, name)
+    : undefined;
+
+/**
+ * Follows a path such as `kvs[0].value` or `data.{key}`; undefined if it leads nowhere. The path is split before its placeholders are
+ * filled, so keys may contain dots. A top-level field whose own name has dots is found too.
+ */
+export function fieldIn({ text }: Response, path: string, values: Values): unknown {
+  const body = parseJson(text);
+  const whole = child(body, filled(path, values));
+  if (whole !== undefined) return whole;
+  const steps = path.match(/(?:\{[^{}]*\}|[^.[\]])+/g) ?? [];
+  return steps.map((step) => filled(step, values)).reduce(child, body);
+}
+
+/** Not one of the values that servers put into an unused error field. */
+export const isSet = (value: unknown): boolean =>
+  Array.isArray(value) ? value.length > 0 : Boolean(value);
+
+export const conditionsOf = (...rules: readonly (Rule | undefined)[]): readonly Condition[] =>
+  rules
+    .flatMap((rule) => rule ?? [])
+    .map((one) => (typeof one === 'object' ? one : { status: one }));
+
+/** A Redis error also matches by its first words. */
+const hasStatus = ({ code }: Response, status: Code | readonly Code[]): boolean =>
+  [status].flat().some((one) => `${code}` === `${one}` || `${code}`.startsWith(`${one} `));
+
+/** `accepts` tests a `field` that has no `is`. */
+export function satisfies(
+  response: Response,
+  { status, has, field, is }: Condition,
+  values: Values,
+  accepts: (found: unknown) => boolean = isSet,
+): boolean {
+  if (status !== undefined && !hasStatus(response, status)) return false;
+  const text = response.text ?? `${response.code}`;
+  if (has !== undefined && !text.includes(filled(String(has), values))) return false;
+  if (field === undefined) return true;
+  const found = fieldIn(response, field, values);
+  if (is === undefined) return accepts(found);
+  return (typeof found === 'string' ? found : JSON.stringify(found)) === filled(String(is), values);
+}
+
+/**
+ * Whether a response is a success. An error status is one only if `ok` names it. A field of `ok` may be null, as in Rust's `{"Ok":null}`,
+ * and even false if it is `valueField`, which holds the result.
+ */
+export function isSuccess(
+  response: Response,
+  ok: Rule | undefined,
+  values: Values,
+  valueField?: string,
+): boolean {
+  if (ok === undefined) return !response.isError;
+  return conditionsOf(ok).some((condition) => {
+    if (response.isError && condition.status === undefined) return false;
+    const accepts = (found: unknown): boolean =>
+      found !== undefined && (found !== false || condition.field === valueField);
+    return satisfies(response, condition, values, accepts);
+  });
+}

@@ -1,0 +1,210 @@
+/** A YAML client understands a response, or reports it as unexplained. */
+
+import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { describedSystem } from '#src/adapter/described';
+import { atOf, testServers } from './yaml-support.ts';
+
+const adapter = ({ read, write, ...more }) =>
+  describedSystem(
+    {
+      name: 'x',
+      command: 'x',
+      client: {
+        read: { GET: '/{key}', ...read },
+        write: { PUT: '/{key}', body: '{value}', ...write },
+        ...more,
+      },
+    },
+    'x.yaml',
+  );
+
+const unexplained = (message) => ({ name: 'UnexplainedResponse', message });
+const indeterminate = { name: 'Error' };
+const result = {
+  found: (Ok) => [200, { Ok }],
+  missing: [200, { Ok: null }],
+  written: [200, { Ok: null }],
+};
+
+describe('the responses to a YAML client', () => {
+  const { http } = testServers();
+  afterEach(() => mock.restoreAll());
+
+  /** A correct store with the given formats. `next` replaces its next response. */
+  async function store(
+    rules,
+    { found = (value) => [200, JSON.stringify(value)], missing = [404], written = [200] } = {},
+  ) {
+    const values = new Map();
+    const queued = [];
+    const address = await http(({ method, url }, body) => {
+      const key = decodeURIComponent(url.slice(1));
+      if (queued.length > 0) return queued.shift();
+      if (method === 'GET') return values.has(key) ? found(values.get(key), key) : missing;
+      values.set(key, JSON.parse(body));
+      return written;
+    });
+    const client = await adapter(rules).connect(address, atOf('n1'));
+    return { ...client, next: (...response) => queued.push(response) && client };
+  }
+
+  it('mean "no value" with a 404, by default', async () => {
+    assert.equal(await (await store({})).read('k'), null);
+  });
+
+  it('are classified by a field', async () => {
+    const client = await store(
+      { read: { field: 'Ok' }, ok: { field: 'Ok' }, refused: { field: 'Err', is: 'busy' } },
+      result,
+    );
+    await client.write('k', false);
+    assert.equal(await client.read('k'), false);
+    assert.equal(client.lastResponse(), '200: {"Ok":false}');
+    await assert.rejects(client.next(200, { Err: 'busy' }).read('k'), { name: 'Refused' });
+    await assert.rejects(client.next(200, { Err: 'lost' }).write('k', 1), indeterminate);
+    await assert.rejects(client.next(200, { Ok: false }).write('k', 1), indeterminate);
+    await assert.rejects(client.next(500, { Ok: true }).write('k', 1), indeterminate);
+  });
+
+  it('are classified by their text before their status, per request', async () => {
+    const client = await store(
+      {
+        read: { missing: 422, refused: { status: 422, has: 'follower' } },
+        indeterminate: { has: 'timeout' },
+      },
+      { missing: [422] },
+    );
+    assert.equal(await client.read('k'), null);
+    await assert.rejects(client.next(422, 'a follower').read('k'), { name: 'Refused' });
+    await assert.rejects(client.next(422, 'timeout').read('k'), indeterminate);
+    await assert.rejects(client.next(422, 'a follower').write('k', 1), indeterminate);
+  });
+
+  it('may have the key as a field, even with dots in it', async () => {
+    const client = await store(
+      { read: { field: 'data.{key}' } },
+      { found: (value, key) => [200, { data: { [key]: value } }] },
+    );
+    await client.write('a.b[0]', 4);
+    assert.equal(await client.read('a.b[0]'), 4);
+  });
+
+  it('name the leader by its name, number or address', async () => {
+    for (const [leader, response, node] of [
+      [{ field: 'to' }, [503, { to: 'n3' }], 'n3'],
+      [{ field: 'to' }, [503, { to: 2 }], 'n2'],
+      [{ field: 'to' }, [503, { to: 'n1' }], undefined],
+      [{ field: 'to' }, [503, { to: '127.0.0.1:70031' }], undefined],
+      [{ pattern: 'try (\\S{1,30})' }, [503, 'try 127.0.0.1:7103'], 'n3'],
+      [
+        { header: 'x-leader' },
+        [307, '', { location: '/k', 'x-leader': 'http://127.0.0.1:7002/k' }],
+        'n2',
+      ],
+    ]) {
+      const client = await store({ refused: [503, 307], leader });
+      await assert.rejects(client.next(...response).write('k', 1), { name: 'Refused', node });
+    }
+  });
+
+  for (const body of [
+    { Err: 'busy' },
+    { Ok: null, error: { kind: 1 } },
+    { Ok: null, status: 'failed' },
+    { Ok: null, code: 7 },
+    { Later: 1 },
+    'not the leader',
+  ]) {
+    it(`are unexplained with ${JSON.stringify(body)} in a 200`, async () => {
+      const client = await store({ read: { field: 'Ok' } }, result);
+      await client.read('k');
+      await client.write('k', 1);
+      await assert.rejects(
+        client.next(200, body).write('k', 2),
+        unexplained(/200: .*\nnext: add client\.(write\.)?ok/),
+      );
+      await assert.rejects(
+        client.next(200, body).read('k'),
+        unexplained(/200: .*\nnext: .*refused/),
+      );
+    });
+  }
+
+  it('need no rule for unused error fields, optional fields and error-like values', async () => {
+    const client = await store(
+      { read: { field: 'result' } },
+      {
+        found: (result) => [200, { result, err: 'OK' }],
+        missing: [200, { error: 'key not found' }],
+        written: [200, { error: null, errors: [], code: 201 }],
+      },
+    );
+    await client.write('k', 'failed');
+    await client.next(200, { error: '', previous: 1, code: 200 }).write('j', 2);
+    assert.equal(await client.read('k'), 'failed');
+    assert.equal(await client.read('none'), null);
+  });
+
+  for (const missing of [
+    [422],
+    [500, 'oops'],
+    [200, 'nothing'],
+    [200, { error: 'no such key' }],
+    [200, '""'],
+  ]) {
+    it(`name \`missing\` if a missing key yields ${JSON.stringify(missing)}`, async () => {
+      await assert.rejects(
+        (await store({}, { missing })).read('k'),
+        unexplained(/next: .*missing/),
+      );
+    });
+  }
+
+  it('are indeterminate after a transient error, and returned if corrupt', async () => {
+    const client = await store({});
+    await assert.rejects(client.next(500).read('k'), indeterminate);
+    assert.equal(await client.next(200, '"garbage"').read('k'), 'garbage');
+  });
+
+  it('name `field` or `decode` if the value is still wrapped', async () => {
+    for (const [read, next] of [
+      [{}, /client\.read\.field/],
+      [{ field: 'v' }, /client\.read\.decode/],
+    ]) {
+      const client = await store({ read }, { found: (value) => [200, { v: `${value}` }] });
+      await client.write('k', 1);
+      await assert.rejects(client.read('k'), unexplained(next));
+    }
+  });
+
+  for (const [cause, rules, formats, f, next] of [
+    [
+      'a wrong path',
+      { read: { GET: '/v2/{key}' } },
+      {},
+      'read',
+      /check the request in client\.read/,
+    ],
+    ['a wrong method', {}, { written: [405] }, 'write', /check the request in client\.write/],
+    ['a misspelt `ok`', { ok: { field: 'ok' } }, result, 'write', /correct `ok`/],
+    ['a follower', {}, { written: [500, 'not leader'] }, 'write', /client\.refused/],
+  ]) {
+    it(`are indeterminate for ${cause}, and unexplained if that persists`, async () => {
+      const client = await store(rules, formats);
+      for (let i = 0; i < 9; i += 1) await assert.rejects(client[f]('k', 1), indeterminate);
+      const later = performance.now() + 3001;
+      mock.method(performance, 'now', () => later);
+      await assert.rejects(client[f]('k', 1), unexplained(next));
+    });
+  }
+
+  it('have rules whose mistakes are named', () => {
+    assert.throws(
+      () => adapter({ refused: [503, { feild: 'x' }] }),
+      /client\.refused\[1\]\.feild is not known; there are: status/,
+    );
+    assert.throws(() => adapter({ ok: { has: '{kee}' } }), /client has \{kee\}/);
+    assert.throws(() => adapter({ write: { body: { v: { value: null } } } }), /quote text/);
+  });
+});
