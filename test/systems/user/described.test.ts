@@ -1,4 +1,4 @@
-/** Systems without code: what a YAML file says becomes command lines and requests. */
+/** Translation of a YAML adapter into command lines and requests. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -36,11 +36,11 @@ async function listening(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-describe('a system in YAML', () => {
+describe('a YAML adapter', () => {
   const file = 'examples/systems/kv.yaml';
   const kv: unknown = parse(readFileSync(file, 'utf8'));
 
-  it('has its places filled in, also where a folder has a space', () => {
+  it('fills in placeholders, including paths with spaces', () => {
     assert.deepEqual(describedSystem(kv, file).command(atPort(1)), [
       'node',
       'kv-server.js',
@@ -77,7 +77,7 @@ describe('a system in YAML', () => {
     assert.match(problems(parse('')), / {2}the file is empty/);
   });
 
-  it('changes its cluster by commands, which fail with what they say', async () => {
+  it('changes membership through commands, and reports their errors', async () => {
     const mine = describedSystem(
       {
         ...(kv as object),
@@ -109,7 +109,7 @@ describe('a system in YAML', () => {
     );
   });
 
-  it('may run in containers, which its command has to name', () => {
+  it('can run in containers named by its command', () => {
     const docker = 'examples/systems/kv-docker.yaml';
     const system = describedSystem(parse(readFileSync(docker, 'utf8')), docker);
     assert.equal(system.engine, 'docker');
@@ -117,7 +117,7 @@ describe('a system in YAML', () => {
     assert.deepEqual(command.slice(0, 5), ['docker', 'run', '--rm', '--name', 'dissent-n2']);
   });
 
-  it('that is wrong is told everything at once', () => {
+  it('has all its errors reported at once', () => {
     const wrong = {
       name: 'x',
       command: 'x {port}',
@@ -127,9 +127,9 @@ describe('a system in YAML', () => {
       () => describedSystem(wrong, file),
       /client\.write is .*; allowed: exactly one of GET/,
     );
-    const places = { ...wrong, client: { ...wrong.client, write: { PUT: '/{key}' } } };
+    const badPlaceholders = { ...wrong, client: { ...wrong.client, write: { PUT: '/{key}' } } };
     assert.throws(
-      () => describedSystem(places, file),
+      () => describedSystem(badPlaceholders, file),
       (error) =>
         error instanceof BadInput &&
         /command has \{port\}; there are: \{node\}/.test(error.message) &&
@@ -137,12 +137,12 @@ describe('a system in YAML', () => {
     );
   });
 
-  it('speaks HTTP: statuses are refusals, errors, or another value', async () => {
-    const asked: string[] = [];
+  it('maps HTTP statuses to definite failures, errors and failed preconditions', async () => {
+    const requests: string[] = [];
     let status = 200;
     const server = createHttp((request, response) => {
       void request.toArray().then((parts) => {
-        asked.push(`${request.method} ${request.url} ${parts.join('')}`);
+        requests.push(`${request.method} ${request.url} ${parts.join('')}`);
         response.writeHead(status).end(request.url === '/status' ? '{"leader":"n2"}' : '7');
       });
     });
@@ -156,7 +156,7 @@ describe('a system in YAML', () => {
       const client = await system.connect(address(port), atPort(port));
       assert.deepEqual(await client.read?.('a/b'), 7);
       assert.equal(await client.cas?.('k', null, [1]), true);
-      assert.deepEqual(asked.slice(1), ['GET /kv/a%2Fb ', 'POST /kv/k {"from":null,"to":[1]}']);
+      assert.deepEqual(requests.slice(1), ['GET /kv/a%2Fb ', 'POST /kv/k {"from":null,"to":[1]}']);
       status = 409;
       assert.equal(await client.cas?.('k', 1, 2), false);
       status = 503;
@@ -169,8 +169,8 @@ describe('a system in YAML', () => {
     }
   });
 
-  it('speaks the protocol of Redis', async () => {
-    const answers = [
+  it('supports the Redis protocol (RESP)', async () => {
+    const replies = [
       '+OK\r\n',
       '$2\r\n17\r\n',
       '$-1\r\n',
@@ -179,7 +179,7 @@ describe('a system in YAML', () => {
       '-ERR no\r\n',
     ];
     const server = createServer((socket) => {
-      socket.on('data', () => socket.write(answers.shift() ?? ''));
+      socket.on('data', () => socket.write(replies.shift() ?? ''));
     });
     const port = await listening(server);
     const redis = {
@@ -206,7 +206,7 @@ describe('a system in YAML', () => {
     }
   });
 
-  it('reads replies that come in pieces', () => {
+  it('parses partial RESP replies', () => {
     const whole = Buffer.from('*3\r\n$6\r\nmaster\r\n:42\r\n*1\r\n$-1\r\n');
     for (let length = 0; length < whole.length; length += 1) {
       assert.equal(parseReply(whole.subarray(0, length)), undefined);

@@ -174,7 +174,7 @@ describe('the requests of a YAML adapter', () => {
     }
   });
 
-  it('report a field that no response has as a mistake, with a response', async () => {
+  it('report a wrong field path as an adapter bug, quoting the response', async () => {
     await assert.rejects((await connect('item.value')).read('none'), {
       name: 'Mistake',
       message: /client\.read\.field is "item\.value".* no such field: 200: .*"item":\[/,
@@ -185,7 +185,7 @@ describe('the requests of a YAML adapter', () => {
     });
   });
 
-  it('tell readiness and leadership by a field, a port or a command', async () => {
+  it('detect readiness and leadership by a field, a port or a command', async () => {
     const here = at({ listen: { client: address(1), admin: address(port) } });
     const leads = async (probe) =>
       (await adapter({ ports: ['admin'], leads: probe }).leads(here)).leads;
