@@ -39,6 +39,7 @@ export interface HuntSummary {
     readonly invariant: string;
     readonly explanation: string;
     readonly headline?: string | undefined;
+    readonly liveness?: readonly string[] | undefined;
     readonly stallSites?: string | undefined;
     readonly faults: number;
     readonly operations: number;
@@ -167,6 +168,7 @@ export const replayLine = ({ repro }: Failure): string => `npx dissent replay ${
 const failureLines = (failure: Failure): string[] => [
   ...(failure.headline === undefined ? [] : [`✗ ${plain(failure.headline)}`]),
   ...titleLines(failure),
+  ...(failure.liveness ?? []).map((line) => `  ${plain(line)}`),
   ...(failure.repro === ''
     ? []
     : [`  ${reproSize(failure)} in ${duration(failure.shrinkSeconds * 1000)}`]),

@@ -17,6 +17,17 @@ export interface Extent {
   readonly unit: 'write' | 'key' | 'occurrence';
 }
 
+/** A panic, an uncaught exception or an exit that no fault explains. */
+export interface Crash {
+  readonly node: string;
+  /** In one line, with its place in the source if the node logged it. */
+  readonly message: string;
+  /** Since the start of the run, if known. */
+  readonly timeMs?: number;
+  /** The lines of the node's log that the message comes from. */
+  readonly lines?: readonly [first: number, last: number];
+}
+
 /** What a failure did to clients. */
 export interface Harm {
   readonly kind: 'lost-write' | 'divergent-replicas' | 'stale-read' | 'unavailability' | 'other';
@@ -34,6 +45,8 @@ export interface Harm {
   readonly replicas?: NonNullable<Anomaly['replicas']>;
   /** The most frequent client error during an outage. */
   readonly error?: string;
+  /** Omitted if a checker found something worse. */
+  readonly crash?: Crash;
 }
 
 /** One recorded fact on the way to a failure. */
@@ -47,6 +60,7 @@ export interface EvidenceStep {
     | 'log'
     | 'protocol'
     | 'message'
+    | 'liveness'
     | 'final-reads';
   /** Since the start of the run. */
   readonly timeMs: number;
@@ -58,12 +72,58 @@ export interface EvidenceStep {
   readonly line?: number;
 }
 
+/** The requests of one node's clients during a liveness failure. */
+export interface NodeService {
+  readonly node: string;
+  readonly requests: number;
+  /** The reads among them. */
+  readonly reads: number;
+  readonly served: number;
+  /** The served requests to which another node responded. */
+  readonly redirected: number;
+  /** The most frequent error of the requests that were not served. */
+  readonly error?: string;
+}
+
+/** A log line that kept repeating, as the node that printed it most often did so last. */
+export interface RepeatedLine {
+  /** By node. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** The fault-free part of the run never printed it. */
+  readonly isNew: boolean;
+  readonly node: string;
+  readonly text: string;
+  readonly timeMs: number;
+  readonly line?: number;
+}
+
+/** What the nodes did while the cluster made no progress. */
+export interface LivenessEvidence {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** The interval begins when all faults were healed. Otherwise it is a stall under faults. */
+  readonly isHealed: boolean;
+  readonly nodes: readonly NodeService[];
+  /** Since the heal. Omitted if the network does not count it. */
+  readonly traffic?: {
+    readonly unit: 'byte' | 'message';
+    readonly links: readonly {
+      readonly from: string;
+      readonly to: string;
+      readonly sent: number;
+    }[];
+  };
+  readonly repeated: readonly RepeatedLine[];
+}
+
 /** What the first screen of a report says about a failure. */
 export interface Evidence {
   readonly headline: string;
   readonly harm: Harm;
   /** In order of time. They state what was recorded, not what caused what. */
   readonly steps: readonly EvidenceStep[];
+  /** Only for a liveness failure. */
+  readonly liveness?: LivenessEvidence;
 }
 
 export interface Results {

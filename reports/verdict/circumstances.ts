@@ -80,13 +80,33 @@ function faultsThen(faults: readonly FaultFigures[], span: Span, sinceMs = span.
   return `The last fault (${plain(nameOf(last))}) had ended ${duration(span.fromMs - last.endMs)} before.`;
 }
 
+/** External systems are polled, so a leadership may have begun this long before it was seen. */
+const pollLagMs = 1000;
+
+const nextLeader = (leaderships: readonly Leadership[], { toMs }: Span): Leadership | undefined =>
+  leaderships.find(({ startMs }) => startMs > toMs && startMs <= toMs + pollLagMs);
+
+/** `n1, a follower, served the read.` Empty if that node may have been a leader, or if no other was. */
+export function followerRead({ leaderships }: Surroundings, node: string, span: Span): string[] {
+  const leaders = leaderships.filter((one) =>
+    overlaps({ ...span, toMs: span.toMs + pollLagMs }, one),
+  );
+  const isFollower = node !== '' && leaders.length > 0 && leaders.every((one) => one.node !== node);
+  return isFollower ? [`${plain(node)}, a follower, served the read.`] : [];
+}
+
 /** `n3 was the leader in term 2; n1 still acted as leader of term 1.` Empty if the system reports no leaders. */
 function leadersThen({ leaderships, era = 'term' }: Surroundings, span: Span): string[] {
   const leaders = leaderships
     .filter((one) => overlaps(span, one))
     .toSorted((a, b) => b.term - a.term);
   const [newest, ...others] = leaders;
-  if (newest === undefined) return leaderships.length === 0 ? [] : ['There was no leader.'];
+  if (newest === undefined) {
+    const next = nextLeader(leaderships, span);
+    if (next !== undefined)
+      return [`${plain(next.node)} was next seen as leader, at ${duration(next.startMs)}.`];
+    return leaderships.length === 0 ? [] : ['No leader was known.'];
+  }
   if (newest.shard !== undefined) {
     const led = leaders.map(
       ({ node, shard = '' }) => `${plain(node)} led the shard ${plain(shard)}`,

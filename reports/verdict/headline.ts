@@ -4,7 +4,7 @@ import type { Anomaly, CheckResult } from '#checkers/checker';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { onsetMs } from '../kit/fault-name.ts';
 import { duration, grouped, listed, plain, plural, shorten } from '../kit/text.ts';
-import type { Extent, Harm } from '../run/results.ts';
+import type { Crash, Extent, Harm } from '../run/results.ts';
 import type { Verdict } from '../run/types.ts';
 import { anomalyName, isStaleRead } from './anomaly-name.ts';
 import { type Checkers, harmOf, worstChecker } from './harm.ts';
@@ -74,6 +74,14 @@ function kindsBetween(faults: readonly FaultSpan[], fromMs: number, toMs: number
   return [...new Set(kinds)];
 }
 
+/** The kinds of the faults in the interval, or else of the last one before it. */
+function kindsUpTo(faults: readonly FaultSpan[], fromMs: number, toMs: number): string[] {
+  const lastEndMs = faults
+    .filter(({ outcome, startMs }) => outcome.kind === 'installed' && startMs <= toMs)
+    .reduce((last, { endMs }) => Math.max(last, endMs), 0);
+  return kindsBetween(faults, Math.min(fromMs, lastEndMs), toMs);
+}
+
 /** `, after a partition and a process kill`; empty for no faults. */
 const clause = (start: string, names: readonly string[]): string =>
   names.length === 0
@@ -119,6 +127,24 @@ function divergentReplicas(harm: Harm, faults: readonly FaultSpan[]): Headline {
   };
 }
 
+const quoteMax = 200;
+
+/** `isLogged`: the log check found it, so the node may still be running. */
+export function crashHeadline(
+  { node, message, timeMs, lines }: Crash,
+  isLogged: boolean,
+  faults: readonly FaultSpan[],
+): Headline {
+  const text = shorten(plain(message), quoteMax);
+  const verb = isLogged ? 'logged' : 'exited with';
+  const what = lines === undefined ? `exited: ${text}` : `${verb} “${text}”`;
+  const preceding = timeMs === undefined ? [] : kindsUpTo(faults, timeMs, timeMs);
+  return {
+    word: isLogged ? 'Node failure' : 'Node crash',
+    sentence: `${plain(node)} ${what}${clause(', after', preceding)}`,
+  };
+}
+
 /** The headline of a liveness failure, which `what` describes. */
 export function stallHeadline(
   what: string,
@@ -129,13 +155,8 @@ export function stallHeadline(
   if (harm?.kind !== 'unavailability') return { word: 'Liveness failure', sentence: what };
   const { betweenMs, extent } = harm;
   // The faults may all have been healed by the time the outage is known to have begun.
-  const installed = faults.filter(({ outcome }) => outcome.kind === 'installed');
   const [fromMs = 0, toMs = 0] = betweenMs ?? [];
-  const lastEndMs = installed.reduce(
-    (last, { startMs, endMs }) => (startMs <= toMs ? Math.max(last, endMs) : last),
-    0,
-  );
-  const preceding = kindsBetween(faults, Math.min(fromMs, lastEndMs), toMs);
+  const preceding = kindsUpTo(faults, fromMs, toMs);
   const outage =
     betweenMs === undefined ? '' : `; the outage lasted at least ${duration(toMs - fromMs)}`;
   return {

@@ -5,6 +5,7 @@ import type { EvidenceOperation, Scene } from '../run/types.ts';
 import {
   circumstancesOf,
   faultsAroundLoss,
+  followerRead,
   type Span,
   type Surroundings,
 } from './circumstances.ts';
@@ -32,11 +33,16 @@ export function sceneOf(
   const span = spanOf(operations, anomaly);
   if (span === undefined) return undefined;
   const { lostBetweenMs, events: [first] = [] } = anomaly;
-  const sinceMs = contradictionIn(operations).before?.endMs ?? (first && first.timeNs / 1e6);
+  const { before, observed } = contradictionIn(operations);
+  const isRead = observed?.outcome === 'ok' && observed.text.startsWith('read ');
+  const sinceMs = before?.endMs ?? (first && first.timeNs / 1e6);
   return {
     ...span,
     circumstances: lostBetweenMs
       ? [faultsAroundLoss(around.faults, lostBetweenMs)]
-      : circumstancesOf(around, span, sinceMs),
+      : [
+          ...circumstancesOf(around, span, sinceMs),
+          ...(isRead ? followerRead(around, observed.node, span) : []),
+        ],
   };
 }

@@ -2,6 +2,7 @@
 
 import { nothingDiscarded } from '#nemesis/world/discarded';
 import type { FaultFigures } from '#packages/core/metrics/types';
+import { isStackFrame } from '#packages/core/panic';
 import { onsetMs } from '../kit/fault-name.ts';
 import { firingInWords } from '../kit/fault-sentence.ts';
 import { leadershipText } from '../kit/leaders.ts';
@@ -164,6 +165,12 @@ const dataDirectory = /(?<=^|[\s"'=])\/[^\s"']*?\/nodes\/\w+\/data\//g;
 /** Fields of structured logs that repeat the time or name a place in the source. */
 const routineField = /"(?:ts|time|timestamp|caller|logger)":(?:"[^"]*"|[\d.]+),|"t":\{[^}]*\},/g;
 
+export const logText = (text: string): string =>
+  shorten(
+    text.replace(routineStart, '').replace(routineField, '').replace(dataDirectory, ''),
+    textMax,
+  );
+
 const severities = [
   /\b(?:panic|fatal|critical|corrupt\w*|assert\w*)\b/i,
   /\b(?:truncat\w*|discard\w*|roll(?:ed |ing )?back|delet\w*|remov\w*|lost|missing|mismatch\w*|repair\w*|flush\w*)\b/i,
@@ -215,13 +222,37 @@ function isCandidate({ kind, node, text, isNotable }: RunEvent, { replicas }: Ha
   return replicas.differing.includes(node) && (isNotable ?? catchUp.test(text));
 }
 
+/** Stack frames, and what the step of the crash already quotes. */
+function isRedundant({ kind, node, text, line = 0 }: RunEvent, { crash }: Harm): boolean {
+  if (kind === 'log' && isStackFrame(text)) return true;
+  if (crash?.lines === undefined || crash.timeMs === undefined || node !== crash.node) return false;
+  return kind === 'log'
+    ? line >= crash.lines[0] || crash.message.includes(text)
+    : kind === 'process' && text.startsWith('exited: it ended');
+}
+
+function crashSteps({ crash }: Harm): EvidenceStep[] {
+  if (crash?.lines === undefined || crash.timeMs === undefined) return [];
+  const {
+    node,
+    timeMs,
+    lines: [line],
+    message,
+  } = crash;
+  return [{ kind: 'log', timeMs, node, line, text: plain(`${node} logged: ${logText(message)}`) }];
+}
+
 function eventSteps(
   events: readonly RunEvent[],
   [fromMs, toMs]: Interval,
   harm: Harm,
 ): EvidenceStep[] {
   const near = events.filter(
-    (one) => one.timeMs >= fromMs && one.timeMs <= toMs + lateMs && isCandidate(one, harm),
+    (one) =>
+      one.timeMs >= fromMs &&
+      one.timeMs <= toMs + lateMs &&
+      isCandidate(one, harm) &&
+      !isRedundant(one, harm),
   );
   const involved = new Set([
     harm.before?.node,
@@ -246,12 +277,7 @@ function eventSteps(
   return [
     ...steps('disk', most.disk, ({ text }) => `Disk of ${listed(nodesWith(text))}: ${text}.`),
     ...steps('process', most.exits, ({ node, text }) => `${node} ${shorten(text, textMax)}`),
-    ...steps(
-      'log',
-      most.logs,
-      ({ node, text }) =>
-        `${node} logged: ${shorten(text.replace(routineStart, '').replace(routineField, '').replace(dataDirectory, ''), textMax)}`,
-    ),
+    ...steps('log', most.logs, ({ node, text }) => `${node} logged: ${logText(text)}`),
   ];
 }
 
@@ -284,6 +310,7 @@ export function stepsOf(harm: Harm, facts: RecordedFacts): EvidenceStep[] {
     ...faultSteps(near, toMs),
     ...leaderSteps(facts, [sinceMs, toMs]),
     ...eventSteps(events.list, [sinceMs, toMs], harm),
+    ...crashSteps(harm),
     ...protocolSteps(events.list, toMs),
     ...operationSteps(harm, faults),
     ...messageSteps(harm, events),

@@ -6,7 +6,13 @@ import { duration, percent, plural } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
 import type { Verdict, VerdictKind } from '../run/types.ts';
 import { reasonWithCulprit } from './culprit.ts';
-import { type Headline, propertyHeld, stallHeadline, violationHeadline } from './headline.ts';
+import {
+  crashHeadline,
+  type Headline,
+  propertyHeld,
+  stallHeadline,
+  violationHeadline,
+} from './headline.ts';
 
 /** Exit code of a system that did not recover. */
 const notRecovered = 3;
@@ -121,6 +127,8 @@ function stallOf({ system, failure }: Results): string {
 }
 
 function headlineOf(kind: VerdictKind, results: Results): Headline {
+  const crash = results.evidence?.harm.crash;
+  if (crash !== undefined) return crashHeadline(crash, contradicted(results), results.faults);
   switch (kind) {
     case 'valid':
       return {

@@ -7,7 +7,7 @@ import { storeRequests } from '#packages/core/kv/probes';
 import type { NodeStatus } from '#packages/core/node-status';
 import { extendedBy } from '#workloads/extension';
 import { type NetworkKind, networkKinds } from '../cluster/network/network.ts';
-import { silenceWatch } from '../cluster/network/proven-links.ts';
+import { bytesCarried, silenceWatch } from '../cluster/network/proven-links.ts';
 import { exitText, NodeNotReady } from '../cluster/node-process.ts';
 import { type RealCluster, startCluster } from '../cluster/real-world.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../system-kind/system.ts';
@@ -136,6 +136,7 @@ async function start(
     world: cluster,
     verifyLinks,
     silentNodes,
+    linkTraffic: () => bytesCarried(cluster.evidence),
     statuses: () => statuses(cluster),
     hasLog: withLog.length === nodes.length,
     proxy: cluster.proxy,

@@ -8,6 +8,7 @@ import { storeRequests } from '#packages/core/kv/probes';
 import { allAlike } from '#packages/core/roles';
 import type { WorkloadKind } from '#workloads/workload';
 import { networkKinds } from '../cluster/network/network.ts';
+import { bytesCarried } from '../cluster/network/proven-links.ts';
 import { exitText } from '../cluster/node-process.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../system-kind/system.ts';
 import { installedIn } from './cluster/installed.ts';
@@ -331,6 +332,7 @@ async function start(
       const addresses = context.nodes.map((one) => cluster.clientAddress(one));
       return connectToAll({ addresses, agreeing, keys: ofClients, ...machine });
     },
+    linkTraffic: () => bytesCarried(cluster.evidence),
     statuses: async () => [...(await cluster.statuses()).values()],
     proxy: cluster.proxy,
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),

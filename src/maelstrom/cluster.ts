@@ -6,6 +6,7 @@ import { BadInput } from '#packages/core/errors';
 import { stream } from '#packages/core/random/random';
 import { plain } from '#reports/kit/text';
 import { ownedProcesses } from '../cluster/owned-processes.ts';
+import type { LinkTraffic } from '../system-kind/system.ts';
 import { MaelstromClient } from './client.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import { type MaelstromNode, type StartNode, shownLength } from './node.ts';
@@ -27,6 +28,7 @@ export interface ClusterOptions extends Omit<NetworkOptions, 'random'> {
 export interface Cluster extends AsyncDisposable {
   readonly world: World;
   connect(node: string): Connection<Body>;
+  linkTraffic(): Promise<LinkTraffic>;
 }
 
 /** The timeout of `init`. */
@@ -110,6 +112,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   return {
     world: worldOf(nodes, network, processes),
     connect,
+    linkTraffic: async () => ({ unit: 'message', sent: new Map(network.sentMessages) }),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
 }

@@ -52,6 +52,8 @@ export class Network {
   readonly #options: NetworkOptions;
   readonly #random: Random;
   readonly #isJournaled: boolean;
+  /** By link, such as `n1->n2`. */
+  readonly sentMessages = new Map<string, number>();
   readonly #nodes: ReadonlySet<string>;
   readonly #receivers = new Map<string, Receive>();
   readonly #wants = new Claims<Want>();
@@ -99,6 +101,7 @@ export class Network {
       this.#traffic.betweenNodes += 1;
     }
     const link = nameOf(from, dest);
+    this.sentMessages.set(link, (this.sentMessages.get(link) ?? 0) + 1);
     const delayMs = this.#delayMs(link);
     if (delayMs === 0) return this.#arrive(message, link);
     const cancel = this.timers.after(delayMs, () => {

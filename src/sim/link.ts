@@ -76,6 +76,7 @@ class Flight<Message> implements Due {
 }
 
 export class Link<Message> {
+  sentMessages = 0;
   readonly to: number;
   readonly #fromName: string;
   readonly #key: number;
@@ -139,6 +140,7 @@ export class Link<Message> {
   send(message: Message): number {
     this.#sequence += 1;
     this.#traffic.messages += 1;
+    this.sentMessages += 1;
     // Signed, because V8 would allocate half of all unsigned values on the heap.
     const bits = mix(this.#identity ^ this.#parts.timeline.course, this.#sequence) | 0;
     const sent = this.#isPlain ? message : this.#passedOn(message);

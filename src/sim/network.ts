@@ -84,6 +84,16 @@ export class Network<Message> {
     return link === undefined ? 0 : link.send(message);
   }
 
+  /** By link, such as `n1->n2`. */
+  sentMessages(): ReadonlyMap<string, number> {
+    const nodes = this.#nodes;
+    return new Map(
+      nodes.flatMap((from, i) =>
+        this.#from(i).map((link) => [`${from}->${nodes[link.to]}`, link.sentMessages] as const),
+      ),
+    );
+  }
+
   /** The node's process has started, and connects to its peers. */
   started(node: number, incarnation: number): void {
     for (const link of this.#from(node)) link.senderStarted(incarnation);

@@ -78,6 +78,13 @@ export interface Session extends AsyncDisposable {
   replicaEvidence?(): Promise<ReplicaEvidence | undefined>;
 }
 
+/** What has been sent on each link since the cluster started. */
+export interface LinkTraffic {
+  readonly unit: 'byte' | 'message';
+  /** By link, such as `n1->n2`. */
+  readonly sent: ReadonlyMap<string, number>;
+}
+
 /** A system that is up. Disposing of it stops everything that was started for it. */
 export interface RunningSystem extends Session {
   readonly world: World;
@@ -93,6 +100,8 @@ export interface RunningSystem extends Session {
   readonly hasLog?: boolean;
   /** The nodes that have not been seen to exchange data with any other. If omitted, the nodes are known to be connected. */
   silentNodes?(): Promise<readonly string[]>;
+  /** Undefined if the network does not count it. */
+  linkTraffic?(): Promise<LinkTraffic | undefined>;
   /** Which Toxiproxy carries the links, for the report. */
   readonly proxy: string;
   /** The version of the installed server. */

@@ -5,9 +5,10 @@ import { linearizable } from '#checkers/linearizable/linearizable';
 import { log } from '#checkers/log/log';
 import { lostWrites } from '#checkers/lost-writes/lost-writes';
 import { setFull } from '#checkers/set-full';
-import { circumstancesOf } from '#reports/verdict/circumstances';
+import { circumstancesOf, followerRead } from '#reports/verdict/circumstances';
 import { harmOf, harmOfStall } from '#reports/verdict/harm';
 import { headlineText, stallHeadline, violationHeadline } from '#reports/verdict/headline';
+import { lostInCrash } from '#reports/verdict/lost-in-crash';
 import { stepsOf } from '#reports/verdict/steps';
 
 /** One line every 100 ms. */
@@ -335,5 +336,55 @@ describe('the impact and evidence of a failure', () => {
       circumstancesOf({ faults: [], leaderships: [one] }, { fromMs: 1, toMs: 2 })[1];
     assert.equal(leaderText(led), 'n1 was the leader in term 1.');
     assert.equal(leaderText({ ...led, isCounted: true }), 'n1 was the leader.');
+  });
+});
+
+describe('a read that misses a write after a crash', () => {
+  const other = (lines) => lines.map((line) => ({ ...line, key: 'j' }));
+  const miss = call(2, 'read', null, 1);
+
+  async function kindOf(killed, ...later) {
+    const history = historyOf(
+      other(call(1, 'write', 7)),
+      call(1, 'write', 1),
+      call(1, 'write', 2),
+      idle,
+      ...later,
+      call(2, 'write', 3),
+    );
+    const strikes = killed.map((node) => ({ kind: 'killed', node, startMs: 600, endMs: 800 }));
+    const faults = [{ ...fault('kill', 600, 800), strikes }];
+    const { harm } = await explained(history, [linearizable({ model: 'cas-register' })], faults);
+    return (lostInCrash(harm, { history, faults, nodes: ['n1', 'n2', 'n3'] }) ?? harm).kind;
+  }
+  const all = ['n1', 'n2', 'n3'];
+
+  it('shows a lost write if every node crashed', async () => {
+    assert.equal(await kindOf(all, miss), 'lost-write');
+  });
+
+  it('is stale if a node still has the write, or another missing write reappears', async () => {
+    assert.equal(await kindOf(all, miss, call(1, 'read', null, 2)), 'stale-read');
+    assert.equal(
+      await kindOf(all, miss, other(call(2, 'read', null)), other(call(2, 'read', null, 7))),
+      'stale-read',
+    );
+  });
+
+  it('shows a lost write after a failover only at a node that is not behind', async () => {
+    const current = other([...call(3, 'write', 8), ...call(2, 'read', null, 8)]);
+    assert.equal(await kindOf(['n1'], current, miss), 'lost-write');
+    assert.equal(await kindOf(['n1'], miss), 'stale-read');
+    assert.equal(await kindOf(['n3'], current, miss), 'stale-read');
+  });
+});
+
+describe('the leader at a stale read', () => {
+  it('may have been seen only by the next poll', () => {
+    const around = { faults: [], leaderships: [{ node: 'n2', term: 1, startMs: 250, endMs: 900 }] };
+    const span = { fromMs: 10, toMs: 12 };
+    assert.equal(circumstancesOf(around, span)[1], 'n2 was next seen as leader, at 250 ms.');
+    assert.deepEqual(followerRead(around, 'n1', span), ['n1, a follower, served the read.']);
+    assert.deepEqual(followerRead(around, 'n2', span), []);
   });
 });

@@ -22,6 +22,7 @@ const failureBox = (failure: HuntReportData['failures'][number]): HTMLElement =>
     failure.headline === undefined ? null : h('h3', {}, failure.headline),
     h('b', {}, `Seed ${failure.seed}: ${failureTitle({ ...failure, name: failure.invariant })}`),
     h('p', {}, failure.explanation),
+    ...(failure.liveness ?? []).map((line) => h('p', {}, line)),
     failure.repro === ''
       ? null
       : h('p', {}, `Repro (${reproSize(failure)}): `, copyable(replayLine(failure))),

@@ -119,6 +119,7 @@ export async function startAdapter(
     statuses,
     hasLog: withLog.length === context.nodes.length,
     nodes: [...cluster.nodes.values()],
+    linkTraffic: async () => ({ unit: 'byte', sent: simulation.network.sentBytes() }),
     traffic: () => simulation.network.traffic,
     writeFiles: (folder, originNs) => cluster.traces.write(folder, originNs),
   };

@@ -16,6 +16,8 @@ export const failureSchema = z.strictObject({
   explanation: z.string(),
   /** The first line of its report. */
   headline: z.string().optional(),
+  /** The evidence of a liveness failure, one sentence each. */
+  liveness: z.array(z.string()).optional(),
   /** Where the goroutines of a Go server stall in the repro. */
   stallSites: z.string().optional(),
   /** The size after shrinking. */

@@ -232,6 +232,10 @@ export class PortableCluster {
     return [...nodes.map((node) => node.describeWaiting()), ...memberSetsText(sets)];
   }
 
+  async linkTraffic() {
+    return { unit: 'message', sent: this.#network.sentMessages() } as const;
+  }
+
   get counters(): SimCounters {
     let fsyncs = 0;
     for (const node of this.#nodes.values()) fsyncs += node.disk.fsyncs;

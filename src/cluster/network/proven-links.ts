@@ -10,10 +10,18 @@ import { linkName } from './links.ts';
 export interface Evidence {
   /** By link, a number that is positive once it has carried traffic; undefined: there is no way to tell. */
   carried(): Promise<ReadonlyMap<string, number> | undefined>;
+  /** Whether those numbers are bytes. */
+  readonly countsBytes?: boolean;
   /** Connections between nodes that bypass the proxies. */
   direct(): Promise<readonly DirectConnection[]>;
   /** Advice about unused links, if it differs from the default. */
   readonly hint?: string;
+}
+
+/** The bytes that each link has carried; undefined if they are not counted. */
+export async function bytesCarried(evidence: Evidence) {
+  const sent = evidence.countsBytes ? await evidence.carried() : undefined;
+  return sent && ({ unit: 'byte', sent } as const);
 }
 
 /** How often the nodes' sockets are inspected during a link fault. */

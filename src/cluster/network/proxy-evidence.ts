@@ -44,15 +44,16 @@ function connectionCounts(proxies: ClusterPlan['proxies']): Counts {
   };
 }
 
+const isEmbedded = async (server: Proxies): Promise<boolean> =>
+  (await server.version()).endsWith('+dissent.embedded');
+
 /** One for each server that carries links. */
 function countersOf(plan: ClusterPlan, servers: Servers): Promise<readonly Counts[]> {
   const names = new Set(plan.linkProxies.values());
   const counters = [...servers].flatMap(([machine, server]) => {
     const own = plan.proxies.filter((one) => one.machine === machine && names.has(one.name));
     const choose = async (): Promise<Counts> =>
-      (await server.version()).endsWith('+dissent.embedded')
-        ? () => server.carried()
-        : connectionCounts(own);
+      (await isEmbedded(server)) ? () => server.carried() : connectionCounts(own);
     return own.length === 0 ? [] : [choose()];
   });
   return Promise.all(counters);
@@ -85,6 +86,9 @@ export async function proxyEvidence(
 ): Promise<Evidence> {
   const counters = await countersOf(plan, servers);
   return {
+    countsBytes:
+      counters.length > 0 &&
+      (await Promise.all([...servers.values()].map(isEmbedded))).every(Boolean),
     async carried() {
       const counts = await Promise.all(counters.map((count) => count()));
       if (counts.includes(undefined)) return undefined;

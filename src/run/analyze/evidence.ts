@@ -5,14 +5,20 @@ import type { Measured } from '#packages/core/metrics/measure';
 import type { Focus } from '#reports/run/event-window';
 import type { Harm, Results } from '#reports/run/results';
 import type { RunEvents } from '#reports/run/types';
-import { harmOf, harmOfStall } from '#reports/verdict/harm';
+import { harmOf, harmOfStall, worstChecker } from '#reports/verdict/harm';
 import { headlineText } from '#reports/verdict/headline';
+import { livenessSteps } from '#reports/verdict/liveness-steps';
+import { lostInCrash } from '#reports/verdict/lost-in-crash';
 import { stepsOf } from '#reports/verdict/steps';
 import { verdictOf } from '#reports/verdict/verdict';
 import { systems } from '../../systems/index.ts';
+import { membersAt } from '../execute/member-marks.ts';
 import type { Recorded } from '../folder/recorded.ts';
+import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
-import { findings } from './findings.ts';
+import { crashIn } from './crash.ts';
+import { type Finding, findings } from './findings.ts';
+import { livenessEvidence } from './liveness.ts';
 import { readRunEvents } from './node-events.ts';
 
 export interface Explained extends Pick<Measured, 'leaderships'> {
@@ -21,17 +27,28 @@ export interface Explained extends Pick<Measured, 'leaderships'> {
   readonly events: RunEvents;
 }
 
-function harmIn(recorded: Recorded, { valid, checkers, failure }: Results): Harm | undefined {
+async function harmIn(
+  recorded: Recorded,
+  { valid, checkers, failure, faults }: Results,
+  stall: Finding | undefined,
+): Promise<Harm | undefined> {
   if (valid !== false) return undefined;
   const { history } = recorded;
   const found = harmOf(checkers, history);
-  if (found !== undefined) return found;
+  if (found !== undefined && worstChecker(checkers)?.[0] !== 'log-pattern') {
+    const nodes = membersAt(history, nodesOf(recorded.spec), (found.observed?.startMs ?? 0) * 1e6);
+    return lostInCrash(found, { history, faults, nodes }) ?? found;
+  }
   if (failure?.by === 'liveness') {
-    const stall = findings(recorded).find(({ rule }) => rule === failure.name);
     return harmOfStall({ name: failure.name, duringNs: stall?.duringNs }, checkers, history);
   }
-  const exit = remarksIn(history).find(({ f }) => f === 'node-exit');
-  return { kind: 'other', ...(exit && { betweenMs: [exit.time / 1e6, exit.time / 1e6] }) };
+  const crash = await crashIn(recorded, { checkers });
+  const atMs = crash?.timeMs;
+  return {
+    kind: 'other',
+    ...(crash && { crash }),
+    ...(atMs !== undefined && { betweenMs: [atMs, atMs] }),
+  };
 }
 
 /** The fault-free part ends when the first fault begins to be injected, and at the latest where the harm begins. */
@@ -65,7 +82,12 @@ export async function explainRun(
   results: Results,
   { leaderships }: Pick<Measured, 'leaderships'>,
 ): Promise<Explained> {
-  const harm = harmIn(recorded, results);
+  const { failure } = results;
+  const stall =
+    failure?.by === 'liveness'
+      ? findings(recorded).find(({ rule }) => rule === failure.name)
+      : undefined;
+  const harm = await harmIn(recorded, results, stall);
   const endMs = (recorded.history.at(-1)?.time ?? 0) / 1e6;
   const logged = await readRunEvents(recorded, results, harm && focusOf(harm, recorded, endMs));
   // Reading the traces again is worth its time only for a failure, or for a repro that no longer fails.
@@ -75,7 +97,19 @@ export async function explainRun(
       : await withProtocol(logged, recorded, results, harm?.betweenMs ?? [endMs]);
   if (harm === undefined) return { results, events, leaderships };
   const era = systems.get(results.system)?.protocol?.era;
-  const steps = stepsOf(harm, { faults: results.faults, leaderships, era, events, endMs });
+  const { history, spec } = recorded;
+  const liveness =
+    stall &&
+    livenessEvidence(stall, {
+      history,
+      nodes: membersAt(history, nodesOf(spec)),
+      events: events.list,
+    });
+  const steps = [
+    ...stepsOf(harm, { faults: results.faults, leaderships, era, events, endMs }),
+    ...(liveness ? livenessSteps(liveness) : []),
+  ].sort((a, b) => a.timeMs - b.timeMs);
   const headline = headlineText(verdictOf({ ...results, evidence: { headline: '', harm, steps } }));
-  return { results: { ...results, evidence: { headline, harm, steps } }, events, leaderships };
+  const evidence = { headline, harm, steps, ...(liveness && { liveness }) };
+  return { results: { ...results, evidence }, events, leaderships };
 }

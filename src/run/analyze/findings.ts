@@ -151,6 +151,9 @@ const notHealed = ({ history }: FinishedRun): Finding[] =>
 const outsideCauses =
   /^it ended by SIG(?:KILL|TERM|INT|HUP)\b|\b(?:ENOSPC|EDQUOT|EMFILE|ENFILE|ENOMEM|EROFS)\b/;
 
+export const isCrash = ({ f, error = '' }: Operation): boolean =>
+  f === 'node-exit' && !outsideCauses.test(error);
+
 /** An unexpected exit is the system's failure, unless it had an external cause. */
 const nodeExits = ({ history }: FinishedRun): Finding[] =>
   remarksIn(history)

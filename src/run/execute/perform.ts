@@ -26,6 +26,7 @@ import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
 import type { RunControl } from './control.ts';
+import { type TrafficMeter, trafficMeter } from './link-traffic.ts';
 import { memberMarks } from './member-marks.ts';
 import { type Nemesis, startNemesis } from './nemesis.ts';
 import { markPhase } from './phase-marks.ts';
@@ -76,9 +77,11 @@ export async function perform(run: Performance): Promise<Performed> {
   try {
     markPhase(recorder, stage.timeline.nowNs(), 'main');
     const markMembers = memberMarks(recorder, stage);
+    const traffic = trafficMeter(stage, control);
     let core: readonly string[] = [];
     const generator = wholeRun(run, nemesis, () => {
       core = stage.chooseCore?.() ?? [];
+      traffic.start();
     });
     interpreted = await runClients(run, generator, {
       beforeEach: markMembers,
@@ -89,7 +92,7 @@ export async function perform(run: Performance): Promise<Performed> {
     markMembers();
     if (!control.signal.aborted) {
       markPhase(recorder, stage.timeline.nowNs(), 'end');
-      await checkLiveness(run, core);
+      await checkLiveness(run, core, traffic);
       const value = stage.system.replicaEvidence && (await stage.system.replicaEvidence());
       if (value !== undefined) control.remark({ f: replicasRemark, value });
     }
@@ -197,13 +200,17 @@ function finalOperations(run: Performance): Generator {
 }
 
 /** Records the first liveness rule that the core violates. */
-async function checkLiveness(run: Performance, nodes: readonly string[]): Promise<void> {
+async function checkLiveness(
+  run: Performance,
+  nodes: readonly string[],
+  traffic: TrafficMeter,
+): Promise<void> {
   const { spec, stage, recorder, control } = run;
   const roles = rolesOf(spec, stage.system.world.nodes);
   if (!canGoOn(nodes, roles)) return;
   // The recovery timeout has already expired, which decides the verdict. A second wait could take minutes.
   const history = recorder.operations;
-  if (stage.isWaitingCostly && unservedNodes({ spec, history }).length > 0) return;
+  if (stage.isWaitingCostly && unservedNodes({ spec, history }).length > 0) return traffic.record();
   run.onPhase?.('checking liveness');
   const kind = known(systems, 'system', spec.system);
   const servers = nodes.filter((node) => roles.servers.includes(node));
@@ -215,5 +222,7 @@ async function checkLiveness(run: Performance, nodes: readonly string[]): Promis
     isStrict: stage.isStrict === true,
   });
   const found = stall ?? (await stage.finalChecks?.(core));
-  if (found !== undefined) control.remark(stallRemark(found, stage.describeWaiting?.()));
+  if (found === undefined) return;
+  control.remark(stallRemark(found, stage.describeWaiting?.()));
+  await traffic.record();
 }

@@ -23,6 +23,7 @@ import type { Timeline } from '../../system-kind/timeline.ts';
 import { systems } from '../../systems/index.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Executed, execute } from '../execute/execute.ts';
+import { trafficRemark } from '../execute/link-traffic.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { fittedTest, servesOf, workloadsFor } from '../spec/abilities.ts';
@@ -204,14 +205,11 @@ function summary(
 ) {
   const { timeline, hash } = simulation;
   const fsyncs = system.nodes.reduce((sum, { disk }) => sum + disk.fsyncs, 0);
-  // Without error texts, which may contain paths.
+  // Without error texts, which may contain paths, and without the traffic, which older repros lack.
   hash.json(
-    history.map(({ time, type, f, value, process }) => [
-      time,
-      type,
-      f,
-      process === 'nemesis' || value,
-    ]),
+    history
+      .filter(({ f }) => f !== trafficRemark)
+      .map(({ time, type, f, value, process }) => [time, type, f, process === 'nemesis' || value]),
   );
   return {
     endNs: timeline.nowNs() - test.originNs,

@@ -19,6 +19,8 @@ export interface FailurePage {
   readonly html: string;
   /** Omitted if the test no longer fails. */
   readonly headline?: string;
+  /** The evidence of a liveness failure, one sentence each. */
+  readonly liveness?: string[];
   /** Only for a Go server whose failure needs stalls. */
   readonly stallSites?: string;
 }
@@ -31,6 +33,9 @@ export function pageFrom(data: ReportData): FailurePage {
   return {
     html: renderHtml(data),
     ...(evidence && { headline: evidence.headline }),
+    ...(evidence?.liveness && {
+      liveness: evidence.steps.flatMap(({ kind, text }) => (kind === 'liveness' ? text : [])),
+    }),
     ...(stallSites && { stallSites }),
   };
 }

@@ -61,7 +61,7 @@ async function writePage(
   path: string,
   repro: Repro,
   source: FailureSource,
-): Promise<Pick<HuntFailure, 'page' | 'headline' | 'stallSites'> | undefined> {
+): Promise<Pick<HuntFailure, 'page' | 'headline' | 'liveness' | 'stallSites'> | undefined> {
   try {
     const page = await source.explain?.(repro, replayCommand(path));
     if (page === undefined) return undefined;

@@ -166,6 +166,7 @@ export async function namespaceNetwork(
   await faults.verify(routes.map(({ name }) => name));
   const evidence: Evidence = {
     carried: traffic('all'),
+    countsBytes: true,
     direct: async () => [],
     hint: 'Give each node the addresses in `peers`, and let it listen on the hosts in `listen`.',
   };

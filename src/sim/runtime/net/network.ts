@@ -131,13 +131,19 @@ export class TcpNetwork implements FaultyLinks {
   }
 
   /** If the message is logged, returns a function to call when it is delivered. */
-  count({ from, to }: Route, bytes: Buffer): (() => void) | undefined {
+  count(route: Route, bytes: Buffer): (() => void) | undefined {
+    const { from, to } = route;
+    route.sentBytes += bytes.length;
     if (from === monitorName || to === monitorName) return undefined;
     if (this.#hosts.has(from) && this.#hosts.has(to)) {
       this.traffic.messages += 1;
       this.traffic.bytes += bytes.length;
     }
     return this.#simulation.record?.(from, 'message', printable(bytes), to);
+  }
+
+  sentBytes(): ReadonlyMap<string, number> {
+    return new Map([...this.#routes].map(([name, route]) => [name, route.sentBytes]));
   }
 
   link(from: string, to: string): Route {

@@ -27,6 +27,7 @@ export class Route {
   quality: LinkQuality = {};
   /** The number of connections opened so far. */
   connections = 0;
+  sentBytes = 0;
   readonly #latencyMs: Spread;
   readonly #loss: number;
   #freeNs = 0;

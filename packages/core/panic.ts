@@ -1,0 +1,89 @@
+/** Finds panics and uncaught exceptions in a log, and condenses each to one line: its message and its place in the source. */
+
+export interface Panic {
+  /** The indices of its first line and of the last line of its message. */
+  readonly from: number;
+  readonly to: number;
+  readonly message: string;
+}
+
+/** A line of a stack trace of Rust, Java, Node, Python or Go. */
+export const isStackFrame = (line: string): boolean =>
+  /^\s+(?:at \S|\d+: +\S|File ".*", line \d|\.\.\. \d+ |[~^]+$|\S+\.go:\d+)|^(?:stack backtrace:|note: .*RUST_BACKTRACE|Traceback \(most|goroutine \d+ \[)/.test(
+    line,
+  );
+
+type Parser = (lines: readonly string[], from: number) => Omit<Panic, 'from'> | undefined;
+
+const placed = (message: string, place: string | undefined): string =>
+  place === undefined ? message : `${message} (${place})`;
+
+/** The index of the last line of the run that follows `from`. */
+function lastWhile(lines: readonly string[], from: number, pattern: RegExp): number {
+  let to = from;
+  while (pattern.test(lines[to + 1] ?? '')) to += 1;
+  return to;
+}
+
+/** The message follows on the next line. Before Rust 1.73 it was quoted in the first. */
+const rust: Parser = (lines, from) => {
+  const [, quoted, place] =
+    /\bpanicked at (?:'(.*)', )?(.+:\d+):\d+:?$/.exec(lines[from] ?? '') ?? [];
+  if (place === undefined) return undefined;
+  if (quoted !== undefined) return { to: from, message: placed(quoted, place) };
+  const to = lastWhile(lines, from + 1, /^ *(?:left|right): /);
+  const parts = lines.slice(from + 1, to + 1).map((line) => line.trim());
+  return { to, message: placed(parts.join(', ') || 'panic', place) };
+};
+
+/** The exception is the first unindented line, and the innermost frame is the last. */
+const python: Parser = (lines, from) => {
+  if (!lines[from]?.endsWith('Traceback (most recent call last):')) return undefined;
+  const to = lastWhile(lines, from, /^\s/) + 1;
+  const frames = lines.slice(from, to).flatMap((line) => {
+    const [, file, number] = /^\s+File "(?:.*\/)?([^/]*)", line (\d+)/.exec(line) ?? [];
+    return file === undefined ? [] : `${file}:${number}`;
+  });
+  const message = lines[to];
+  return message ? { to, message: placed(message, frames.at(-1)) } : undefined;
+};
+
+/** With the first frame outside the JDK, and the root cause. */
+const java: Parser = (lines, from) => {
+  const [, message] =
+    /^(?:Exception in thread ".*?" )?((?:[\w$]+\.)*[\w$]+(?::.*)?)$/.exec(lines[from] ?? '') ?? [];
+  const isThrown = /^Exception in thread "|^[\w$]+\.[\w.$]*(?:Exception|Error)\b/.test(
+    lines[from] ?? '',
+  );
+  if (message === undefined || !isThrown) return undefined;
+  const to = lastWhile(lines, from, /^(?:\s+\S|Caused by: )/);
+  const trace = lines.slice(from + 1, to + 1);
+  const frame = trace.find((line) => /^\s+at (?!java\.|jdk\.|sun\.)/.test(line));
+  const cause = trace.findLast((line) => line.startsWith('Caused by: '));
+  const own = placed(message, /\(([^()]+:\d+)\)/.exec(frame ?? '')?.[1]);
+  return {
+    to,
+    message: cause === undefined ? own : `${own}, caused by ${cause.slice('Caused by: '.length)}`,
+  };
+};
+
+/** Go, Node, and an error that Rust's `main` returns. */
+const oneLine: Parser = (lines, from) => {
+  const message = lines[from] ?? '';
+  return /^(?:panic|fatal error|\w*Error(?: \[\w+\])?): /.test(message)
+    ? { to: from, message }
+    : undefined;
+};
+
+/** In the order of the log. */
+export function panicsIn(lines: readonly string[]): Panic[] {
+  const panics: Panic[] = [];
+  for (let from = 0; from < lines.length; from += 1) {
+    const found =
+      rust(lines, from) ?? python(lines, from) ?? java(lines, from) ?? oneLine(lines, from);
+    if (found === undefined) continue;
+    panics.push({ from, ...found });
+    from = found.to;
+  }
+  return panics;
+}

@@ -1,0 +1,111 @@
+/** The evidence of a liveness failure: which nodes served, the traffic between them, and the log lines that keep repeating. */
+
+import type { History } from '#packages/core/history/operation';
+import { attemptsOf, nodeOf } from '#packages/core/metrics/attempts';
+import { clientErrors } from '#packages/core/metrics/client-errors';
+import { firstAtLeast } from '#packages/core/metrics/gaps';
+import { isStackFrame } from '#packages/core/panic';
+import { shapeOf } from '#reports/run/event-window';
+import type { LivenessEvidence, NodeService, RepeatedLine } from '#reports/run/results';
+import type { RunEvent } from '#reports/run/types';
+import { trafficIn } from '../execute/link-traffic.ts';
+import { phaseStartNs } from '../execute/phase-marks.ts';
+import type { Finding } from './findings.ts';
+
+type Interval = Pick<LivenessEvidence, 'fromMs' | 'toMs'>;
+
+const repeats = { fewest: 3, shown: 3 };
+
+/** A request counts for the node of its client, also if it was redirected. */
+function serviceIn(
+  history: History,
+  nodes: readonly string[],
+  { fromMs, toMs }: Interval,
+): NodeService[] {
+  const attempts = attemptsOf(history);
+  const [first = 0, end = 0] = [fromMs, toMs].map((ms) =>
+    firstAtLeast(attempts.invokeNs, Math.round(ms * 1e6)),
+  );
+  const byNode = Map.groupBy(
+    Array.from({ length: end - first }, (_, i) => first + i),
+    (at) => attempts.nodeNames[attempts.node[at] as number],
+  );
+  const isServed = (at: number): boolean =>
+    attempts.isServed[at] === 1 && (attempts.completionNs[at] as number) / 1e6 <= toMs;
+  return nodes.map((node) => {
+    const own = byNode.get(node) ?? [];
+    const failed = own.filter((at) => !isServed(at));
+    const [frequent] = clientErrors(failed.flatMap((at) => attempts.at(at).completion ?? []));
+    return {
+      node,
+      requests: own.length,
+      reads: own.filter((at) => attempts.isRead[at] === 1).length,
+      served: own.length - failed.length,
+      redirected: own.filter((at) => isServed(at) && nodeOf(attempts.at(at)) !== node).length,
+      ...(frequent && { error: frequent.error }),
+    };
+  });
+}
+
+/** Lines that differ only in their numbers, and still appear in the second half. Those that the fault-free part never printed come first. */
+function repeatedIn(events: readonly RunEvent[], { fromMs, toMs }: Interval): RepeatedLine[] {
+  const logged = events.filter(
+    ({ kind, timeMs, text }) =>
+      kind === 'log' && timeMs >= fromMs && timeMs <= toMs && !isStackFrame(text),
+  );
+  return [...Map.groupBy(logged, ({ text }) => shapeOf(text)).values()]
+    .flatMap((all): RepeatedLine[] => {
+      const repeating = [...Map.groupBy(all, ({ node }) => node)]
+        .filter(
+          ([, own]) =>
+            own.length >= repeats.fewest && (own.at(-1)?.timeMs ?? 0) >= (fromMs + toMs) / 2,
+        )
+        .sort(([, a], [, b]) => b.length - a.length);
+      const last = repeating[0]?.[1].at(-1);
+      if (last === undefined) return [];
+      const { node, text, timeMs, line, isNotable = false } = last;
+      const counts = Object.fromEntries(repeating.map(([name, own]) => [name, own.length]));
+      return [
+        { counts, isNew: isNotable, node, text, timeMs, ...(line !== undefined && { line }) },
+      ];
+    })
+    .sort(
+      (a, b) =>
+        Number(b.isNew) - Number(a.isNew) || (b.counts[b.node] ?? 0) - (a.counts[a.node] ?? 0),
+    )
+    .slice(0, repeats.shown);
+}
+
+/** The rules about serving and converging. The others are about memory, or inject faults of their own. */
+const explainedRules: readonly Finding['rule'][] = [
+  'healed-cluster-serves',
+  'calm-majority-serves',
+  'requests-are-answered',
+  'nodes-end-alike',
+  'calm-leader-stays',
+];
+
+export function livenessEvidence(
+  { rule, duringNs }: Finding,
+  {
+    history,
+    nodes,
+    events,
+  }: {
+    readonly history: History;
+    readonly nodes: readonly string[];
+    readonly events: readonly RunEvent[];
+  },
+): LivenessEvidence | undefined {
+  if (duringNs === undefined || !explainedRules.includes(rule)) return undefined;
+  const healedNs = rule === 'calm-majority-serves' ? undefined : phaseStartNs(history, 'final');
+  const interval = { fromMs: (healedNs ?? duringNs[0]) / 1e6, toMs: duringNs[1] / 1e6 };
+  const traffic = healedNs === undefined ? undefined : trafficIn(history);
+  return {
+    ...interval,
+    isHealed: healedNs !== undefined,
+    nodes: serviceIn(history, nodes, interval),
+    ...(traffic && { traffic }),
+    repeated: repeatedIn(events, interval),
+  };
+}

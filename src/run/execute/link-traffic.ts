@@ -1,0 +1,51 @@
+/** The traffic between nodes since the heal. It is recorded in the history as evidence if the cluster does not recover. */
+
+import { z } from 'zod';
+import { remarksIn } from '#packages/core/history/long';
+import type { History } from '#packages/core/history/operation';
+import type { LivenessEvidence } from '#reports/run/results';
+import type { Control, Stage } from '../../system-kind/stage.ts';
+import type { LinkTraffic } from '../../system-kind/system.ts';
+
+export const trafficRemark = 'link-traffic';
+
+export interface TrafficMeter {
+  start(): void;
+  /** Records the traffic since `start`, if the network counts it. */
+  record(): Promise<void>;
+}
+
+export function trafficMeter({ system }: Stage, control: Control): TrafficMeter {
+  // Missing evidence must not replace the verdict with a harness failure.
+  const read = () => system.linkTraffic?.().catch(() => undefined);
+  let started: Promise<LinkTraffic | undefined> | undefined;
+  return {
+    start() {
+      started = read();
+    },
+    async record() {
+      const [before, after] = await Promise.all([started, read()]);
+      if (before === undefined || after === undefined) return;
+      const { nodes } = system.world;
+      const links = nodes.flatMap((from) =>
+        nodes
+          .filter((to) => to !== from)
+          .map((to) => {
+            const [then = 0, now = 0] = [before, after].map(({ sent }) =>
+              sent.get(`${from}->${to}`),
+            );
+            return { from, to, sent: now - then };
+          }),
+      );
+      control.remark({ f: trafficRemark, value: { unit: after.unit, links } });
+    },
+  };
+}
+
+const trafficSchema = z.object({
+  unit: z.enum(['byte', 'message']),
+  links: z.array(z.object({ from: z.string(), to: z.string(), sent: z.number() })),
+});
+
+export const trafficIn = (history: History): LivenessEvidence['traffic'] =>
+  trafficSchema.safeParse(remarksIn(history).find(({ f }) => f === trafficRemark)?.value).data;

@@ -1,0 +1,82 @@
+/** The logs in `fixtures/crashes` are the output of programs on Rust 1.95, Python 3.11 and Java 17. */
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { logPattern } from '#checkers/log-pattern';
+import { headlineText } from '#reports/verdict/headline';
+import { stepsOf } from '#reports/verdict/steps';
+import { verdictOf } from '#reports/verdict/verdict';
+import { crashIn } from '#src/run/analyze/crash';
+import { logsInMemory } from '#src/run/folder/node-logs';
+
+const fixture = (name) =>
+  readFileSync(new URL(`fixtures/crashes/${name}.txt`, import.meta.url), 'utf8');
+
+/** n2 exits, and therefore serves no client afterwards. */
+async function explained(log) {
+  const history = [
+    {
+      index: 0,
+      time: 1e9,
+      type: 'info',
+      process: 'nemesis',
+      f: 'node-exit',
+      node: 'n2',
+      error: 'it ended with exit code 1',
+    },
+  ];
+  const logs = logsInMemory(new Map([['n2', log]]));
+  const checkers = {
+    'log-pattern': await logPattern().check({ history, logs, timeLimitMs: 60_000 }),
+  };
+  const harm = { kind: 'other', crash: await crashIn({ history, logs }, { checkers }) };
+  const results = {
+    valid: false,
+    exitCode: 3,
+    reasons: [],
+    faults: [],
+    checkers,
+    evidence: { harm },
+  };
+  return { harm, headline: headlineText(verdictOf(results)) };
+}
+
+describe('the headline of a crash', () => {
+  for (const [name, expected] of Object.entries({
+    'rust-assert':
+      'Node failure: n2 logged “assertion `left == right` failed: client request from other node, left: None, right: Some(2) (a.rs:2)”',
+    'rust-thread': 'Node failure: n2 logged “called `Option::unwrap()` on a `None` value (a.rs:3)”',
+    'python-assert': 'Node failure: n2 logged “AssertionError (c.py:6)”',
+    'python-chained': 'Node crash: n2 exited with “RuntimeError: log has a gap at 7 (b.py:4)”',
+    'java-bare': 'Node crash: n2 exited with “java.lang.StackOverflowError (A.java:1)”',
+    'java-cause':
+      'Node crash: n2 exited with “java.lang.IllegalStateException: cannot apply entry 7 (A.java:1), caused by java.lang.IndexOutOfBoundsException: Index 7 out of bounds for length 0”',
+  })) {
+    it(`quotes ${name} at the end of a long log`, async () => {
+      assert.equal((await explained('served\n'.repeat(5000) + fixture(name))).headline, expected);
+    });
+  }
+
+  it('does not blame an exception that the node survived', async () => {
+    const { headline } = await explained(fixture('python-chained') + 'served\n'.repeat(20));
+    assert.equal(headline, 'Node crash: n2 exited: it ended with exit code 1');
+  });
+
+  it('has evidence without stack frames', async () => {
+    const log = fixture('rust-assert');
+    const { harm } = await explained(log);
+    const list = log.split('\n').map((text, i) => ({
+      kind: 'log',
+      node: 'n2',
+      timeMs: 999,
+      line: i + 1,
+      text,
+      isNotable: true,
+    }));
+    const steps = stepsOf(harm, { faults: [], leaderships: [], events: { list }, endMs: 2000 });
+    assert.deepEqual(
+      steps.map(({ line }) => line),
+      [1, 3],
+    );
+  });
+});
