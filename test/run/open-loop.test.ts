@@ -40,12 +40,12 @@ describe('coordinated omission', () => {
   it('corrected latency includes the requests that a stall prevented', async () => {
     const attempts = attemptsOf(await reads(300, 50));
     const pace = paceOfStagger(10);
-    const { read: sent } = latencyByF(attempts);
+    const { read: uncorrected } = latencyByF(attempts);
     const { read: due } = correctedLatencyByF(attempts, pace);
-    assert.ok(sent && due);
+    assert.ok(uncorrected && due);
     // Only 1 of 300 responses was slow, but a quarter of the roughly 400 intended requests fell
     // into that second.
-    assert.equal(sent.p99, 1);
+    assert.equal(uncorrected.p99, 1);
     assert.ok(due.p99 > 900 && due.p99 <= 1001, `${due.p99}`);
     assert.ok(due.p90 > 500 && due.p90 < 800, `${due.p90}`);
     assert.ok(due.p50 < 30, `${due.p50}`);

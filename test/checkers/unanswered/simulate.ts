@@ -61,23 +61,23 @@ class Simulation {
 
   run({ operations, unanswered }: Size): History {
     const random = this.#random;
-    let request = 0;
+    let invoked = 0;
     let left = unanswered;
     for (let event = 0; ; event += 1) {
       for (const late of this.#late.get(event) ?? []) this.#plan.answer(late);
       const client = pick(random, this.#clients);
       if (client.request === undefined) {
-        if (request === operations) {
+        if (invoked === operations) {
           if (this.#clients.every((one) => one.request === undefined)) return this.#events;
           continue;
         }
-        const op = this.#plan.ask(random, request);
+        const op = this.#plan.ask(random, invoked);
         this.#record(client.process, 'invoke', op);
-        if (this.#plan.changes(op) && random.below(operations - request) < 2 * left) {
+        if (this.#plan.changes(op) && random.below(operations - invoked) < 2 * left) {
           left -= 1;
           this.#abandon(client, op, event);
         } else client.request = op;
-        request += 1;
+        invoked += 1;
       } else if (!client.isDone) {
         client.answer = this.#plan.answer(client.request);
         client.isDone = true;
