@@ -16,10 +16,12 @@ const causes: ReadonlyMap<unknown, string> = new Map([
 function firstBytes(path: string, limit: number): Uint8Array {
   const descriptor = openSync(path, 'r');
   try {
-    const bytes = Buffer.allocUnsafe(limit);
+    // Allocating the limit at once would force a full garbage collection every few files.
+    let bytes = Buffer.allocUnsafe(Math.min(limit, 2 ** 14));
     let length = 0;
     for (let read = -1; read !== 0 && length < limit; length += read) {
-      read = readSync(descriptor, bytes, length, limit - length, null);
+      if (length === bytes.length) bytes = Buffer.concat([bytes], Math.min(limit, 4 * length));
+      read = readSync(descriptor, bytes, length, bytes.length - length, null);
     }
     return bytes.subarray(0, length);
   } finally {
