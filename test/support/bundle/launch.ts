@@ -1,7 +1,7 @@
 /** Makes a process or thread resolve entry points to a bundle. This file is itself part of the bundle. */
 
 import { readFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
+import { flushCompileCache, registerHooks } from 'node:module';
 
 const sourceUrl = (source: string, bundle: URL): string =>
   new URL(`../../../${source}`, bundle).href;
@@ -34,4 +34,6 @@ export async function launch(source: string, stub: string): Promise<void> {
     .includes('--import');
   if (!hasPreload) redirect('entries', bundle);
   await import(hasPreload ? sourceUrl(source, bundle) : stub.replace(/\.js$/, '.bundled.js'));
+  // Many of these programs are killed, and would never write it.
+  flushCompileCache();
 }
