@@ -16,6 +16,12 @@ export function temporaryStore(): string {
   return store;
 }
 
+/** Options that stop a campaign at its first failure. It would otherwise find three, and shrink each against the clock. */
+export function untilFirstFailure(store: string) {
+  const stop = new AbortController();
+  return { store, signal: stop.signal, onHunt: ({ failures }) => failures > 0 && stop.abort() };
+}
+
 /** Any test that a hunt generates has a violation in memory exactly if it has one in a run folder. */
 export const assertSameVerdicts = (subject, store: string, numRuns: number) =>
   fc.assert(
@@ -40,14 +46,14 @@ export async function assertCommandsAgree(subject, measured, store: string, isBu
     systems: [system],
     world: 'sim',
     groups: ['cuts'],
-    // A program's planted bug shows in its first test.
-    minutes: isBuggy && system === 'raft' ? 5 : 0.01,
+    // A campaign always runs its first job, however short its budget.
+    minutes: isBuggy ? 10 : 0.01,
   };
   const commands = {
     hunt: () => ({ exitCode: huntExitCode(found) }),
     test: async () =>
       (await runTest(drawTest(subject, found.failures[0]?.seed ?? 1), { store })).results,
-    chaos: () => chaos({ ...search, ...campaign }, { store }),
+    chaos: () => chaos({ ...search, ...campaign }, untilFirstFailure(store)),
     sweep: () => sweep({ ...small, system: named, runs: 1, ...measured.sweep }, { store }),
     ...(measured.failover && {
       failover: () => failover({ ...small, systems: [named], ...measured.failover }, { store }),

@@ -41,7 +41,7 @@ describe('the command line of a hunt', function () {
     assert.ok(!readdirSync(at('none')).some((name) => name.endsWith('.repro.json')));
   });
 
-  it('goes on after it was killed, and comes to the same result @nightly', async () => {
+  it('goes on after it was killed, and comes to the same result', async () => {
     const args = ['--runs', '24', ...short, '--out'];
     const { result: whole } = await hunted(...args, at('whole'));
     const killed = dissent(['hunt', 'raft', ...args, at('killed')]);

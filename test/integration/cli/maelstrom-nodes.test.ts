@@ -96,9 +96,15 @@ describe('Maelstrom nodes', function () {
     const bin = example('list-append');
     const options = { workload: 'txn-list-append', nodes: 3, rate: 50, bin };
     assert.deepEqual((await runNodes(options)).reasons, []);
-    // Only read-only transactions are stale: have many, so that a slow machine sees one too.
+    // Only read-only transactions are stale: in simulation, their number does not depend on the machine.
     const workloadOptions = { stepsMax: 1, activeKeys: 1 };
-    const wrong = await runNodes({ ...options, workloadOptions, time: 10, args: ['seq-kv'] });
+    const wrong = await runNodes({
+      ...options,
+      workloadOptions,
+      world: 'sim',
+      time: 10,
+      args: ['seq-kv'],
+    });
     assert.equal(wrong.checkers['list-append']?.valid, false);
   });
 
@@ -154,10 +160,16 @@ describe('Maelstrom nodes in scripts', function () {
   });
 
   it('that end in the middle of a run end it', async () => {
-    const bin = program(`(sleep 1; kill -9 $$) &\nexec node ${resolve(example('echo'))}`);
-    const started = performance.now();
-    const results = await runNodes({ bin, workload: 'echo', nodes: 1, time: 60, rate: 50 });
-    assert.ok(performance.now() - started < 30_000);
+    const killer = join(folder, 'killer.mjs');
+    writeFileSync(
+      killer,
+      `import '${resolve(example('echo'))}';
+      let reads = 0;
+      process.stdin.on('data', () => ++reads === 10 && process.kill(process.pid, 'SIGKILL'));`,
+    );
+    const bin = program(`exec node ${killer}`);
+    // Longer than the timeout of this test.
+    const results = await runNodes({ bin, workload: 'echo', nodes: 1, time: 300, rate: 50 });
     assert.match(results.reasons.join(), /n1 was terminated by something outside/);
   });
 

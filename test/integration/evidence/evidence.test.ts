@@ -70,7 +70,7 @@ describe('the evidence of a failure', function () {
 
   it('has the same headline in a hunt and in its replay @nightly', async () => {
     const { stdout } = await dissent(
-      `hunt ${renamingStore} --world sim --nodes 1 --workload set-full --nemesis power-loss --seed 1 --runs 5 --shrink-budget 1`,
+      `hunt ${renamingStore} --world sim --nodes 1 --workload set-full --nemesis power-loss --runs 200 --shrink-budget 1`,
     );
     const [headline = '', repro] = [/^✗ Lost write: .*/m, /\S+\.repro\.json/].map(
       (pattern) => pattern.exec(stdout)?.[0],

@@ -1,4 +1,4 @@
-/** Every command reports a failure with the headline of its run, in every format. The tutorial's store fails under partitions. */
+/** Every command reports a failure with the headline of its run, in every format. */
 
 import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,15 +7,15 @@ import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { pagesInBrowser } from '../../reports/support/browser.ts';
 
+/** The tutorial's store without peers. It replicates nothing, so every run fails, whatever its faults. */
 const adapter = `name: notes
-command: node ${resolve('examples/tutorial/notes.mjs')} --name={node} --port={client.port} --peer-port={peer.port} {peers}
-peers: --peer={node}={host}:{port}
+command: node ${resolve('examples/tutorial/notes.mjs')} --name={node} --port={client.port} --peer-port={peer.port}
 client:
   read: { GET: '/kv/{key}', missing: 404 }
   write: { PUT: '/kv/{key}', body: '{value}' }
 `;
 
-/** With few reads per key, a real run shows the stale read only sometimes. */
+/** All clients share one key. */
 const manyReads = '{"activeKeys":1,"operationsPerKey":600,"readShare":0.8}';
 
 describe('the headline of a failure @nightly', function () {
@@ -54,14 +54,13 @@ describe('the headline of a failure @nightly', function () {
     JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')).evidence.headline;
 
   for (const world of ['sim', 'real']) {
-    // The partitions of this seed outlast the store's timeout for its peers, or refuse connections.
     const subject = () =>
-      `${join(store, 'notes.yaml')} --world ${world} --workload register --workload-options ${manyReads} --seed 2`;
+      `${join(store, 'notes.yaml')} --world ${world} --workload register --workload-options ${manyReads}`;
 
     it(`is the same in a hunt, its page and its replay (${world})`, async () => {
       const once = world === 'real' ? '--runs-per-candidate 1' : '--workers 1';
       const hunted = await dissent(
-        `hunt ${subject()} --nodes 3 --nemesis partition --runs 1 --time-budget 600 --shrink-budget 1 ${once}`,
+        `hunt ${subject()} --nodes 3 --nemesis pause --runs 20 --time-budget 600 --shrink-budget 1 ${once}`,
       );
       const [{ headline, page, repro }] = hunted.result.failures;
       const kept = globSync(join(store, 'runs', '*', '2*'));
@@ -79,7 +78,8 @@ describe('the headline of a failure @nightly', function () {
     });
 
     it(`is the same in a campaign and in its failed run (${world})`, async () => {
-      const { output } = await dissent(`chaos ${subject()} --groups cuts --minutes 0.3`);
+      // A campaign always runs its first job, however short its budget.
+      const { output } = await dissent(`chaos ${subject()} --groups processes --minutes 0.01`);
       const [file] = globSync(join(store, 'chaos', '2*', 'campaign.json'));
       const { runs, hunts } = JSON.parse(readFileSync(file, 'utf8'));
       const [{ headline, folder, repro }] = world === 'real' ? runs : hunts[0].result.failures;

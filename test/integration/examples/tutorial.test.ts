@@ -94,5 +94,5 @@ function follow(page: string, server?: string): void {
   });
 }
 
-describe('the tutorial @nightly', () => follow('docs/tutorial.md'));
+describe('the tutorial', () => follow('docs/tutorial.md'));
 describe('testing a real database @nightly', () => follow('docs/first-database.md', 'etcd'));

@@ -4,11 +4,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { removeFault } from '#nemesis/index';
 import { chaos, loadSystemFile } from '#src/index';
 import { hunt, readRepro, replayRepro } from '#src/sim-api';
-import { removeWorkload } from '#workloads/index';
-import { assertCommandsAgree, assertSameVerdicts, temporaryStore } from '../../batch/agreement.ts';
+import {
+  assertCommandsAgree,
+  assertSameVerdicts,
+  temporaryStore,
+  untilFirstFailure,
+} from '../../batch/agreement.ts';
 
 describe('all commands agree', function () {
   this.timeout(600_000);
@@ -69,8 +72,7 @@ describe('all commands agree', function () {
 
   for (const [kind, subjectOf] of Object.entries(kinds)) {
     for (const isBuggy of [true, false]) {
-      const tier = kind === 'a built-in algorithm' ? '' : ' @nightly';
-      it(`that ${kind} ${isBuggy ? 'has a' : 'has no'} violation${tier}`, async () => {
+      it(`that ${kind} ${isBuggy ? 'has a' : 'has no'} violation`, async () => {
         const subject = await subjectOf(isBuggy);
         await assertSameVerdicts(subject, store, 1);
         await assertCommandsAgree(subject, measured[kind], store, isBuggy);
@@ -79,13 +81,8 @@ describe('all commands agree', function () {
   }
 
   describe('with custom parts', () => {
-    // Later files run in the same process, and some iterate over the registries.
-    after(() => {
-      removeFault('nap');
-      removeWorkload('reads');
-    });
     const small = { nodes: 3, rate: 10, time: 1 };
-    const limits = { system: 'raft', ...small, runs: 8, workers: 1, out: store };
+    const limits = { system: 'raft', ...small, runs: 100, workers: 1, out: store };
 
     it('a hunt shrinks and replays the failure of a checker command', async () => {
       const check = `! grep -q '"f":"cas"'`;
@@ -99,12 +96,12 @@ describe('all commands agree', function () {
       const workload = 'test/integration/sim-programs/fixtures/reads.ts';
       // Fails once the fault has been injected.
       const parts = { faultFiles, workload, check: `! grep -q '"f":"nap"'`, workers: 1 };
-      const { failures } = await hunt({ ...limits, ...parts, runs: 40, shrinkBudgetMs: 0 });
+      const { failures } = await hunt({ ...limits, ...parts, shrinkBudgetMs: 0 });
       const { spec } = readRepro(failures[0].repro);
       assert.equal(spec.workload, 'reads');
       assert.ok(spec.schedule.some(({ fault }) => fault.kind === 'nap'));
-      const campaign = { systems: ['raft'], world: 'sim', groups: ['others'], minutes: 0.01 };
-      assert.equal((await chaos({ ...campaign, ...parts }, { store })).exitCode, 1);
+      const campaign = { systems: ['raft'], world: 'sim', groups: ['others'], minutes: 10 };
+      assert.equal((await chaos({ ...campaign, ...parts }, untilFirstFailure(store))).exitCode, 1);
     });
   });
 });

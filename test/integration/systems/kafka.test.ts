@@ -86,7 +86,7 @@ transaction.state.log.num.partitions=1
   return { node, client, certificate };
 }
 
-describe('kafka @nightly', function () {
+describe('kafka', function () {
   this.timeout(600_000);
   before(function () {
     if (findServer(kafka.server) === undefined) skip(this, `needs Kafka: ${kafka.install}`);
@@ -98,7 +98,7 @@ describe('kafka @nightly', function () {
     ['subscribe', false, 'pause'],
     ['subscribe', true, 'kill'],
   ]) {
-    it(`passes a ${fault} with ${consumers}${transactions ? ' and transactions' : ''}`, async function () {
+    it(`passes a ${fault} with ${consumers}${transactions ? ' and transactions' : ''} @nightly`, async function () {
       needsNamespaces(this);
       const schedule = join(store.path, 'schedule.json');
       writeFileSync(schedule, JSON.stringify([{ at: 8000, for: 8000, fault, target: 'leader' }]));
@@ -118,7 +118,7 @@ describe('kafka @nightly', function () {
     assert.ok(checked().anomalyCounts['precommitted-read'] > 0, output);
   });
 
-  describe('with --url', () => {
+  describe('with --url @nightly', () => {
     let broker: Awaited<ReturnType<typeof startSecured>>;
     before(async () => {
       broker = await startSecured(store.path);
