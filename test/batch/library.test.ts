@@ -83,7 +83,13 @@ describe('the library: batch commands', function () {
 
   it('chaos runs a campaign', async () => {
     const { folder, result, exitCode } = await chaos(
-      { systems: ['raft'], world: 'sim', groups: ['processes'], minutes: 0.01, workers: 1 },
+      {
+        systems: ['single-decree'],
+        world: 'sim',
+        groups: ['processes'],
+        minutes: 0.01,
+        workers: 1,
+      },
       { store },
     );
     assert.deepEqual([result.valid, exitCode, hasReport(folder)], [true, exitCodes.valid, true]);

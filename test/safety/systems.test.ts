@@ -106,7 +106,7 @@ for (const system of ['raft', 'paxos']) {
       for (let seed = 1; seed <= 5; seed += 1) {
         const flag = unsafe[system] ?? '';
         const args = [system, flag, '--schedule', file, '--time', '8', '--seed', String(seed)];
-        const results = await test(out, args);
+        const results = await test(out, [...args, '--nodes', '3']);
         if (results.exitCode !== 1) continue;
         const [anomaly] = results.checkers['linearizable']?.anomalies ?? [];
         assert.equal(results.valid, false);

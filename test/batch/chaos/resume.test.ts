@@ -12,7 +12,7 @@ describe('a campaign that was stopped', () => {
   after(() => rmSync(store, { recursive: true }));
 
   const options: CampaignOptions = {
-    systems: ['raft'],
+    systems: ['single-decree'],
     worlds: ['sim'],
     groups: ['cuts', 'processes'],
     // Long enough never to finish before it is stopped.
@@ -35,7 +35,7 @@ describe('a campaign that was stopped', () => {
     const first = await stoppedInItsHunt();
     const [before] = first.campaign.hunts;
     assert.deepEqual([first.campaign.interrupted, before?.result.interrupted], [true, true]);
-    assert.deepEqual(first.campaign.notRun, ['simulated raft processes']);
+    assert.deepEqual(first.campaign.notRun, ['simulated single-decree processes']);
 
     const { folder, campaign } = await stoppedInItsHunt(first.folder);
     const [after] = campaign.hunts;

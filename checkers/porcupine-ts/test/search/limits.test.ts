@@ -1,6 +1,7 @@
 /** Whatever takes long looks at the clock: counted in looks, as busy machines make times mean little. */
 
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { OutOfTime, paced } from '../../src/budget.ts';
 import { FieldBeam } from '../../src/fields/beam.ts';
 import { fieldDecision } from '../../src/fields/decide.ts';
@@ -122,11 +123,20 @@ describe('a limit', () => {
   it('counts the steps of the beam after its end, too', () => {
     const fields = fieldDecision(problem(casRegister(0), register(2000, 0.1), () => {}));
     assert.ok(fields !== undefined);
-    let before = 0;
-    for (let slice = 0; slice < 100; slice += 1) {
+    const stepsOfSlice = (): number => {
+      const before = fields.steps;
       assert.equal(fields.run(256, memoryLimitBytes), 'paused');
       assert.ok(fields.steps >= before + 256, `${before} steps, then ${fields.steps}`);
-      before = fields.steps;
+      return fields.steps - before;
+    };
+    // The beam adds four steps to each one of the complete search.
+    while (stepsOfSlice() < 5 * 256);
+    const beam = mock.method(FieldBeam.prototype, 'run', () => 'failed');
+    try {
+      for (let slice = 0; slice < 3; slice += 1) stepsOfSlice();
+      assert.equal(beam.mock.callCount(), 1);
+    } finally {
+      beam.mock.restore();
     }
   });
 
