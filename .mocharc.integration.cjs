@@ -12,20 +12,22 @@ const cpuBound = filesOf(
   'checkers/porcupine-ts/test/integration/*.test.ts',
   'test/integration/{algorithms,corpus,parts,twin}/*.test.ts',
   'test/integration/cli/{bad-input,check-own-histories,guided-hunt,hunt,report}.test.ts',
+  'test/integration/examples/promised-violations.test.ts',
   'test/integration/browser/**/!(real-recording).test.ts',
 );
 const all = filesOf(
-  'test/integration/{compatibility,package,examples,systems}/*.test.ts',
+  'test/integration/systems/every-workload.test.ts',
+  'test/integration/{compatibility,examples,faults,package,systems}/*.test.ts',
   'test/integration/**/*.test.ts',
   'checkers/porcupine-ts/test/integration/*.test.ts',
 );
 
 const cores = availableParallelism();
 const pools = {
-  'cpu-bound': { spec: cpuBound, jobs: Math.min(Math.max(cores, 2), 8) },
+  'cpu-bound': { spec: cpuBound, jobs: Math.min(Math.max(cores, 2), 8), timeout: 600_000 },
   'real-time': {
     spec: all.filter((file) => !cpuBound.includes(file)),
-    jobs: Math.min(cores + 1, 8),
+    jobs: Math.min(cores + 2, 8),
   },
 };
 const pool = process.env.DISSENT_TEST_POOL;

@@ -7,7 +7,7 @@ import './compile-cache.ts';
 import './bundle/setup.ts';
 import { execa } from 'execa';
 
-const niceness = { 'real-time': 0, 'cpu-bound': 10 };
+const niceness = { 'real-time': 0, 'cpu-bound': 5 };
 
 async function runPool([pool, nice]: [string, number]) {
   const mocha = ['mocha', '--config', '.mocharc.integration.cjs', ...process.argv.slice(2)];

@@ -198,7 +198,7 @@ describe('the package', function () {
 
   it('hunts for a planted bug and plays it again', () => {
     const bug = '{"reads":"local-leader","checkQuorum":false}';
-    dissent(1, `hunt raft --runs 100 --shrink-budget 1 --system-options ${bug}`);
+    dissent(1, `hunt raft --runs 1000 --shrink-budget 1 --system-options ${bug}`);
     const [repro = ''] = globSync('store/hunt/*.repro.json', { cwd: app });
     assert.match(dissent(1, `replay ${repro}`), /trace hash/);
   });
