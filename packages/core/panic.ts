@@ -75,6 +75,9 @@ const oneLine: Parser = (lines, from) => {
     : undefined;
 };
 
+/** Python prints this between the tracebacks of a cause and of its exception. */
+const chainedException = /^(?:The|During handling of the) above exception/;
+
 /** In the order of the log. */
 export function panicsIn(lines: readonly string[]): Panic[] {
   const panics: Panic[] = [];
@@ -82,7 +85,8 @@ export function panicsIn(lines: readonly string[]): Panic[] {
     const found =
       rust(lines, from) ?? python(lines, from) ?? java(lines, from) ?? oneLine(lines, from);
     if (found === undefined) continue;
-    panics.push({ from, ...found });
+    const cause = chainedException.test(lines[from - 2] ?? '') ? panics.pop() : undefined;
+    panics.push({ from: cause?.from ?? from, ...found });
     from = found.to;
   }
   return panics;

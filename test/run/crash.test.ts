@@ -62,6 +62,10 @@ describe('the headline of a crash', () => {
     assert.equal(headline, 'Node crash: n2 exited: it ended with exit code 1');
   });
 
+  it('covers the whole chain of Python tracebacks', async () => {
+    assert.equal((await explained(fixture('python-chained'))).harm.crash.lines[0], 1);
+  });
+
   it('has evidence without stack frames', async () => {
     const log = fixture('rust-assert');
     const { harm } = await explained(log);

@@ -8,7 +8,7 @@ import { type Access, type Attempts, accesses, attemptsOf } from './attempts.ts'
 import { firstAtLeast } from './gaps.ts';
 import { isAnswer } from './outcome-codes.ts';
 import { type Span, shortestOutageMs } from './waits.ts';
-import type { Workload } from './warm-up.ts';
+import { measuredSpan, type Workload } from './warm-up.ts';
 
 export interface OutageThreshold {
   readonly ms: number;
@@ -64,13 +64,15 @@ function thresholdIn(attempts: Attempts, access: Access, spans: readonly Span[])
 }
 
 /**
- * Of reads or writes, whichever are slower. The lower of two estimates counts, before the first fault and over all fault-free time, so
- * that neither a slow start nor a slow recovery raises it.
+ * Of reads or writes, whichever are slower. The lower of two estimates counts, before the first fault and over all fault-free time
+ * after the warm-up, so that neither a slow start nor a slow recovery raises it.
  */
 export function derivedThresholdMs(attempts: Attempts, workload: Workload): number {
   const spans = faultFreeSpans(workload);
+  const warmNs = measuredSpan(attempts, workload).fromNs;
+  const warm = spans.map(({ fromNs, toNs }) => ({ fromNs: Math.max(fromNs, warmNs), toNs }));
   const byAccess = accesses.map((access) =>
-    Math.min(...[spans.slice(0, 1), spans].map((part) => thresholdIn(attempts, access, part))),
+    Math.min(...[spans.slice(0, 1), warm].map((part) => thresholdIn(attempts, access, part))),
   );
   return Math.max(shortestOutageMs, ...byAccess.filter(Number.isFinite));
 }
