@@ -14,6 +14,7 @@ import { contradictions } from './growth/order.ts';
 import { cycleAnomaly } from './growth/words.ts';
 import { identity, keyName } from './identity.ts';
 import { type CheckerKind, initFromFirstRead } from './kind.ts';
+import { withinMemory } from './memory.ts';
 import { type Checked, checkPrefixes } from './prefixes.ts';
 import { transactions } from './transactions/effects.ts';
 
@@ -167,7 +168,7 @@ export const longFork = (options: LongForkOptions = {}): Checker => ({
   name: 'long-fork',
   summary: 'no long fork: no two reads observe two writes in opposite orders',
   reduction: transactions,
-  check: (context) => check(context, options),
+  check: withinMemory({ line: 300, item: 20 }, (context) => check(context, options)),
 });
 
 export const longForkKind: CheckerKind<LongForkOptions> = {

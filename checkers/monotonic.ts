@@ -15,6 +15,7 @@ import { because, contradictions, type GrowthCycle, type GrowthOrder } from './g
 import { cycleAnomaly } from './growth/words.ts';
 import { keyName } from './identity.ts';
 import { type CheckerKind, initFromFirstRead } from './kind.ts';
+import { withinMemory } from './memory.ts';
 import { type Checked, checkPrefixes } from './prefixes.ts';
 
 export interface MonotonicOptions {
@@ -169,7 +170,7 @@ export const monotonic = (options: MonotonicOptions = {}): Checker => ({
   name: 'monotonic',
   summary: 'increment-only counters never decrease, and their reads fit one order',
   reduction: independent,
-  check: (context) => check(context, options),
+  check: withinMemory({ line: 550, item: 60 }, (context) => check(context, options)),
 });
 
 export const monotonicKind: CheckerKind<Omit<MonotonicOptions, 'order'>> = {

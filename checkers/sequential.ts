@@ -15,6 +15,7 @@ import {
 } from './causal/causal.ts';
 import type { Anomaly, CheckContext, Checker, CheckResult } from './checker.ts';
 import type { CheckerKind } from './kind.ts';
+import { withinMemory } from './memory.ts';
 import { nothingChecked } from './nothing-checked.ts';
 import { linesOf } from './objects/findings.ts';
 import { rwRegister } from './rw-register.ts';
@@ -101,7 +102,7 @@ export const sequential = (options: CausalOptions = {}): Checker => ({
   summary: 'one total order of all operations respects the order of each process',
   reduction: registerEffects,
   distinct: registerEffects,
-  check: (context) => check(context, options),
+  check: withinMemory({ line: 600 }, (context) => check(context, options)),
 });
 
 export const sequentialKind: CheckerKind<CausalOptions> = {

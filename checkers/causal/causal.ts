@@ -12,6 +12,7 @@ import { isOk, type ReductionRule, tag } from '../effects.ts';
 import { Found, verdict } from '../found.ts';
 import type { GrowthCycle } from '../growth/order.ts';
 import { type CheckerKind, initFromFirstRead } from '../kind.ts';
+import { withinMemory } from '../memory.ts';
 import { type Accesses, accessesOf } from './accesses.ts';
 import { type CausalOrder, causalOrder, causes } from './order.ts';
 
@@ -146,7 +147,7 @@ export const causal = (options: CausalOptions = {}): Checker => ({
   summary: 'causal consistency with convergence: a reader of a write also sees its dependencies',
   reduction: registerEffects,
   distinct: registerEffects,
-  check: (context) => check(context, options),
+  check: withinMemory({ line: 400 }, (context) => check(context, options)),
 });
 
 export const causalKind: CheckerKind<CausalOptions> = {

@@ -15,6 +15,7 @@ import { Deadline, Found, verdict } from '../found.ts';
 import { identity } from '../identity.ts';
 import { type CheckerKind, flag } from '../kind.ts';
 import { brief } from '../lists.ts';
+import { keyTooLarge } from '../memory.ts';
 import { divergence, inventedValue, lostWrite, nameOf, valuesIn } from './anomalies.ts';
 import { FinalReads, replicaOf } from './final-reads.ts';
 import { type Access, type Register, registersOf } from './registers.ts';
@@ -150,7 +151,7 @@ function check({ history, timeLimitMs }: CheckContext, options: EventualOptions)
 export const eventual = (options: EventualOptions = {}): Checker => ({
   name: 'eventual',
   summary: 'no acknowledged write is lost, no value is invented, and the replicas converge',
-  check: (context) => check(context, options),
+  check: (context) => keyTooLarge(context.history, 250) ?? check(context, options),
 });
 
 export const eventualKind: CheckerKind<Omit<EventualOptions, 'test'>> = {

@@ -2,7 +2,7 @@
 
 import { BadInput } from '#packages/core/errors';
 import type { History, Key, Operation } from '#packages/core/history/operation';
-import { type Pair, pairs } from '#packages/core/history/pairs';
+import { type Pair, pairsByKey } from '#packages/core/history/pairs';
 import type { CausalOptions } from '../causal/causal.ts';
 import { isOk } from '../effects.ts';
 import { identity } from '../identity.ts';
@@ -127,7 +127,7 @@ export class Register {
 
 /** Throws BadInput for operations other than reads, writes and compare-and-sets. */
 export function* registersOf(history: History, options: CausalOptions): Generator<Register> {
-  for (const [key, all] of Map.groupBy(pairs(history), ({ invoke }) => invoke.key)) {
+  for (const [key, all] of pairsByKey(history)) {
     yield new Register(key, all.flatMap(accessesOf), options);
   }
 }

@@ -21,6 +21,7 @@ import { type Pair, pairs } from '#packages/core/history/pairs';
 import type { Anomaly, CheckContext, Checker, CheckResult } from '../checker.ts';
 import { type CheckerKind, checkedOptions } from '../kind.ts';
 import { describeLateEffects, type LateEffects } from '../late-effects.ts';
+import { keyTooLarge, memoryLeft } from '../memory.ts';
 import { nothingChecked } from '../nothing-checked.ts';
 import { weakerSentence, weakerThanLinearizable } from '../weaker/weaker.ts';
 import { judgeAsRead, type PartJudge } from './as-read.ts';
@@ -108,6 +109,9 @@ const anomaliesMax = 10;
 /** Keys are checked in batches of about this many operations. */
 const operationsTogether = 50_000;
 
+/** Measured without backtracking, and rounded up. The search limits its own memory. */
+const bytesPerLine = 450;
+
 type Part = PartitionResult<unknown, KeyedInput, unknown>;
 
 function withoutTheOnlyKey(part: Part): Part {
@@ -186,7 +190,8 @@ class Judge {
   /** `operations`: those to check. Default: the whole history. */
   judge(history: History, operations?: readonly Pair[]): LinearizableResult {
     // A visualization needs all keys in one batch.
-    const together = this.#onChecked === undefined ? operationsTogether : Infinity;
+    const fitting = Math.min(operationsTogether, memoryLeft() / (4 * bytesPerLine));
+    const together = this.#onChecked === undefined ? fitting : Infinity;
     const parts =
       operations === undefined ? batches(history, together) : [{ operations, share: 1 }];
     const { tally, isChecked, checked, late } = this.#decide(parts);
@@ -335,6 +340,8 @@ function checkerOf(kind: SubjectKind, options: Omit<LinearizableOptions, 'model'
     summary: 'the history of every key is linearizable',
     check(context: CheckContext) {
       const { history, timeLimitMs, isToldInFull = options.isSingle === true } = context;
+      const refusal = keyTooLarge(history, bytesPerLine);
+      if (refusal !== undefined) return refusal;
       if (options.initFromFirstRead === true) {
         return judgeAsRead(kind, context, partJudge(kind), onChecked);
       }

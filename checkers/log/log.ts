@@ -20,6 +20,7 @@ import { type ReductionRule, tag } from '../effects.ts';
 import { Deadline, Found, verdict } from '../found.ts';
 import { keyName } from '../identity.ts';
 import { type CheckerKind, flag, initFromFirstRead, type OptionTable } from '../kind.ts';
+import { bytesFor, memoryLeft, withinMemory } from '../memory.ts';
 import { consistencyOption } from '../transactions/checker.ts';
 import { checkCycles } from './cycles.ts';
 import { checkExactlyOnce } from './exactly-once.ts';
@@ -48,6 +49,8 @@ export interface LogOptions extends LogModelOptions {
   /** Accepts messages that were never polled, for a caller that checks the final polls itself. Default false. */
   readonly allowsUnseen?: boolean;
 }
+
+const footprint = { line: 350, item: 45 };
 
 function countMessages(logs: Logs): { readonly checked: number; readonly unseen: number } {
   let [checked, unseen] = [0, 0];
@@ -142,6 +145,7 @@ function check(
 
 /** The logs whose latest final polls lack a committed message. */
 export function incompleteLogs(history: History, options: LogOptions): readonly Key[] {
+  if (bytesFor(history, footprint) > memoryLeft()) return [];
   const { operations, logs = new Map() } = read(
     history,
     options,
@@ -186,7 +190,7 @@ export function log(options: LogOptions = {}): Checker {
     summary: 'logs keep every acknowledged message at its offset, and polls skip none',
     reduction: messages,
     distinct: messages,
-    check: (context) => check(context, options, mayBeStale),
+    check: withinMemory(footprint, (context) => check(context, options, mayBeStale)),
   };
 }
 

@@ -1,9 +1,9 @@
 /** The driver of checkers on many small objects: checks one object at a time within the limits, and combines the verdicts. */
 
-import { getHeapStatistics } from 'node:v8';
-import type { History, Key } from '#packages/core/history/operation';
+import type { Key } from '#packages/core/history/operation';
 import { type Pair, pairsByKey } from '#packages/core/history/pairs';
 import type { Anomaly, CheckContext, CheckResult } from '../checker.ts';
+import { tooLarge } from '../memory.ts';
 import { Budget, OutOfTime } from '../transactions/budget.ts';
 import { Findings } from './findings.ts';
 
@@ -50,7 +50,7 @@ const reachInWords = ({ objects, decided, operations, checked }: Reach): string 
 export function checkObjects(
   { history, timeLimitMs }: CheckContext,
   judge: ObjectChecker,
-  { memoryLimitBytes = memoryLeft() }: ObjectsOptions,
+  { memoryLimitBytes }: ObjectsOptions,
 ): CheckResult {
   const budget = new Budget(performance.now() + timeLimitMs, () => performance.now());
   const findings = new Findings();
@@ -58,7 +58,8 @@ export function checkObjects(
   const { size, operations: all, largest } = objects;
   // Only one object is in memory at a time, and an operation has two events.
   const neededBytes = 2 * largest * judge.bytesPerLine;
-  if (neededBytes > memoryLimitBytes) return tooLarge(history, neededBytes, memoryLimitBytes);
+  const refusal = tooLarge(history, neededBytes, memoryLimitBytes);
+  if (refusal !== undefined) return refusal;
   const reach: Reach = { objects: size, decided: 0, operations: all, checked: 0 };
   let stopped: string | undefined;
   try {
@@ -98,19 +99,4 @@ function verdict(
   return why === undefined
     ? { valid: true, anomalies }
     : { valid: 'unknown', reason: why, ...because, anomalies };
-}
-
-function tooLarge(history: History, needed: number, limit: number): CheckResult {
-  const mb = (bytes: number): string => `${Math.ceil(bytes / 1e6)} MB`;
-  return {
-    valid: 'unknown',
-    reason: `the memory limit was reached before operation 0: ${history.length} lines need ${mb(needed)}, and there are ${mb(limit)}. Raise the limit with --max-old-space-size.`,
-    anomalies: [],
-    checkedOperations: 0,
-  };
-}
-
-function memoryLeft(): number {
-  const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
-  return limit - used;
 }

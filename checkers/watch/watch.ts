@@ -13,6 +13,7 @@ import { isOk } from '../effects.ts';
 import { phaseIndex } from '../final-phase.ts';
 import { Deadline, Found, verdict } from '../found.ts';
 import type { CheckerKind } from '../kind.ts';
+import { withinMemory } from '../memory.ts';
 import {
   type PollRequest,
   type PollResult,
@@ -118,7 +119,11 @@ const summary = 'a change feed is ordered, unique, complete, atomic and resumabl
  *
  * `check` throws BadInput for operations other than `commit`, `read` and `poll`, and for changes that are not unique.
  */
-export const watch = (): Checker => ({ name: 'watch', summary, check });
+export const watch = (): Checker => ({
+  name: 'watch',
+  summary,
+  check: withinMemory({ line: 500, item: 20 }, check),
+});
 
 export const watchKind: CheckerKind<Record<never, never>> = {
   name: 'watch',

@@ -8,6 +8,7 @@
 import type { History } from '#packages/core/history/operation';
 import { type Accesses, accessesOf } from '../causal/accesses.ts';
 import { causalOrder, isConvergent } from '../causal/order.ts';
+import { bytesFor, memoryLeft } from '../memory.ts';
 import { isSequential } from './sequential.ts';
 import { holdsGuarantee, sessionGuarantees } from './sessions.ts';
 
@@ -76,8 +77,8 @@ export function weakerThanLinearizable(
   initials: readonly unknown[],
   timeLimitMs: number,
 ): Weaker {
-  if (history.length > linesMax) {
-    const undecidedBecause = `the history has more than ${linesMax} lines`;
+  if (history.length > linesMax || bytesFor(history, { line: 500 }) > memoryLeft()) {
+    const undecidedBecause = `the history has more than ${linesMax} lines, or does not fit into memory twice`;
     return { stillHolds: [], ruledOut: [], undecided: weakerModels, undecidedBecause };
   }
   const accesses = accessesOf(history, initials);

@@ -32,6 +32,27 @@ describe('limits of history files', () => {
     assert.match(stderr, /--max-old-space-size=/);
   });
 
+  it('is inconclusive if a history fits into the heap but its check does not', function () {
+    this.timeout(120_000);
+    const lines = Array.from({ length: 70_000 }, (_, i) =>
+      [
+        ['invoke', i],
+        ['ok', [i, i]],
+      ].map(
+        ([type, value]) =>
+          `${JSON.stringify({ process: 0, type, f: 'send', key: `l${i % 9}`, value })}\n`,
+      ),
+    );
+    const file = saved('sends.jsonl', lines.flat().join(''));
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      ['--max-old-space-size=80', 'bin/dissent.js', 'check', file, '--model', 'log'],
+      { encoding: 'utf8' },
+    );
+    assert.equal(status, 2, stderr);
+    assert.match(stdout, /the memory limit was reached.*--max-old-space-size=/);
+  });
+
   for (const brackets of ['[]', '()']) {
     it(`refuses a cell of ${brackets} nested 20 000 deep`, async () => {
       const cell = brackets[0].repeat(20_000) + brackets[1].repeat(20_000);

@@ -1,5 +1,5 @@
 /** The parts of long histories that metrics need, and that work in a browser. */
 
 export { invocationCounts } from './functions.ts';
-export { type ListSource, sourceOf } from './list.ts';
+export { isMadeOnDemand, type ListSource, sourceOf } from './list.ts';
 export { remarksIn } from './remarks.ts';
