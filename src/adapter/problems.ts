@@ -21,6 +21,8 @@ import { huntSpaceOf } from './hunt-space.ts';
 import { serverOption } from './server.ts';
 import type { Groups, System } from './system.ts';
 
+const faultKinds = allowed(z.array(z.enum(shippedKinds)), `a list of ${shippedKinds.join(', ')}`);
+
 const line = allowed(z.string(), 'a line of text');
 const truth = allowed(z.boolean(), 'true, false');
 const names = (what: string) => allowed(z.array(z.string().min(1)), `a list of ${what}`);
@@ -79,7 +81,7 @@ const goServer = fieldsOf(
 );
 
 export const huntData = fieldsOf({
-  faults: allowed(z.array(z.enum(shippedKinds)), `a list of ${shippedKinds.join(', ')}`),
+  faults: faultKinds,
   nodes: allowed(z.array(z.int().min(1).max(25)).min(1), 'a list of cluster sizes from 1 to 25'),
   options: allowed(z.record(z.string(), z.array(scalar).min(1)), 'options with a list of values'),
   time: between(1, 3600),
@@ -114,6 +116,7 @@ export const systemData = {
   startOrder: allowed(z.enum(['together', 'leader-first']), 'together, leader-first'),
   leaderOnly: allowed(z.enum(['writes', 'all']), 'writes, all'),
   electionTimeoutMs: between(1, 60_000),
+  excludeFaults: faultKinds,
   workloads: allowed(z.array(z.string()).min(1), 'a list of workload names'),
   defaults: fieldsOf({
     nodes: whole(0, 25),

@@ -324,6 +324,11 @@ export interface System extends NodeSetup, ClientSide {
    * fault that failed one of its calls heals.
    */
   needsRestart?(at: At): Promise<boolean>;
+  /**
+   * Fault kinds that the system is not meant to survive, such as `kill` for a store in memory. They are injected only if they are named.
+   * `kill` also excludes the other faults that restart a node.
+   */
+  readonly excludeFaults?: readonly string[];
   /** What hunts may vary without breaking the system's guarantee; a function if that depends on the options. */
   readonly hunt?: HuntSpace | ((options: Options) => HuntSpace);
 }

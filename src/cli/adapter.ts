@@ -10,6 +10,7 @@ import { exampleFile } from '../batch/example-file.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { checkAdapter } from '../run/doctor/adapter-check.ts';
 import { servesOf, startAlone, workloadsFor } from '../run/spec/abilities.ts';
+import { isExcluded } from '../run/spec/possible-faults.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
 import { adapterOf, type RunningSystem, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
@@ -116,6 +117,7 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
         shell.line(problem === undefined ? `✓ ${name}` : `✗ ${name}\n    ${problem}`),
       kind.nativeWorkloads,
       kind.roles?.(nodes, kind.options.parse(flags.systemOptions ?? {})),
+      !isExcluded('kill', [kind.name]),
     );
     broken.throwIfAborted();
     valid = checks.every(({ problem }) => problem === undefined);

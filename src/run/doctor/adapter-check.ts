@@ -210,6 +210,7 @@ export async function checkAdapter(
   onCheck: (check: AdapterCheck) => void,
   nativeWorkloads: readonly string[] = [],
   roles: Roles = allAlike(system.world.nodes),
+  survivesKills = true,
 ): Promise<readonly AdapterCheck[]> {
   const checks: AdapterCheck[] = [];
   const note = (name: string, problem: string | undefined): void => {
@@ -233,7 +234,7 @@ export async function checkAdapter(
     note('a lock has one holder, and its tokens increase', await askForLock(connection));
     connection.close();
   }
-  let isKillDue = system.external !== true;
+  let isKillDue = survivesKills && system.external !== true;
   const checkKill = async (session: Session): Promise<void> => {
     if (!isKillDue || session.marker === undefined) return;
     isKillDue = false;

@@ -19,6 +19,15 @@ export const possibleKinds = ({ faults: named, parts }: SystemKind): readonly st
     return fault === undefined || parts === undefined || reaches(fault, parts);
   });
 
+/** These may kill a node as part of their work. */
+const killing = ['power-loss', 'disk', 'damage', 'upgrade', 'membership'];
+
+/** For kinds that the user has not named: whether the adapter of any of these systems excludes it. */
+export const isExcluded = (kind: string, systems: readonly string[]): boolean =>
+  systems
+    .flatMap((system) => adapterOf(system)?.excludeFaults ?? [])
+    .some((excluded) => excluded === kind || (excluded === 'kill' && killing.includes(kind)));
+
 /** Whether the fault acts on links between nodes or moves the leadership, which a single node rules out. */
 export function needsPeers(kind: string): boolean {
   const group = faults.get(kind)?.group;

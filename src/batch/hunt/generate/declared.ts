@@ -6,7 +6,12 @@ import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
 import { known } from '../../../run/spec/known.ts';
-import { lackHere, needsPeers, possibleKinds } from '../../../run/spec/possible-faults.ts';
+import {
+  isExcluded,
+  lackHere,
+  needsPeers,
+  possibleKinds,
+} from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
@@ -40,6 +45,7 @@ function whyOmitted(
     possibleKinds(system).includes(kind) &&
     isOffered(fault, system.offers ?? []);
   if (!isSupported) return 'the adapter does not support it';
+  if (isExcluded(kind, [subject.system])) return 'the adapter excludes it';
   if (needsPeers(kind) && (subject.nodes ?? Math.max(...(space.nodes ?? [3]))) === 1) {
     return 'there is only one node';
   }

@@ -6,7 +6,7 @@ import { independentStream, pick, type Random, shuffle } from '#packages/core/ra
 import { weighted } from '#packages/core/random/weighted';
 import { expendable } from '#packages/core/roles';
 import { known } from '../../../run/spec/known.ts';
-import { needsPeers, possibleKinds } from '../../../run/spec/possible-faults.ts';
+import { isExcluded, needsPeers, possibleKinds } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
@@ -27,8 +27,10 @@ export function usualKindsOf({ system, systemOptions = {}, nodes }: HuntSubject)
   const kind = known(systems, 'system', system);
   const options = kind.options.safeParse(systemOptions);
   const running = options.success ? kind.running?.(options.data) : undefined;
-  if (running !== undefined) return running.faults;
-  const possible = possibleKinds(kind);
+  const possible = (running?.faults ?? possibleKinds(kind)).filter(
+    (one) => !isExcluded(one, [system]),
+  );
+  if (running !== undefined) return possible;
   return usualKinds.filter((one) => possible.includes(one) && !(nodes === 1 && needsPeers(one)));
 }
 
