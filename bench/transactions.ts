@@ -1,6 +1,7 @@
 /**
  * CPU time and peak memory of `dissent check` on long, strictly serializable histories of transactions, reading included: 10 clients, 1 to 4
- * steps, 5 active keys or a window of 16 rows. With `--base`, another checkout checks the same files right afterwards.
+ * steps, 5 active keys or a window of 16 rows. The `sessions` rows are files in Plume's format, without real time: 6 steps on 1000 keys.
+ * With `--base`, another checkout checks the same files right afterwards.
  *
  *     npm run bench:transactions [-- --base DIR] [--scale 0.1] [--only causal]
  */
@@ -13,9 +14,34 @@ import { parseArgs } from 'node:util';
 import { type History, serializeHistory } from '#packages/core/history/index';
 import { stream } from '#packages/core/random/random';
 import { validHistory } from '#test/checkers/claims/valid';
+import { sessionsText } from '#test/checkers/transactions/sessions';
 import { simulate, simulation } from '#test/checkers/transactions/simulate';
 
-const rows = [
+interface Row {
+  readonly model: string;
+  readonly level: string;
+  readonly size: number;
+  readonly seconds: number;
+  readonly megabytes: number;
+  readonly listed?: { readonly sessions: number; readonly lag: number };
+}
+
+const rows: readonly Row[] = [
+  ...[
+    {
+      level: 'strong-session-serializable',
+      size: 5000,
+      seconds: 2,
+      listed: { sessions: 20, lag: 0 },
+    },
+    { level: 'strong-session-SI', size: 5000, seconds: 5, listed: { sessions: 25, lag: 25 } },
+    {
+      level: 'strong-session-serializable',
+      size: 5e4,
+      seconds: 30,
+      listed: { sessions: 20, lag: 0 },
+    },
+  ].map((row) => ({ ...row, model: 'rw-register', megabytes: 2048 })),
   { model: 'rw-register', level: 'read-committed', size: 1e5, seconds: 1.5, megabytes: Infinity },
   {
     model: 'list-append',
@@ -41,7 +67,7 @@ const rows = [
       megabytes: 2048,
     })),
   ),
-] as const;
+];
 
 const linesAtOnce = 10_000;
 
@@ -107,15 +133,20 @@ try {
   writeHistory(small, 'rw-register', 100);
   for (const checkout of [here, values.base ?? []].flat())
     measure(checkout, [small, '--model', 'rw-register']);
-  for (const [at, { model, level, size, seconds, megabytes }] of rows.entries()) {
-    if (!new RegExp(values.only).test(`${model} ${level}`)) continue;
-    const file = join(folder, `${at}.jsonl`);
-    writeHistory(file, model, size * scale);
+  for (const [at, { model, level, size, seconds, megabytes, listed }] of rows.entries()) {
+    const name = listed === undefined ? model : `${model} in ${listed.sessions} sessions`;
+    if (!new RegExp(values.only).test(`${name} ${level}`)) continue;
+    const file = join(folder, `${at}.${listed === undefined ? 'jsonl' : 'txt'}`);
+    if (listed === undefined) writeHistory(file, model, size * scale);
+    else {
+      const execution = { ...listed, transactions: size * scale, keys: 1000, steps: 6 };
+      appendFileSync(file, sessionsText(stream(1, 'bench'), execution));
+    }
     const args = [file, '--model', model, '--consistency-model', level];
     const own = measure(here, args);
     const isMet = own.isValid && own.cpuSeconds <= seconds && own.peakMegabytes <= megabytes;
     const target = scale === 1 ? ` (target ${seconds} s: ${isMet ? 'met' : 'MISSED'})` : '';
-    console.log(`${model}, ${level}, ${size * scale} transactions: ${own.text}${target}`);
+    console.log(`${name}, ${level}, ${size * scale} transactions: ${own.text}${target}`);
     if (values.base !== undefined) console.log(`  base: ${measure(values.base, args).text}`);
     if (!own.isValid || (scale === 1 && !isMet)) process.exitCode = 1;
     rmSync(file);

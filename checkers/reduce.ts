@@ -16,6 +16,7 @@ import { processOf } from '#packages/core/history/source';
 import type { CheckContext, Checker, CheckResult } from './checker.ts';
 import type { ReductionRule } from './effects.ts';
 import { when } from './found.ts';
+import { listedName } from './listed-name.ts';
 import { brief } from './lists.ts';
 import { explainedByFailures } from './recorded-as-failed.ts';
 import { type Reduced, reduceHistory } from './reduction.ts';
@@ -36,6 +37,11 @@ function line({ invoke, completion }: Pair, isWhole: boolean): string {
   const what = [f, key, value === undefined ? undefined : brief(value)].filter(
     (part) => part !== undefined,
   );
+  const name = listedName(invoke);
+  if (name !== undefined) {
+    const note = completion?.type === 'fail' ? ', aborted' : isWhole ? '' : ', whatever it read';
+    return `  ${name}: ${brief(value)}${note}`;
+  }
   const outcome =
     completion?.type === 'ok'
       ? `from ${when(invoke, completion)} to ${when(completion, invoke)}${isWhole ? '' : ', whatever it read'}`

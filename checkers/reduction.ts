@@ -1,5 +1,6 @@
 /** Delta debugging of a history, closed under read dependencies. `reduce.ts` explains why the removals are sound. */
 
+import { isHeapFull } from 'porcupine-ts/history';
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { pushTo } from '#packages/core/maps';
@@ -40,7 +41,13 @@ class Reduction {
     this.#rule = rule;
     this.#name = name;
     this.#endMs = endMs;
-    for (const pair of all) {
+    for (const [at, pair] of all.entries()) {
+      if (at % 1024 === 1023 && isHeapFull()) {
+        // With no time left, the incomplete index is never used for a witness.
+        this.#endMs = 0;
+        this.#writers.clear();
+        break;
+      }
       for (const tag of rule.leaves(pair)) {
         pushTo(this.#writers, tag, pair);
       }
@@ -143,8 +150,8 @@ export async function reduceHistory(
 ): Promise<Reduced | undefined> {
   const endMs = performance.now() + task.timeLimitMs;
   const { impossible } = anomaly;
-  // Operations after the offending one are rarely needed.
-  if (impossible !== undefined) {
+  // Operations after the offending one are rarely needed. But a file of transactions may list a writer after its reader.
+  if (impossible !== undefined && task.rule.unread === undefined) {
     const beginning = history.filter(({ index }) => index <= impossible);
     const reduced = await reducePart(pairs(beginning), anomaly, task, endMs);
     if (reduced !== undefined) return reduced;

@@ -1,12 +1,14 @@
 /** Single operations and transactions, uniformly, as reads and writes of keys. */
 
-import type { Invocation, Key, Pair } from '#packages/core/history/operation';
+import type { Invocation, Key, Operation, Pair } from '#packages/core/history/operation';
 
 export interface Access {
   readonly pair: Pair;
   readonly key: Key;
   readonly isWrite: boolean;
   readonly value: unknown;
+  /** Of an indeterminate transaction: the response that showed its commit, which stands for its acknowledgement. */
+  readonly confirmation?: Operation;
 }
 
 type Step = readonly [f: string, key: Key, value: unknown];
@@ -48,11 +50,14 @@ export function accessesOf(pair: Pair): readonly Access[] {
   return hasResult ? [access(pair, key, false, from), write] : [write];
 }
 
-export const isAcknowledged = ({ pair }: Access): boolean => pair.completion?.type === 'ok';
+export const isAcknowledged = ({ pair, confirmation }: Access): boolean =>
+  confirmation !== undefined || pair.completion?.type === 'ok';
 
 /** The positions in the history of an access's invocation and of its acknowledgement, which an indeterminate write never gets. */
 export const startOf = ({ pair }: Access): number => pair.invoke.index;
 export const endOf = (access: Access): number =>
-  isAcknowledged(access) ? (access.pair.completion?.index as number) : Infinity;
+  isAcknowledged(access)
+    ? ((access.confirmation ?? access.pair.completion)?.index as number)
+    : Infinity;
 
 export const nodeOf = ({ pair }: Access): string => pair.invoke.node ?? '';

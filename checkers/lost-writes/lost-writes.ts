@@ -21,10 +21,7 @@ import { linesOf } from '../objects/findings.ts';
 import { type Access, endOf, nodeOf, startOf } from './accesses.ts';
 import { type Audit, audit, type Data, type Missing } from './missing.ts';
 
-export interface LostWritesOptions extends Data {
-  /** The guarantee under test. Default: the strongest. */
-  readonly consistencyModels?: readonly string[] | undefined;
-}
+export type LostWritesOptions = Data;
 
 /** Lost writes that are explained, each of another key; all are counted. */
 const examplesMax = 8;
@@ -43,7 +40,8 @@ const nodesIn = (reads: readonly Access[]): string => reads.map(nodeOf).sort().j
 
 const writeText = ({ key, value }: Access): string => `${brief(value)} to ${keyName(key)}`;
 
-const completionOf = ({ pair }: Access) => pair.completion ?? pair.invoke;
+const completionOf = ({ pair, confirmation }: Access) =>
+  confirmation ?? pair.completion ?? pair.invoke;
 
 function anomalyOf(missing: Missing, proof: Access): Anomaly {
   const { write, lacking, showing, survivor, firstMiss } = missing;
@@ -52,11 +50,15 @@ function anomalyOf(missing: Missing, proof: Access): Anomaly {
     showing.length === 0
       ? `No node has it (read on ${nodesIn(lacking)}).`
       : `It is missing on ${nodesIn(lacking)} and present on ${nodesIn(showing)}; ${nodeOf(proof)} has later writes, so it is not merely behind.`;
+  const fate =
+    write.confirmation === undefined
+      ? `was acknowledged at ${when(acknowledgement)} and then lost`
+      : `was lost. Its transaction was indeterminate, but committed: process ${processOf(acknowledgement)} read one of its writes at ${when(acknowledgement)}`;
   const witnesses = [survivor, write, proof].flatMap((one) => one?.pair ?? []);
   return {
     name: 'lost-write',
     explanation: [
-      `The write of ${writeText(write)} by process ${processOf(write.pair.invoke)} was acknowledged at ${when(acknowledgement)} and then lost.`,
+      `The write of ${writeText(write)} by process ${processOf(write.pair.invoke)} ${fate}.`,
       `After all faults were healed and the replicas had time to converge, a read on ${response.node ?? nodeOf(proof)} at ${when(response)} returned ${brief(proof.value)}${survivor === undefined ? '' : ', which was written before it'}. ${where}`,
       `It has been missing since the read at ${when(completionOf(firstMiss))}.`,
     ].join('\n'),
@@ -77,7 +79,9 @@ function proofOf(
   options: LostWritesOptions,
 ): Access | string {
   const what = `the acknowledged write of ${writeText(write)} is missing on ${nodesIn(lacking)}`;
-  const settled = lacking.filter((read) => startOf(read) > settledFrom);
+  const settled = lacking.filter(
+    (read) => startOf(read) > Math.max(settledFrom, write.confirmation?.index ?? -1),
+  );
   if (settled.length === 0) return `${what}, but the key could not be read again after a wait`;
   if (!isDependent && !ordersWritesInRealTime(options.consistencyModels)) {
     return `${what}: it was lost, or ordered before an earlier write as the model allows (list-append and set-full can tell which)`;

@@ -2,14 +2,18 @@
 
 import type { History, Key } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
+import { implies } from '../consistency.ts';
 import { identity } from '../identity.ts';
 import { type Access, accessesOf, endOf, isAcknowledged, nodeOf, startOf } from './accesses.ts';
+import { confirmations } from './confirmed.ts';
 
 /** A write replaces a register's value and adds an element to a collection. */
 export interface Data {
   readonly kind: 'register' | 'collection';
   /** A register's initial value. Default null. */
   readonly init?: unknown;
+  /** The guarantee under test. Default: the strongest. */
+  readonly consistencyModels?: readonly string[] | undefined;
 }
 
 export interface Missing {
@@ -72,10 +76,28 @@ const keysOfDiffering = (last: ReturnType<typeof lastReads>): Key[] =>
     return others.some((values) => values.symmetricDifference(first).size > 0) ? [key] : [];
   });
 
+/** `accessesOf`, with confirmations. A read proves no commit if the model allows aborted reads. */
+function confirmedAccesses(
+  all: readonly Pair[],
+  { kind, consistencyModels }: Data,
+): typeof accessesOf {
+  if (consistencyModels !== undefined && !implies(consistencyModels, 'read-committed'))
+    return accessesOf;
+  const confirmed = confirmations(all, kind === 'collection');
+  return (pair) => {
+    const confirmation = confirmed.get(pair.invoke.index);
+    const accesses = accessesOf(pair);
+    return confirmation === undefined
+      ? accesses
+      : accesses.map((one) => ({ ...one, confirmation }));
+  };
+}
+
 /** Compares every write before `finalFrom`, a position in the history, with the reads from there on. */
 export function audit(history: History, finalFrom: number, data: Data): Audit {
   const all = pairs(history);
   const last = lastReads(all, finalFrom, data);
+  const accessesIn = confirmedAccesses(all, data);
   const newest = new Map<string, number>();
   const lastWrite = new Map<Key, number>();
   const suspects = new Set<Key>();
@@ -83,7 +105,7 @@ export function audit(history: History, finalFrom: number, data: Data): Audit {
   let unreadable = 0;
   for (const pair of all) {
     if (pair.invoke.index >= finalFrom) break;
-    for (const write of accessesOf(pair)) {
+    for (const write of accessesIn(pair)) {
       if (!write.isWrite) continue;
       if (isAcknowledged(write)) {
         acknowledged += 1;
@@ -108,7 +130,7 @@ export function audit(history: History, finalFrom: number, data: Data): Audit {
     )
       suspects.add(key);
   }
-  const missing = [...accessesByKey(all, suspects)].flatMap(([key, accesses]) =>
+  const missing = [...accessesByKey(all, suspects, accessesIn)].flatMap(([key, accesses]) =>
     missingIn(accesses, [...(last.get(key)?.values() ?? [])], finalFrom, data),
   );
   return {
@@ -122,10 +144,14 @@ export function audit(history: History, finalFrom: number, data: Data): Audit {
   };
 }
 
-function accessesByKey(all: readonly Pair[], keys: ReadonlySet<Key>): Map<Key, Access[]> {
+function accessesByKey(
+  all: readonly Pair[],
+  keys: ReadonlySet<Key>,
+  accessesIn: typeof accessesOf,
+): Map<Key, Access[]> {
   const byKey = new Map([...keys].map((key): [Key, Access[]] => [key, []]));
   for (const pair of keys.size === 0 ? [] : all) {
-    for (const access of accessesOf(pair)) byKey.get(access.key)?.push(access);
+    for (const access of accessesIn(pair)) byKey.get(access.key)?.push(access);
   }
   return byKey;
 }

@@ -111,7 +111,7 @@ function garbageCount({ pair, range: [from, to], result, candidates }: Count): C
 const caveat =
   'A count names no rows, so this assumes the likeliest ones. Every other choice of rows has an anomaly too.';
 
-/** Checks the transactions of whole groups. Throws OutOfTime. */
+/** Checks the transactions of whole groups. Throws LimitReached. */
 export function checkWithCounts(all: readonly Pair[], task: Task): CheckResult {
   const counts = openCounts(all);
   const byPair = Map.groupBy(counts, ({ pair }) => pair);

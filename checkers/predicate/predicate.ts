@@ -4,12 +4,13 @@
  * finds no serial order are translated.
  */
 
+import { isHeapFull } from 'porcupine-ts/history';
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import type { CheckContext, Checker, CheckResult } from '../checker.ts';
 import type { CheckerKind } from '../kind.ts';
-import { Budget, OutOfTime } from '../transactions/budget.ts';
-import { consistencyOption } from '../transactions/checker.ts';
+import { Budget, LimitReached, limitInWords } from '../transactions/budget.ts';
+import { consistencyOption, memoryLeft } from '../transactions/checker.ts';
 import { type ConsistencyModel, consistencyModel, orderOf } from '../transactions/models.ts';
 import { combined, type Task } from './batch.ts';
 import { checkWithCounts } from './count-search.ts';
@@ -36,21 +37,27 @@ function* partialResults(history: History, task: Task): Generator<CheckResult> {
   const order = orderOf(task.models);
   let all: readonly Pair[] | undefined;
   let batch: Pair[] = [];
-  const withCounts: (readonly Pair[])[] = [];
+  const withCounts: number[][] = [];
+  // A long history creates its pairs on each access.
+  const load = (positions: readonly number[]): Pair[] =>
+    positions.map((position) => {
+      task.budget.step(8);
+      return all?.[position] as Pair;
+    });
   let hasProof = false;
   for (const group of groupsOf(history, task.budget)) {
-    task.budget.step(group.length);
-    if (provesSerializable(group, order !== '')) {
+    if (provesSerializable(group, order !== '', task.budget)) {
       hasProof ||= group.some((one) => one.hasSelected);
       continue;
     }
     all ??= pairs(history);
     if (order === '-process') {
-      yield checkWithCounts(all, task);
+      yield checkWithCounts(load([...all.keys()]), task);
       return;
     }
-    const members = group.map(({ position }) => all?.[position] as Pair);
-    if (members.some(hasOpenCount)) withCounts.push(members);
+    const positions = group.map(({ position }) => position);
+    const members = load(positions);
+    if (members.some(hasOpenCount)) withCounts.push(positions);
     else batch = batch.concat(members);
     if (batch.length < batchSize) continue;
     yield checkWithCounts(batch, task);
@@ -58,7 +65,7 @@ function* partialResults(history: History, task: Task): Generator<CheckResult> {
   }
   yield checkWithCounts(batch, task);
   // These may need a search, which must not use up the time of the others.
-  for (const members of withCounts) yield checkWithCounts(members, task);
+  for (const positions of withCounts) yield checkWithCounts(load(positions), task);
   if (hasProof) yield { valid: true };
 }
 
@@ -66,16 +73,19 @@ async function check(
   { history, timeLimitMs }: CheckContext,
   models: readonly ConsistencyModel[],
 ): Promise<CheckResult> {
-  const budget = new Budget(performance.now() + timeLimitMs, () => performance.now());
+  const budget = new Budget(performance.now() + timeLimitMs, () => performance.now(), isHeapFull);
+  const memoryLimitBytes = memoryLeft();
   let result: CheckResult | undefined;
   try {
     for (const part of partialResults(history, { models, budget }))
       result = combined(result ? [result, part] : [part]);
     return result as CheckResult;
   } catch (error) {
-    if (!(error instanceof OutOfTime)) throw error;
-    const reason = `the time limit of ${timeLimitMs} ms was reached (--time-limit, --check-timeout)`;
-    return result?.valid === false ? result : { valid: 'unknown', reason, anomalies: [] };
+    if (!(error instanceof LimitReached)) throw error;
+    const reason = `the check does not fit into ${limitInWords(error.limit, { timeLimitMs, memoryLimitBytes })}`;
+    return result?.valid === false
+      ? result
+      : { valid: 'unknown', reason, limitedBy: error.limit, anomalies: [] };
   }
 }
 

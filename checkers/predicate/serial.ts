@@ -4,6 +4,7 @@
  */
 
 import type { Pair } from '#packages/core/history/pairs';
+import type { Budget } from '../transactions/budget.ts';
 import { isOpenCount, type PredicateStep, recordedSteps } from './steps.ts';
 
 /** The versions of a row. */
@@ -85,11 +86,15 @@ export function summaryOf({ invoke, completion }: Pair): Summary {
 }
 
 /** The committed transactions, and the indeterminate ones whose writes they saw. */
-function committedOf(group: readonly Summary[]): Transaction[] | undefined {
+function committedOf(
+  group: readonly Summary[],
+  budget: Budget | undefined,
+): Transaction[] | undefined {
   const all: Transaction[] = [];
   const seen = new Map<number, number>();
   for (const { packed, start, end } of group) {
     if (packed === undefined) return undefined;
+    budget?.step(1 + packed.length);
     const accesses = packed.map(unpack);
     all.push({ accesses, start, end });
     if (end === Infinity) continue;
@@ -137,8 +142,12 @@ class Table {
 }
 
 /** Whether a serial order was found for these transactions, which are in invocation order. `isStrict`: it must respect real time. */
-export function provesSerializable(group: readonly Summary[], isStrict: boolean): boolean {
-  const transactions = committedOf(group);
+export function provesSerializable(
+  group: readonly Summary[],
+  isStrict: boolean,
+  budget?: Budget,
+): boolean {
+  const transactions = committedOf(group, budget);
   if (transactions === undefined) return false;
   const table = new Table(transactions);
   const waiting: Transaction[] = [];

@@ -1,19 +1,50 @@
-/** The time limit of a check, which its loops poll. */
+/** The time and memory limits of a check, which its loops poll. */
 
 import { stepsPerClockRead } from './limits.ts';
 
-/** The time limit was reached. The creator of the budget catches it. */
-export class OutOfTime extends Error {
-  override readonly name = 'OutOfTime';
+export type Limit = 'time' | 'memory';
+
+/** The limit and the flag that raises it. */
+export const limitInWords = (
+  limit: Limit,
+  {
+    timeLimitMs,
+    memoryLimitBytes,
+  }: { readonly timeLimitMs: number; readonly memoryLimitBytes: number },
+): string =>
+  limit === 'time'
+    ? `the time limit of ${timeLimitMs / 1000} s (--time-limit, --check-timeout)`
+    : `the ${Math.round(memoryLimitBytes / 2 ** 20)} MiB of memory that were left (NODE_OPTIONS=--max-old-space-size)`;
+
+/** The creator of the budget catches it. */
+export class LimitReached extends Error {
+  override readonly name = 'LimitReached';
+  readonly limit: Limit;
+
+  constructor(limit: Limit) {
+    super(`out of ${limit}`);
+    this.limit = limit;
+  }
 }
 
+export class OutOfTime extends LimitReached {
+  constructor() {
+    super('time');
+  }
+}
+
+export type HeapGuard = (extraBytes: number) => boolean;
+
 export class Budget {
+  readonly #isHeapFull: HeapGuard | undefined;
   readonly endMs: number;
   readonly nowMs: () => number;
   readonly #startMs: number;
   #untilClockRead = stepsPerClockRead;
 
-  constructor(endMs: number, nowMs: () => number) {
+  /** `isHeapFull` is for checks whose memory cannot be estimated beforehand. */
+  constructor(endMs: number, nowMs: () => number, isHeapFull?: HeapGuard) {
+    this.#isHeapFull = isHeapFull;
     this.endMs = endMs;
     this.nowMs = nowMs;
     this.#startMs = nowMs();
@@ -21,7 +52,7 @@ export class Budget {
 
   /** A budget that ends after this time at the latest. */
   atMost(ms: number): Budget {
-    return new Budget(Math.min(this.endMs, this.nowMs() + ms), this.nowMs);
+    return new Budget(Math.min(this.endMs, this.nowMs() + ms), this.nowMs, this.#isHeapFull);
   }
 
   get spentMs(): number {
@@ -32,14 +63,16 @@ export class Budget {
     return this.endMs - this.nowMs();
   }
 
-  /** Counts steps. Throws OutOfTime when time is up. */
+  /** Counts steps. Throws LimitReached when time is up or the heap is full. */
   step(steps = 1): void {
     this.#untilClockRead -= steps;
     if (this.#untilClockRead <= 0) this.poll();
   }
 
-  poll(): void {
+  /** `extraBytes`: what is about to be allocated at once. */
+  poll(extraBytes = 0): void {
     this.#untilClockRead = stepsPerClockRead;
     if (this.leftMs <= 0) throw new OutOfTime();
+    if (this.#isHeapFull?.(extraBytes) === true) throw new LimitReached('memory');
   }
 }

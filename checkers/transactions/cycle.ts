@@ -122,9 +122,13 @@ export function withoutAdjacentRw(
 } {
   const nodes = graph.nodes * 2;
   const start = new Int32Array(nodes + 1);
-  const to: number[] = [];
-  const kind: number[] = [];
-  const base: number[] = [];
+  const capacity = 2 * graph.to.length;
+  const [to, kind, base] = [
+    new Int32Array(capacity),
+    new Uint8Array(capacity),
+    new Int32Array(capacity),
+  ];
+  let edges = 0;
   for (let node = 0; node < nodes; node += 1) {
     const n = node >> 1;
     const afterRw = node & 1;
@@ -134,18 +138,19 @@ export function withoutAdjacentRw(
       const isRw = (k & dependency.rw) !== 0;
       if (isRw && afterRw === 1) continue;
       const state = isRw || (k === dependency.pass && afterRw === 1) ? 1 : 0;
-      to.push(2 * (graph.to[e] as number) + state);
-      kind.push(k);
-      base.push(e);
+      to[edges] = 2 * (graph.to[e] as number) + state;
+      kind[edges] = k;
+      base[edges] = e;
+      edges += 1;
     }
-    start[node + 1] = to.length;
+    start[node + 1] = edges;
   }
   return {
     nodes,
     start,
-    to: Int32Array.from(to),
-    kind: Uint8Array.from(kind),
+    to: to.subarray(0, edges),
+    kind: kind.subarray(0, edges),
     isVirtual: Uint8Array.from({ length: nodes }, (_, i) => graph.isVirtual[i >> 1] as number),
-    base: Int32Array.from(base),
+    base: base.subarray(0, edges),
   };
 }

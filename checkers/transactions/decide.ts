@@ -4,7 +4,7 @@
  */
 
 import { type AnomalyName, cyclePhenomena, type Order, orders, withImplied } from './anomalies.ts';
-import { type Budget, OutOfTime } from './budget.ts';
+import { type Budget, type Limit, LimitReached } from './budget.ts';
 import type { Finding } from './findings.ts';
 import { dependency } from './graph.ts';
 import type { Inference } from './inference.ts';
@@ -40,6 +40,8 @@ export interface Decision {
   readonly findings: readonly Finding[];
   /** Whether causal consistency was left undecided because its vector clocks grew too large. */
   readonly hasTooManyChains: boolean;
+  /** The limit that left models undecided, if one did. */
+  readonly limit: Limit | undefined;
 }
 
 function levelOf(model: ConsistencyModel): Level {
@@ -246,11 +248,13 @@ export function decide(
   budget: Budget,
 ): Decision {
   const decider = new Decider(inference, found, names, budget);
+  let limit: Limit | undefined;
   try {
     decider.run(order, requested, wanted);
   } catch (error) {
     // Models that are undecided by then are neither ruled out nor possible.
-    if (!(error instanceof OutOfTime)) throw error;
+    if (!(error instanceof LimitReached)) throw error;
+    limit = error.limit;
   }
   const { failed, held, findings, hasTooManyChains } = decider;
   const isWorst = ({ name }: Cycle): boolean =>
@@ -260,5 +264,6 @@ export function decide(
     cycles: failed.filter(isWorst),
     findings: [...decider.weakestViolations, ...findings],
     hasTooManyChains,
+    limit,
   };
 }

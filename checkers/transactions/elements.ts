@@ -1,8 +1,9 @@
 /** Numbers every written value of every key, and records its writer. */
 
 import { BadInput } from '#packages/core/errors';
-import { describeOperation, show } from '#packages/core/history/source';
+import { show } from '#packages/core/history/source';
 import { identity } from '../identity.ts';
+import { whichOperation } from '../listed-name.ts';
 import type { Transaction } from './transactions.ts';
 
 /** No such element. */
@@ -61,9 +62,7 @@ export class Elements {
     const failed = (id: number): boolean => this.#transactions[id]?.status === 'fail';
     if (other === writer || !(failed(writer) || failed(other))) {
       const ops = [other, writer].map((id) => this.#transactions[id]?.invoke);
-      const [a, b] = ops.map((op) =>
-        op === undefined ? '' : `operation ${op.index}, ${describeOperation(op)}`,
-      );
+      const [a, b] = ops.map((op) => (op === undefined ? '' : whichOperation(op)));
       throw new BadInput(
         `value ${show(value)} of key ${show(this.keyNames[key])} was written twice: ${a}; ${b}. Allowed: a value at most once per key, so that a read identifies its writer.`,
       );

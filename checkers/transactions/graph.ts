@@ -199,23 +199,24 @@ export function inside(graph: Graph, component: Int32Array): Subgraph {
   const original = new Int32Array(nodes);
   const isVirtual = new Uint8Array(nodes);
   const start = new Int32Array(nodes + 1);
-  const edges: number[] = [];
+  const edges = new Int32Array(graph.to.length);
+  let size = 0;
   for (let n = 0; n < graph.nodes; n += 1) {
     const at = number[n] as number;
     if (at < 0) continue;
     original[at] = n;
     isVirtual[at] = n >= graph.transactions ? 1 : 0;
     for (let e = graph.start[n] as number; e < (graph.start[n + 1] as number); e += 1) {
-      if (component[graph.to[e] as number] === component[n]) edges.push(e);
+      if (component[graph.to[e] as number] === component[n]) edges[size++] = e;
     }
-    start[at + 1] = edges.length;
+    start[at + 1] = size;
   }
-  const originalEdge = Int32Array.from(edges);
+  const originalEdge = edges.slice(0, size);
   return {
     nodes,
     start,
     to: originalEdge.map((e) => number[graph.to[e] as number] as number),
-    kind: Uint8Array.from(edges, (e) => graph.kind[e] as number),
+    kind: new Uint8Array(originalEdge.map((e) => graph.kind[e] as number)),
     original,
     originalEdge,
     isVirtual,

@@ -56,7 +56,7 @@ export interface TransactionKind {
   readonly valuesIn: ValuesIn;
   /**
    * With anti-dependencies, the graph has process and real-time edges whatever the models, because they guide the search for a version
-   * order. Throws OutOfTime, and BadInput for a history that cannot be checked.
+   * order. Throws LimitReached, and BadInput for a history that cannot be checked.
    */
   infer(transactions: readonly Transaction[], needs: Needs, budget: Budget): Inference;
 }

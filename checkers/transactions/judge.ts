@@ -1,11 +1,12 @@
 /** Checks a history of transactions within time and memory limits: infers dependencies, searches for cycles, and decides the models. */
 
+import { isHeapFull } from 'porcupine-ts/history';
 import type { History } from '#packages/core/history/operation';
 import type { Anomaly, CheckResult } from '../checker.ts';
 import { nothingRead } from '../found.ts';
 import { describeLateEffects, type LateEffects, shownByReads } from '../late-effects.ts';
 import type { AnomalyName } from './anomalies.ts';
-import { Budget, OutOfTime } from './budget.ts';
+import { Budget, type HeapGuard, type Limit, LimitReached, limitInWords } from './budget.ts';
 import { type Decision, decide, modelsToDecide } from './decide.ts';
 import type { Inference, TransactionKind } from './inference.ts';
 import { bytesPerStep, probeFrom, probeShare } from './limits.ts';
@@ -24,6 +25,8 @@ export interface JudgeOptions {
   /** The memory that the check may use besides the history. */
   readonly memoryLimitBytes: number;
   readonly nowMs: () => number;
+  /** Default: that of this process. */
+  readonly isHeapFull?: HeapGuard;
   /** Whether a valid verdict names the indeterminate transactions that took effect. */
   readonly isSingle?: boolean;
   /** From this many transactions on, only the requested models are decided. Default: never. */
@@ -70,14 +73,21 @@ interface Checked {
 }
 
 export function judge(history: History, options: JudgeOptions): TransactionsResult {
-  const { kind, nowMs } = options;
-  const budget = new Budget(nowMs() + options.timeLimitMs, nowMs);
-  const all = withIndeterminateReads(transactionsOf(history, kind.names), kind.valuesIn);
+  const budget = new Budget(
+    options.nowMs() + options.timeLimitMs,
+    options.nowMs,
+    options.isHeapFull ?? isHeapFull,
+  );
   const end = (history.at(-1)?.index ?? -1) + 1;
-  const affordable = withinMemory(all, options.memoryLimitBytes);
-  const checked = checkGrowing(all, affordable, end, budget, options);
-  const limitedBy = checked?.size === affordable ? 'memory' : 'time';
-  const result = resultOf(checked, { operations: all.length, end, limitedBy }, options);
+  let checked: Checked | undefined;
+  let limitedBy: Limit = 'time';
+  try {
+    for (const longer of checkGrowing(history, end, budget, options)) checked = longer;
+  } catch (error) {
+    if (!(error instanceof LimitReached)) throw error;
+    limitedBy = error.limit;
+  }
+  const result = resultOf(checked, { end, limitedBy }, options);
   const late = result.valid === true && options.isSingle === true ? lateIn(checked) : undefined;
   return late === undefined ? result : { ...result, lateEffects: late };
 }
@@ -94,15 +104,6 @@ function lateIn(checked: Checked | undefined): LateEffects | undefined {
   );
 }
 
-/** The limit and the flag that raises it. */
-const limitInWords = (
-  limitedBy: 'time' | 'memory',
-  { timeLimitMs, memoryLimitBytes }: JudgeOptions,
-): string =>
-  limitedBy === 'time'
-    ? `the time limit of ${timeLimitMs / 1000} s (--time-limit, --check-timeout)`
-    : `the ${Math.round(memoryLimitBytes / 2 ** 20)} MiB of memory that were left (NODE_OPTIONS=--max-old-space-size)`;
-
 /** The length of the longest prefix that fits into memory. */
 function withinMemory(all: readonly Transaction[], bytes: number): number {
   let used = 0;
@@ -115,40 +116,45 @@ function withinMemory(all: readonly Transaction[], bytes: number): number {
 
 /**
  * Checks a short prefix of a long history to measure the speed, and then as long a prefix as time allows. A violation in a prefix is one
- * of the whole history.
+ * of the whole history. Throws LimitReached.
  */
-function checkGrowing(
-  all: readonly Transaction[],
-  affordable: number,
+function* checkGrowing(
+  history: History,
   end: number,
   budget: Budget,
   options: JudgeOptions,
-): Checked | undefined {
+): Generator<Checked> {
+  const { names, valuesIn } = options.kind;
+  const all = withIndeterminateReads(transactionsOf(history, names, budget), valuesIn);
+  let affordable = withinMemory(all, options.memoryLimitBytes);
   const wanted =
     all.length >= (options.focusFrom ?? Infinity) ? modelsToDecide(options.models) : undefined;
-  let best: Checked | undefined;
   let size = affordable < probeFrom ? affordable : Math.ceil(affordable * probeShare);
   for (let done = -1; size > done; ) {
     const startedMs = options.nowMs();
     const cut = size < all.length ? (all[size]?.invoke.index ?? end) : end;
+    let best: Checked;
     try {
-      const prefix = prefixOf(all, size, options.kind.valuesIn, budget);
+      const prefix = prefixOf(all, size, valuesIn, budget);
       best = { ...check(prefix, budget, { ...options, wanted }), size, end: cut };
     } catch (error) {
-      if (error instanceof OutOfTime) return best;
-      throw error;
+      if (!(error instanceof LimitReached) || error.limit === 'time' || size === 0) throw error;
+      affordable = Math.floor(size / 4);
+      size = affordable;
+      continue;
     }
+    yield best;
     const isViolated = [...best.names].some((name) =>
       options.models.some((one) => forbids(one, name)),
     );
-    if (size === affordable || (isViolated && wanted !== undefined)) return best;
+    if (size === affordable || (isViolated && wanted !== undefined)) break;
     done = size;
     const msEach = (options.nowMs() - startedMs) / done;
     // The time per transaction grows slightly with the length.
     const reachable = Math.floor(budget.leftMs / (msEach * 1.5));
     size = reachable >= affordable ? affordable : Math.floor(reachable * 0.7);
   }
-  return best;
+  if (size === affordable && size < all.length) throw new LimitReached('memory');
 }
 
 function check(
@@ -181,11 +187,7 @@ function check(
 
 function resultOf(
   checked: Checked | undefined,
-  {
-    operations,
-    end,
-    limitedBy,
-  }: { readonly operations: number; readonly end: number; readonly limitedBy: 'time' | 'memory' },
+  { end, limitedBy }: { readonly end: number; readonly limitedBy: 'time' | 'memory' },
   options: JudgeOptions,
 ): TransactionsResult {
   const { models } = options;
@@ -195,6 +197,7 @@ function resultOf(
   const anomalies = checked === undefined ? [] : anomaliesOf(checked, isForbidden);
   const isPartial = checked === undefined || checked.end < end;
   const isFalse = anomalies.length > 0;
+  const limit = isPartial ? limitedBy : checked.decision.limit;
   const upTo = checked?.end ?? 0;
   const { not, alsoNot, possible } = boundary(
     names,
@@ -217,14 +220,14 @@ function resultOf(
     possible,
     anomalyCounts: checked === undefined ? {} : countsOf(checked, isReported(models)),
     allowedAnomalies: [...names].filter((name) => isReported(models)(name) && !isForbidden(name)),
-    checkedOperations: isPartial ? (checked?.size ?? 0) : operations,
+    checkedOperations: checked?.size ?? 0,
     committed: checked?.inference.committed ?? 0,
     dependencies: checked?.inference.graph.to.length ?? 0,
     components: checked?.found.components ?? 0,
     largestComponent: checked?.found.largest ?? 0,
     ...(checked?.found.exhausted && { searchEndedEarly: true }),
     ...(isPartial && { checkedUpTo: upTo }),
-    ...(isPartial && !isFalse && { limitedBy }),
+    ...(!isFalse && doubt !== undefined && limit !== undefined && { limitedBy: limit }),
   };
 }
 
@@ -244,10 +247,10 @@ function doubtOf(
   if (open.every(({ name }) => visibilities.has(name))) {
     return decision.hasTooManyChains
       ? `${listed(open)} is not decided: too many writers are causally unrelated for their vector clocks to fit into memory. Fewer sessions, or keys that are retired sooner, help`
-      : `${listed(open)} was not decided within ${limitInWords('time', options)}`;
+      : `${listed(open)} was not decided within ${limitInWords(decision.limit ?? 'time', options)}`;
   }
   if (found.exhausted || open.some(isDecidable)) {
-    return `the search for an order of all versions ran out of ${limitInWords('time', options)}: whether one satisfies ${listed(open)} is not known`;
+    return `the search for an order of all versions ran out of ${limitInWords(decision.limit ?? 'time', options)}: whether one satisfies ${listed(open)} is not known`;
   }
   return `found ${[...names].join(', ')}: whether a history of ${listed(open)} can show that depends on more than is searched for`;
 }

@@ -31,7 +31,7 @@ export class LevelSearch {
     this.#isTimeMisleading = sizes.some((size) => size >= propagateFrom);
   }
 
-  /** A cycle that proves that no version order satisfies the level; undefined if one does. Throws OutOfTime. */
+  /** A cycle that proves that no version order satisfies the level; undefined if one does. Throws LimitReached. */
   contradiction(level: Level, budget: Budget): readonly CycleStep[] | undefined {
     const { graph: whole, hasReaders } = this.#inference;
     const search = (at: Level, graph = whole): OrderSearch =>

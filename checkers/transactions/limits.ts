@@ -15,8 +15,8 @@ export const visitsPerSearchMax = 10_000_000;
 /** Memory of the check, in bytes per step of a transaction and per element of a read; measured, rounded up. */
 export const bytesPerStep = 150;
 
-/** Steps between two readings of the clock. */
-export const stepsPerClockRead = 1 << 16;
+/** Steps between two readings of the clock and of the heap size. */
+export const stepsPerClockRead = 1 << 13;
 
 /** Histories with at least this many transactions are first checked in part, to learn how long the whole will take. */
 export const probeFrom = 50_000;

@@ -44,7 +44,7 @@ export class ListHistory {
   readonly isCommitted: Uint8Array;
   /** Reads that are not a prefix of the longest, with their keys; several keys may share a list. */
   readonly #incompatible = new Map<List, Set<number>>();
-  readonly #budget: Budget;
+  readonly budget: Budget;
 
   readonly #beginningOf: WithoutBeginnings['beginningOf'];
 
@@ -52,7 +52,7 @@ export class ListHistory {
     const { transactions, lost, beginningOf } = shortened;
     this.#beginningOf = beginningOf;
     this.transactions = transactions;
-    this.#budget = budget;
+    this.budget = budget;
     this.elements = new Elements(transactions);
     const followers = this.#scan();
     const { count } = this.elements;
@@ -102,7 +102,7 @@ export class ListHistory {
     const lastOf: { id: number; element: number }[] = [];
     for (const [id, transaction] of this.transactions.entries()) {
       const { steps, status, isAnswered } = transaction;
-      this.#budget.step(steps.length);
+      this.budget.step(steps.length);
       for (const step of steps) {
         if (isReadStep(step[0])) {
           if (isAnswered) this.#noteRead(id, transaction, step);
@@ -143,7 +143,7 @@ export class ListHistory {
     if (!this.isDisputed.includes(true)) return;
     for (const [id, { steps, isAnswered }] of this.transactions.entries()) {
       if (!isAnswered) continue;
-      this.#budget.step(steps.length);
+      this.budget.step(steps.length);
       for (const [f, name, value] of steps) {
         const key = this.elements.keyOf(name);
         if (isReadStep(f) && this.isDisputed[key] === true) yield [id, key, (value ?? []) as List];
@@ -154,6 +154,7 @@ export class ListHistory {
   #resolveOrders(): void {
     for (let key = 0; key < this.elements.keyNames.length; key += 1) {
       const list = this.longest[key] ?? [];
+      this.budget.step(1 + list.length);
       this.order[key] = list.map((value, place) => {
         const element = this.elements.find(key, value);
         if (element === none) return none;

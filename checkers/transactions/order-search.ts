@@ -85,7 +85,7 @@ export class OrderSearch {
     return this.#level.phenomenon === 'G-single';
   }
 
-  /** Tries constraint propagation, and verifies the order that it finds. Only for levels that forbid more than G-single. Throws OutOfTime. */
+  /** Tries constraint propagation, and verifies the order that it finds. Only for levels that forbid more than G-single. Throws LimitReached. */
   propagate(): { readonly holds: boolean; readonly implied: readonly Pair[] } {
     const { graph, orders } = this.#problem;
     const events = readEvent(this.#level, graph.transactions);
@@ -95,8 +95,9 @@ export class OrderSearch {
     return { holds, implied };
   }
 
-  /** A cycle that proves that no such order exists; undefined if one does. Throws OutOfTime. */
+  /** A cycle that proves that no such order exists; undefined if one does. Throws LimitReached. */
   contradiction(implied: readonly Pair[] = []): readonly CycleStep[] | undefined {
+    this.#budget.poll(100 * (this.#problem.known.length + implied.length));
     const trials = new Trials([...this.#problem.known, ...implied]);
     let place: Int32Array | undefined;
     for (;;) {
@@ -147,6 +148,7 @@ export class OrderSearch {
   /** The edges that a pair of versions implies: between their writers, and from the readers of the first to the writer of the second. */
   #edgesOf({ before, after }: Pair, about: number, visit: Parameters<EdgeSource>[0]): void {
     const { orders } = this.#problem;
+    this.#budget.step();
     const to = orders.writerOf(after);
     const level = this.#level;
     visit(writeEvent(level, orders.writerOf(before)), overwriteEvent(level, to), ww, about);
@@ -176,6 +178,7 @@ export class OrderSearch {
     const guesses: Pair[] = [];
     for (const all of orders.keys) {
       if (all === undefined || all.length < 2) continue;
+      this.#budget.step(all.length);
       const sorted = all.toSorted((a, b) => placeOf(a) - placeOf(b));
       for (let i = 1; i < sorted.length; i += 1) {
         guesses.push({ before: sorted[i - 1] as number, after: sorted[i] as number });

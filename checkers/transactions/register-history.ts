@@ -1,8 +1,9 @@
 /** The writer and readers of every register value, and the internal consistency of each transaction. */
 
 import { BadInput } from '#packages/core/errors';
-import { describeOperation, show } from '#packages/core/history/source';
+import { show } from '#packages/core/history/source';
 import { identity } from '../identity.ts';
+import { whichOperation } from '../listed-name.ts';
 import type { Budget } from './budget.ts';
 import { isReadStep } from './effects.ts';
 import { Elements, none } from './elements.ts';
@@ -51,7 +52,7 @@ export class RegisterHistory {
   readonly touches: (readonly Touch[])[] = [];
   /** Per element: the same transaction's next write of the key, or `none`. Only the last write is visible to others. */
   readonly #nextOwn: number[] = [];
-  readonly #budget: Budget;
+  readonly budget: Budget;
   /** Per key: its index among the touches of the last transaction that accessed it. */
   readonly #placeOf: number[] = [];
   /** The initial value of a key, by its name. */
@@ -59,14 +60,14 @@ export class RegisterHistory {
 
   constructor(transactions: readonly Transaction[], budget: Budget, options: InitialOptions) {
     this.transactions = transactions;
-    this.#budget = budget;
+    this.budget = budget;
     this.elements = new Elements(transactions);
     this.isCommitted = new Uint8Array(transactions.length);
     this.#initialOf = (key) => initOf(options, key);
     this.#findWrites();
     if (options.initFromFirstRead === true) this.#takeFirstReads();
     for (const [id, transaction] of transactions.entries()) {
-      this.#budget.step(transaction.steps.length);
+      this.budget.step(transaction.steps.length);
       const isCommitted = transaction.status === 'ok' || transaction.isAnswered;
       if (isCommitted) this.isCommitted[id] = 1;
       this.touches.push(isCommitted ? this.#touchesOf(id, transaction) : nothing);
@@ -116,7 +117,7 @@ export class RegisterHistory {
     // Per key: the last write, which matters if it is by the same transaction.
     const last = new Map<number, number>();
     for (const [id, { steps, invoke, status }] of this.transactions.entries()) {
-      this.#budget.step(steps.length);
+      this.budget.step(steps.length);
       for (const step of steps) {
         if (isReadStep(step[0])) continue;
         const name = step[1];
@@ -124,7 +125,7 @@ export class RegisterHistory {
         const key = this.elements.keyOf(name);
         if (isNil(value) || this.#isInitial(key, value)) {
           throw new BadInput(
-            `operation ${invoke.index}, ${describeOperation(invoke)}: writes ${show(value ?? null)} to ${show(name)}. Allowed: any value but nil, and initial values that are never written, so that a read identifies its writer.`,
+            `${whichOperation(invoke)}: writes ${show(value ?? null)} to ${show(name)}. Allowed: any value but nil, and initial values that are never written, so that a read identifies its writer.`,
           );
         }
         const element = this.elements.add(key, value, id);

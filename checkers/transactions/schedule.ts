@@ -146,6 +146,7 @@ export class Scheduler {
         this.keyOf[version] = key;
         this.writes.push(writeEvent(level, orders.writerOf(version)), version);
         const readers = orders.readersOf(version);
+        budget.step(1 + readers.length);
         this.readers[version] = readers.length;
         for (const reader of readers) this.reads.push(readEvent(level, reader), version);
       }

@@ -204,7 +204,7 @@ class Execution {
   }
 }
 
-/** `invoked` and `deadline` are positions in the history, per transaction. Throws OutOfTime. */
+/** `invoked` and `deadline` are positions in the history, per transaction. Throws LimitReached. */
 export const hasSerialOrder = (
   history: RegisterHistory,
   { invoked, deadline }: { readonly invoked: Float64Array; readonly deadline: Float64Array },

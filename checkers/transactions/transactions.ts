@@ -4,6 +4,7 @@ import { BadInput } from '#packages/core/errors';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { describeOperation, show } from '#packages/core/history/source';
+import type { Budget } from './budget.ts';
 
 /** `info` is indeterminate. It counts as committed once one of its writes was read. */
 export type Status = 'ok' | 'info' | 'fail';
@@ -28,7 +29,7 @@ export interface StepNames {
 }
 
 /** Throws BadInput for operations that are not transactions, and for steps that `names` lacks. */
-export function transactionsOf(history: History, names: StepNames): Transaction[] {
+export function transactionsOf(history: History, names: StepNames, budget: Budget): Transaction[] {
   const check = stepChecker(names);
   return pairs(history).map(({ invoke, completion }) => {
     check(invoke);
@@ -38,6 +39,7 @@ export function transactionsOf(history: History, names: StepNames): Transaction[
     const status =
       completion?.type === 'ok' || completion?.type === 'fail' ? completion.type : 'info';
     const steps = (isAnswered ? answer : invoke.value) as readonly Step[];
+    budget.step(1 + steps.length);
     return { invoke, completion, status, steps, isAnswered };
   });
 }

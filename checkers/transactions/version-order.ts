@@ -74,6 +74,7 @@ export class VersionOrder {
   }
 
   #note(earlier: Touch, later: Touch, source: number): void {
+    this.#history.budget.step();
     const [before, after] = [lastOf(earlier), firstOf(later)];
     if (before === after || before < 0 || after === none) return;
     if (!this.#history.isVersion(before)) return;
@@ -103,6 +104,7 @@ export class VersionOrder {
       const number = processes.get(invoke.process) ?? processes.size;
       processes.set(invoke.process, number);
       for (const touch of touches[id] ?? []) {
+        this.#history.budget.step();
         const place = number * elements.keyNames.length + touch.key;
         const before = last.get(place);
         if (before !== undefined) this.#note(before, touch, source);
@@ -125,6 +127,7 @@ export class VersionOrder {
       },
       completed: (id) => {
         for (const touch of touches[id] ?? []) {
+          this.#history.budget.step();
           if (lastOf(touch) === none) continue;
           const still = (newest[touch.key] ?? []).filter(
             (one) => !isBefore(transactions[one.id], transactions[id]),

@@ -38,7 +38,10 @@ interface Reader {
 }
 
 /** Visits the reads of every transaction in order. */
-function observe({ transactions, elements }: ListHistory | RegisterHistory, reader: Reader): void {
+function observe(
+  { transactions, elements, budget }: ListHistory | RegisterHistory,
+  reader: Reader,
+): void {
   for (const [id, { isAnswered, steps }] of transactions.entries()) {
     if (!isAnswered || steps.length < 2) continue;
     const reads = steps.filter(([f]) => reader.isRead(f));
@@ -54,6 +57,7 @@ function observe({ transactions, elements }: ListHistory | RegisterHistory, read
       for (const writer of reader.writersOf(key, value)) {
         if (writer === none || observed.has(writer)) continue;
         observed.add(writer);
+        budget.step(transactions[writer]?.steps.length);
         for (const [f, written, element] of transactions[writer]?.steps ?? []) {
           if (reader.isRead(f)) continue;
           const other = elements.keyOf(written);

@@ -3,6 +3,7 @@
 import type { Operation, Pair } from '#packages/core/history/operation';
 import { processOf, show } from '#packages/core/history/source';
 import type { Anomaly, AnomalyCycle } from '../checker.ts';
+import { listedName } from '../listed-name.ts';
 import { brief } from '../lists.ts';
 import { linesOf } from '../objects/findings.ts';
 import type { AnomalyName } from './anomalies.ts';
@@ -22,7 +23,8 @@ export function introduction({ invoke, completion }: Pair, at: number, steps: st
   const status = completion?.type;
   const outcome =
     status === 'ok' ? '' : status === 'fail' ? ', which failed' : ', which is indeterminate';
-  return `${called(at)} is operation ${invoke.index} of process ${processOf(invoke)}${outcome}: ${steps}.`;
+  const name = listedName(invoke) ?? `operation ${invoke.index} of process ${processOf(invoke)}`;
+  return `${called(at)} is ${name}${outcome}: ${steps}.`;
 }
 
 const introductions = (

@@ -55,7 +55,8 @@ export class Reachability {
   readonly #isActive: Uint8Array;
   readonly #successors: number[][];
   /** Pairs of a clock entry and its old value, or of an edge's source and `none`. Kept from the first checkpoint on. */
-  #undoLog: number[] | undefined;
+  #undoLog: Int32Array | undefined;
+  #logged = 0;
   readonly #stack: number[] = [];
 
   /** The graph must be acyclic. */
@@ -64,6 +65,7 @@ export class Reachability {
     this.#budget = budget;
     this.#clocks = new Int32Array(nodes * chains.count);
     this.#isActive = new Uint8Array(nodes);
+    budget.poll(20 * to.length);
     const targets = Array.from(to);
     this.#successors = Array.from({ length: nodes }, (_, node) => {
       budget.step();
@@ -96,7 +98,7 @@ export class Reachability {
     if (this.reaches(from, to)) return true;
     if (this.reaches(to, from)) return false;
     this.#successors[from]?.push(to);
-    this.#undoLog?.push(from, none);
+    this.#log(from, none);
     return this.#merge(from, to, onAdvance);
   }
 
@@ -124,7 +126,7 @@ export class Reachability {
       clocks[node * count + chain] = latest;
       if (this.#isActive[node] === 0) continue;
       this.#budget.step();
-      this.#undoLog?.push(node * count + chain, old);
+      this.#log(node * count + chain, old);
       onAdvance(node, chain, old, latest);
       for (const next of this.#successors[node] as number[]) {
         if ((clocks[next * count + chain] as number) < latest) this.#stack.push(next);
@@ -132,22 +134,32 @@ export class Reachability {
     }
   }
 
+  #log(at: number, old: number): void {
+    if (this.#undoLog === undefined) return;
+    if (this.#logged === this.#undoLog.length) {
+      const longer = new Int32Array(2 * this.#logged);
+      longer.set(this.#undoLog);
+      this.#undoLog = longer;
+    }
+    this.#undoLog[this.#logged++] = at;
+    this.#undoLog[this.#logged++] = old;
+  }
+
   /** Makes everything so far permanent. Earlier checkpoints become invalid. */
   commit(): void {
-    this.#undoLog = undefined;
+    this.#logged = 0;
   }
 
   /** All nodes must be active. */
   checkpoint(): number {
-    this.#undoLog ??= [];
-    return this.#undoLog.length;
+    this.#undoLog ??= new Int32Array(1024);
+    return this.#logged;
   }
 
   rollBack(checkpoint: number): void {
-    const log = this.#undoLog ?? [];
-    while (log.length > checkpoint) {
-      const old = log.pop() as number;
-      const at = log.pop() as number;
+    for (; this.#logged > checkpoint; this.#logged -= 2) {
+      const at = this.#undoLog?.[this.#logged - 2] as number;
+      const old = this.#undoLog?.[this.#logged - 1] as number;
       if (old === none) this.#successors[at]?.pop();
       else this.#clocks[at] = old;
     }

@@ -15,7 +15,7 @@ import { chainsOf, Reachability } from './reachability.ts';
 /** 400 MB of vector clocks. */
 const clockEntriesMax = 100_000_000;
 /** When the undo log is this long, the choices so far become final. */
-const undoLogMax = 1 << 23;
+const undoLogMax = 1 << 25;
 /** The search gives up after this many conflicts without progress. */
 const conflictsMax = 50_000;
 const conflictsKept = 64;
@@ -101,7 +101,7 @@ class Search {
   }
 }
 
-/** `graph` is that of a level that forbids all its cycles. Its first `events` nodes are not virtual. Throws OutOfTime. */
+/** `graph` is that of a level that forbids all its cycles. Its first `events` nodes are not virtual. Throws LimitReached. */
 export function solve(
   graph: Graph,
   events: number,
@@ -117,6 +117,7 @@ export function solve(
   const versions = versionsOf(orders, level, chains, budget);
   const constraints = new Constraints(versions, chains, closure, budget);
   if (!constraints.saturate(implied)) return { implied };
+  budget.poll(100 * versions.length);
   if (!new Search(versions, constraints, closure).run()) return { implied };
   const order = closure.topologicalOrder();
   if (order.length < graph.nodes) return { implied };

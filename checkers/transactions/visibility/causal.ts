@@ -209,7 +209,7 @@ class CausalPasts {
   }
 }
 
-/** Reports nothing if causality is cyclic, which the commit order shows by itself. Throws OutOfTime and TooManyChains. */
+/** Reports nothing if causality is cyclic, which the commit order shows by itself. Throws LimitReached and TooManyChains. */
 export function visibleByCausality(
   accesses: Accesses,
   predecessors: Predecessors,

@@ -52,7 +52,7 @@ function knownOrder(graph: Graph, previous: Int32Array | undefined): GraphBuilde
   return order;
 }
 
-/** The violation of a model, if there is one. Throws OutOfTime and TooManyChains. */
+/** The violation of a model, if there is one. Throws LimitReached and TooManyChains. */
 export function violationOf(
   { isTransitive, hasSessions, anomaly }: Visibility,
   accesses: Accesses,

@@ -17,6 +17,8 @@ export interface Operation {
   readonly process: Process;
   /** What the file calls the process, where that is another name. */
   readonly processName?: string;
+  /** Of an invocation from a file of sessions: the transaction's ID, or else its position in its session from 1, and its first line. */
+  readonly listedAs?: { readonly id: number | string; readonly line: number };
   /** The function: `read`, `write`, `cas`, ... */
   readonly f: string;
   /** For workloads over many independent objects: which one. */

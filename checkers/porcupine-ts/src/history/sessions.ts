@@ -10,11 +10,13 @@ import { type Line, lineReader, longestPart, tooLong } from './lines.ts';
 import { refuseIfFull } from './memory.ts';
 import type { FormatReader } from './reader.ts';
 import { badLine, show } from './source.ts';
+import type { Draft } from './ticks.ts';
 
 type Step = readonly [f: 'r' | 'w', key: unknown, value: unknown];
 
 interface Transaction {
   readonly session: number | string;
+  readonly id: number | string;
   readonly line: number;
   readonly steps: Step[];
   readonly isCommitted: boolean;
@@ -30,9 +32,11 @@ function collect(
   for (const { steps } of transactions.filter(counts)) {
     for (const [f, key, value] of steps) if (f === 'w' && value === 0) zeroed.add(key);
   }
+  const listed = transactions.filter(({ steps }) => steps.length > 0);
+  let events = 0;
   const collector = new Collector(file);
-  for (const { session: process, line, steps, isCommitted } of transactions) {
-    if (steps.length === 0) continue;
+  for (const { session: process, line, steps, isCommitted } of listed) {
+    for (const end = events + steps.length; events < end; events += 1) refuseIfFull(file, events);
     const invoked = steps.map((step) => (step[0] === 'r' ? ['r', step[1], null] : step));
     const value = steps.map((step, at) =>
       step[2] === 0 && !zeroed.has(step[1]) ? invoked[at] : step,
@@ -41,7 +45,12 @@ function collect(
     const completion = isCommitted ? { type: 'ok', value } : { type: 'fail', value: invoked };
     collector.add({ ...completion, process, f: 'txn' }, line);
   }
-  return { ...collector.finish(), lacksRealTime: true };
+  const collected = collector.finish();
+  for (const [at, { id, line }] of listed.entries()) {
+    refuseIfFull(file, at);
+    (collected.history[2 * at] as Draft).listedAs = { id, line };
+  }
+  return { ...collected, lacksRealTime: true };
 }
 
 export const plumeEvent =
@@ -57,7 +66,7 @@ export function plumeReader(file: string): FormatReader {
   const byId = new Map<string, Transaction>();
   const visit = ({ text, number: line }: Line): void => {
     if (/^\s*(?:$|#|\/\/)/.test(text)) return;
-    const [, f, key = '', value = '', session = '', txn] = plumeEvent.exec(text) ?? [];
+    const [, f, key = '', value = '', session = '', txn = ''] = plumeEvent.exec(text) ?? [];
     if (f !== 'r' && f !== 'w') {
       throw badLine(file, line, {
         problem: `not a read or a write: ${show(text)}`,
@@ -70,7 +79,7 @@ export function plumeReader(file: string): FormatReader {
     const id = `${session},${txn}`;
     let transaction = byId.get(id);
     if (transaction === undefined) {
-      transaction = { session: integer(session), line, steps: [], isCommitted };
+      transaction = { session: integer(session), id: integer(txn), line, steps: [], isCommitted };
       transactions.push(transaction);
       if (isCommitted) byId.set(id, transaction);
     }
@@ -130,7 +139,7 @@ function dbcopTransactions(file: string, text: string): Transaction[] {
     // dbcop counts sessions from 1.
     const session = at + 1;
     if (!Array.isArray(all)) throw bad(1, `session ${session} is ${show(all)}`);
-    return all.flatMap((one: unknown): Transaction[] => {
+    return all.flatMap((one: unknown, position): Transaction[] => {
       const line = lines.next().value ?? 1;
       const { events, committed, success } = isObject(one) ? one : {};
       const isCommitted = committed ?? success;
@@ -145,8 +154,8 @@ function dbcopTransactions(file: string, text: string): Transaction[] {
         else if (step[0] === 'w') failed.push(step);
       }
       return [
-        { session, line, steps: failed, isCommitted: false },
-        { session, line, steps, isCommitted },
+        { session, id: position + 1, line, steps: failed, isCommitted: false },
+        { session, id: position + 1, line, steps, isCommitted },
       ];
     });
   });
