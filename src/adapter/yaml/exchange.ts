@@ -166,7 +166,7 @@ export class Exchange {
     if (kind === 'indeterminate') throw new Error(excerpt(response));
     if (kind === 'error') this.#refusePersistent(f, response);
     else this.#seen.succeeded(`${f} at ${this.#at.node}`);
-    if (kind === 'ok') this.#seen.succeeded(f);
+    if (kind === 'ok' || kind === 'negative') this.#seen.succeeded(f);
     if (kind !== 'refused') return { kind, response };
     const leader = hintedLeader(response, request.leader ?? this.#client.leader, values, this.#at);
     const byStatus = response.isError && response.code !== 'UNKNOWN';
@@ -177,7 +177,8 @@ export class Exchange {
   #refusePersistent(f: Operation, response: Response): void {
     const { node } = this.#at;
     if (saysNotLeader(response)) {
-      if (!this.#seen.keepsFailing(`${f} at ${node}`)) return;
+      // A follower that serves reads counts as live, and its writes are merely indeterminate.
+      if (f !== 'read' || !this.#seen.keepsFailing(`${f} at ${node}`)) return;
       const next = 'add it to client.refused if the request was not executed, or set `leaderOnly`';
       throw unexplained(f, response, `at ${node} is always an error that no rule matches`, next);
     }

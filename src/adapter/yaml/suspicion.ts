@@ -3,6 +3,7 @@
  * inconclusive until the adapter has a rule.
  */
 
+import { filters } from '../template.ts';
 import { isSet, parseJson, type Response } from './responses.ts';
 
 const errorName = /^(err|errors?|err(or)?_?(msg|message|code|no)|exception|(not|wrong)_?leader)$/i;
@@ -67,10 +68,12 @@ export interface Shape {
 
 export function shapeOf(response: Response, key: string): Shape {
   const entries = entriesOf(parseJson(response.text));
+  const isKey = (name: string): boolean =>
+    [...filters.values()].some((encode) => name.includes(encode(key)));
   const [, code] = entries.find(([name]) => /^(code|status)$/i.test(name)) ?? [];
   return {
     response,
-    fields: new Set(entries.map(([name]) => (name === key ? '{key}' : name))),
+    fields: new Set(entries.flatMap(([name]) => (isKey(name) ? [name, '{key}'] : name))),
     code: typeof code === 'number' && Math.floor(code / 100) !== 2 ? code : undefined,
   };
 }

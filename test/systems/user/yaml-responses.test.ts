@@ -90,6 +90,12 @@ describe('the responses to a YAML client', () => {
     assert.equal(await client.read('a.b[0]'), 4);
   });
 
+  it('are alike if they differ only in the encoded key', async () => {
+    const client = await store({ read: { field: '{key|hex}', decode: 'json' } });
+    assert.equal(await client.next(200, { 61: '' }).read('a'), null);
+    assert.equal(await client.next(200, { 62: '' }).read('b'), null);
+  });
+
   it('name the leader by its name, number or address', async () => {
     for (const [leader, response, node] of [
       [{ field: 'to' }, [503, { to: 'n3' }], 'n3'],
@@ -188,7 +194,13 @@ describe('the responses to a YAML client', () => {
     ],
     ['a wrong method', {}, { written: [405] }, 'write', /check the request in client\.write/],
     ['a misspelt `ok`', { ok: { field: 'ok' } }, result, 'write', /correct `ok`/],
-    ['a follower', {}, { written: [500, 'not leader'] }, 'write', /client\.refused/],
+    [
+      'a follower',
+      {},
+      { missing: [500, 'not leader'], written: [500, 'not leader'] },
+      'read',
+      /client\.refused/,
+    ],
   ]) {
     it(`are indeterminate for ${cause}, and unexplained if that persists`, async () => {
       const client = await store(rules, formats);
