@@ -15,6 +15,8 @@ const schema = z.strictObject({
   code: z.enum(['EIO', 'ENOSPC']).optional(),
   /** For `error`: fail only the next call. By default, every call fails until the heal. */
   once: z.boolean().optional(),
+  /** For `error`: writes reach the page cache, and only syncs fail. */
+  only: z.literal('fsync').optional(),
   /** For `slow`, in ms. */
   fsyncMs: z.number().min(1).max(60_000).optional(),
 });
@@ -95,7 +97,7 @@ export const disk: Fault<Disk> = {
   harms: ({ mode }, { targets }) =>
     mode === 'error' ? targets.map((node) => ({ kind: 'down', node })) : [],
   async inject(
-    { mode, code = defaults.code, once = defaults.once, fsyncMs = defaults.fsyncMs },
+    { mode, code = defaults.code, once = defaults.once, only, fsyncMs = defaults.fsyncMs },
     firing,
   ) {
     const { owner, targets, world, others } = firing;
@@ -104,7 +106,7 @@ export const disk: Fault<Disk> = {
     const trouble =
       mode === 'slow'
         ? ({ kind: 'slow', fsyncMs } as const)
-        : ({ kind: 'error', code, once } as const);
+        : ({ kind: 'error', code, once, ...(only && { only }) } as const);
     const effects = await counted(eligible, firing);
     const seen = await onEach(eligible, (node) => world.disks.trouble(owner, node, trouble));
     const detail = { trouble, seen, ...passedOver(rest) };

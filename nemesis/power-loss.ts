@@ -18,6 +18,12 @@ const schema = z.strictObject({
 });
 type PowerLoss = z.infer<typeof schema>;
 
+/** Whether what the nodes wrote before the workload is made durable, so that a power loss cannot undo it. */
+export const sparesSetUp = (
+  schedule: readonly { readonly fault: Readonly<Record<string, unknown>> }[],
+): boolean =>
+  !schedule.some(({ fault }) => fault['kind'] === 'power-loss' && fault['since'] === 'start');
+
 export const powerLoss: Fault<PowerLoss> = {
   kind: 'power-loss',
   summary: 'simulates power loss: unsynced writes are lost or torn; nodes restart on heal',

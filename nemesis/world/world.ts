@@ -39,8 +39,13 @@ export type Unsynced = 'kept' | 'lost' | 'torn';
 
 /** A fault of a running node's disk, active until it is released. */
 export type DiskTrouble =
-  /** `once`: only the next call fails. */
-  | { readonly kind: 'error'; readonly code: 'EIO' | 'ENOSPC'; readonly once: boolean }
+  /** `once`: only the next call fails. `only`: writes succeed. */
+  | {
+      readonly kind: 'error';
+      readonly code: 'EIO' | 'ENOSPC';
+      readonly once: boolean;
+      readonly only?: 'fsync';
+    }
   | { readonly kind: 'slow'; readonly fsyncMs: number };
 
 /** The calls to a node's disk that faults have affected since the start of the run. */

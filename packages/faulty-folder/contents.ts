@@ -1,4 +1,4 @@
-/** What is in the files: reads, writes and syncs of the folder below, and the way back to what has been synced. */
+/** Reads and writes the backing files, and reports each change to the crash model. */
 
 import {
   close,
@@ -11,59 +11,33 @@ import {
   readSync,
   writeSync,
 } from 'node:fs';
-import type { Random } from '../seeded-random/random.ts';
 import { limits } from './limits.ts';
-import {
-  type UndoLog as Log,
-  type Piece,
-  type Step,
-  UndoLog,
-  undoAll,
-  undoTorn,
-} from './undo-log.ts';
+import type { CrashModel } from './model/crash-model.ts';
+import type { Extent, Step } from './model/undo-steps.ts';
 
+/** A backing file stays open while a program has it open or a power loss could change it. */
 interface File {
   readonly fd: number;
   size: number;
-  /** How often programs have it open. */
+  /** The number of open handles of programs. */
   handles: number;
-  readonly undo: Log;
 }
-
-/** What a loss of power did to contents. */
-export interface ContentsLost {
-  readonly files: number;
-  /** Changes that were undone, or of which each sector had its own fate. */
-  readonly changes: number;
-}
-
-/** A file with changes that no sync has covered. */
-export interface Dirty {
-  readonly inode: number;
-  readonly changes: number;
-  readonly bytes: number;
-}
-
-/** A sector of a disk, and a page of the kernel's cache: what is written together may reach a disk in either unit. */
-const sectorSizes = [512, 4096] as const;
 
 export class Contents {
+  readonly #model: CrashModel<number>;
   readonly #pathOf: (inode: number) => string;
   readonly #files = new Map<number, File>();
   #writtenBack = 0;
 
-  /** `pathOf` is asked when a file is opened, and throws when it has no name. */
-  constructor(pathOf: (inode: number) => string) {
+  /** `pathOf` throws for an unlinked file. */
+  constructor(model: CrashModel<number>, pathOf: (inode: number) => string) {
+    this.#model = model;
     this.#pathOf = pathOf;
   }
 
-  /** Changes that became durable without a sync, since there were too many to remember: as when a kernel writes back. */
+  /** The number of changes that were written back early to stay within `limits`. */
   get writtenBack(): number {
     return this.#writtenBack;
-  }
-
-  get unsyncedChanges(): number {
-    return [...this.#files.values()].reduce((sum, { undo }) => sum + undo.changes.length, 0);
   }
 
   /** The descriptor of a file that is open here; for its attributes. */
@@ -79,7 +53,8 @@ export class Contents {
     const file = this.#files.get(inode);
     if (file === undefined) return;
     file.handles -= 1;
-    this.#closeIfIdle(inode, file);
+    this.#model.recordClose(inode);
+    this.closeIfIdle(inode);
     this.#limitIdle();
   }
 
@@ -99,14 +74,17 @@ export class Contents {
     const file = this.#opened(inode);
     const old = Buffer.allocUnsafe(Math.max(0, Math.min(bytes.length, file.size - offset)));
     const there = old.length === 0 ? 0 : this.read(inode, offset, old, 0);
+    // Backing files are sparse, so their block count shows whether a write fills a hole.
+    const blocks = there === bytes.length ? fstatSync(file.fd).blocks : undefined;
     writeAll(file.fd, bytes, offset);
     const sizeAfter = Math.max(file.size, offset + bytes.length);
-    file.undo.add({
+    this.#model.recordChange(inode, {
       replaced: there === 0 ? [] : [{ offset, bytes: old.subarray(0, there) }],
       offset,
       length: bytes.length,
       sizeBefore: file.size,
       sizeAfter,
+      allocates: blocks !== undefined && fstatSync(file.fd).blocks > blocks,
     });
     file.size = sizeAfter;
     this.#limitSaved();
@@ -116,10 +94,16 @@ export class Contents {
     const file = this.#opened(inode);
     const replaced = size < file.size ? this.#nonZero(inode, size, file.size) : [];
     ftruncateSync(file.fd, size);
-    file.undo.add({ replaced, offset: size, length: 0, sizeBefore: file.size, sizeAfter: size });
+    this.#model.recordChange(inode, {
+      replaced,
+      offset: size,
+      length: 0,
+      sizeBefore: file.size,
+      sizeAfter: size,
+    });
     file.size = size;
     this.#limitSaved();
-    this.#closeIfIdle(inode, file);
+    this.closeIfIdle(inode);
   }
 
   /** Replaces a range with zeros, without changing the size. */
@@ -130,79 +114,30 @@ export class Contents {
     }
   }
 
-  /** Makes everything durable, while programs may have files open. */
-  settle(): void {
-    for (const [inode, file] of this.#files) {
-      file.undo.settle(file.undo.end);
-      this.#closeIfIdle(inode, file);
-    }
-  }
-
-  /** Whether a sync of the data has to bring the file's size along. */
-  changesSize(inode: number): boolean {
-    return this.#files.get(inode)?.undo.changesSize ?? false;
-  }
-
-  /** Syncs the file below; `done` gives what then is to be called to make what was written before this call durable. */
-  sync(
-    inode: number,
-    dataOnly: boolean,
-    done: (error: NodeJS.ErrnoException | null, settle: () => void) => void,
-  ): void {
+  /** Syncs the backing file, so that the program sees a real disk's latency. */
+  sync(inode: number, dataOnly: boolean, done: (error: Error | null) => void): void {
     const file = this.#files.get(inode);
     // PostgreSQL syncs a thousand unchanged files when it recovers.
-    if (file === undefined || file.undo.changes.length === 0) {
-      done(null, () => undefined);
-      return;
-    }
-    const { end } = file.undo;
-    (dataOnly ? fdatasync : fsync)(file.fd, (error) => {
-      done(error, () => {
-        if (this.#files.get(inode) !== file) return;
-        file.undo.settle(end);
-        this.#closeIfIdle(inode, file);
-      });
-    });
+    if (file === undefined || !this.#model.dirty.has(inode)) done(null);
+    else (dataOnly ? fdatasync : fsync)(file.fd, done);
   }
 
-  get dirty(): readonly Dirty[] {
-    return [...this.#files]
-      .filter(([, { undo }]) => undo.changes.length > 0)
-      .map(
-        ([
-          inode,
-          {
-            undo: { changes },
-          },
-        ]) => ({
-          inode,
-          changes: changes.length,
-          bytes: changes.reduce((sum, { length }) => sum + length, 0),
-        }),
-      );
+  /** Applies a step of a power loss. */
+  apply(inode: number, step: Step): void {
+    const { fd } = this.#opened(inode);
+    if (step.kind === 'resize') ftruncateSync(fd, step.size);
+    else writeAll(fd, step.bytes, step.offset);
   }
 
-  /** The contents as a disk has them after a loss of power. All files are closed afterwards; nobody may have one open. */
-  lose(how: 'lost' | 'torn', random: Random): ContentsLost {
-    let files = 0;
-    let changes = 0;
-    for (const { fd, undo } of this.#files.values()) {
-      if (undo.changes.length > 0) {
-        files += 1;
-        changes += undo.changes.length;
-        const sector = sectorSizes[random.below(sectorSizes.length)] as number;
-        const steps =
-          how === 'lost' ? undoAll(undo.changes) : undoTorn(undo.changes, sector, random);
-        for (const step of steps) take(fd, step);
-      }
-      closeSync(fd);
-    }
-    this.#files.clear();
-    return { files, changes };
+  closeIfIdle(inode: number): void {
+    const file = this.#files.get(inode);
+    if (file === undefined || file.handles > 0 || this.#model.dirty.has(inode)) return;
+    this.#files.delete(inode);
+    close(file.fd);
   }
 
-  /** Everything is durable. All files are closed afterwards; nobody may have one open. */
-  writeBack(): void {
+  /** No program may have a file open. */
+  closeAll(): void {
     for (const { fd } of this.#files.values()) closeSync(fd);
     this.#files.clear();
   }
@@ -211,51 +146,45 @@ export class Contents {
     const known = this.#files.get(inode);
     if (known !== undefined) return known;
     const fd = openSync(this.#pathOf(inode), 'r+');
-    const file = { fd, size: fstatSync(fd).size, handles: 0, undo: new UndoLog() };
+    const file = { fd, size: fstatSync(fd).size, handles: 0 };
     this.#files.set(inode, file);
     return file;
   }
 
-  #closeIfIdle(inode: number, { fd, handles, undo }: File): void {
-    if (handles > 0 || undo.changes.length > 0) return;
-    this.#files.delete(inode);
-    close(fd);
-  }
-
-  #nonZero(inode: number, from: number, until: number): readonly Piece[] {
-    const pieces: Piece[] = [];
+  #nonZero(inode: number, from: number, until: number): readonly Extent[] {
+    const extents: Extent[] = [];
     for (let at = from; at < until; at += limits.pieceBytes) {
       const bytes = Buffer.alloc(Math.min(limits.pieceBytes, until - at));
       this.read(inode, at, bytes, 0);
-      if (!bytes.equals(zeros.subarray(0, bytes.length))) pieces.push({ offset: at, bytes });
+      if (!bytes.equals(zeros.subarray(0, bytes.length))) extents.push({ offset: at, bytes });
     }
-    return pieces;
+    return extents;
   }
 
-  #writeBack(inode: number, file: File): void {
-    this.#writtenBack += file.undo.changes.length;
-    file.undo.settle(file.undo.end);
-    this.#closeIfIdle(inode, file);
+  #writeBack(inode: number): void {
+    this.#writtenBack += this.#model.dirty.get(inode)?.changes.length ?? 0;
+    this.#model.writeBack(inode);
   }
 
   #limitSaved(): void {
-    const cost = ({ undo }: File): number =>
-      undo.savedBytes + undo.changes.length * limits.changeBytes;
     let sum = 0;
-    for (const file of this.#files.values()) sum += cost(file);
-    if (sum <= limits.savedBytes) return;
-    const [largest] = [...this.#files].toSorted(([, a], [, b]) => cost(b) - cost(a));
-    if (largest !== undefined) this.#writeBack(...largest);
+    let largest = { inode: 0, cost: 0 };
+    for (const [inode, { savedBytes, changes }] of this.#model.dirty) {
+      const cost = savedBytes + changes.length * limits.changeBytes;
+      sum += cost;
+      if (cost > largest.cost) largest = { inode, cost };
+    }
+    if (sum > limits.savedBytes) this.#writeBack(largest.inode);
   }
 
   /** Files that were closed without a sync, the oldest first. */
   #limitIdle(): void {
     if (this.#files.size <= limits.idleFiles) return;
     for (const [inode, file] of this.#files) {
-      if (file.handles === 0) {
-        this.#writeBack(inode, file);
-        return;
-      }
+      if (file.handles > 0) continue;
+      this.#writeBack(inode);
+      // A file with failed pages stays open.
+      if (!this.#files.has(inode)) return;
     }
   }
 }
@@ -266,9 +195,4 @@ function writeAll(fd: number, bytes: Buffer, offset: number): void {
   for (let done = 0; done < bytes.length; ) {
     done += writeSync(fd, bytes, done, bytes.length - done, offset + done);
   }
-}
-
-function take(fd: number, step: Step): void {
-  if (step.kind === 'resize') ftruncateSync(fd, step.size);
-  else writeAll(fd, step.bytes, step.offset);
 }

@@ -7,10 +7,10 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { Loss } from './file-system.ts';
 import { limits } from './limits.ts';
+import type { Loss } from './model/loss.ts';
+import { type DiskProfile, defaultDiskProfile } from './model/profile.ts';
 import { isMounted, unmount, whyNoMounts } from './mount.ts';
-import type { NamesRule } from './names-log.ts';
 import type { Answer, DiskOperation, FolderConfig, FolderStatus, Order } from './orders.ts';
 import type { FolderTrouble } from './troubles.ts';
 
@@ -21,8 +21,8 @@ export interface FaultyFolderOptions {
   readonly files: string;
   /** Gets what the server's process has to complain about. */
   readonly logFile: string;
-  /** Left out: `journaled`. */
-  readonly names?: NamesRule;
+  /** Default: `ext4`. */
+  readonly profile?: DiskProfile | undefined;
   /** Makes the errors of a server that does not start, does not answer or is gone; left out: an Error. */
   readonly failure?: (message: string) => Error;
 }
@@ -64,14 +64,14 @@ export async function startFaultyFolder(options: FaultyFolderOptions): Promise<F
     mountPoint,
     files,
     logFile,
-    names = 'journaled',
+    profile = defaultDiskProfile,
     failure = (text) => new Error(text),
   } = options;
   const reason = whyNoMounts();
   if (reason !== undefined) throw new NoMounts(reason);
   await mkdir(mountPoint, { recursive: true });
   await mkdir(files, { recursive: true });
-  const config: FolderConfig = { mountPoint, files, kept: `${files}.removed`, names };
+  const config: FolderConfig = { mountPoint, files, kept: `${files}.removed`, profile };
   const log = createWriteStream(logFile, { fd: openSync(logFile, 'a') });
   const child = spawn(process.execPath, [mainFile, JSON.stringify(config)], {
     // A session of its own: Ctrl-C must not reach it. It ends when its stdin does.

@@ -11,8 +11,10 @@ import {
 } from 'node:fs';
 import type { Random } from '../seeded-random/random.ts';
 import { Contents } from './contents.ts';
+import { CrashModel, type PendingSync, type SyncKind } from './model/crash-model.ts';
+import type { Loss } from './model/loss.ts';
+import type { DiskProfile } from './model/profile.ts';
 import { Names } from './names.ts';
-import type { NamesRule } from './names-log.ts';
 import {
   type AttributeChange,
   type Attributes,
@@ -42,33 +44,26 @@ export interface FolderPaths {
   readonly kept: string;
 }
 
-/** What a loss of power took. */
-export interface Loss {
-  readonly files: number;
-  readonly changes: number;
-  readonly names: number;
-  /** The files with unsynced changes, and the directory operations that were undone. */
-  readonly dirty: readonly {
-    readonly path: string;
-    readonly changes: number;
-    readonly bytes: number;
-  }[];
-  readonly undone: readonly string[];
-}
-
 type Handler = (header: Header, body: Buffer) => Buffer;
 
 export class FileSystem {
   readonly #files: string;
+  readonly #model: CrashModel<number>;
   readonly #names: Names;
   readonly #contents: Contents;
   readonly #troubles: Troubles;
   readonly #handlers: ReadonlyMap<number, Handler>;
 
-  constructor(paths: FolderPaths, rule: NamesRule, troubles: Troubles) {
+  constructor(paths: FolderPaths, profile: DiskProfile, troubles: Troubles) {
     this.#files = paths.files;
-    this.#names = new Names(paths.files, paths.kept, rule);
-    this.#contents = new Contents((inode) => this.#names.path(inode));
+    this.#model = new CrashModel<number>(profile, {
+      nowMs: () => performance.now(),
+      pathOf: (inode) => this.#names.relativePath(inode) ?? 'a removed file',
+      apply: (inode, step) => this.#contents.apply(inode, step),
+      onClean: (inode) => this.#contents.closeIfIdle(inode),
+    });
+    this.#names = new Names(paths.files, paths.kept, this.#model);
+    this.#contents = new Contents(this.#model, (inode) => this.#names.path(inode));
     this.#troubles = troubles;
     this.#handlers = new Map([
       ...this.#ofNames(),
@@ -79,7 +74,8 @@ export class FileSystem {
   }
 
   get unsynced(): { readonly changes: number; readonly names: number } {
-    return { changes: this.#contents.unsyncedChanges, names: this.#names.unsyncedChanges };
+    const changes = this.#model.dirty.values().reduce((sum, log) => sum + log.changes.length, 0);
+    return { changes, names: this.#model.pendingOperations };
   }
 
   get writtenBack(): number {
@@ -97,45 +93,35 @@ export class FileSystem {
     this.#names.forget(inode, lookups);
   }
 
-  /** `done`: when the sync below has ended; what was written before is durable when it calls what it is given. */
+  /** Calls `done` when the backing file is synced. The caller decides how the program's sync ends. */
   sync(
-    { opcode, inode }: Header,
-    body: Buffer,
-    done: (error: NodeJS.ErrnoException | null, settle: () => void) => void,
+    inode: number,
+    kind: SyncKind,
+    done: (error: Error | null, sync: PendingSync) => void,
   ): void {
-    if (opcode === opcodes.fsyncdir) {
-      done(null, this.#names.syncedDirectory(inode));
-      return;
-    }
-    const dataOnly = (body.readUInt32LE(8) & 1) === 1;
-    const names = this.#names.syncedFile(inode, dataOnly, this.#contents.changesSize(inode));
-    this.#contents.sync(inode, dataOnly, (error, settle) => {
-      done(error, () => {
-        settle();
-        names();
-      });
-    });
+    const sync = this.#model.beginSync(inode, kind);
+    this.#contents.sync(inode, kind === 'fdatasync', (error) => done(error, sync));
   }
 
-  lose(how: 'lost' | 'torn', random: Random): Loss {
-    const dirty = this.#contents.dirty.map(({ inode, ...counts }) => ({
-      path: this.#names.relativePath(inode) ?? 'a removed file',
-      ...counts,
-    }));
-    const { pending } = this.#names;
-    const contents = this.#contents.lose(how, random);
-    const names = this.#names.lose(how, random);
-    return { ...contents, names, dirty, undone: pending.slice(pending.length - names) };
+  failSync(inode: number, kind: SyncKind): void {
+    this.#model.beginSync(inode, kind).fail();
+  }
+
+  /** `atMs`: when the power went off, as `performance.now` counts. */
+  lose(how: 'lost' | 'torn', random: Random, atMs: number): Loss {
+    const loss = this.#model.losePower(how, random, atMs);
+    this.writeBack();
+    return loss;
   }
 
   settle(): void {
-    this.#contents.settle();
-    this.#names.settle();
+    this.#model.syncAll();
   }
 
   writeBack(): void {
-    this.#contents.writeBack();
-    this.#names.writeBack();
+    this.#model.reset();
+    this.#contents.closeAll();
+    this.#names.reset();
   }
 
   #ofNames(): readonly (readonly [number, Handler])[] {

@@ -1,6 +1,6 @@
 /**
- * Requests that are not answered yet: for a while, or while the power is off for ever. A process whose request was read cannot even be killed
- * before it is answered, so each is looked at again and again: when SIGKILL is waiting for the thread, it gets its answer.
+ * Requests whose response is delayed, by a slow sync or indefinitely while the power is off. Once the server has read a request, not even
+ * SIGKILL ends the caller before the response, so callers are polled and a dying one is released.
  */
 
 import { readFileSync } from 'node:fs';
@@ -9,18 +9,21 @@ import { limits } from './limits.ts';
 interface Held {
   readonly thread: number;
   readonly dueMs: number;
-  readonly go: () => void;
-  readonly giveUp: () => void;
+  readonly proceed: () => void;
+  readonly abort: () => void;
 }
 
 const sigkillBit = 1n << 8n;
 
-/** Whether SIGKILL waits for this thread, or there is no such thread: then nobody will see the answer. */
-export function isDoomed(thread: number): boolean {
+/** Whether no program will see the response. */
+function isAbandoned({ thread, dueMs }: Held): boolean {
   try {
-    const text = readFileSync(`/proc/${thread}/status`, 'utf8');
-    const pending = /^SigPnd:\s+([0-9a-f]+)$/m.exec(text)?.[1] ?? '0';
-    return (BigInt(`0x${pending}`) & sigkillBit) !== 0n;
+    const status = readFileSync(`/proc/${thread}/status`, 'utf8');
+    // Dirty mappings are written back by an exiting process or by a kernel thread, and neither has an address space.
+    if (dueMs === Infinity && !/^VmSize:/m.test(status)) return true;
+    // Once a thread has begun to exit, the signal is left only in the set of its process.
+    const pending = status.matchAll(/^(?:SigPnd|ShdPnd):\s+(\w+)$/gm);
+    return pending.some(([, mask]) => (BigInt(`0x${mask}`) & sigkillBit) !== 0n);
   } catch {
     return true;
   }
@@ -30,20 +33,20 @@ export class HeldRequests {
   readonly #held = new Set<Held>();
   #timer: NodeJS.Timeout | undefined;
 
-  /** Calls one of both: `go` after `ms`, `giveUp` as soon as the thread is to die. `ms` may be Infinity. */
-  hold(thread: number, ms: number, go: () => void, giveUp: () => void): void {
-    this.#held.add({ thread, dueMs: performance.now() + ms, go, giveUp });
-    this.#timer ??= setInterval(() => this.#look(), limits.heldPoll);
+  /** Calls `proceed` after `ms`, which may be Infinity, or `abort` if the thread is killed first. */
+  hold(thread: number, ms: number, proceed: () => void, abort: () => void): void {
+    this.#held.add({ thread, dueMs: performance.now() + ms, proceed, abort });
+    this.#timer ??= setInterval(() => this.#poll(), limits.heldPoll);
   }
 
-  #look(): void {
+  #poll(): void {
     const nowMs = performance.now();
     for (const held of this.#held) {
       const isDue = nowMs >= held.dueMs;
-      if (!isDue && !isDoomed(held.thread)) continue;
+      if (!isDue && !isAbandoned(held)) continue;
       this.#held.delete(held);
-      if (isDue) held.go();
-      else held.giveUp();
+      if (isDue) held.proceed();
+      else held.abort();
     }
     if (this.#held.size > 0) return;
     clearInterval(this.#timer);

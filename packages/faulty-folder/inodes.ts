@@ -121,16 +121,11 @@ export class Inodes {
     return id === undefined ? undefined : this.#byId.get(id);
   }
 
-  /** The kernel does not know it any more. A directory stays while something in it is known. */
+  /** A linked inode keeps its number even if the kernel forgets it, because the crash model may still refer to it. */
   #drop(inode: Inode): void {
-    if (inode.id === rootInode || inode.lookups > 0 || inode.children.size > 0) return;
+    if (inode.id === rootInode || inode.lookups > 0 || inode.names.length > 0) return;
     if (this.#byId.get(inode.id) !== inode) return;
     this.#byId.delete(inode.id);
     if (this.#byIno.get(inode.ino) === inode) this.#byIno.delete(inode.ino);
-    for (const { parent, name } of inode.names.splice(0)) {
-      const above = this.#byId.get(parent);
-      above?.children.delete(name);
-      if (above !== undefined) this.#drop(above);
-    }
   }
 }

@@ -9,8 +9,6 @@ export const limits = {
   pieceBytes: 64 * 1024,
   /** Files that were closed without a sync and are kept open here. */
   idleFiles: 512,
-  /** Changes of names that are not synced; beyond that the older half is committed, as a journal does. */
-  names: 4096,
   /** How long the kernel may cache a directory's name and attributes, ms; below 1000. */
   directoryCache: 100,
   /** How often held requests are looked at whether the process that waits has been killed, ms. */

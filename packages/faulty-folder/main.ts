@@ -6,15 +6,16 @@
 import { mkdirSync, openSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { stream } from '../seeded-random/random.ts';
-import { FileSystem, type Loss } from './file-system.ts';
+import { independentStream } from '../seeded-random/random.ts';
+import { FileSystem } from './file-system.ts';
+import type { Loss } from './model/loss.ts';
 import { fuseDevice, mount, unmount } from './mount.ts';
 import type { Answer, FolderConfig, FolderStatus, NumberedOrder, Order } from './orders.ts';
 import { Server } from './server.ts';
 import { Troubles } from './troubles.ts';
 
 const config = JSON.parse(process.argv[2] ?? '') as FolderConfig;
-const { mountPoint, files: backing, kept, names } = config;
+const { mountPoint, files: backing, kept, profile } = config;
 
 const say = (line: Answer): void => {
   process.stdout.write(`${JSON.stringify(line)}\n`);
@@ -26,7 +27,7 @@ rmSync(kept, { recursive: true, force: true });
 for (const folder of [mountPoint, backing, kept]) mkdirSync(folder, { recursive: true });
 
 const troubles = new Troubles();
-const files = new FileSystem({ files: backing, kept }, names, troubles);
+const files = new FileSystem({ files: backing, kept }, profile, troubles);
 const fuse = openSync(fuseDevice, 'r+');
 const server = new Server(fuse, files, troubles);
 
@@ -69,7 +70,7 @@ function obey(order: Order): FolderStatus {
       server.powerOff();
       break;
     case 'lose':
-      return statusOf(server.lose(order.how, stream(order.seed, 'torn')));
+      return statusOf(server.lose(order.how, independentStream(order.seed, 'torn')));
     case 'power-on':
       server.powerOn();
       break;

@@ -18,10 +18,8 @@ import {
   unlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { Random } from '../seeded-random/random.ts';
-import { Inodes, rootInode } from './inodes.ts';
-import { limits } from './limits.ts';
-import { type NameStep, NamesLog, type NamesRule } from './names-log.ts';
+import { Inodes } from './inodes.ts';
+import type { CrashModel } from './model/crash-model.ts';
 import { type DirectoryEntry, Refusal } from './protocol.ts';
 
 export interface Found {
@@ -38,21 +36,16 @@ export interface Owner {
 export class Names {
   readonly #root: string;
   readonly #kept: string;
-  readonly #rule: NamesRule;
+  readonly #model: CrashModel<number>;
   readonly #inodes: Inodes;
-  readonly #log = new NamesLog();
   #keptCount = 0;
 
   /** `kept` is a folder on the same file system as `root`, and outside it. Both exist. */
-  constructor(root: string, kept: string, rule: NamesRule) {
+  constructor(root: string, kept: string, model: CrashModel<number>) {
     this.#root = root;
     this.#kept = kept;
-    this.#rule = rule;
+    this.#model = model;
     this.#inodes = new Inodes(lstatSync(root, { bigint: true }).ino);
-  }
-
-  get unsyncedChanges(): number {
-    return this.#log.changes.length;
   }
 
   /** Where it is in the folder below. Throws Refusal ESTALE for what has no name. */
@@ -65,15 +58,6 @@ export class Names {
   /** From the root of the folder; undefined for a file without a name. */
   relativePath(inode: number): string | undefined {
     return this.#inodes.path(inode);
-  }
-
-  /** The changes that are not durable yet, in order: `rename of a to b`. */
-  get pending(): readonly string[] {
-    return this.#log.changes.map((change) =>
-      change.kind === 'moved'
-        ? `rename of ${change.from} to ${change.to}`
-        : `${change.kind === 'made' ? 'creation' : 'removal'} of ${change.path}`,
-    );
   }
 
   hasName(inode: number): boolean {
@@ -152,48 +136,23 @@ export class Names {
     if (there !== undefined) refuseToReplace(moving, there, target);
     const kept = there === undefined ? undefined : this.#keep(to.parent, to.name);
     renameSync(source, target);
-    this.#log.add({
-      kind: 'moved',
+    this.#model.recordOperation({
+      kind: 'rename',
+      paths: [this.#relative(from.parent, from.name), this.#relative(to.parent, to.name)],
       directories: [from.parent, to.parent],
-      from: this.#relative(from.parent, from.name),
-      to: this.#relative(to.parent, to.name),
-      kept,
+      inode: this.#inodes.named(from.parent, from.name),
+      replaces: kept !== undefined,
+      undo() {
+        renameSync(target, source);
+        kept?.undo();
+      },
+      onDurable: () => kept?.onDurable(),
     });
     this.#inodes.moved(from, to);
-    this.#limit();
   }
 
-  /**
-   * What the sync of a file makes durable besides its data, to be called when it has succeeded. `bringsSize`: its size has changed.
-   */
-  syncedFile(inode: number, dataOnly: boolean, bringsSize: boolean): () => void {
-    const commits =
-      this.#rule === 'journaled' && (!dataOnly || bringsSize || this.#log.isNew(inode));
-    return this.#settling(commits ? this.#log.end : 0);
-  }
-
-  syncedDirectory(inode: number): () => void {
-    return this.#settling(this.#rule === 'journaled' ? this.#log.end : this.#log.endOf(inode));
-  }
-
-  /** The names as a disk has them after a loss of power; gives how many changes did not happen. */
-  lose(how: 'lost' | 'torn', random: Random): number {
-    const { length } = this.#log.changes;
-    const survivors = how === 'lost' ? 0 : random.below(length + 1);
-    for (const step of this.#log.undo(survivors)) this.#take(step);
-    this.#settling(this.#log.end)();
-    this.#inodes.reset();
-    return length - survivors;
-  }
-
-  /** Makes all names durable. */
-  settle(): void {
-    this.#settling(this.#log.end)();
-  }
-
-  /** Everything is durable, and what is in the folder may be changed without anybody here being told. */
-  writeBack(): void {
-    this.#settling(this.#log.end)();
+  /** Invalidates all inode numbers, because the backing directory has changed without the kernel's knowledge. */
+  reset(): void {
     this.#inodes.reset();
   }
 
@@ -212,26 +171,24 @@ export class Names {
       lchownSync(path, owner.uid, owner.gid);
     }
     const found = this.lookup(parent, name);
-    this.#log.add({
-      kind: 'made',
-      inode: found.inode,
+    this.#model.recordOperation({
+      kind: 'creation',
+      paths: [this.#relative(parent, name)],
       directories: [parent],
-      path: this.#relative(parent, name),
-      isDirectory: found.stats.isDirectory(),
+      inode: found.inode,
+      undo: () => (found.stats.isDirectory() ? rmdirSync : unlinkSync)(path),
     });
-    this.#limit();
     return found;
   }
 
   #remove(parent: number, name: string): void {
     const path = this.#relative(parent, name);
     const kept = this.#keep(parent, name);
-    this.#log.add({ kind: 'removed', directories: [parent], path, kept });
-    this.#limit();
+    this.#model.recordOperation({ kind: 'removal', paths: [path], directories: [parent], ...kept });
   }
 
   /** Moves what has this name aside. */
-  #keep(parent: number, name: string): string {
+  #keep(parent: number, name: string): { undo(): void; onDurable(): void } {
     const path = join(this.path(parent), name);
     const { nlink } = lstatSync(path);
     this.#keptCount += 1;
@@ -240,35 +197,14 @@ export class Names {
     const inode = this.#inodes.named(parent, name);
     this.#inodes.unnamed(parent, name);
     if (inode !== undefined && nlink === 1) this.#inodes.gone(inode);
-    return kept;
+    return {
+      undo: () => renameSync(kept, path),
+      onDurable: () => rmSync(kept, { recursive: true, force: true }),
+    };
   }
 
   #relative(parent: number, name: string): string {
     return join(this.#inodes.path(parent) ?? '', name);
-  }
-
-  #settling(end: number): () => void {
-    return () => {
-      for (const path of this.#log.settle(end)) rmSync(path, { recursive: true, force: true });
-    };
-  }
-
-  #limit(): void {
-    const { length } = this.#log.changes;
-    if (length > limits.names) this.#settling(this.#log.end - Math.floor(length / 2))();
-  }
-
-  #take(step: NameStep): void {
-    switch (step.kind) {
-      case 'remove':
-        (step.isDirectory ? rmdirSync : unlinkSync)(join(this.#root, step.path));
-        return;
-      case 'move':
-        renameSync(join(this.#root, step.from), join(this.#root, step.to));
-        return;
-      case 'bring-back':
-        renameSync(step.kept, join(this.#root, step.to));
-    }
   }
 }
 
@@ -281,5 +217,3 @@ function refuseToReplace(moving: BigIntStats, there: BigIntStats, path: string):
     throw new Refusal('ENOTDIR');
   }
 }
-
-export { rootInode };

@@ -1,7 +1,7 @@
 /** What the harness and the server's process say to each other: JSON lines over its stdin and stdout. Both ends are of one version. */
 
-import type { Loss } from './file-system.ts';
-import type { NamesRule } from './names-log.ts';
+import type { Loss } from './model/loss.ts';
+import type { DiskProfile } from './model/profile.ts';
 import type { Effects, FolderTrouble } from './troubles.ts';
 
 /** The only argument of the server's process, as JSON. */
@@ -12,7 +12,7 @@ export interface FolderConfig {
   readonly files: string;
   /** For files whose removal is not durable; on the same file system, and gone at the end. */
   readonly kept: string;
-  readonly names: NamesRule;
+  readonly profile: DiskProfile;
 }
 
 /** The completed calls that can be watched. */

@@ -4,8 +4,10 @@ import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../seeded-random/random.ts';
-import type { FileSystem, Loss } from './file-system.ts';
+import type { FileSystem } from './file-system.ts';
 import { HeldRequests } from './held.ts';
+import type { SyncKind } from './model/crash-model.ts';
+import type { Loss } from './model/loss.ts';
 import type { DiskOperation } from './orders.ts';
 import {
   answer,
@@ -46,6 +48,7 @@ export class Server {
   readonly #troubles: Troubles;
   readonly #held = new HeldRequests();
   #isOff = false;
+  #offSinceMs = 0;
 
   /** `fuse`: an open /dev/fuse, mounted or about to be. */
   constructor(fuse: number, files: FileSystem, troubles: Troubles) {
@@ -57,11 +60,12 @@ export class Server {
   /** Nothing is done any more, and nobody gets an answer but who is being killed. */
   powerOff(): void {
     this.#isOff = true;
+    this.#offSinceMs = performance.now();
   }
 
   /** The disk is as it was synced; the power stays off. */
   lose(how: 'lost' | 'torn', random: Random): Loss {
-    return this.#files.lose(how, random);
+    return this.#files.lose(how, random, this.#offSinceMs);
   }
 
   powerOn(): void {
@@ -94,8 +98,9 @@ export class Server {
         return;
       default:
         if (this.#isOff && !alwaysAnswered.has(header.opcode)) this.#holdForEver(header);
-        else if (header.opcode === opcodes.fsync || header.opcode === opcodes.fsyncdir) {
-          this.#sync(header, Buffer.from(body));
+        else if (header.opcode === opcodes.fsyncdir) this.#sync(header, 'directory');
+        else if (header.opcode === opcodes.fsync) {
+          this.#sync(header, body.readUInt32LE(8) & 1 ? 'fdatasync' : 'fsync');
         } else this.#answer(header, body);
     }
   }
@@ -112,11 +117,12 @@ export class Server {
     this.#send(frame);
   }
 
-  #sync(header: Header, body: Buffer): void {
+  #sync(header: Header, kind: SyncKind): void {
     const refuse = (errno: number) => this.#send(finish(answer(0), header.unique, errno));
     try {
       this.#troubles.check('sync');
     } catch (error) {
+      this.#files.failSync(header.inode, kind);
       refuse(errnoOf(error));
       return;
     }
@@ -125,12 +131,12 @@ export class Server {
         this.#holdForEver(header);
         return;
       }
-      this.#files.sync(header, body, (error, settle) => {
+      this.#files.sync(header.inode, kind, (error, sync) => {
         // What was on its way when the power went is not on the disk, and nobody was told that it is.
         if (this.#isOff) this.#holdForEver(header);
         else if (error !== null) refuse(errnoOf(error));
         else {
-          if (!this.#troubles.lies()) settle();
+          if (!this.#troubles.lies()) sync.succeed();
           this.onOperation('fsync');
           refuse(0);
         }

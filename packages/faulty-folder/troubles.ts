@@ -1,22 +1,19 @@
 /** Which calls fail or take long, and how many did: the proof that a fault had an effect. */
 
+import { type Call, type DiskError, fails } from './model/errors.ts';
 import { Refusal } from './protocol.ts';
 
 /** What the disk does wrong. `id` tells one trouble from another, so that one that happens once does not happen again. */
 export type FolderTrouble =
-  | {
+  | (DiskError & {
       readonly kind: 'error';
       readonly id: string;
-      readonly code: 'EIO' | 'ENOSPC';
       /** The next call only. */
       readonly once: boolean;
-    }
+    })
   | { readonly kind: 'slow'; readonly id: string; readonly fsyncMs: number }
   /** It says that a sync has succeeded, and has synced nothing. */
   | { readonly kind: 'lying'; readonly id: string };
-
-/** `space`: takes room on the disk, and fails when there is none; so does a write. */
-export type Call = 'write' | 'sync' | 'space';
 
 /** What faults did since the folder was mounted. */
 export interface Effects {
@@ -52,7 +49,7 @@ export class Troubles {
   /** Throws the Refusal that a fault asks for; it counts as having happened. */
   check(call: Call): void {
     for (const trouble of this.active) {
-      if (trouble.kind !== 'error' || !applies(trouble.code, call)) continue;
+      if (trouble.kind !== 'error' || !fails(trouble, call)) continue;
       if (trouble.once) this.#spent.add(trouble.id);
       this.#failed += 1;
       throw new Refusal(trouble.code);
@@ -74,7 +71,3 @@ export class Troubles {
     return isLying;
   }
 }
-
-/** Space for what is synced was found when it was written. */
-const applies = (code: 'EIO' | 'ENOSPC', call: Call): boolean =>
-  code === 'EIO' ? call !== 'space' : call !== 'sync';

@@ -1,7 +1,7 @@
 /** The disk of a program that knows nothing of faults: its data is in a faulty folder, or, where there is none, in a plain one. */
 
 import { createReadStream } from 'node:fs';
-import { describeDiscarded } from '#nemesis/world/discarded';
+import { describeLoss } from '#nemesis/world/discarded';
 import { type DiskDamage, type DiskEffects, Unavailable } from '#nemesis/world/world';
 import type { Random } from '#packages/core/random/random';
 import type { FaultyFolder } from '#packages/faulty-folder/faulty-folder';
@@ -74,7 +74,7 @@ export class FolderDisk implements NodeDisk {
     return async (unsynced, random) => {
       const loss = await folder.lose(unsynced, random.below(2 ** 31));
       await folder.powerOn();
-      return describeDiscarded(loss.dirty, loss.undone, unsynced);
+      return describeLoss(loss, unsynced);
     };
   }
 

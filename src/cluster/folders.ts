@@ -11,6 +11,7 @@ import {
   NoMounts,
   startFaultyFolder,
 } from '#packages/faulty-folder/faulty-folder';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 
 /** Where a node's data is. */
 export interface DataPlace {
@@ -36,6 +37,7 @@ const filesOf = ({ folder }: DataPlace): string => join(folder, 'disk');
  */
 export async function startFolders(
   places: readonly DataPlace[],
+  profile: DiskProfile | undefined,
   onDied: (reason: string) => void,
 ): Promise<Folders> {
   await using starting = new AsyncDisposableStack();
@@ -47,6 +49,7 @@ export async function startFolders(
       const folder = await startFaultyFolder({
         mountPoint: place.dataDir,
         files: filesOf(place),
+        profile,
         logFile: join(place.folder, 'disk.log'),
         failure: (message) => new HarnessFailure(message),
       });

@@ -14,6 +14,7 @@ import type { Address } from '#packages/core/address';
 import { HarnessFailure } from '#packages/core/errors';
 import type { Configuration } from '#packages/core/members';
 import type { Roles } from '#packages/core/roles';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { type ClockKind, processClockSupport, type Support } from './clock-support.ts';
 import { createNodes } from './cluster-nodes.ts';
 import type { DevicesOf } from './devices.ts';
@@ -133,6 +134,8 @@ export interface ClusterOptions<View extends NodeView> extends NetworkOptions {
   readonly signal: AbortSignal;
   /** Seeds the embedded proxy's random choices. */
   readonly seed: number;
+  /** The crash model's profile. Default: `ext4`. */
+  readonly diskProfile?: DiskProfile | undefined;
   readonly readyTimeoutMs?: number;
   /** Told at once of every node that ended although nobody ended it; `expected` where a fault made it. */
   readonly onUnexpectedExit?: (exit: NodeExit) => void;
@@ -383,12 +386,14 @@ const farClock: Support = {
 
 /** Undefined where the disks of this program are its own affair. */
 async function foldersOf<View extends NodeView>(
-  { program, hosts, onHarnessFailure }: ClusterOptions<View>,
+  { program, hosts, diskProfile, onHarnessFailure }: ClusterOptions<View>,
   plan: ClusterPlan,
 ): Promise<Folders | undefined> {
   if (program.disk !== 'folder' || program.devices !== undefined) return undefined;
   if (hosts !== undefined) return undefined;
-  return startFolders([...plan.nodes.values()], (reason) => onHarnessFailure?.(reason));
+  return startFolders([...plan.nodes.values()], diskProfile, (reason) =>
+    onHarnessFailure?.(reason),
+  );
 }
 
 /**

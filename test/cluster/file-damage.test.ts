@@ -10,9 +10,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { planCorruption } from '#nemesis/world/corruption';
 import { Unavailable } from '#nemesis/world/world';
 import { stream } from '#packages/core/random/random';
-import { damagedBytes, damageFiles, writtenSectors } from '#src/cluster/file-damage';
+import { damageFiles } from '#src/cluster/file-damage';
 
 /** Two sectors of text, two of zeros, one of text, and zeros up to the end. */
 const log = Buffer.concat([
@@ -23,6 +24,22 @@ const log = Buffer.concat([
 ]);
 
 const random = (seed: number) => stream(seed, 'damage');
+
+function damagedBytes(original: Buffer, damage, source): Buffer {
+  let bytes = Buffer.from(original);
+  const file = {
+    path: 'log',
+    size: bytes.length,
+    allocated: bytes.length,
+    modifiedMs: 0,
+    read: () => original,
+  };
+  for (const step of planCorruption([file], damage, source).steps) {
+    if (step.kind === 'resize') bytes = bytes.subarray(0, step.size);
+    else bytes.set(step.bytes, step.offset);
+  }
+  return bytes;
+}
 
 async function withFolder(use: (folder: string) => Promise<void>): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-damage-'));
@@ -35,10 +52,9 @@ async function withFolder(use: (folder: string) => Promise<void>): Promise<void>
 
 describe('format-agnostic file corruption', () => {
   it('flips one bit in each of the requested number of written sectors', () => {
-    assert.deepEqual(writtenSectors(log), [0, 1, 4]);
     for (let seed = 0; seed < 50; seed += 1) {
-      const { bytes } = damagedBytes(log, { kind: 'bit-rot', sectors: 2, seed }, random(seed));
-      assert.ok(bytes !== undefined && bytes.length === log.length);
+      const bytes = damagedBytes(log, { kind: 'bit-rot', sectors: 2, seed }, random(seed));
+      assert.ok(bytes.length === log.length);
       const flipped = [...bytes].flatMap((byte, n) => {
         const difference = byte ^ (log[n] ?? 0);
         return difference === 0 ? [] : [{ sector: Math.floor(n / 512), difference }];
@@ -53,8 +69,8 @@ describe('format-agnostic file corruption', () => {
   });
 
   it('overwrites one sector with another for a misdirected write', () => {
-    const { bytes } = damagedBytes(log, { kind: 'misdirected', seed: 1 }, random(1));
-    assert.ok(bytes !== undefined && !bytes.equals(log) && bytes.length === log.length);
+    const bytes = damagedBytes(log, { kind: 'misdirected', seed: 1 }, random(1));
+    assert.ok(!bytes.equals(log) && bytes.length === log.length);
     const known = [0, 1, 4].map((n) => log.toString('latin1', n * 512, (n + 1) * 512));
     const changed = [0, 1, 2, 3, 4].filter(
       (n) => !bytes.subarray(n * 512, (n + 1) * 512).equals(log.subarray(n * 512, (n + 1) * 512)),
@@ -66,10 +82,9 @@ describe('format-agnostic file corruption', () => {
 
   it('truncates relative to the end of the data, ignoring trailing zeros', () => {
     const cut = damagedBytes(log, { kind: 'truncated', bytes: 100 }, random(1));
-    assert.ok(cut.bytes === undefined);
-    assert.equal(cut.size, 2248);
+    assert.equal(cut.length, 2248);
     const all = damagedBytes(log, { kind: 'truncated', bytes: 100_000 }, random(1));
-    assert.ok(all.bytes === undefined && all.size === 0);
+    assert.equal(all.length, 0);
   });
 
   it('is unavailable if there is no data', async () => {

@@ -13,6 +13,7 @@ export type DiskTrouble =
       readonly id: string;
       readonly code: 'EIO' | 'ENOSPC';
       readonly once: boolean;
+      readonly only?: 'fsync' | undefined;
     }
   | { readonly kind: 'slow'; readonly id: string; readonly fsyncMs: number };
 
@@ -70,6 +71,7 @@ export const nodeFaults = z.strictObject({
         id: z.string(),
         code: z.enum(['EIO', 'ENOSPC']),
         once: z.boolean(),
+        only: z.literal('fsync').optional(),
       }),
       z.strictObject({ kind: z.literal('slow'), id: z.string(), fsyncMs: finite.min(0) }),
     ]),

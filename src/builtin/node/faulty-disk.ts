@@ -74,9 +74,10 @@ export class FaultyDisk {
   /** The error that this call has to end with. */
   failure(call: string, applies: (code: 'EIO' | 'ENOSPC') => boolean): Error | undefined {
     for (const trouble of this.#troubles) {
-      if (trouble.kind !== 'error' || this.#spent.has(trouble.id) || !applies(trouble.code)) {
+      if (trouble.kind !== 'error' || this.#spent.has(trouble.id)) {
         continue;
       }
+      if (trouble.only === undefined ? !applies(trouble.code) : call === 'write') continue;
       if (trouble.once) this.#spent.add(trouble.id);
       const words = trouble.code === 'EIO' ? 'i/o error' : 'no space left on device';
       return new InjectedError(`${trouble.code}: ${words}, ${call} (injected)`);

@@ -297,8 +297,8 @@ export class MemoryDisk {
 
   protected fail(call: string, applies: (code: 'EIO' | 'ENOSPC') => boolean): Error | undefined {
     for (const trouble of this.#device.troubles) {
-      if (trouble.kind !== 'error' || this.#device.spent.has(trouble) || !applies(trouble.code))
-        continue;
+      if (trouble.kind !== 'error' || this.#device.spent.has(trouble)) continue;
+      if (trouble.only === undefined ? !applies(trouble.code) : call === 'write') continue;
       if (trouble.once) this.#device.spent.add(trouble);
       const words = trouble.code === 'EIO' ? 'i/o error' : 'no space left on device';
       return new DiskError(`${trouble.code}: ${words}, ${call} (injected)`);

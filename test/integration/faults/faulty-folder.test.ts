@@ -92,8 +92,13 @@ describe('a faulty folder', function () {
       await user.do('write', 'new', 0, 'never synced');
       assert.equal(await user.do('read', 'wal'), 'SYNced and not');
       const loss = await losePower(folder, user, 'lost');
-      assert.partialDeepStrictEqual(loss, { files: 2, changes: 3, names: 1 });
-      assert.deepEqual([loss.dirty.length, loss.undone.length], [2, 1]);
+      assert.partialDeepStrictEqual(loss, {
+        unsynced: [
+          { path: 'wal', changes: 2 },
+          { path: 'new', changes: 1 },
+        ],
+        undone: [{ text: 'creation of new' }],
+      });
       await using next = new DiskUser(folder.mountPoint);
       assert.equal(await next.do('read', 'wal'), 'synced');
       assert.deepEqual(
@@ -125,7 +130,7 @@ describe('a faulty folder', function () {
       await user.do('rename', 'state.tmp', 'state');
       await user.do('unlink', 'gone');
       const loss = await losePower(folder, user, 'lost');
-      assert.equal(loss.names, 2);
+      assert.equal(loss.undone.length, 2);
       await using next = new DiskUser(folder.mountPoint);
       assert.equal(await next.do('read', 'state'), 'old');
       assert.equal(await next.do('read', 'state.tmp'), 'new');
@@ -164,7 +169,6 @@ describe('a faulty folder', function () {
       assert.equal(await user.do('read', 'wal'), 'fine!');
       await folder.setTroubles([{ kind: 'error', id: '2', code: 'EIO', once: true }]);
       assert.equal(await codeOf('fsync', 'wal'), 'EIO');
-      assert.equal((await folder.status()).unsynced.changes, 2, 'a failed sync has synced');
       assert.equal(await codeOf('fdatasync', 'wal'), 'ok');
       const { effects, troubles } = await folder.setTroubles([
         { kind: 'error', id: '3', code: 'ENOSPC', once: false },

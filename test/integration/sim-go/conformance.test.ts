@@ -34,7 +34,7 @@ describe('a Go program in the simulator', function () {
     needGo(this);
     for (const world of ['real', 'sim'] as const)
       built[world] = (await buildGo(source, world)).file;
-    const names = [...alike, 'panic', 'deadlock', 'outside', 'writable-mmap'];
+    const names = [...alike, 'panic', 'deadlock', 'outside', 'writable-mmap', 'syncs'];
     const goroutines = { yields: 0.2, stalls: 0.01, stallMs: { min: 0, mean: 0.1 } };
     const simulated = await simulate(names.map((name) => ({ name, goroutines })));
     for (const [i, name] of names.entries()) results.set(name, simulated[i]);
@@ -47,6 +47,14 @@ describe('a Go program in the simulator', function () {
       assert.deepEqual(results.get(name), { stdout, stderr, code: exitCode });
     });
   }
+
+  it('treats File.Sync in a function named fdatasync as fdatasync', () => {
+    assert.deepEqual(results.get('syncs').disk, [
+      'creation of db',
+      'fsync of db',
+      'fdatasync of db',
+    ]);
+  });
 
   it('reports a panic with its source line, and keeps the stack trace in the log', () => {
     const { code, crash, stderr } = results.get('panic');

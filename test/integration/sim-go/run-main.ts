@@ -18,6 +18,10 @@ for (const { name, seed = 1, cwd = '/', ...environment } of JSON.parse(cases)) {
   await run(options, (simulation) => {
     const machine = simulation.addMachine('n1');
     machine.volume.mount('/scratch', machine.volume.data);
+    if (name === 'syncs') {
+      result.disk = [];
+      machine.volume.record = (_, text) => result.disk.push(text);
+    }
     const program = simulation.spawn(machine);
     program.onOutput = (stream, text) => {
       result[stream] += text;

@@ -1,4 +1,4 @@
-/** Names in a folder and their way back, against a tree that remembers how it was at every sync. */
+/** Directory operations and their undo, against snapshots of the tree. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,28 +7,34 @@ import { join, relative } from 'node:path';
 import fc from 'fast-check';
 import { stream } from '#packages/core/random/random';
 import { rootInode } from '#packages/faulty-folder/inodes';
+import { CrashModel } from '#packages/faulty-folder/model/crash-model';
 import { Names } from '#packages/faulty-folder/names';
-import type { NamesRule } from '#packages/faulty-folder/names-log';
 import { Refusal } from '#packages/faulty-folder/protocol';
 
 const root = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
 
 interface Stage {
+  readonly model: CrashModel<number>;
   readonly names: Names;
   readonly files: string;
   readonly kept: string;
   readonly tree: () => readonly string[];
 }
 
-function withFolder(rule: NamesRule, use: (stage: Stage) => void): void {
+function withFolder(profile, use: (stage: Stage) => void): void {
   const base = mkdtempSync(join(tmpdir(), 'dissent-names-'));
   try {
     const files = join(base, 'files');
     const kept = join(base, 'kept');
     mkdirSync(files);
     mkdirSync(kept);
-    const names = new Names(files, kept, rule);
-    use({ names, files, kept, tree: () => treeOf(files) });
+    const model = new CrashModel<number>(profile, {
+      nowMs: () => 0,
+      pathOf: String,
+      apply: assert.fail,
+    });
+    const names = new Names(files, kept, model);
+    use({ model, names, files, kept, tree: () => treeOf(files) });
   } finally {
     rmSync(base, { recursive: true });
   }
@@ -119,7 +125,7 @@ function perform(stage: Stage, one: Act, n: number): void {
       return;
     }
     case 'sync':
-      names.syncedDirectory(rootInode)();
+      stage.model.beginSync(rootInode, 'directory').succeed();
   }
 }
 
@@ -138,11 +144,11 @@ function tried(stage: Stage, one: Act, n: number): boolean {
 function played(stage: Stage, acts: readonly Act[]): readonly (readonly string[])[] {
   let trees = [stage.tree()];
   for (const [n, one] of acts.entries()) {
-    const before = stage.names.unsyncedChanges;
+    const before = stage.model.pendingOperations;
     const isDone = tried(stage, one, n);
     if (!isDone) assert.deepEqual(stage.tree(), trees.at(-1), 'a refused call changed something');
     if (one.kind === 'sync') trees = [stage.tree()];
-    else if (stage.names.unsyncedChanges > before) trees.push(stage.tree());
+    else if (stage.model.pendingOperations > before) trees.push(stage.tree());
   }
   return trees;
 }
@@ -151,9 +157,9 @@ describe('names in a faulty folder', () => {
   it('are as they were at the last sync after a loss of power', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 30 }), (acts) => {
-        withFolder('journaled', (stage) => {
+        withFolder('ext4', (stage) => {
           const trees = played(stage, acts);
-          const lost = stage.names.lose('lost', stream(1, 'torn'));
+          const lost = stage.model.losePower('lost', stream(1, 'torn')).undone.length;
           assert.equal(lost, trees.length - 1);
           assert.deepEqual(stage.tree(), trees[0]);
           assert.deepEqual(readdirSync(stage.kept), [], 'removed files are kept for ever');
@@ -166,9 +172,9 @@ describe('names in a faulty folder', () => {
   it('torn: they are as they were at some moment since then', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 30 }), fc.integer(), (acts, seed) => {
-        withFolder('journaled', (stage) => {
+        withFolder('ext4', (stage) => {
           const trees = played(stage, acts);
-          const lost = stage.names.lose('torn', stream(seed, 'torn'));
+          const lost = stage.model.losePower('torn', stream(seed, 'torn')).undone.length;
           assert.deepEqual(stage.tree(), trees[trees.length - 1 - lost]);
         });
       }),
@@ -176,63 +182,33 @@ describe('names in a faulty folder', () => {
     );
   });
 
-  it('are durable with the sync of a new file, but under the strict rule only with that of its directory', () => {
-    for (const { rule, left } of [
-      { rule: 'journaled', left: ['old=', 'wal='] },
-      { rule: 'strict', left: [] },
-    ] as const) {
-      withFolder(rule, ({ names, tree }) => {
-        names.makeFile(rootInode, 'old', 0o644, root);
-        const { inode } = names.makeFile(rootInode, 'wal', 0o644, root);
-        names.syncedFile(inode, true, false)();
-        names.lose('lost', stream(1, 'torn'));
-        assert.deepEqual(tree(), left);
-      });
-    }
-    withFolder('strict', ({ names, tree }) => {
-      const inside = names.makeDirectory(rootInode, 'inside', 0o755, root);
-      names.makeFile(inside.inode, 'wal', 0o644, root);
-      names.syncedDirectory(inside.inode)();
-      names.makeFile(inside.inode, 'late', 0o644, root);
-      names.syncedDirectory(rootInode)();
-      names.lose('lost', stream(1, 'torn'));
-      assert.deepEqual(tree(), ['inside/', 'inside/wal=']);
-    });
+  it('posix: any subset can be undone, and a synced directory keeps its entries', () => {
+    const inRoot = (tree) => tree.filter((path) => !/\/./.test(path));
+    fc.assert(
+      fc.property(fc.array(act, { maxLength: 40, size: 'max' }), fc.integer(), (acts, seed) => {
+        withFolder('posix', (stage) => {
+          const isSynced = seed % 2 === 0;
+          played(stage, isSynced ? [...acts, { kind: 'sync' }] : acts);
+          const before = inRoot(stage.tree());
+          stage.model.losePower('torn', stream(seed, 'torn'));
+          if (isSynced) assert.deepEqual(inRoot(stage.tree()), before);
+          assert.deepEqual(readdirSync(stage.kept), []);
+        });
+      }),
+      { numRuns: 40 },
+    );
   });
 
-  it('are not made durable by the sync of mere data of a file that has long had its name', () => {
-    withFolder('journaled', ({ names, tree }) => {
+  it('keep the inode number of a linked file that the kernel forgets', () => {
+    withFolder('ext4', ({ names }) => {
       const { inode } = names.makeFile(rootInode, 'wal', 0o644, root);
-      names.syncedFile(inode, false, false)();
-      names.makeFile(rootInode, 'other', 0o644, root);
-      names.syncedFile(inode, true, false)();
-      names.lose('lost', stream(1, 'torn'));
-      assert.deepEqual(tree(), ['wal=']);
+      names.forget(inode, 1);
+      assert.equal(names.lookup(rootInode, 'wal').inode, inode);
     });
-  });
-
-  it('keep a rename after fsync of the renamed file, but not after fdatasync', () => {
-    for (const [dataOnly, left] of [
-      [false, 'db='],
-      [true, 'snapshot='],
-    ] as const) {
-      withFolder('journaled', ({ names, tree }) => {
-        const { inode } = names.makeFile(rootInode, 'snapshot', 0o644, root);
-        names.settle();
-        names.move(
-          { parent: rootInode, name: 'snapshot' },
-          { parent: rootInode, name: 'db' },
-          false,
-        );
-        names.syncedFile(inode, dataOnly, false)();
-        names.lose('lost', stream(1, 'torn'));
-        assert.deepEqual(tree(), [left]);
-      });
-    }
   });
 
   it('lead to the same file before and after it is moved, and to another one once it is replaced', () => {
-    withFolder('journaled', ({ names }) => {
+    withFolder('ext4', ({ names }) => {
       const wal = names.makeFile(rootInode, 'wal', 0o644, root).inode;
       const next = names.makeFile(rootInode, 'next', 0o644, root).inode;
       assert.notEqual(wal, next);
@@ -240,7 +216,7 @@ describe('names in a faulty folder', () => {
       assert.equal(names.lookup(rootInode, 'wal').inode, next);
       assert.equal(names.hasName(wal), false);
       assert.throws(() => names.path(wal), Refusal);
-      names.lose('lost', stream(1, 'torn'));
+      names.reset();
       assert.throws(() => names.path(next), Refusal, 'the kernel knows a file from before');
     });
   });

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { constants } from 'node:os';
+import type { Call } from '#packages/faulty-folder/model/errors';
 import { Refusal } from '#packages/faulty-folder/protocol';
-import { type Call, Troubles } from '#packages/faulty-folder/troubles';
+import { Troubles } from '#packages/faulty-folder/troubles';
 
 function outcome(troubles: Troubles, call: Call): 'ok' | number {
   try {

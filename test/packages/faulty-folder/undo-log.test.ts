@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { stream } from '#packages/core/random/random';
+import { UndoLog } from '#packages/faulty-folder/model/undo-log';
 import {
   type Change,
   type Step,
-  UndoLog,
   undoAll,
   undoTorn,
-} from '#packages/faulty-folder/undo-log';
+} from '#packages/faulty-folder/model/undo-steps';
 
 type Act =
   | { readonly kind: 'write'; readonly offset: number; readonly bytes: Uint8Array }
@@ -73,18 +73,18 @@ function played(acts: readonly Act[]): { readonly log: UndoLog; readonly content
   const log = new UndoLog();
   const contents: Buffer[] = [Buffer.alloc(0)];
   let syncing: { readonly end: number; readonly content: Buffer } | undefined;
-  for (const one of acts) {
+  for (const [sequence, one] of acts.entries()) {
     const now = contents.at(-1) as Buffer;
-    if (one.kind === 'sync-starts') syncing ??= { end: log.end, content: now };
+    if (one.kind === 'sync-starts') syncing ??= { end: sequence, content: now };
     else if (one.kind === 'sync-ends') {
       if (syncing === undefined) continue;
-      log.settle(syncing.end);
+      log.persist((change) => change.sequence < syncing.end);
       contents.splice(0, contents.indexOf(syncing.content));
       syncing = undefined;
     } else {
       const next =
         one.kind === 'write' ? written(now, one.offset, one.bytes) : resized(now, one.size);
-      log.add(changeOf(now, next, one));
+      log.add({ ...changeOf(now, next, one), sequence, atMs: 0 });
       contents.push(next);
     }
   }
@@ -119,7 +119,12 @@ describe('the way back of a file', () => {
         const { log, contents } = played(acts);
         const steps = undoTorn(log.changes, sectorBytes, stream(seed, 'torn'));
         const torn = applied(contents.at(-1) as Buffer, steps);
-        assert.ok(contents.some(({ length }) => length === torn.length));
+        const sizes = contents.map(({ length }) => length);
+        const isPartialAppend =
+          torn.length % sectorBytes === 0 &&
+          torn.length > Math.min(...sizes) &&
+          torn.length < Math.max(...sizes);
+        assert.ok(sizes.includes(torn.length) || isPartialAppend);
         for (const [n, sector] of sectorsOf(torn, torn.length).entries()) {
           const known = contents.map((content) => sectorsOf(content, torn.length)[n] as Buffer);
           assert.ok(
@@ -171,11 +176,9 @@ describe('the way back of a file', () => {
       { kind: 'sync-starts' },
       { kind: 'write', offset: 5, bytes: Buffer.alloc(10, 'b') },
     ]);
-    assert.deepEqual([log.savedBytes, log.end, log.changesSize], [5, 2, true]);
-    log.settle(1);
-    assert.deepEqual([log.savedBytes, log.end, log.changes.length], [5, 2, 1]);
-    log.settle(2);
-    log.settle(1);
-    assert.deepEqual([log.savedBytes, log.end, log.changesSize], [0, 2, false]);
+    log.persist(({ sequence }) => sequence === 0);
+    assert.deepEqual([log.savedBytes, log.changes.length], [5, 1]);
+    log.persist(() => true);
+    assert.deepEqual([log.savedBytes, log.isEmpty], [0, true]);
   });
 });

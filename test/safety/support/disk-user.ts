@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { type FaultyFolder, startFaultyFolder } from '#packages/faulty-folder/faulty-folder';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { whyNoMounts } from '#packages/faulty-folder/mount';
-import type { NamesRule } from '#packages/faulty-folder/names-log';
 import { skip } from '#test/support/skip';
 import { temporaryFolder } from './counting-cluster.ts';
 
@@ -75,14 +75,14 @@ export class DiskUser implements AsyncDisposable {
 /** Runs `use` with a temporary mount. */
 export async function withFolder(
   use: (folder: FaultyFolder, base: string) => Promise<void>,
-  names: NamesRule = 'journaled',
+  profile?: DiskProfile,
 ): Promise<void> {
   await using base = await temporaryFolder();
   await using folder = await startFaultyFolder({
     mountPoint: `${base.path}/mnt`,
     files: `${base.path}/files`,
     logFile: `${base.path}/log`,
-    names,
+    profile,
   });
   await use(folder, base.path);
 }

@@ -86,7 +86,7 @@ describe('a simulated process', () => {
     for (let seed = 1; seed <= 40; seed += 1) {
       left.add((await crashedUpdate(100, 'torn', seed)).files);
     }
-    assert.deepEqual(left, new Set(['', 'next=', 'next=new']));
+    assert.deepEqual(left, new Set(['', 'next=', 'next=\0\0\0', 'next=new']));
   });
 
   it('runs expired timers before queued I/O when it is resumed', async () => {

@@ -4,22 +4,37 @@ import assert from 'node:assert/strict';
 import { Directory, File } from '#src/sim/runtime/fs/inodes';
 import { Volume } from '#src/sim/runtime/fs/volume';
 
-function disk(key = 1) {
-  const volume = new Volume(key);
+function disk(key = 1, profile = 'ext4') {
+  const volume = new Volume(key, profile);
   volume.mount('/simulated/data', volume.data);
+  volume.record = () => undefined;
   const path = (name) => `/simulated/data/${name}`;
   const find = (name) => volume.find(path(name), 'test');
   return {
     volume,
-    append: (name, text) => {
+    /** Appends by default. */
+    write: (name, text, offset?) => {
       if (find(name) === undefined) volume.bind('open', [path(name), new File()]);
       const file = find(name);
-      volume.beforeWrite(file, 'write');
-      file.contents.write(file.contents.size, Buffer.from(text));
+      volume.write(file, offset ?? file.contents.size, Buffer.from(text));
     },
     rename: (from, to) => volume.bind('rename', [path(from), undefined], [path(to), find(from)]),
-    beginSync: (name) => volume.beginSync(find(name)),
-    sync: (name) => volume.beginSync(find(name)).commit(),
+    beginSync: (name) => volume.beginSync(find(name), 'fsync'),
+    sync: (name) => {
+      const { error, commit } = volume.beginSync(find(name), 'fsync').end();
+      commit();
+      if (error) throw error;
+    },
+    truncate: (name, size) => volume.truncate(find(name), size),
+    losePowerAt(ms, how = 'lost') {
+      let description = '';
+      volume.nowMs = () => ms;
+      volume.record = (_, text) => {
+        description = text;
+      };
+      volume.crash(how);
+      return description;
+    },
     files: () =>
       Object.fromEntries(volume.data.names().map((one) => [one, String(find(one).contents.bytes)])),
   };
@@ -27,11 +42,11 @@ function disk(key = 1) {
 
 describe('a simulated disk', () => {
   it('keeps unsynced writes after a kill, but not after a power loss', () => {
-    const { volume, append, sync, files } = disk();
-    append('log', 'synced');
+    const { volume, write, sync, files } = disk();
+    write('log', 'synced');
     sync('log');
-    append('log', ' cached');
-    append('new', 'cached');
+    write('log', ' cached');
+    write('new', 'cached');
     volume.crash('kept');
     assert.deepEqual(files(), { log: 'synced cached', new: 'cached' });
     volume.crash('lost');
@@ -39,25 +54,25 @@ describe('a simulated disk', () => {
   });
 
   it('does not make a write durable if it began during the fsync', () => {
-    const { volume, append, beginSync, files } = disk();
-    append('log', 'before');
+    const { volume, write, beginSync, files } = disk();
+    write('log', 'before');
     const pending = beginSync('log');
-    append('log', ' during');
-    pending.commit();
+    write('log', ' during');
+    pending.end().commit();
     volume.crash('lost');
     assert.deepEqual(files(), { log: 'before' });
   });
 
   for (const [syncsFile, syncsDirectory, left] of [
     [true, true, { state: 'new' }],
-    [true, false, { next: 'new', state: 'old' }],
+    [true, false, { state: 'old' }],
     [false, true, { state: '' }],
   ] as const) {
-    it(`replaces a file by a rename: file synced ${syncsFile}, directory synced ${syncsDirectory}`, () => {
-      const { volume, append, sync, rename, files } = disk();
-      append('state', 'old');
-      sync('state');
-      append('next', 'new');
+    it(`posix: replaces a file by a rename: file synced ${syncsFile}, directory synced ${syncsDirectory}`, () => {
+      const { volume, write, sync, rename, files } = disk(1, 'posix');
+      write('state', 'old');
+      volume.syncAll();
+      write('next', 'new');
       if (syncsFile) sync('next');
       rename('next', 'state');
       if (syncsDirectory) sync('');
@@ -70,13 +85,13 @@ describe('a simulated disk', () => {
     const whole = ['a'.repeat(100), 'b'.repeat(1000), 'c'.repeat(1000)];
     const sizes = new Set();
     for (let key = 1; key <= 200; key += 1) {
-      const { volume, append, sync, files } = disk(key);
-      append('log', whole[0]);
+      const { volume, write, sync, files } = disk(key);
+      write('log', whole[0]);
       sync('log');
-      for (const part of whole.slice(1)) append('log', part);
+      for (const part of whole.slice(1)) write('log', part);
       volume.crash('torn');
       const { log } = files();
-      assert.ok(whole.join('').startsWith(log));
+      assert.match(log, /^a{100}[b\0]{0,1000}[c\0]{0,1000}$/);
       sizes.add(log.length);
       volume.crash('lost');
       assert.equal(files().log, log);
@@ -88,28 +103,75 @@ describe('a simulated disk', () => {
   });
 
   it('fails one call, or all of them, while a fault lasts', () => {
-    const { volume, append, sync } = disk();
+    const { volume, write, sync } = disk();
     volume.setTroubles([{ kind: 'error', code: 'ENOSPC', once: true }]);
-    assert.throws(() => append('log', 'a'), { code: 'ENOSPC' });
-    append('log', 'a');
+    assert.throws(() => write('log', 'a'), { code: 'ENOSPC' });
+    write('log', 'a');
     volume.setTroubles([{ kind: 'error', code: 'EIO', once: false }]);
     assert.throws(() => sync('log'), { code: 'EIO' });
     assert.throws(() => sync('log'), { code: 'EIO' });
     assert.equal(volume.effects.failed, 3);
   });
 
-  it('corrupts the largest matching file', () => {
-    const { volume, append, files } = disk();
-    append('large.txt', 'x'.repeat(50));
-    append('small.wal', 'abcdef');
-    volume.data.set('empty', new Directory());
+  it('reorders unsynced overwrites of one file', () => {
+    const outcomes = new Set();
+    for (let key = 1; key <= 100; key += 1) {
+      const { volume, write, sync, files } = disk(key);
+      write('db', '-'.repeat(8192));
+      sync('db');
+      write('db', 'D', 4096);
+      write('db', 'H', 0);
+      volume.crash('torn');
+      outcomes.add(files().db[0] + files().db[4096]);
+    }
+    assert.deepEqual(outcomes, new Set(['--', '-D', 'H-', 'HD']));
+  });
+
+  it('writes data back after 30 s, and reports the rule and the age of what it discards', () => {
+    const { volume, write, files, losePowerAt } = disk();
+    write('log', 'old');
+    volume.nowMs = () => 2000;
+    write('log', 'new');
+    assert.equal(
+      losePowerAt(31_000),
+      'not synced and discarded: 1 write to log (3 bytes), up to 29.0 s old [ext4 rule unsynced-data]',
+    );
+    assert.deepEqual(files(), { log: 'old' });
+  });
+
+  it('keeps data readable after a failed fsync, and never writes it back', () => {
+    const { volume, write, sync, files, losePowerAt } = disk();
+    volume.setTroubles([{ kind: 'error', code: 'EIO', once: true, only: 'fsync' }]);
+    write('log', 'abc');
+    assert.throws(() => sync('log'), { code: 'EIO' });
+    sync('log');
+    volume.crash('kept');
+    assert.deepEqual(files(), { log: 'abc' });
+    assert.match(losePowerAt(90_000), /90\.0 s old \[ext4 rule failed-fsync\]$/);
+    assert.deepEqual(files(), { log: '\0\0\0' });
+  });
+
+  it('corrupts written bytes, not preallocated space', () => {
+    for (let seed = 0; seed < 20; seed += 1) {
+      const { volume, write, truncate, files } = disk();
+      write('wal', 'x'.repeat(600));
+      truncate('wal', 100_000);
+      volume.damage({ kind: 'bit-rot', sectors: 1, seed });
+      assert.equal(files().wal.replaceAll(/[^x]+/g, '').length, 599);
+    }
+  });
+
+  it('corrupts only matching files, and wipes directories too', () => {
+    const { volume, write, files } = disk();
+    write('large.txt', 'x'.repeat(50));
+    write('small.wal', 'abcdef');
     assert.equal(
       volume.damage({ kind: 'truncated', bytes: 2, files: '*.wal' }),
-      'small.wal: truncated',
+      'small.wal: the content ends at 4, not 6',
     );
-    volume.data.set('empty', undefined);
-    volume.damage({ kind: 'bit-rot', sectors: 1, seed: 1 });
     assert.equal(files()['small.wal'], 'abcd');
-    assert.equal(files()['large.txt'].replaceAll('x', '').length, 1);
+    volume.data.set('empty', new Directory());
+    volume.damage({ kind: 'wiped' });
+    assert.deepEqual(files(), {});
   });
 });

@@ -6,6 +6,7 @@
 import { draw } from '../../mix.ts';
 import { bytesOf, descriptorOf, fileOptions, type Target } from './data-calls.ts';
 import type { Descriptors } from './descriptors.ts';
+import type { SyncCall } from './volume.ts';
 
 export type Calls<Result> = Record<string, (...args: unknown[]) => Result>;
 
@@ -23,10 +24,13 @@ export function asyncCalls(
     new Promise((resolve) => files.process.request(ms, () => resolve(Promise.try(work))));
   const call = (name: string, ...args: unknown[]): Promise<unknown> =>
     after(draw(callMs, files.process.bits('fs')), () => sync[name]?.(...args));
-  const fsync = async (fd: number): Promise<void> => {
-    const { ms, commit } = files.beginSync(fd);
-    await after(ms, commit);
-  };
+  const syncBy =
+    (name: SyncCall) =>
+    async (fd: number): Promise<void> => {
+      const { ms, commit } = files.beginSync(fd, name);
+      await after(ms, commit);
+    };
+  const [fsync, fdatasync] = [syncBy('fsync'), syncBy('fdatasync')];
   const writeFile = async (
     target: Target,
     data: Data | AsyncIterable<Data>,
@@ -52,7 +56,7 @@ export function asyncCalls(
   const appendFile = (target: Target, data: Data, options?: unknown): Promise<void> =>
     writeFile(target, data, { flag: 'a', ...fileOptions(options) });
   const simple = Object.keys(sync).map((name) => [name, call.bind(undefined, name)]);
-  return { ...Object.fromEntries(simple), fsync, fdatasync: fsync, writeFile, appendFile };
+  return { ...Object.fromEntries(simple), fsync, fdatasync, writeFile, appendFile };
 }
 
 /** The arguments of `read` after the descriptor, with the buffer first. It may be missing, or part of the options. */

@@ -95,7 +95,7 @@ export class DataCalls {
   }
 
   fdatasync(fd: number): void {
-    this.#files.syncNow(fd);
+    this.#files.syncNow(fd, 'fdatasync');
   }
 
   /** Permissions are not simulated. */

@@ -9,7 +9,7 @@ import { refuse } from '../kernel/escapes.ts';
 import { exited, type VirtualProcess } from '../kernel/process.ts';
 import { fileError } from '../system-error.ts';
 import { Directory, File, type Inode } from './inodes.ts';
-import type { Volume } from './volume.ts';
+import type { SyncCall, Volume } from './volume.ts';
 
 export type PathLike = string | Buffer | URL;
 
@@ -84,7 +84,7 @@ export class Descriptors {
     }
     this.volume.opened(full, inode);
     if (flags & O_TRUNC && inode instanceof File && inode.contents.size > 0) {
-      this.#change(inode, 'open').truncate(0);
+      this.volume.truncate(inode, 0);
     }
     let fd = 3;
     while (this.#open.has(fd)) fd += 1;
@@ -93,7 +93,7 @@ export class Descriptors {
   }
 
   close(fd: number): void {
-    this.inodeOf(fd, 'close');
+    this.process.machine.volume.closed(this.inodeOf(fd, 'close'));
     this.#open.delete(fd);
   }
 
@@ -123,32 +123,34 @@ export class Descriptors {
       if (!this.process.isDead) this.process.effect({ commit });
       return bytes.length;
     }
-    const contents = this.#change(file, 'write');
     const at = explicit(position);
-    const offset = open.flags & O_APPEND ? contents.size : (at ?? open.position);
+    const offset = open.flags & O_APPEND ? file.contents.size : (at ?? open.position);
+    this.volume.write(file, offset, bytes);
     this.process.simulation.note(this.process.key, bytes);
-    if (bytes.length > 0) contents.write(offset, bytes);
     if (at === undefined) open.position = offset + bytes.length;
     this.report('write');
-    if (open.flags & (O_SYNC | O_DSYNC)) this.syncNow(fd);
+    // On Linux, O_SYNC includes the bit of O_DSYNC.
+    if ((open.flags & O_SYNC) === O_SYNC) this.syncNow(fd);
+    else if (open.flags & O_DSYNC) this.syncNow(fd, 'fdatasync');
     return bytes.length;
   }
 
   truncate(fd: number, size: number): void {
-    this.#change(this.#writable(fd, 'ftruncate')[1], 'ftruncate').truncate(size);
+    this.volume.truncate(this.#writable(fd, 'ftruncate')[1], size);
   }
 
   /** `commit` is due after `ms`. */
-  beginSync(fd: number): { readonly ms: number; readonly commit: () => void } {
+  beginSync(fd: number, call: SyncCall): { readonly ms: number; readonly commit: () => void } {
     // Loggers sync their output streams.
     if (fd === 1 || fd === 2 || this.#open.get(fd)?.isAssertions)
       return { ms: 0, commit: () => undefined };
-    const sync = this.volume.beginSync(this.inodeOf(fd, 'fsync'));
+    const sync = this.volume.beginSync(this.inodeOf(fd, call), call);
     const { fsyncMs } = this.process.simulation.environment.disk;
     const ms = sync.slowMs + draw(fsyncMs, this.process.bits('fsync'));
     const commit = (): void => {
-      sync.check();
-      this.process.effect({ commit: () => sync.persist() });
+      const outcome = sync.end();
+      this.process.effect(outcome);
+      if (outcome.error !== undefined) throw outcome.error;
       this.report('fsync');
     };
     return { ms, commit };
@@ -165,16 +167,10 @@ export class Descriptors {
   }
 
   /** The data is durable only when the timeline reaches the end of the call. */
-  syncNow(fd: number): void {
-    const { ms, commit } = this.beginSync(fd);
+  syncNow(fd: number, call: SyncCall = 'fsync'): void {
+    const { ms, commit } = this.beginSync(fd, call);
     this.process.block(ms * 1e6);
     commit();
-  }
-
-  #change(file: File, syscall: string): File['contents'] {
-    this.volume.beforeWrite(file, syscall);
-    file.modifiedMs = Date.now();
-    return file.contents;
   }
 
   #writable(fd: number, syscall: string): [OpenFile, File] {

@@ -1,25 +1,9 @@
-/** The contents of a simulated file, with an undo log of everything that is not yet durable. Files are sparse: servers preallocate large ones. */
+/** The cached contents of a simulated file. Files are sparse: servers preallocate large ones. */
 
-/** The unit in which a write can be torn, in bytes. */
-export const sectorBytes = 512;
+import { pageBytes } from '#packages/faulty-folder/model/failed-pages';
+import type { Change, Extent, Step } from '#packages/faulty-folder/model/undo-steps';
 
-const pageBytes = 4096;
-
-interface Extent {
-  readonly offset: number;
-  readonly bytes: Buffer;
-}
-
-interface Change {
-  readonly offset: number;
-  /** The number of bytes written; 0 for a truncation. */
-  readonly length: number;
-  /** What was overwritten or cut off, without the holes. */
-  readonly old: readonly Extent[];
-  readonly oldSize: number;
-}
-
-/** Told of every range that may have changed. */
+/** Receives every range that may have changed. */
 export type Watcher = (offset: number, length: number) => void;
 
 export class Contents {
@@ -27,9 +11,6 @@ export class Contents {
   readonly watchers = new Set<Watcher>();
   /** By number. A missing page is a hole, and everything beyond `size` is zero. */
   readonly #pages = new Map<number, Buffer>();
-  #unsynced: Change[] = [];
-  /** The number of changes that are durable or were lost. */
-  #settled = 0;
 
   constructor(initial: Buffer = Buffer.alloc(0)) {
     this.#store(0, initial);
@@ -46,17 +27,8 @@ export class Contents {
     return Math.min(this.size, (last + 1) * pageBytes);
   }
 
-  /** Identifies the present state for `sync`. */
-  get version(): number {
-    return this.#settled + this.#unsynced.length;
-  }
-
-  /** What a power loss would put at risk now. */
-  get unsynced(): { readonly changes: number; readonly bytes: number } {
-    return {
-      changes: this.#unsynced.length,
-      bytes: this.#unsynced.reduce((sum, { length }) => sum + length, 0),
-    };
+  get allocated(): number {
+    return this.#pages.size * pageBytes;
   }
 
   /** Returns the number of bytes read. */
@@ -76,54 +48,34 @@ export class Contents {
     return bytes;
   }
 
-  write(offset: number, bytes: Uint8Array): void {
-    this.#log(offset, bytes.length, offset + bytes.length);
+  /** `bytes` is not empty. */
+  write(offset: number, bytes: Uint8Array): Change {
+    const { size: sizeBefore, allocated } = this;
+    const replaced = this.#copy(offset, offset + bytes.length);
     this.#store(offset, bytes);
+    const allocates = this.allocated > allocated;
+    return { replaced, offset, length: bytes.length, sizeBefore, sizeAfter: this.size, allocates };
   }
 
-  truncate(size: number): void {
-    this.#log(size, 0, this.size);
+  truncate(size: number): Change {
+    const sizeBefore = this.size;
+    const replaced = this.#copy(size, sizeBefore);
     this.#resize(size);
+    return { replaced, offset: size, length: 0, sizeBefore, sizeAfter: size };
   }
 
-  /** Makes the changes up to `version` durable. Writes that began during the sync are not covered. */
-  sync(version: number): void {
-    this.#settled += this.#unsynced.splice(0, Math.max(0, version - this.#settled)).length;
+  /** Applies a step of a power loss or of corruption. Zeros restore holes. */
+  apply(step: Step): void {
+    if (step.kind === 'resize') this.#resize(step.size);
+    else if (step.bytes.some((byte) => byte !== 0)) this.#store(step.offset, step.bytes);
+    else this.#clear(step.offset, step.offset + step.bytes.length);
   }
 
-  /** Undoes the unsynced changes after `version`. */
-  revert(version: number): void {
-    const changes = this.#unsynced.splice(Math.max(0, version - this.#settled));
-    for (const change of changes.reverse()) this.#undo(change);
-  }
-
-  /** Loses all unsynced changes. With `bits`, a prefix of them survives, the last one only up to a sector boundary. */
-  lose(bits: number | undefined): void {
-    const changes = this.#unsynced.splice(0);
-    this.#settled += changes.length;
-    const kept = bits === undefined ? 0 : bits % (changes.length + 1);
-    for (const change of changes.slice(kept + 1).reverse()) this.#undo(change);
-    const torn = changes[kept];
-    if (torn === undefined) return;
-    const end = torn.offset + (bits === undefined ? 0 : (bits >>> 8) % (torn.length + 1));
-    const written = this.slice(torn.offset, end - (end % sectorBytes) - torn.offset);
-    this.#undo(torn);
-    if (written.length > 0) this.write(torn.offset, written);
-    this.sync(this.version);
-  }
-
-  #log(offset: number, length: number, end: number): void {
-    const old = this.#extents(offset, Math.min(end, this.size)).map((extent) => ({
-      offset: extent.offset,
-      bytes: Buffer.from(extent.bytes),
+  #copy(start: number, end: number): Extent[] {
+    return this.#extents(start, Math.min(end, this.size)).map(({ offset, bytes }) => ({
+      offset,
+      bytes: Buffer.from(bytes),
     }));
-    this.#unsynced.push({ offset, length, old, oldSize: this.size });
-  }
-
-  #undo({ offset, length, old, oldSize }: Change): void {
-    this.#clear(offset, offset + length);
-    this.#resize(oldSize);
-    for (const extent of old) this.#store(extent.offset, extent.bytes);
   }
 
   /** Views of the pages in a range. */

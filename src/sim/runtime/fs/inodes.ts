@@ -8,8 +8,6 @@ import { Contents } from './file.ts';
 
 export class File {
   modifiedMs = 0;
-  /** The size at the last sync; undefined for a file that was never synced. */
-  syncedSize: number | undefined;
   readonly #realPath: string | undefined;
   #contents: Contents | undefined;
 

@@ -1,39 +1,26 @@
-/**
- * The disk of a simulated machine, and what faults do to it. Names are journaled in order, as by ext4 and XFS: a sync of a directory,
- * or of a new or resized file, makes all earlier creations, renames and removals durable. File contents need a sync of their own.
- */
+/** The disk of a simulated machine, and what faults do to it. The crash model, which the FUSE disk shares, decides what is durable. */
 
-import { basename, dirname, matchesGlob } from 'node:path';
-import { describeDiscarded } from '#nemesis/world/discarded';
-import {
-  type DiskDamage,
-  type DiskTrouble,
-  Unavailable,
-  type Unsynced,
-} from '#nemesis/world/world';
-import { mix } from '../../mix.ts';
+import { basename, dirname } from 'node:path';
+import { whyNoCorruption } from '#nemesis/world/corruption';
+import { describeLoss, nothingDiscarded } from '#nemesis/world/discarded';
+import type { DiskDamage, DiskTrouble, Unsynced } from '#nemesis/world/world';
+import { independentStream } from '#packages/core/random/random';
+import { CrashModel } from '#packages/faulty-folder/model/crash-model';
+import { type Call, fails } from '#packages/faulty-folder/model/errors';
+import { describeOperation } from '#packages/faulty-folder/model/loss';
+import { type DiskProfile, defaultDiskProfile } from '#packages/faulty-folder/model/profile';
 import type { ProcessDisk } from '../../process.ts';
 import { fileError } from '../system-error.ts';
-import { sectorBytes } from './file.ts';
+import { damageFiles, filesIn } from './damage.ts';
 import { Directory, File, type Inode } from './inodes.ts';
 
-type Entry = readonly [directory: Directory, name: string, inode: Inode | undefined];
+export type SyncCall = 'fsync' | 'fdatasync';
 
-/** A change of names that is not durable: the entries that undo it, and what it was. */
-interface Journaled {
-  readonly undo: readonly Entry[];
-  readonly what: string;
-}
-
-/** An fsync in progress. */
+/** A sync in progress. */
 export interface Sync {
   readonly slowMs: number;
-  /** Throws if a fault makes it fail. */
-  check(): void;
-  /** Makes durable what preceded it. */
-  persist(): void;
-  /** Both. */
-  commit(): void;
+  /** Decides the outcome: the injected error, if any, and a function that applies the outcome to the disk. */
+  end(): { readonly error: Error | undefined; readonly commit: () => void };
 }
 
 export class Volume implements ProcessDisk {
@@ -41,6 +28,8 @@ export class Volume implements ProcessDisk {
   readonly data = new Directory();
   fsyncs = 0;
   isDamaged = false;
+  /** True time, as the machine's process has reached it. */
+  nowMs: () => number = () => 0;
   /** Receives the inverse of each change of names or contents, which works until the change is durable. */
   onChange: (undo: () => void) => void = () => undefined;
   /** Receives each operation, when it is called, for the event log, and what each power loss discarded. Has no effect on the run. */
@@ -52,17 +41,19 @@ export class Volume implements ProcessDisk {
   #dataPath = '';
   readonly #key: number;
   readonly #root = new Directory('/');
-  /** Files that the program has written. */
-  readonly #written = new Set<File>();
+  readonly #model: CrashModel<Inode>;
   readonly #numbers = new Map<Inode, number>();
   readonly #spent = new WeakSet<DiskTrouble>();
-  #journal: Journaled[] = [];
-  #committed = 0;
   #troubles: readonly DiskTrouble[] = [];
   #powerLosses = 0;
 
-  constructor(key: number) {
+  constructor(key: number, profile: DiskProfile = defaultDiskProfile) {
     this.#key = key;
+    this.#model = new CrashModel<Inode>(profile, {
+      nowMs: () => this.nowMs(),
+      pathOf: (file) => this.#nameOf(file),
+      apply: (file, step) => (file as File).contents.apply(step),
+    });
   }
 
   /** Puts a data directory at `path`, durably. The adapter mounts those of the nodes, too. */
@@ -94,81 +85,82 @@ export class Volume implements ProcessDisk {
     return this.#numbers.get(inode) as number;
   }
 
-  /** Binds each path to an inode, or removes it, in one atomic change. */
+  /** Binds a path to an inode or removes it. A rename does both atomically, with the source first. */
   bind(syscall: string, ...changes: readonly (readonly [string, Inode | undefined])[]): void {
-    const entries = changes.map(([path, inode]): Entry => {
-      const parent = this.find(dirname(path), syscall);
-      if (parent instanceof Directory) return [parent, basename(path), inode];
+    const entries = changes.map(([path, inode]) => {
+      const [parent, name] = [this.find(dirname(path), syscall), basename(path)];
+      if (parent instanceof Directory) return { path, parent, name, inode, old: parent.get(name) };
       throw fileError(parent === undefined ? 'ENOENT' : 'ENOTDIR', syscall, path);
     });
-    const names = this.#committed + this.#journal.length;
-    this.onChange(() => this.#revertNames(Math.max(0, names - this.#committed)));
-    const undo = entries.map(([parent, name]): Entry => [parent, name, parent.get(name)]);
-    this.#journal.push({ undo, what: this.#recordBinding(changes) });
-    for (const [parent, name, inode] of entries) parent.set(name, inode);
-    for (const [path, inode] of changes) if (!inode) this.onRemove?.(this.#relative(path));
+    const target = entries.at(-1);
+    const kind = entries.length > 1 ? 'rename' : target?.inode ? 'creation' : 'removal';
+    if (kind === 'creation' && syscall !== 'link') this.#throwInjected('space', syscall);
+    const paths = entries.map(({ path }) => this.#relative(path));
+    this.record?.('disk', describeOperation(kind, paths));
+    this.#beforeChange();
+    this.#model.recordOperation({
+      kind,
+      paths,
+      directories: entries.map(({ parent }) => parent),
+      inode: target?.inode,
+      replaces: target?.old !== undefined,
+      undo() {
+        for (const { parent, name, old } of entries) parent.set(name, old);
+      },
+    });
+    for (const { path, parent, name, inode } of entries) {
+      parent.set(name, inode);
+      if (inode === undefined) this.onRemove?.(this.#relative(path));
+      else this.opened(path, inode);
+    }
   }
 
-  /** Call before changing a file. Throws if a fault makes the call fail. */
-  beforeWrite(file: File, syscall: string): void {
-    this.#failIfTroubled(syscall);
-    this.#written.add(file);
-    this.record?.(
-      'disk',
-      `${syscall === 'write' ? 'write to' : 'truncation of'} ${this.#nameOf(file)}`,
-    );
-    const { version } = file.contents;
-    this.onChange(() => file.contents.revert(version));
+  write(file: File, offset: number, bytes: Uint8Array): void {
+    this.#throwInjected('write', 'write');
+    this.record?.('disk', `write to ${this.#nameOf(file)}`);
+    this.#beforeChange(file);
+    if (bytes.length > 0) this.#model.recordChange(file, file.contents.write(offset, bytes));
   }
 
-  beginSync(inode: Inode): Sync {
-    this.record?.('disk', `fsync of ${this.#nameOf(inode)}`);
-    const names = this.#committed + this.#journal.length;
-    const file = inode instanceof File ? inode : undefined;
-    const { version = 0, size } = file?.contents ?? {};
+  truncate(file: File, size: number): void {
+    if (size > file.contents.size) this.#throwInjected('space', 'ftruncate');
+    this.record?.('disk', `truncation of ${this.#nameOf(file)}`);
+    this.#beforeChange(file);
+    this.#model.recordChange(file, file.contents.truncate(size));
+  }
+
+  beginSync(inode: Inode, call: SyncCall): Sync {
+    this.record?.('disk', `${call} of ${this.#nameOf(inode)}`);
+    const sync = this.#model.beginSync(inode, inode instanceof File ? call : 'directory');
     const delays = this.#troubles.map((one) => (one.kind === 'slow' ? one.fsyncMs : 0));
     const slowMs = Math.max(0, ...delays);
     if (slowMs > 0) this.effects.delayed += 1;
-    const check = (): void => this.#failIfTroubled('fsync');
-    const persist = (): void => {
+    const succeed = (): void => {
       this.fsyncs += 1;
-      if (file === undefined || file.syncedSize !== size) {
-        this.#committed += this.#journal.splice(0, Math.max(0, names - this.#committed)).length;
-      }
-      if (file === undefined) return;
-      file.contents.sync(version);
-      file.syncedSize = size;
+      sync.succeed();
     };
-    const commit = (): void => {
-      check();
-      persist();
+    const end: Sync['end'] = () => {
+      const error = this.#inject('sync', call);
+      return { error, commit: error === undefined ? succeed : () => sync.fail() };
     };
-    return { slowMs, check, persist, commit };
+    return { slowMs, end };
   }
 
   /** Makes everything durable, as an installation would be. */
   syncAll(): void {
-    this.#committed += this.#journal.splice(0).length;
-    for (const { contents } of this.#written) contents.sync(contents.version);
+    this.#model.syncAll();
   }
 
   crash(unsynced: Unsynced): void {
     if (unsynced === 'kept') return;
     this.#powerLosses += 1;
-    const bits = mix(this.#key, this.#powerLosses);
-    const isTorn = unsynced === 'torn';
-    const kept = isTorn ? bits % (this.#journal.length + 1) : 0;
-    this.#recordLoss(kept, unsynced);
-    this.#revertNames(kept);
-    for (const file of this.#written) {
-      file.contents.lose(isTorn ? mix(bits, this.numberOf(file)) : undefined);
-      file.syncedSize = file.contents.size;
-    }
-    this.syncAll();
+    const random = independentStream(this.#key, `torn/${this.#powerLosses}`);
+    const text = describeLoss(this.#model.losePower(unsynced, random), unsynced);
+    this.record?.(text === nothingDiscarded ? 'disk' : 'discarded', text);
   }
 
   get isFailing(): boolean {
-    return this.#error !== undefined;
+    return this.#errors.length > 0;
   }
 
   get isTroubled(): boolean {
@@ -181,46 +173,30 @@ export class Volume implements ProcessDisk {
 
   /** Why `damage` would find nothing to corrupt. */
   refusal(damage: DiskDamage): string | undefined {
-    const size = this.#candidates(damage)[0]?.[1].size ?? 0;
-    if (size === 0) return 'the data directory holds nothing that could be damaged';
-    const isTooSmall = damage.kind === 'misdirected' && size <= sectorBytes;
-    return isTooSmall ? 'the largest file has only one sector' : undefined;
+    return whyNoCorruption(filesIn(this.data), damage);
   }
 
-  /** The matching files, largest first. */
-  #candidates({ files = '**' }: DiskDamage) {
-    return filesIn(this.data, '')
-      .filter(([path]) => matchesGlob(files.includes('/') ? path : basename(path), files))
-      .sort(([, a], [, b]) => b.size - a.size);
-  }
-
-  /** Acts on the largest matching file in the data directory; `wiped` removes all that match. */
   damage(damage: DiskDamage): string {
-    const candidates = this.#candidates(damage);
-    const [largest] = candidates;
-    const refusal = this.refusal(damage);
-    if (largest === undefined || refusal !== undefined) throw new Unavailable(refusal);
-    const [name, contents] = largest;
-    if (damage.kind === 'wiped') {
-      for (const [path] of candidates) removeFrom(this.data, path);
-    } else if (damage.kind === 'truncated') {
-      contents.truncate(Math.max(0, contents.size - damage.bytes));
-    } else corrupt(contents, damage);
-    this.syncAll();
+    const random = independentStream(this.#key, `damage/${'seed' in damage ? damage.seed : ''}`);
+    const description = damageFiles(this.data, damage, random);
+    this.#model.reset();
     this.isDamaged = true;
-    return damage.kind === 'wiped' ? 'wiped' : `${name}: ${damage.kind}`;
-  }
-
-  /** Undoes the journal after its first `kept` changes. */
-  #revertNames(kept: number): void {
-    for (const { undo } of this.#journal.splice(kept).reverse()) {
-      for (const [parent, name, inode] of undo) parent.set(name, inode);
-    }
+    return description;
   }
 
   /** Call when a file or directory is opened, so that the event log can name it. */
   opened(path: string, inode: Inode): void {
     if (this.record !== undefined) this.#paths.set(inode, this.#relative(path));
+  }
+
+  closed(inode: Inode): void {
+    this.#model.recordClose(inode);
+  }
+
+  #beforeChange(file?: File): void {
+    const { sequence } = this.#model;
+    this.onChange(() => this.#model.rollBack(sequence, file));
+    if (file !== undefined) file.modifiedMs = Date.now();
   }
 
   #relative(path: string): string {
@@ -233,72 +209,23 @@ export class Volume implements ProcessDisk {
     return this.#paths.get(inode) ?? 'a file';
   }
 
-  #recordBinding(changes: readonly (readonly [string, Inode | undefined])[]): string {
-    if (this.record === undefined) return '';
-    for (const [path, inode] of changes) if (inode !== undefined) this.opened(path, inode);
-    const [first, second] = changes.map(([path]) => this.#relative(path));
-    const change = changes[0]?.[1] === undefined ? 'removal' : 'creation';
-    const what = second === undefined ? `${change} of ${first}` : `rename of ${first} to ${second}`;
-    this.record('disk', what);
-    return what;
-  }
-
-  /** `kept`: the changes of names that survive. */
-  #recordLoss(kept: number, how: 'lost' | 'torn'): void {
-    if (this.record === undefined) return;
-    const files = [...this.#written]
-      .map((file) => ({ path: this.#nameOf(file), ...file.contents.unsynced }))
-      .filter(({ changes }) => changes > 0);
-    const names = this.#journal.slice(kept).map(({ what }) => what);
-    this.record(
-      files.length + names.length === 0 ? 'disk' : 'discarded',
-      describeDiscarded(files, names, how),
-    );
-  }
-
-  get #error(): Extract<DiskTrouble, { kind: 'error' }> | undefined {
+  get #errors(): readonly Extract<DiskTrouble, { kind: 'error' }>[] {
     return this.#troubles
       .filter((one) => one.kind === 'error')
-      .find((one) => !this.#spent.has(one));
+      .filter((one) => !this.#spent.has(one));
   }
 
-  #failIfTroubled(syscall: string): void {
-    const error = this.#error;
-    if (error === undefined) return;
-    if (error.once) this.#spent.add(error);
+  /** The error with which a fault fails this call. */
+  #inject(call: Call, syscall: string): Error | undefined {
+    const fault = this.#errors.find((one) => fails(one, call));
+    if (fault === undefined) return undefined;
+    if (fault.once) this.#spent.add(fault);
     this.effects.failed += 1;
-    throw fileError(error.code, syscall);
+    return fileError(fault.code, syscall);
   }
-}
 
-const filesIn = (directory: Directory, prefix: string): (readonly [string, File['contents']])[] =>
-  directory.names().flatMap((name) => {
-    const inode = directory.get(name) as Inode;
-    const path = `${prefix}${name}`;
-    return inode instanceof File ? [[path, inode.contents] as const] : filesIn(inode, `${path}/`);
-  });
-
-function removeFrom(directory: Directory, path: string): void {
-  const [name = '', ...rest] = path.split('/');
-  if (rest.length === 0) directory.set(name, undefined);
-  else removeFrom(directory.get(name) as Directory, rest.join('/'));
-}
-
-function corrupt(contents: File['contents'], damage: Extract<DiskDamage, { seed: number }>): void {
-  const sectors = Math.ceil(contents.size / sectorBytes);
-  const first = mix(damage.seed, 0) % sectors;
-  if (damage.kind === 'misdirected') {
-    const source = ((first + 1 + (mix(damage.seed, 1) % (sectors - 1))) % sectors) * sectorBytes;
-    const length = Math.min(sectorBytes, contents.size - first * sectorBytes);
-    contents.write(first * sectorBytes, contents.slice(source, length));
-    return;
-  }
-  for (let i = 0; i < Math.min(damage.sectors, sectors); i += 1) {
-    const offset = ((first + i) % sectors) * sectorBytes;
-    const sector = contents.slice(offset, sectorBytes);
-    const bits = mix(damage.seed, i + 1);
-    const at = (bits >>> 3) % sector.length;
-    sector.writeUInt8(sector.readUInt8(at) ^ (1 << (bits & 7)), at);
-    contents.write(offset, sector);
+  #throwInjected(call: Call, syscall: string): void {
+    const error = this.#inject(call, syscall);
+    if (error !== undefined) throw error;
   }
 }

@@ -150,8 +150,8 @@ export class GoFiles {
   }
 
   /** The program calls `sync_end` with the ticket once the duration has passed. */
-  sync_begin(fd: number, ticket: number, durationNs: number): number {
-    const { ms, commit } = this.#files.beginSync(fd);
+  sync_begin(fd: number, ticket: number, durationNs: number, dataOnly: number): number {
+    const { ms, commit } = this.#files.beginSync(fd, dataOnly ? 'fdatasync' : 'fsync');
     this.#syncs.set(++this.#lastTicket, commit);
     this.#memory.set32(ticket, this.#lastTicket);
     return this.#memory.set64(durationNs, Math.ceil(ms * 1e6));

@@ -1,5 +1,6 @@
 /** What outlives the processes of one node: its name, address, clocks and files. */
 
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { NodeClock } from '../../clock.ts';
 import { mix, mixName } from '../../mix.ts';
 import { Volume } from '../fs/volume.ts';
@@ -20,11 +21,11 @@ export class Machine {
   readonly #bootNs: number;
   #jumpedMs = 0;
 
-  constructor(name: string, address: string, key: number) {
+  constructor(name: string, address: string, key: number, diskProfile?: DiskProfile) {
     this.name = name;
     this.address = address;
     this.key = key;
-    this.volume = new Volume(mix(key, 1));
+    this.volume = new Volume(mix(key, 1), diskProfile);
     this.#bootNs = (1 + ((key >>> 0) % 86_400_000)) * 1e6;
   }
 

@@ -69,6 +69,7 @@ export class VirtualProcess {
     this.#startNs = machine.sinceBootNs(simulation.timeline.nowNs());
     this.#effects = new ProvisionalEffects(simulation.timeline);
     machine.volume.onChange = (undo) => this.effect({ undo });
+    machine.volume.nowMs = () => this.nowNs() / 1e6;
     this.onOutput = (stream, text) => simulation.record?.(machine.name, stream, text);
   }
 

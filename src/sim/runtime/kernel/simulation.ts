@@ -1,6 +1,7 @@
 /** The state of one simulated run: timeline, machines, network, trace hash and event log. */
 
 import { crc32 } from 'node:zlib';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { mixName } from '../../mix.ts';
 import type { Environment } from '../../options.ts';
@@ -16,6 +17,7 @@ import { leaveSimulation, turnsOf } from './turns.ts';
 export interface SimulationOptions {
   readonly seed: number;
   readonly environment: Environment;
+  readonly diskProfile?: DiskProfile | undefined;
   /** Receives output, messages and process changes. Has no effect on the run. */
   readonly onEvent?: ((event: LoggedEvent) => void) | undefined;
 }
@@ -55,13 +57,15 @@ export class Simulation {
   readonly cleanups = new Set<() => void>();
   readonly #notices = new Set<string>();
   readonly #seed: number;
+  readonly #diskProfile: DiskProfile | undefined;
   readonly #processes: VirtualProcess[] = [];
   readonly #failure = Promise.withResolvers<never>();
   #reason: { readonly error: unknown } | undefined;
   #machines = 0;
 
-  constructor({ seed, environment, onEvent }: SimulationOptions) {
+  constructor({ seed, environment, diskProfile, onEvent }: SimulationOptions) {
     this.#seed = seed;
+    this.#diskProfile = diskProfile;
     this.environment = environment;
     this.record =
       onEvent &&
@@ -87,7 +91,7 @@ export class Simulation {
   addMachine(name: string): Machine {
     this.#machines += 1;
     const key = mixName(this.#seed, `node/${name}`);
-    const machine = new Machine(name, `127.0.1.${this.#machines}`, key);
+    const machine = new Machine(name, `127.0.1.${this.#machines}`, key, this.#diskProfile);
     this.network.attach(machine);
     return machine;
   }

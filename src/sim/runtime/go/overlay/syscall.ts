@@ -2,7 +2,10 @@
 
 export const syscallSource = `package syscall
 
-import "unsafe"
+import (
+	"runtime"
+	"unsafe"
+)
 
 const (
 	LOCK_SH, LOCK_EX, LOCK_NB, LOCK_UN      = 1, 2, 4, 8
@@ -21,7 +24,7 @@ func simSleep(ns int64)
 func simAlloc(n uintptr) unsafe.Pointer
 
 //go:wasmimport dissent sync_begin
-func simSyncBegin(fd int32, ticket *uint32, ns *int64) Errno
+func simSyncBegin(fd int32, ticket *uint32, ns *int64, dataOnly int32) Errno
 
 //go:wasmimport dissent sync_end
 func simSyncEnd(ticket uint32) Errno
@@ -39,17 +42,33 @@ func simMap(fd int32, offset, length int64, at unsafe.Pointer, size uint32)
 func simUnmap(at unsafe.Pointer) Errno
 
 // Only the calling goroutine waits for the disk.
-func Fsync(fd int) error {
+func simFsync(fd int, dataOnly int32) error {
 	var ticket uint32
 	var ns int64
-	if e := simSyncBegin(int32(fd), &ticket, &ns); e != 0 {
+	if e := simSyncBegin(int32(fd), &ticket, &ns, dataOnly); e != 0 {
 		return e
 	}
 	simSleep(ns)
 	return errnoErr(simSyncEnd(ticket))
 }
 
-func Fdatasync(fd int) error { return Fsync(fd) }
+func Fdatasync(fd int) error { return simFsync(fd, 1) }
+
+// bbolt and etcd wrap fdatasync in a function of that name, which falls back to File.Sync outside Linux.
+// An fsync there would make more durable than their Linux builds do.
+func Fsync(fd int) error {
+	var callers [8]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
+	for more := true; more; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		switch frame.Function[max(0, len(frame.Function)-len(".fdatasync")):] {
+		case ".fdatasync", ".Fdatasync":
+			return Fdatasync(fd)
+		}
+	}
+	return simFsync(fd, 0)
+}
 
 func Flock(fd, how int) error {
 	for {
