@@ -9,6 +9,8 @@ export interface KnownFinding {
   readonly summary: string;
   /** Whether the system's makers regard it as a defect, or describe it in their manual. */
   readonly classification: 'bug' | 'documented behaviour';
+  /** When it occurs outside Dissent, if the test's settings or its disk make it likelier. */
+  readonly conditions?: string;
   readonly sources: readonly { readonly title: string; readonly url: string }[];
   /** The anomaly's name in a checker's result, such as `lost-write`. Of several names, any one counts. A liveness failure is `unavailability`. */
   readonly anomalies: readonly string[];

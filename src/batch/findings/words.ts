@@ -6,6 +6,7 @@ import type { KnownFinding } from './finding.ts';
 
 export const heading = (finding: KnownFinding): readonly string[] => [
   `${finding.name}: ${finding.summary} (${finding.classification})`,
+  ...(finding.conditions === undefined ? [] : [`  needs:   ${finding.conditions}`]),
   ...finding.sources.map(({ title, url }) => `  source:  ${title}, ${url}`),
   `  expects: ${finding.anomalies.join(' or ')}; control: ${finding.control.summary}`,
 ];

@@ -6,6 +6,7 @@ export const etcdCompactorCrash: KnownFinding = {
   name: 'etcd-compactor-crash',
   summary: 'etcd panics at a restart that takes longer than its auto-compaction retention',
   classification: 'bug',
+  conditions: 'a retention shorter than part of one start; usual values are minutes or hours',
   sources: [
     {
       title: 'NewServer in etcd 3.7.5',

@@ -23,10 +23,20 @@ export const etcdSnapshotDivergence: KnownFinding = {
   name: 'etcd-snapshot-divergence',
   summary: 'An etcd member that loses power just after installing a snapshot lacks its writes',
   classification: 'bug',
+  conditions:
+    'ext4, and a power loss before its next journal commit: within about 5 s on an idle member, sooner under writes',
   sources: [
     {
       title: 'OpenSnapshotBackend in etcd 3.7.5',
       url: 'https://github.com/etcd-io/etcd/blob/v3.7.5/server/storage/backend.go',
+    },
+    {
+      title: 'etcd issue 22340, about the preceding rename',
+      url: 'https://github.com/etcd-io/etcd/issues/22340',
+    },
+    {
+      title: 'etcd pull request 22314, which syncs only that rename',
+      url: 'https://github.com/etcd-io/etcd/pull/22314',
     },
   ],
   anomalies: ['diverged-replicas'],

@@ -15,10 +15,15 @@ export const zookeeperLogGap: KnownFinding = {
   name: 'zookeeper-log-gap',
   summary: 'A crash and a later power loss leave a gap in the log of a ZooKeeper server',
   classification: 'bug',
+  conditions: 'both faults within the write-back delay of the kernel, by default about 30 s',
   sources: [
     {
       title: 'FileTxnLog syncs only the files that this process created',
       url: 'https://github.com/apache/zookeeper/blob/022f06e73306034848567f8b428cc9f58f572966/zookeeper-server/src/main/java/org/apache/zookeeper/server/persistence/FileTxnLog.java',
+    },
+    {
+      title: 'ZOOKEEPER-4882, such a gap after a disk error',
+      url: 'https://github.com/apache/zookeeper/pull/2268',
     },
   ],
   anomalies: ['unavailability', 'lost-write', 'diverged-replicas'],
