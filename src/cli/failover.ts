@@ -14,6 +14,7 @@ import { wayNames } from '../batch/failover/ways.ts';
 import { newCommand } from './command.ts';
 import { list, number } from './options.ts';
 import {
+  diskProfileOption,
   outageThresholdOption,
   type RunFlags,
   resumeOption,
@@ -32,7 +33,15 @@ interface Flags extends RunFlags, Omit<FailoverInput, 'systems' | 'opTimeoutMs'>
 
 async function run(shell: Shell, systems: readonly string[], flags: Flags): Promise<Outcome> {
   const { expect = [], budget, seed = randomInt(2 ** 31) } = flags;
-  const given = pickFields(flags, ['times', 'ways', 'nodes', 'rate', 'workload', 'world']);
+  const given = pickFields(flags, [
+    'times',
+    'ways',
+    'nodes',
+    'rate',
+    'workload',
+    'world',
+    'diskProfile',
+  ]);
   const { result, folder, exitCode } = await failover(
     {
       ...given,
@@ -92,6 +101,7 @@ export const failoverCommand = (): Command =>
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
     .option('--op-timeout <ms>', 'request timeout', number, usual.opTimeoutMs)
     .addOption(outageThresholdOption())
+    .addOption(diskProfileOption())
     .addOption(seedOption('the order and timing of faults'))
     .addOption(resumeOption())
     .action(inShell(run));

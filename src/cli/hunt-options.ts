@@ -6,14 +6,20 @@ import { exampleFile } from '../batch/example-file.ts';
 import { huntDefaults } from '../batch/hunt/hunt.ts';
 import { consistencyModelOption, jsonObject, machineOption, number } from './options.ts';
 import { type ChosenShard, chooseShard } from './scheduler-shard.ts';
-import { resumeOption, systemOptionsOption } from './shared-options.ts';
+import { diskProfileOption, resumeOption, systemOptionsOption } from './shared-options.ts';
 import type { Shell } from './shell.ts';
 import { type TestFlags, withOwnParts } from './test-options.ts';
 
 export interface SearchFlags
   extends Pick<
     TestFlags,
-    'workload' | 'workloadOptions' | 'consistencyModel' | 'fault' | 'check' | 'recoveryTimeout'
+    | 'workload'
+    | 'workloadOptions'
+    | 'consistencyModel'
+    | 'fault'
+    | 'check'
+    | 'recoveryTimeout'
+    | 'diskProfile'
   > {
   readonly machine?: string;
   readonly systemOptions?: Record<string, unknown>;
@@ -33,6 +39,7 @@ export const withSearchOptions = (command: Command): Command =>
     .option(...consistencyModelOption)
     .option(...machineOption)
     .addOption(systemOptionsOption())
+    .addOption(diskProfileOption())
     .option('--bin <file>', 'maelstrom: the program that every node runs')
     .option('--server-version <version>', 'a Go server: build this version, such as 3.5.0')
     .option('--recovery-timeout <ms>', 'time allowed for recovery after the last fault', number)
@@ -60,7 +67,7 @@ export function searchOptions(flags: SearchFlags) {
     serverVersion: flags.serverVersion,
   });
   return withoutUndefined({
-    ...pickFields(flags, ['workload', 'workloadOptions', 'check']),
+    ...pickFields(flags, ['workload', 'workloadOptions', 'check', 'diskProfile']),
     ...pickFields(flags, ['seed', 'workers', 'guided', 'corpus']),
     systemOptions: Object.keys(named).length === 0 ? systemOptions : { ...systemOptions, ...named },
     consistencyModels: flags.consistencyModel,

@@ -4,6 +4,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
+import { pickFields } from '#packages/core/fields';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { compareSummary } from '#reports/compare/console';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
@@ -35,11 +37,12 @@ import { folderKind } from '../store/places.ts';
 import { algorithmOf } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
-import { type RunFlags, runOptions, withRunOptions } from './shared-options.ts';
+import { diskProfileOption, type RunFlags, runOptions, withRunOptions } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
 interface Flags extends RunFlags {
   readonly world?: TestSpec['world'];
+  readonly diskProfile?: DiskProfile;
   readonly inspect?: number | true;
   readonly attempts?: number;
   readonly variations: number;
@@ -67,7 +70,8 @@ async function run(shell: Shell, path: string, flags: Flags): Promise<Outcome> {
     );
   }
   if (!found.isFile()) return replayFolder(shell, path, flags);
-  const repro = await withCustomParts(readRepro(path), path);
+  const stored = await withCustomParts(readRepro(path), path);
+  const repro = { ...stored, spec: { ...stored.spec, ...pickFields(flags, ['diskProfile']) } };
   const world = flags.world ?? repro.spec.world;
   const inspectPort = inspectPortOf({ ...repro.spec, world }, flags);
   return worlds[world].replay(shell, repro, { ...flags, path, inspectPort });
@@ -202,7 +206,7 @@ async function replayComparison(shell: Shell, folder: string, flags: Flags): Pro
         `next: \`${storedCommand(recorded, folder)}\` compares them again, and replay takes each of them`,
     );
   }
-  const request = flags.world === undefined ? recorded : { ...recorded, world: flags.world };
+  const request = { ...recorded, ...pickFields(flags, ['world', 'diskProfile']) };
   for (const systemFile of request.systemFiles ?? []) await loadParts({ systemFile });
   await loadParts(request);
   const { result, exitCode } = await compare(request, runOptions(flags, shell));
@@ -214,7 +218,7 @@ async function replayRun(shell: Shell, folder: string, flags: Flags): Promise<Ou
   const { spec: stored, circumstances } = readTest(folder);
   await loadParts(stored);
   const recorded = withDefaults(stored, join(folder, runFiles.spec));
-  const spec = { ...recorded, world: flags.world ?? recorded.world };
+  const spec = { ...recorded, ...pickFields(flags, ['world', 'diskProfile']) };
   const before = readResults(folder);
   const { results } = await runTest(spec, {
     ...runOptions(flags, shell),
@@ -248,6 +252,7 @@ export const replayCommand = (): Command =>
   )
     .argument('<path>', 'a run folder, such as store/latest, or a repro file')
     .option('--world <world>', 'real or sim (default: where it was recorded)')
+    .addOption(diskProfileOption('as recorded'))
     .option(
       '--attempts <k>',
       'runs of a repro on a real cluster (default: until it fails, as often as its reproduction rate requires)',

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { exitCodes } from '#packages/core/errors';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { attemptFinding, type FindingResult } from '../batch/findings/attempt.ts';
 import type { KnownFinding } from '../batch/findings/finding.ts';
 import { conclusion, heading, runLines, summaryTable } from '../batch/findings/words.ts';
@@ -11,6 +12,7 @@ import type { Outcome, Shell } from './shell.ts';
 export interface FindingFlags {
   readonly out: string;
   readonly seed?: number;
+  readonly diskProfile?: DiskProfile;
   readonly attempts?: number;
   readonly systemOptions?: Record<string, unknown>;
 }
@@ -27,7 +29,7 @@ function exitCodeOf(results: readonly FindingResult[]): number {
 
 export async function reproduceFindings(
   findings: readonly KnownFinding[],
-  { out: store, seed = randomInt(2 ** 31), attempts, systemOptions }: FindingFlags,
+  { out: store, seed = randomInt(2 ** 31), attempts, systemOptions, diskProfile }: FindingFlags,
   shell: Shell,
 ): Promise<Outcome> {
   requireIntegers(1, { attempts });
@@ -39,6 +41,7 @@ export async function reproduceFindings(
       store,
       seed,
       attempts,
+      diskProfile,
       systemOptions,
       signal: shell.signal,
       ...(shell.stream.isTTY && { words: shell.stream }),

@@ -16,7 +16,7 @@ import {
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
 import { type FindingFlags, reproduceFindings } from './reproduce-findings.ts';
-import { jsonOption, outOption } from './shared-options.ts';
+import { diskProfileOption, jsonOption, outOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import { writeUserFile } from './write-user-file.ts';
 
@@ -62,6 +62,7 @@ function refuseMixed(name: string | undefined, flags: Flags, isFinding: boolean)
     ? { '--all': flags.all || undefined, '--html': flags.html }
     : {
         '--seed': flags.seed,
+        '--disk-profile': flags.diskProfile,
         '--attempts': flags.attempts,
         '--system-options': flags.systemOptions,
       };
@@ -118,6 +119,7 @@ export const reproduceCommand = (): Command =>
       'findings: runs of each test and control (default: until the anomaly occurs, at most 3)',
       number,
     )
+    .addOption(diskProfileOption())
     .option('--seed <n>', 'findings: the seed of the first attempt (default: random)', number)
     .option(
       '--system-options <json>',

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { maskText } from '#packages/core/credentials';
 import { pickFields } from '#packages/core/fields';
+import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { type NetworkKind, networkKinds } from '../cluster/network/network.ts';
 import type { RunOptions } from '../run/run-test.ts';
 import { jsonObject, number, portRange } from './options.ts';
@@ -34,6 +35,12 @@ export const outageThresholdOption = (): Option =>
     if (ms > 0) return ms;
     throw new InvalidArgumentError('It must be above 0.');
   });
+
+export const diskProfileOption = (byDefault = 'ext4'): Option =>
+  new Option(
+    '--disk-profile <name>',
+    `what a power loss keeps of an external system's files; see docs/disks.md (default: ${byDefault})`,
+  ).choices(diskProfiles);
 
 export const networkOption = (): Option =>
   new Option(

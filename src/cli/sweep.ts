@@ -9,6 +9,7 @@ import { type SweepInput, sweep, sweepDefaults as usual } from '../batch/sweep/s
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
 import {
+  diskProfileOption,
   outageThresholdOption,
   type RunFlags,
   resumeOption,
@@ -32,6 +33,7 @@ async function run(shell: Shell, system: string, flags: Flags): Promise<Outcome>
     'nodes',
     'rate',
     'world',
+    'diskProfile',
   ]);
   const status = statusLine(shell.stream);
   let done = 0;
@@ -68,6 +70,7 @@ export const sweepCommand = (): Command =>
     .option('--nodes <n>', 'cluster size', number, usual.nodes)
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
     .addOption(outageThresholdOption())
+    .addOption(diskProfileOption())
     .addOption(seedOption('the first run'))
     .addOption(resumeOption())
     .action(inShell(run));

@@ -16,6 +16,7 @@ import { worldKindOf } from '../run/spec/worlds.ts';
 import { grouped, testOptionGroups } from './help-groups.ts';
 import { consistencyModelOption, jsonObject, list, number } from './options.ts';
 import {
+  diskProfileOption,
   outageThresholdOption,
   type RunFlags,
   seedOption,
@@ -36,6 +37,7 @@ const passedOn = [
   'rate',
   'closedLoop',
   'oddValues',
+  'diskProfile',
   'time',
   'world',
   'name',
@@ -115,6 +117,7 @@ export const withTestOptions = (command: Command): Command =>
       'request timeout; the operation is then indeterminate (default: 1000)',
       number,
     )
+    .addOption(diskProfileOption())
     .option(
       '--recovery-timeout <ms>',
       'time allowed for recovery after the last fault (default: 15000)',

@@ -6,6 +6,7 @@ import { modelList } from '#packages/core/format-fields';
 import { scriptedOperationSchema } from '#packages/core/generator/script';
 import { cellPattern, hitRoles } from '#packages/core/metrics/coverage';
 import { independentStream, stream } from '#packages/core/random/random';
+import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';
 
@@ -75,6 +76,8 @@ export const specSchema = z.strictObject({
   world: z.enum(['real', 'sim']),
   /** How the nodes of a real cluster are connected. If omitted, as the system prefers. */
   network: z.enum(networkKinds).optional(),
+  /** What a power loss keeps of an external system's files. If omitted, `ext4`. */
+  diskProfile: z.enum(diskProfiles).optional(),
   /** The simulator's options. Ignored on real processes. */
   sim: simOptionsSchema.optional(),
   /** Protocol traces in `nodes/<n>/trace.jsonl`. */

@@ -34,6 +34,7 @@ const testFields = [
   'faultFiles',
   'check',
   'recoveryTimeoutMs',
+  'diskProfile',
   'outageThresholdMs',
 ] as const;
 

@@ -61,6 +61,7 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     'check-timeout': request.checkTimeoutMs,
     world: worldKindOf(spec).hasHosts ? undefined : spec.world,
     network: spec.network,
+    'disk-profile': spec.diskProfile,
     'sim-options': json(request.sim),
     rounds: request.rounds,
     seed: request.seed,

@@ -80,6 +80,7 @@ const sharedFields = [
   'nodes',
   'world',
   'network',
+  'diskProfile',
   'trace',
   'checkTimeoutMs',
   'outageThresholdMs',

@@ -106,10 +106,12 @@ export function renderFailoverAgain(folder: string): { readonly report: string }
 
 /** The objectives are inlined, so that the command needs no file. */
 function commandOf({ request, expectations, network }: Finished): string {
-  const { systems, ways, workload, opTimeoutMs, outageThresholdMs, ...numbers } = request;
+  const { systems, ways, workload, opTimeoutMs, outageThresholdMs, diskProfile, ...numbers } =
+    request;
   const flags = { ways: ways.join(','), ...numbers, 'op-timeout': opTimeoutMs, workload, network };
   return commandFor('failover', systems, {
     ...flags,
+    'disk-profile': diskProfile,
     'outage-threshold': outageThresholdMs,
     expect: expectations.map(({ text }) => text),
   });

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { exitCodes, Interrupted } from '#packages/core/errors';
 import { shortPath } from '#packages/core/short-path';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { Results } from '#reports/run/results';
 import { diagnoseTest } from '../../run/doctor/diagnosis.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
@@ -40,6 +41,8 @@ export interface AttemptOptions extends RunOptions {
   readonly attempts?: number | undefined;
   /** Added to the options of both runs, for example to name the server's binary. */
   readonly systemOptions?: Readonly<Record<string, unknown>> | undefined;
+  /** The crash model's profile. Default: `ext4`. */
+  readonly diskProfile?: DiskProfile | undefined;
   readonly onRun?: (run: FindingRun) => void;
 }
 
@@ -107,7 +110,11 @@ async function runOnce(
   options: AttemptOptions,
 ): Promise<FindingRun> {
   const startMs = performance.now();
-  const spec = buildSpec(requestOf(finding, role, options.systemOptions), seed);
+  const { systemOptions, diskProfile } = options;
+  const spec = buildSpec(
+    { ...requestOf(finding, role, systemOptions), ...(diskProfile && { diskProfile }) },
+    seed,
+  );
   const { folder, results } = await runTest(spec, { ...options, summary: false });
   if (options.signal?.aborted === true) throw new Interrupted(`${finding.name} was interrupted`);
   const found = anomaliesIn(results);

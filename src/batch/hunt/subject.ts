@@ -27,6 +27,7 @@ const fixedFields = [
   'faultFiles',
   'check',
   'oddValues',
+  'diskProfile',
   'nodes',
   'checkTimeoutMs',
 ] as const;

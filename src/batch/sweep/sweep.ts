@@ -11,6 +11,7 @@ import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { findThreshold } from '#packages/core/metrics/threshold';
 import { shortPath } from '#packages/core/short-path';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { readAmount, suffixesOf } from '#reports/kit/amount';
 import type { Setup } from '#reports/kit/setup-text';
 import { renderSweepHtml } from '#reports/sweep/html';
@@ -45,6 +46,8 @@ export interface SweepRequest extends Setup {
   readonly to: string;
   readonly target: string;
   readonly runs: number;
+  /** What a power loss keeps of an external system's files; see docs/disks.md. Default: `ext4`. */
+  readonly diskProfile?: DiskProfile;
   /** By default derived from the fault-free latency. */
   readonly outageThresholdMs?: number | undefined;
 }
@@ -182,6 +185,7 @@ function specOf(request: SweepRequest, amount: number, number: number): TestSpec
   const spec = buildSpec(
     {
       ...subjectOf(system),
+      ...pickFields(request, ['diskProfile']),
       world,
       nodes,
       rate,
@@ -227,9 +231,11 @@ function batchOf(
 }
 
 function commandOf(request: SweepRequest, { network }: RunOptions): string {
-  const { target, world, seed, nodes, rate, system, outageThresholdMs, ...rest } = request;
+  const { target, world, seed, nodes, rate, system, outageThresholdMs, diskProfile, ...rest } =
+    request;
   return commandFor('sweep', [system], {
     ...rest,
+    'disk-profile': diskProfile,
     target,
     world,
     seed,

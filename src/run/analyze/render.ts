@@ -124,6 +124,7 @@ function factsOf(recorded: Recorded) {
       ...(circumstances.proxy === undefined ? {} : { Toxiproxy: circumstances.proxy }),
       ...(spec.closedLoop === true && spec.operations === undefined && { load: 'closed loop' }),
       faults: faultsInWords(spec),
+      ...(spec.diskProfile && { 'disk profile': spec.diskProfile }),
       'operation timeout': `${spec.opTimeoutMs} ms`,
     },
   };

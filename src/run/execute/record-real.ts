@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { growthFile } from '#checkers/assertions';
 import { clock } from '#nemesis/clock';
 import { damage, disk, faults, powerLoss, shippedKinds } from '#nemesis/index';
+import { sparesSetUp } from '#nemesis/power-loss';
 import { wallClock } from '#nemesis/schedule/clock';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { remarksIn } from '#packages/core/history/long';
@@ -120,7 +121,7 @@ function environmentOf(
     historyFile: join(folder, runFiles.history),
     watch: clients.watch,
     async open({ spec, history }) {
-      if (keepsSetUp(spec)) await system.world.disks.settle?.();
+      if (sparesSetUp(spec.schedule)) await system.world.disks.settle?.();
       const timeline = opened.use(new RealTimeline());
       const nowNs = (): number => timeline.nowNs();
       circumstances = circumstancesOf(spec, system, timeline);
@@ -147,10 +148,6 @@ function environmentOf(
   };
 }
 
-/** Whether what the nodes wrote before the workload is made durable, so that a power loss cannot undo it. */
-const keepsSetUp = ({ schedule }: TestSpec): boolean =>
-  !schedule.some(({ fault }) => fault.kind === powerLoss.kind && fault['since'] === 'start');
-
 function circumstancesOf(spec: TestSpec, system: RunningSystem, timeline: RealTimeline) {
   const originNs = Number(process.hrtime.bigint()) - timeline.nowNs();
   const { proxy, version } = system;
@@ -173,6 +170,7 @@ function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts }: RunInFold
     ...(hosts === undefined ? {} : { hosts }),
     ...(workload === undefined ? {} : { workload }),
     onWarning: (message: string) => process.emitWarning(message),
+    diskProfile: spec.diskProfile,
     faultyDisks: mayInclude(spec, diskKinds) || watchesDisks(spec),
     faultyClocks: mayInclude(spec, [clock.kind]),
     faultyLinks: mayTouchLinks(spec),

@@ -1,5 +1,6 @@
 /** One test of a user's program, inside a simulation worker: the usual interpreter, workload and schedule, in virtual time. */
 
+import { sparesSetUp } from '#nemesis/power-loss';
 import type { Clock } from '#nemesis/schedule/clock';
 import { triggersOf } from '#nemesis/schedule/trigger';
 import type { World } from '#nemesis/world/world';
@@ -124,7 +125,7 @@ class ProgramTest {
 
   /** The stage is not strict: those rules assume the built-in algorithms. */
   async #open(system: SimulatedSystem): Promise<Stage> {
-    await system.world.disks.settle?.();
+    if (sparesSetUp(this.#job.spec.schedule)) await system.world.disks.settle?.();
     this.originNs = this.#simulation.timeline.nowNs();
     const { time, sim } = this.#job.spec;
     this.#simulation.stallsUntilNs = this.originNs + time * 1e9;
@@ -246,7 +247,7 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
   };
   const onEvent = job.logsEvents ? log : undefined;
   const limitMs = time * 1000 + 2 * recoveryTimeoutMs + overheadMs;
-  const options = { seed, environment: sim, onEvent, limitMs };
+  const options = { seed, environment: sim, diskProfile: job.spec.diskProfile, onEvent, limitMs };
   beginCoverage(job.findsFeatures === true);
   const { run, test, system } = await host.runSimulation(options, async (simulation) => {
     const test = new ProgramTest(job, host, simulation);

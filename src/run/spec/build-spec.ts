@@ -8,6 +8,7 @@ import { splitTarget } from '#nemesis/schedule/targets';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import type { CutStyle } from '#nemesis/world/world';
 import { BadInput } from '#packages/core/errors';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { WorkloadKind } from '#workloads/workload';
 import { offeredByAll, type SystemKind, systems } from '../../systems/index.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
@@ -70,6 +71,8 @@ export interface TestRequest {
   readonly world?: string;
   /** `proxies` or `namespaces`. If omitted, as the system prefers. */
   readonly network?: string;
+  /** What a power loss keeps of an external system's files; see docs/disks.md. Default: `ext4`. */
+  readonly diskProfile?: DiskProfile;
   /** The simulator's options; see `simOptionsSchema`. */
   readonly sim?: unknown;
   readonly trace?: boolean;
@@ -216,6 +219,7 @@ export function buildSpec(asked: TestRequest, seed: number): TestSpec {
     ...timeoutsOf(request),
     seed,
     world: request.world ?? 'real',
+    ...(request.diskProfile !== undefined && { diskProfile: request.diskProfile }),
     network: networkAmong(request.alike ?? [], system),
     ...(worldKindOf(request).hasHosts ? {} : { sim: request.sim ?? {} }),
     trace: request.trace ?? true,
