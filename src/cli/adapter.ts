@@ -63,8 +63,10 @@ async function tryNamespaces(start: Start, shell: Shell): Promise<string> {
   shell.line('Trying network namespaces instead of proxies…');
   try {
     await using system = (await start('namespaces')).system;
-    await system.verifyLinks?.();
-    return 'In network namespaces, the cluster forms and its peer traffic goes through the links.\nnext: add `network: namespaces` to the adapter';
+    const problem = await linkProblem(system);
+    const links =
+      problem === undefined ? 'and its peer traffic goes through the links.' : `but ${problem}`;
+    return `In network namespaces, the cluster forms, ${links}\nnext: add \`network: namespaces\` to the adapter`;
   } catch (error) {
     if (!(error instanceof BadInput || error instanceof HarnessFailure)) throw error;
     return `Network namespaces do not help: ${error.message.split('\n')[0]?.replace(/:$/, '')}`;
@@ -130,7 +132,7 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
     if (valid && links !== undefined) {
       shell.line('Network faults would have no effect on it; the other faults work.');
       const hasChoice = flags.network === undefined && (kind.networks?.length ?? 0) > 1;
-      if (hasChoice) shell.line(await tryNamespaces(start, shell));
+      if (hasChoice && links.includes('bypasses')) shell.line(await tryNamespaces(start, shell));
       return {
         result: { valid: 'unknown', reasons: [links], checks, workloads },
         exitCode: exitCodes.unknown,

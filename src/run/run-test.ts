@@ -10,7 +10,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { validateSchedule } from '#nemesis/schedule/validate';
-import { BadInput, exitCodes, HarnessFailure } from '#packages/core/errors';
+import { BadInput, exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { statusLine } from '#reports/kit/status-line';
@@ -112,6 +112,8 @@ async function showsViolation(error: unknown, spec: TestSpec, folder: string): P
 
 /** The history until a harness failure is sound, and may already show a violation. */
 function withAdvice(error: unknown, folder: string): unknown {
+  // A history with misread responses is not.
+  if (error instanceof Undecided) return error;
   if (!(error instanceof HarnessFailure) || !hasHistory(folder)) return error;
   const next = `next: \`dissent analyze ${shellWord(shortPath(folder))}\` checks what was recorded until then`;
   return new HarnessFailure(`${error.message}\n${next}`, { cause: error });

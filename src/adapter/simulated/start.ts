@@ -6,6 +6,7 @@ import { limits } from '../../cluster/limits.ts';
 import { useRealWorld } from '../../sim/runtime/kernel/escapes.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { isLeaderless } from '../groups.ts';
+import { refuseLeftoverData } from '../leftover-data.ts';
 import { own } from '../program.ts';
 import { untilAllJoined } from '../ready.ts';
 import { keyValueSession, nativeSession, type Target } from '../session.ts';
@@ -107,6 +108,8 @@ export async function startAdapter(
     at: (node) => program.at(node),
   };
   const session = await (workload ? nativeSession(target, workload) : keyValueSession(target));
+  // Only real files outlive a simulation. The check takes virtual time, which would change the runs of stored repros.
+  if (simulation.hasOpenedRealFile) await refuseLeftoverData(target, session);
   const statuses: SimulatedSystem['statuses'] = async () =>
     [...(await cluster.views())].map(([node, { role, term, status }]) => {
       const { leader, committed: commitIndex, counters } = status;

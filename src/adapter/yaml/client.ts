@@ -3,7 +3,6 @@
  * compared with the responses for a probe key, whose value is known, until the ambiguity has been resolved once.
  */
 
-import { randomInt } from 'node:crypto';
 import { Mistake, UnexplainedResponse } from '../mistakes.ts';
 import type { Address, At, Client } from '../system.ts';
 import { filters } from '../template.ts';
@@ -19,10 +18,11 @@ type Cas = NonNullable<DescribedClient['cas']>;
 const mentions = ({ text }: Response, value: number): boolean =>
   [...filters.values()].some((encode) => text?.includes(encode(String(value))));
 
-const probeKey = (beside: string): string => `${beside}-field-check-${randomInt(1e6)}`;
+/** Unlikely to occur in a response by chance. */
+const probeValue = 738_204_951;
 
 /** Transient errors are unlikely to imitate a missing key this many times in a row. */
-const missingRounds = 5;
+const missingRounds = 4;
 
 /** The operation itself was sent and may have succeeded, so a refusal of a probe must not pass for its own. */
 function ignoreTransient(error: unknown): 'failed' {
@@ -64,6 +64,8 @@ class DescribedConnection {
     if (assumed === 'status' && !seen.hasReadValue) await this.#verifyPath(key);
     const isForeign =
       value !== null && typeof value !== 'number' && !seen.writtenTypes.has(typeOf(value));
+    seen.isEncodingVerified ||=
+      seen.hasReadMissing && (typeof value === 'number' || (Array.isArray(value) && !isForeign));
     if (isForeign && !seen.isEncodingVerified) await this.#verifyEncoding(key);
     this.last = response;
     return value;
@@ -85,26 +87,24 @@ class DescribedConnection {
     return false;
   }
 
-  /** Writes a value that is unlikely to occur by chance to a new key. */
-  async #writeProbe(beside: string): Promise<{ readonly key: string; readonly written: number }> {
-    const written = randomInt(1e8, 1e9);
-    const key = probeKey(beside);
-    await this.#exchange.write(key, written);
-    return { key, written };
+  /** Returns the new key. */
+  async #writeProbe(beside: string): Promise<string> {
+    const key = this.#seen.probeKey(beside);
+    await this.#exchange.write(key, probeValue);
+    return key;
   }
 
   async #roundTrip(beside: string) {
-    const { key, written } = await this.#writeProbe(beside);
-    return { written, ...(await this.#exchange.read(key)) };
+    return this.#exchange.read(await this.#writeProbe(beside));
   }
 
   /** Many servers omit a field to say "no value", and a misspelt `field` looks the same. */
   async #verifyField(beside: string): Promise<void> {
-    const { written, response, assumed } = await this.#roundTrip(beside);
+    const { response, assumed } = await this.#roundTrip(beside);
     // A stale response proves nothing.
-    if (!mentions(response, written) || assumed !== 'field') return;
+    if (!mentions(response, probeValue) || assumed !== 'field') return;
     throw new Mistake(
-      `client.read.field is "${this.#described.read.field}", but the response for the value ${written} has no such field: ${excerpt(response)}`,
+      `client.read.field is "${this.#described.read.field}", but the response for the value ${probeValue} has no such field: ${excerpt(response)}`,
     );
   }
 
@@ -120,10 +120,10 @@ class DescribedConnection {
 
   /** An error that means "no value" would hide every lost write. */
   async #verifyError(beside: string): Promise<void> {
-    for (let round = 1; ; round += 1) {
-      const { value, response } = await this.#exchange.read(probeKey(beside));
+    for (; ; this.#seen.missingErrors += 1) {
+      const { value, response } = await this.#exchange.read(this.#seen.probeKey(beside));
       if (value !== undefined || this.#seen.hasReadMissing) return;
-      if (round === missingRounds) {
+      if (this.#seen.missingErrors >= missingRounds) {
         const next = `add client.read.missing, such as \`missing: { status: ${response.code}, has: TEXT }\``;
         throw unexplained('read', response, 'of a missing key matches no rule', next);
       }
@@ -133,9 +133,9 @@ class DescribedConnection {
 
   /** A value of a type that nobody wrote is either corrupt, or still in its envelope. */
   async #verifyEncoding(beside: string): Promise<void> {
-    const { written, response, value } = await this.#roundTrip(beside);
-    if (value === written) {
-      const absent = await this.#exchange.read(probeKey(beside));
+    const { response, value } = await this.#roundTrip(beside);
+    if (value === probeValue) {
+      const absent = await this.#exchange.read(this.#seen.probeKey(beside));
       this.#seen.isEncodingVerified ||= absent.value === null;
       if (absent.value === null || absent.value === undefined) return;
       throw unexplained(
@@ -145,7 +145,7 @@ class DescribedConnection {
         'add client.read.missing',
       );
     }
-    if (value === undefined || !mentions(response, written)) return;
+    if (value === undefined || !mentions(response, probeValue)) return;
     const next =
       typeof value === 'string'
         ? 'client.read.decode to json, base64 or hex'
@@ -153,16 +153,16 @@ class DescribedConnection {
     throw unexplained(
       'read',
       response,
-      `does not decode to the written value ${written}`,
+      `does not decode to the written value ${probeValue}`,
       `set ${next}`,
     );
   }
 
   async #verifyCas(cas: Cas, beside: string): Promise<void> {
-    const { key, written } = await this.#writeProbe(beside);
-    const { response, assumed } = await this.#exchange.cas(cas, key, written, written + 1);
+    const key = await this.#writeProbe(beside);
+    const { response, assumed } = await this.#exchange.cas(cas, key, probeValue, probeValue + 1);
     if (assumed === undefined) return;
-    if (!mentions((await this.#exchange.read(key)).response, written + 1)) return;
+    if (!mentions((await this.#exchange.read(key)).response, probeValue + 1)) return;
     throw new Mistake(
       `client.cas.field is "${cas.field}", but the response to a successful cas has no such field: ${excerpt(response)}`,
     );

@@ -27,11 +27,20 @@ export class Observations {
   readonly writtenTypes = new Set<string>();
   hasReadValue = false;
   hasReadMissing = false;
-  /** Whether a known value was read back unchanged. */
+  /** Whether both a value and a missing key were decoded correctly. */
   isEncodingVerified = false;
+  /** How often the read of a missing key failed while a written key could be read. A slow server needs several operations to show that. */
+  missingErrors = 0;
+  #probes = 0;
   readonly #shapes = new Map<Operation, Shape>();
   readonly #succeeded = new Set<string>();
   readonly #failures = new Map<string, { readonly sinceMs: number; count: number }>();
+
+  /** An unused key, with the same prefix as `beside`. */
+  probeKey(beside: string): string {
+    this.#probes += 1;
+    return `${beside}-field-check-${this.#probes}`;
+  }
 
   succeeded(subject: string): void {
     this.#succeeded.add(subject);

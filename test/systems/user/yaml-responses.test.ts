@@ -173,6 +173,13 @@ describe('the responses to a YAML client', () => {
     assert.equal(await client.next(200, '"garbage"').read('k'), 'garbage');
   });
 
+  it('are returned if corrupt at a follower, where no probe can be written', async () => {
+    const client = await store({}, { missing: [200, 'null'], written: [500] });
+    await client.read('k');
+    await client.next(200, '1').read('k');
+    assert.equal(await client.next(200, '"garbage"').read('k'), 'garbage');
+  });
+
   it('name `field` or `decode` if the value is still wrapped', async () => {
     for (const [read, next] of [
       [{}, /client\.read\.field/],

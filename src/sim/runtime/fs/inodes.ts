@@ -67,5 +67,7 @@ function fromRealPath(path: string): Inode | undefined {
   }
   const stats = outside(() => statSync(path, { throwIfNoEntry: false }));
   if (stats?.isDirectory()) return new Directory(path);
-  return stats?.isFile() ? new File(path) : undefined;
+  if (!stats?.isFile()) return undefined;
+  if (running.process) running.process.simulation.hasOpenedRealFile = true;
+  return new File(path);
 }

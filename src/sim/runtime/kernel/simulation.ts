@@ -51,6 +51,8 @@ export class Simulation {
   onNodeEvent: ((event: NodeEvent) => void) | undefined;
   /** No goroutine begins to stall from this time on. */
   stallsUntilNs = Number.POSITIVE_INFINITY;
+  /** Whether a program has opened a file of the real machine, other than its modules. */
+  hasOpenedRealFile = false;
   /** Receives each notice once. Has no effect on the run. */
   onNotice: ((text: string) => void) | undefined;
   /** Releases native objects that would otherwise keep the whole run in memory. */
