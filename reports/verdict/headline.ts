@@ -189,6 +189,12 @@ function headlineOf(
 ): Headline {
   const [first] = result.anomalies ?? [];
   if (harm.kind === 'divergent-replicas') return divergentReplicas(harm, faults);
+  if (first?.name === 'stalled-delivery') {
+    return {
+      word: 'Stalled delivery',
+      sentence: `consumers receive no new messages, although their enqueues were acknowledged${after(harm, faults)}`,
+    };
+  }
   // Imported histories may have positions instead of times.
   const isTimed =
     harm.before !== undefined && first?.operations.some(({ time, index }) => time !== index);

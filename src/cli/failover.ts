@@ -84,7 +84,11 @@ export const failoverCommand = (): Command =>
       number,
       usual.times,
     )
-    .option('--ways <names>', 'leader failure modes', list, [...wayNames])
+    .option(
+      '--ways <names>',
+      `leader failure modes: ${wayNames.join(', ')} (default: all that the adapter does not exclude)`,
+      list,
+    )
     .option(
       '--expect <budget>',
       "an objective (SLO) to check, such as 'kill p99 < 2s'; repeatable",

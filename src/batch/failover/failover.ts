@@ -19,6 +19,7 @@ import type { Setup } from '#reports/kit/setup-text';
 import { writeWhole } from '../../run/folder/folder.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
+import { isExcluded } from '../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { folderPart, subjectName, subjectOf } from '../../run/spec/subjects.ts';
 import { systems as known, type SystemKind } from '../../systems/index.ts';
@@ -103,7 +104,7 @@ export async function failover(
   input: FailoverInput,
   options: FailoverOptions,
 ): Promise<BatchResult<FailoverResult>> {
-  const { expect = [], ways = wayNames, seed = randomInt(2 ** 31), ...given } = input;
+  const { expect = [], ways: named, seed = randomInt(2 ** 31), ...given } = input;
   const expectations = [
     ...(options.expectations ?? []),
     ...expect.map((text) => parseExpectation(text, 'expect')),
@@ -111,6 +112,7 @@ export async function failover(
   const { network } = options;
   const systems = await systemsGiven(input.systems);
   const world = worldOf(input.world, systems, network);
+  const ways = named ?? wayNames.filter((way) => !isExcluded(faultOf(way).kind, systems));
   const request = { ...failoverDefaults, ...given, systems, ways: [...new Set(ways)], seed, world };
   checkRequest(request);
   const subjects = systems.map((name) => new Subject(name, request));

@@ -5,7 +5,7 @@ import { pickFields, withoutUndefined } from '#packages/core/fields';
 import type { TestRequest } from '../../run/spec/build-spec.ts';
 import { loadFaultFiles } from '../../run/spec/fault-files.ts';
 import { known } from '../../run/spec/known.ts';
-import { possibleKinds } from '../../run/spec/possible-faults.ts';
+import { isExcluded, possibleKinds } from '../../run/spec/possible-faults.ts';
 import { isWorkloadFile, loadWorkloadFile } from '../../run/spec/workload-files.ts';
 import { systems } from '../../systems/index.ts';
 
@@ -66,6 +66,7 @@ export async function loadCustomParts(
   return { named: withoutUndefined({ workload, workloadFile }), kinds };
 }
 
-/** Whether a fault kind can reach the nodes of a system. Custom kinds always can. */
+/** Whether a fault kind can reach the nodes of a system, whose adapter does not exclude it. Custom kinds always can. */
 export const canHave = (system: string, kind: string): boolean =>
-  !shippedKinds.includes(kind) || possibleKinds(known(systems, 'system', system)).includes(kind);
+  !shippedKinds.includes(kind) ||
+  (possibleKinds(known(systems, 'system', system)).includes(kind) && !isExcluded(kind, [system]));

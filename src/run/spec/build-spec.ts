@@ -18,6 +18,7 @@ import { accepts, modelsToCheck } from './guarantee.ts';
 import { workloadsOf } from './known.ts';
 import { networkAmong, withNetwork } from './network-of.ts';
 import {
+  isExcluded,
   isKeptHere,
   needsPeers,
   possibleKinds,
@@ -257,6 +258,7 @@ function kindsOf(request: TestRequest, system: SystemKind, nodes: number): reado
     (kind) =>
       kind !== 'none' &&
       isPossible(kind) &&
+      (nemesis.includes(kind) || !isExcluded(kind, alike)) &&
       (nodes > 1 || nemesis.includes(kind) || !needsPeers(kind)) &&
       (!hasHosts || nemesis.includes(kind) || isKeptHere(kind, alike)),
   );

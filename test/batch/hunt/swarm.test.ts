@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { huntSummary } from '#reports/hunt/console';
+import { describedSystem } from '#src/adapter/described';
 import type { System } from '#src/adapter/system';
 import { chosenGroups } from '#src/batch/chaos/options';
 import { specOf } from '#src/batch/chaos/real-run';
 import { noCounts } from '#src/batch/formats/hunt-result';
 import { omittedKinds, toleratedKinds } from '#src/batch/hunt/generate/declared';
+import { programStrategy } from '#src/batch/hunt/generate/program';
 import { realStrategy } from '#src/batch/hunt/generate/real';
 import { usualKinds } from '#src/batch/hunt/generate/schedule';
 import type { HuntSubject } from '#src/batch/hunt/subject';
+import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import { addSystem } from '#src/systems/index';
 
@@ -61,6 +64,31 @@ describe('swarm tests', () => {
     assert.match(summary, /partition.*: there is only one node/);
     assert.match(summary, /slow-cpu.*: the adapter does not declare/);
     assert.match(summary, /transfer.*: the adapter does not support it/);
+  });
+
+  it('omit the faults that an adapter excludes, as campaigns and `all` do, unless they are named', () => {
+    const client = { read: { GET: '/{key}' }, write: { PUT: '/{key}', body: '{value}' } };
+    const yaml = {
+      name: 'swarm-memory',
+      command: 'kv {client.port}',
+      client,
+      excludeFaults: ['kill'],
+    };
+    const subject = register(yaml.name, describedSystem(yaml, 'kv.yaml'));
+    const generated = (nemesis) => [buildSpec({ ...subject, world: 'sim', nemesis, time: 300 }, 1)];
+    for (const kinds of [
+      kindsIn(tests(subject)),
+      kindsIn(Array.from({ length: 40 }, (_, seed) => programStrategy.generate(subject, seed))),
+      kindsIn(generated(['all'])),
+      new Set(chosenGroups('sim', undefined, [subject.system]).flatMap((group) => group.kinds)),
+    ]) {
+      assert.deepEqual(
+        ['partition', 'kill', 'power-loss', 'damage'].filter((one) => kinds.has(one)),
+        ['partition'],
+      );
+    }
+    assert.equal(omittedKinds(subject)?.['kill'], 'the adapter excludes it');
+    assert.deepEqual(kindsIn(generated(['kill'])), new Set(['kill']));
   });
 
   it('have faults even if they are too short for one of every kind', () => {

@@ -104,7 +104,7 @@ describe('the ack-queue checker', () => {
   it('calls an undelivered message lost only if a later one was delivered', () => {
     const word = (...calls) =>
       violationHeadline({ 'ack-queue': check(sequence(...calls, ...quiet)) }).word;
-    assert.equal(finding(...settled, enqueue(1), ...quiet)[0], 'stalled-delivery');
+    assert.equal(word(...settled, enqueue(1), enqueue(2)), 'Stalled delivery');
     assert.equal(word(enqueue(1), ...settled, enqueue(2)), 'Lost write');
   });
 
