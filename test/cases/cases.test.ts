@@ -1,6 +1,7 @@
 /** Every history in `expected.tsv` gets its expected verdict. */
 
 import assert from 'node:assert/strict';
+import { useCpuClock } from '#test/support/clock';
 import { isCommand, mistakeIn, readCases, titleOf } from './case.ts';
 
 const folder = import.meta.dirname;
@@ -22,6 +23,7 @@ function startCommands(): void {
 }
 
 describe('histories with known verdicts', () => {
+  useCpuClock();
   before(startCommands);
 
   for (const one of cases) {

@@ -5,6 +5,7 @@ import { withReduction } from '#checkers/reduce';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { pick, stream } from '#packages/core/random/random';
+import { useFrozenClock } from '#test/support/clock';
 import { planted, plants } from './claims/plants.ts';
 import { validHistory, workloadNamed } from './claims/valid.ts';
 import { isPossible } from './transactions/oracle.ts';
@@ -53,6 +54,7 @@ async function assertReduced(
 
 describe('witness minimization', function () {
   this.timeout(0);
+  useFrozenClock();
 
   for (const workload of ['long-fork', 'monotonic', 'causal', 'log']) {
     it(`shrinks a ${workload} history to the injected anomaly`, async () => {

@@ -12,6 +12,12 @@ import { anomaliesIn, broken, example, runNodes } from '../../maelstrom/support.
 
 const partitioned = { time: 5, rate: 100, nemesis: ['partition'] } as const;
 
+/** A race needs a number of operations, not of seconds, so a run that missed it is repeated for twice as long. */
+async function runUntilInvalid(request, time = 3) {
+  const results = await runNodes({ ...request, time });
+  return results.valid === false || time > 30 ? results : runUntilInvalid(request, 2 * time);
+}
+
 describe('Maelstrom nodes', function () {
   this.timeout(240_000);
   const it = sideBySide();
@@ -21,7 +27,7 @@ describe('Maelstrom nodes', function () {
       const right = await runNodes({ bin, workload: 'echo', nodes: 1, rate: 100 });
       assert.deepEqual(right.reasons, []);
     }
-    const wrong = await runNodes({
+    const wrong = await runUntilInvalid({
       bin: broken('wrong-echo'),
       workload: 'echo',
       nodes: 1,
@@ -39,7 +45,7 @@ describe('Maelstrom nodes', function () {
     const options = { workload: 'unique-ids', nodes: 3, workloadOptions: { availability: 1 } };
     const right = await runNodes({ ...partitioned, ...options, bin: example('unique-ids') });
     assert.deepEqual(right.reasons, []);
-    const wrong = await runNodes({ ...options, bin: broken('duplicate-ids') });
+    const wrong = await runUntilInvalid({ ...options, bin: broken('duplicate-ids') });
     assert.equal(wrong.exitCode, 1);
     assert.ok(anomaliesIn(wrong).includes('duplicate-id'));
   });
@@ -58,7 +64,7 @@ describe('Maelstrom nodes', function () {
     const options = { workload: 'g-set', nodes: 3, rate: 50, workloadOptions: { rest: 1 } };
     const right = await runNodes({ ...options, bin: example('g-set') });
     assert.deepEqual(right.reasons, []);
-    const wrong = await runNodes({ ...options, bin: broken('lonely-set') });
+    const wrong = await runUntilInvalid({ ...options, bin: broken('lonely-set') });
     assert.ok(anomaliesIn(wrong).includes('missing'));
   });
 
@@ -71,14 +77,14 @@ describe('Maelstrom nodes', function () {
     const bin = broken('stale-counter');
     // The more nodes, the older is what each of them has seen last.
     const many = { ...options, nodes: 10, clients: 10, rate: 200 };
-    const wrong = await runNodes({ ...many, workload: 'g-counter', bin });
+    const wrong = await runUntilInvalid({ ...many, workload: 'g-counter', bin });
     assert.ok(anomaliesIn(wrong).includes('wrong-sum'));
   });
 
   it('lin-kv', async () => {
     const options = { workload: 'lin-kv', nodes: 3, clients: 6, rate: 200, bin: example('lin-kv') };
     assert.deepEqual((await runNodes(options)).reasons, []);
-    const wrong = await runNodes({ ...options, args: ['seq-kv'] });
+    const wrong = await runUntilInvalid({ ...options, args: ['seq-kv'] });
     assert.ok(anomaliesIn(wrong).includes('nonlinearizable'), String(wrong.reasons));
   });
 
@@ -96,13 +102,12 @@ describe('Maelstrom nodes', function () {
     const bin = example('list-append');
     const options = { workload: 'txn-list-append', nodes: 3, rate: 50, bin };
     assert.deepEqual((await runNodes(options)).reasons, []);
-    // Only read-only transactions are stale: in simulation, their number does not depend on the machine.
+    // Only read-only transactions are stale: have many.
     const workloadOptions = { stepsMax: 1, activeKeys: 1 };
-    const wrong = await runNodes({
+    const wrong = await runUntilInvalid({
       ...options,
       workloadOptions,
-      world: 'sim',
-      time: 10,
+
       args: ['seq-kv'],
     });
     assert.equal(wrong.checkers['list-append']?.valid, false);
@@ -116,7 +121,7 @@ describe('Maelstrom nodes', function () {
     assert.deepEqual(right.reasons, []);
     assert.ok(Number(right.checkers['net']?.['dropped']) > 0);
     const dirty = { ...options, nodes: 1, rate: 200, bin: broken('dirty-transactions') };
-    const wrong = await runNodes({
+    const wrong = await runUntilInvalid({
       ...dirty,
       workloadOptions: { ...workloadOptions, availability: 0 },
     });
@@ -127,7 +132,7 @@ describe('Maelstrom nodes', function () {
     const options = { workload: 'kafka', clients: 4, rate: 300, workloadOptions: { rest: 0.5 } };
     const right = await runNodes({ ...options, nodes: 2, bin: example('kafka') });
     assert.deepEqual(right.reasons, []);
-    const wrong = await runNodes({ ...options, nodes: 1, bin: broken('lossy-kafka.py') });
+    const wrong = await runUntilInvalid({ ...options, nodes: 1, bin: broken('lossy-kafka.py') });
     assert.ok(anomaliesIn(wrong).includes('lost-write'), String(wrong.reasons));
   });
 });
