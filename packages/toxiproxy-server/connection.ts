@@ -19,7 +19,7 @@ export interface ConnectionOptions {
   /** The proxy's byte counters. */
   readonly traffic: ProxyTraffic;
   /** Called when both sockets have closed. */
-  readonly onGone: () => void;
+  readonly onClosed: () => void;
 }
 
 export class Connection {
@@ -90,7 +90,7 @@ export class Connection {
     socket.on('error', () => {});
     socket.on('close', () => {
       this.#open -= 1;
-      if (this.#open === 0) this.#options.onGone();
+      if (this.#open === 0) this.#options.onClosed();
       else this.#onSocketClosed(reads);
     });
   }

@@ -12,12 +12,12 @@ export interface Context {
   readonly proxies: ProxyCollection;
   readonly version: string;
   /** Runs mutations one at a time. */
-  readonly inTurn: (work: () => Promise<Reply>) => Promise<Reply>;
+  readonly serialize: (work: () => Promise<Reply>) => Promise<Reply>;
   readonly log: (line: string) => void;
 }
 
 /** Always sends a response; errors become error responses. */
-export async function answer(
+export async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
   context: Context,
@@ -40,7 +40,7 @@ export async function answer(
       body: () => parseJson(raw),
     };
     const work = async () => match.route.handle(call);
-    const reply = method === 'GET' ? await work() : await context.inTurn(work);
+    const reply = method === 'GET' ? await work() : await context.serialize(work);
     if (method !== 'GET') context.log(`${method} ${url} ${reply.status} ${oneLine(raw)}`);
     send(response, reply);
   } catch (error) {

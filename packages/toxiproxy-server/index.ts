@@ -19,7 +19,7 @@
 import { createServer } from 'node:http';
 import type { Reply } from './api.ts';
 import { ProxyCollection } from './collection.ts';
-import { answer } from './http.ts';
+import { handleRequest } from './http.ts';
 import { limits } from './limits.ts';
 
 /** The upstream release that is emulated, with a suffix that identifies this server. */
@@ -59,10 +59,10 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedS
     return result;
   };
   const server = createServer({ keepAliveTimeout: limits.keepAliveMs }, (request, response) => {
-    void answer(request, response, {
+    void handleRequest(request, response, {
       proxies,
       version,
-      inTurn: serialize,
+      serialize,
       log: options.log ?? (() => {}),
     });
   });

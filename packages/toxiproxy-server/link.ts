@@ -58,7 +58,7 @@ export class Link implements Feeder {
     this.#first.end();
   }
 
-  roomAhead(): void {
+  onDrain(): void {
     if (this.#source.isPaused() && this.#first.hasRoom) this.#source.resume();
   }
 
@@ -79,7 +79,7 @@ export class Link implements Feeder {
     this.#wire();
     // Last stage first, so that each makes room for its predecessor.
     for (const stage of this.#stages.toReversed()) stage.pump();
-    this.roomAhead();
+    this.onDrain();
   }
 
   /** Call after a toxic's attributes have changed. */

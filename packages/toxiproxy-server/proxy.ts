@@ -115,7 +115,7 @@ export class ToxicProxy {
       label: `${this.name}/${this.#accepted}`,
       toxics: () => this.#toxics,
       traffic: this.traffic,
-      onGone: () => this.#connections.delete(connection),
+      onClosed: () => this.#connections.delete(connection),
     });
     this.#connections.add(connection);
   }

@@ -6,7 +6,7 @@ import type { Chunk } from './toxic.ts';
 import type { Traffic } from './traffic.ts';
 
 export class Sink implements Outlet {
-  feeder: Feeder = { roomAhead: () => {} };
+  feeder: Feeder = { onDrain: () => {} };
   hasRoom = true;
   readonly #socket: Socket;
   readonly #traffic: Traffic;
@@ -16,7 +16,7 @@ export class Sink implements Outlet {
     this.#traffic = traffic;
     socket.on('drain', () => {
       this.hasRoom = true;
-      this.feeder.roomAhead();
+      this.feeder.onDrain();
     });
   }
 

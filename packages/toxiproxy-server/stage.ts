@@ -15,7 +15,7 @@ export interface Outlet {
 }
 
 export interface Feeder {
-  roomAhead(): void;
+  onDrain(): void;
 }
 
 export const nowMs = (): number => performance.now();
@@ -23,7 +23,7 @@ export const nowMs = (): number => performance.now();
 export class Stage implements Outlet, Feeder {
   readonly toxic: Toxic;
   next: Outlet;
-  feeder: Feeder = { roomAhead: () => {} };
+  feeder: Feeder = { onDrain: () => {} };
   readonly #behaviour: Behaviour;
   readonly #close: (how: CloseHow) => void;
   readonly #queue: Chunk[] = [];
@@ -61,7 +61,7 @@ export class Stage implements Outlet, Feeder {
     this.pump();
   }
 
-  roomAhead(): void {
+  onDrain(): void {
     this.pump();
   }
 
@@ -89,7 +89,7 @@ export class Stage implements Outlet, Feeder {
     } finally {
       this.#pumping = false;
     }
-    if (!hadRoom && this.hasRoom) this.feeder.roomAhead();
+    if (!hadRoom && this.hasRoom) this.feeder.onDrain();
   }
 
   /** On removal: forwards all buffered data immediately, ahead of newer data. */

@@ -1,4 +1,7 @@
-/** A user's system on the nodes of a cluster: what its functions are given, and how its nodes are watched. */
+/**
+ * Implements a cluster's `Program` for an adapter: provisions nodes, builds their commands, and
+ * polls their readiness and status.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -35,20 +38,20 @@ import { relocated } from './working-directory.ts';
 
 export interface UserProgramOptions {
   readonly system: System;
-  /** The file that exports it, or its name: what is wrong in its functions is told of this. */
+  /** The adapter's file or the system's name, for error messages. */
   readonly file: string;
-  /** Where its program runs; left out: where the harness does. */
+  /** The nodes' working directory. Default: the harness's. */
   readonly cwd?: string;
   /** Runs in place of the first word of every node's command. */
   readonly executable?: string | undefined;
-  /** What is set for this run. */
+  /** The system's options for this run. */
   readonly options: Options;
-  /** The first members. */
+  /** The initial members. */
   readonly nodes: readonly string[];
   /** Nodes that may join them. */
   readonly spares?: readonly string[] | undefined;
   readonly trace: boolean;
-  /** Its nodes run on this machine, and not on hosts of their own. */
+  /** Whether the nodes run on the local host. */
   readonly isHere: boolean;
   readonly isSimulated?: boolean;
   readonly faultyDisks: boolean;
@@ -57,21 +60,21 @@ export interface UserProgramOptions {
   readonly onHarnessFailure: (reason: string) => void;
 }
 
-/** Disposing of it ends the traces. */
+/** Disposal closes the traces. */
 export interface UserProgram extends Program<UserView>, AsyncDisposable {
-  /** What the functions of the system are given for this node. */
+  /** The node context for the adapter's functions. */
   at(node: string): At;
   readonly layout: Layout;
-  /** Why `ready` or `leads` last failed there. */
+  /** Why `ready` or `leads` last failed on this node. */
   trouble(node: string): string | undefined;
   notJoined(nodes: readonly string[]): Promise<readonly string[]>;
   /** What the relays saw that may explain why the cluster did not form. */
   advice(): Promise<string | undefined>;
-  /** To be called when the nodes have come up: those with `http-proxy` cannot reach each other before. */
+  /** Call once the nodes are up. With `http-proxy`, they cannot reach each other until then. */
   openLinks(): Promise<void>;
 }
 
-/** What is wrong in the user's own code ends the test, and says where. */
+/** Runs adapter code. An exception becomes an error that ends the test and names its location. */
 export async function own<T>(file: string, what: string, work: () => T): Promise<Awaited<T>> {
   try {
     return await work();
@@ -97,7 +100,6 @@ interface Polls {
   readonly leads: Poll<boolean | Status>;
 }
 
-/** Of one cluster. */
 class Nodes implements UserProgram, Operated {
   readonly answersPeers = true;
   readonly mayGoAround = true;
@@ -111,18 +113,17 @@ class Nodes implements UserProgram, Operated {
   readonly #joining = new Set<string>();
   readonly #accounts = new Map<string, Account>();
   readonly #plans = new Map<string, NodePlan>();
-  readonly #troubles = new Map<string, string>();
+  readonly #lastErrors = new Map<string, string>();
   readonly #leaderships: Leaderships;
   readonly #owned = new AsyncDisposableStack();
-  /** Tells its containers from all others. */
+  /** Makes this cluster's container names unique. */
   readonly #prefix = `dissent-${randomBytes(4).toString('hex')}`;
-  readonly #left = new Set<string>();
-  readonly #changed = new Map<string, Options>();
-  /** By node: where its program runs. */
-  readonly #homes = new Map<string, string>();
-  /** By node: the variable that names its temporary directory. */
+  readonly #removed = new Set<string>();
+  readonly #optionOverrides = new Map<string, Options>();
+  readonly #workingDirs = new Map<string, string>();
+  /** Each node's TMPDIR. */
   readonly #temporary = new Map<string, { readonly TMPDIR: string }>();
-  #first: readonly string[] = [];
+  #initialMembers: readonly string[] = [];
   #members: readonly string[] = [];
   #logs: FollowedLogs | undefined;
   #httpLinks: HttpLinks | undefined;
@@ -137,7 +138,7 @@ class Nodes implements UserProgram, Operated {
       ...relayListeners(this.#relayed, [...nodes, ...spares]),
       ...(this.#relayed.addresses === 'http-proxy' ? [httpProxyListener] : []),
     ];
-    // The processes and files of a container are out of reach.
+    // Clock and disk faults cannot reach into a container.
     if (system.engine === undefined && faultyClocks) this.clock = system.clock ?? 'process';
     if (system.engine === undefined && faultyDisks && system.disk !== 'none') this.disk = 'folder';
     this.#owned.defer(() => this.#leaderships.close());
@@ -150,8 +151,8 @@ class Nodes implements UserProgram, Operated {
       (one) => one === node || this.#members.includes(one),
     );
     const { system } = this.#options;
-    const options = { ...this.#options.options, ...this.#changed.get(node) };
-    const joins = !this.#first.includes(node);
+    const options = { ...this.#options.options, ...this.#optionOverrides.get(node) };
+    const joins = !this.#initialMembers.includes(node);
     const container = `${this.#prefix}-${node}`;
     return atOf(plan, this.#plans, system, {
       nodes,
@@ -160,7 +161,7 @@ class Nodes implements UserProgram, Operated {
       hasStarted: this.#leaderships.hasStarted(node),
       isSimulated: this.#options.isSimulated === true,
       container,
-      home: this.#homes.get(node),
+      home: this.#workingDirs.get(node),
       group: this.layout.groupOf(node),
       groups: this.layout.members(nodes),
       run: (words) => this.#run(plan, words),
@@ -169,14 +170,14 @@ class Nodes implements UserProgram, Operated {
   }
 
   trouble(node: string): string | undefined {
-    return this.#troubles.get(node);
+    return this.#lastErrors.get(node);
   }
 
   async initialize(plans: readonly NodePlan[], members: readonly string[]): Promise<void> {
     for (const plan of plans) this.#plans.set(plan.node, plan);
-    this.#first = members;
+    this.#initialMembers = members;
     this.#members = members;
-    await this.#findHomes(plans);
+    await this.#resolveWorkingDirs(plans);
     await this.#provision(this.layout.stages[0] ?? []);
   }
 
@@ -194,14 +195,14 @@ class Nodes implements UserProgram, Operated {
     if (this.#options.system.startOrder !== 'leader-first') return start(nodes);
     for (const node of nodes) {
       await start([node]);
-      if (node === this.#first[0])
+      if (node === this.#initialMembers[0])
         await untilLeads(this, this.#plans.get(node) as NodePlan, this.#options.file);
     }
   }
 
   #whyNotReady(nodes: readonly string[]): string {
     return nodes
-      .filter((node) => this.layout.setupOf(node).ready !== undefined && this.#troubles.has(node))
+      .filter((node) => this.layout.setupOf(node).ready !== undefined && this.#lastErrors.has(node))
       .map((node) => `\n  \`ready\` of ${node} last failed with: ${this.trouble(node)}`)
       .join('');
   }
@@ -225,7 +226,7 @@ class Nodes implements UserProgram, Operated {
     if (trace && isHere && system.roleIn !== undefined) {
       this.#followLogs(system.roleIn.bind(system));
     }
-    if (!isHere) await this.#refuseUnfit(members);
+    if (!isHere) await this.#checkHosts(members);
     return links.move();
   }
 
@@ -242,30 +243,30 @@ class Nodes implements UserProgram, Operated {
   }
 
   leaves(node: string, isLeaving: boolean): void {
-    if (isLeaving) this.#left.add(node);
-    else this.#left.delete(node);
+    if (isLeaving) this.#removed.add(node);
+    else this.#removed.delete(node);
   }
 
   hasLeft(node: string): boolean {
-    return this.#left.has(node);
+    return this.#removed.has(node);
   }
 
-  /** Throws Unavailable when its program would be started as before. */
+  /** Throws Unavailable if the options change neither the command nor the environment. */
   async setOptions(node: string, options: Options | undefined): Promise<unknown> {
-    const before = this.#changed.get(node);
-    const seen = await this.#startedWith(node);
-    if (options === undefined) this.#changed.delete(node);
-    else this.#changed.set(node, options);
-    const now = await this.#startedWith(node);
+    const before = this.#optionOverrides.get(node);
+    const seen = await this.#launchSettings(node);
+    if (options === undefined) this.#optionOverrides.delete(node);
+    else this.#optionOverrides.set(node, options);
+    const now = await this.#launchSettings(node);
     if (!isDeepStrictEqual(now, seen)) return options ?? 'its first options';
-    if (before === undefined) this.#changed.delete(node);
-    else this.#changed.set(node, before);
+    if (before === undefined) this.#optionOverrides.delete(node);
+    else this.#optionOverrides.set(node, before);
     throw new Unavailable(`${node} would be started with the same command and environment`);
   }
 
   async command(plan: NodePlan): Promise<NodeCommand> {
     const { trace } = this.#options;
-    const { words: given, env } = await this.#startedWith(plan.node);
+    const { words: given, env } = await this.#launchSettings(plan.node);
     const at = this.at(plan.node);
     const wanted = await own(this.#options.file, 'cwd', () =>
       this.layout.setupOf(plan.node).cwd?.(at),
@@ -276,7 +277,7 @@ class Nodes implements UserProgram, Operated {
     if (this.layout.setupOf(plan.node).joined !== undefined) this.#joining.add(plan.node);
     this.#logs?.look();
     const start = this.#leaderships.started(plan, trace);
-    // What assertions in the program are written to empties the file that it opens.
+    // One file per start, because the assertion SDK truncates the file that it opens.
     const assertions = resolve(plan.machine.path(join(plan.folder, `assertions-${start}.jsonl`)));
     return {
       file: program,
@@ -292,28 +293,28 @@ class Nodes implements UserProgram, Operated {
     };
   }
 
-  /** A partitioned node may not know the leader, and is up all the same. */
+  /** Uses `ready`, not `leads`: a partitioned node is up even if it knows no leader. */
   async isUp({ node }: NodePlan, timeoutMs: number): Promise<void> {
     try {
       await this.#pollsOf(node).ready.within(timeoutMs);
-      this.#troubles.delete(node);
+      this.#lastErrors.delete(node);
     } catch (error) {
       // The last poll has only the time that is left, and its timeout would hide the reason.
-      if (!(error instanceof PollTimeout && this.#troubles.has(node)))
-        this.#troubles.set(node, placeOf(error));
+      if (!(error instanceof PollTimeout && this.#lastErrors.has(node)))
+        this.#lastErrors.set(node, placeOf(error));
       throw error;
     }
   }
 
   async probe({ node }: NodePlan, timeoutMs: number): Promise<UserView> {
-    // Some programs do not know what to say then: etcd 3.4 panics.
-    if (this.#left.has(node)) throw new Error(`${node} is no longer a member`);
+    // Do not query a removed member: etcd 3.4, for one, panics.
+    if (this.#removed.has(node)) throw new Error(`${node} is no longer a member`);
     try {
       const seen = await this.#pollsOf(node).leads.within(timeoutMs);
-      this.#troubles.delete(node);
+      this.#lastErrors.delete(node);
       return this.#leaderships.see(node, typeof seen === 'boolean' ? { leads: seen } : seen);
     } catch (error) {
-      this.#troubles.set(node, placeOf(error));
+      this.#lastErrors.set(node, placeOf(error));
       throw error;
     }
   }
@@ -352,21 +353,21 @@ class Nodes implements UserProgram, Operated {
     return this.#owned.disposeAsync();
   }
 
-  async #findHomes(plans: readonly NodePlan[]): Promise<void> {
+  async #resolveWorkingDirs(plans: readonly NodePlan[]): Promise<void> {
     const { system, cwd } = this.#options;
     if (cwd === undefined) return;
     const found = plans.map(async ({ node, machine }) => {
-      this.#homes.set(node, await machine.home(cwd, system.files));
+      this.#workingDirs.set(node, await machine.home(cwd, system.files));
     });
     await all(found);
   }
 
-  /** Throws HarnessFailure that says for each host what its node cannot start without. */
-  async #refuseUnfit(members: readonly string[]): Promise<void> {
+  /** Throws a HarnessFailure that lists the programs and files missing on each host. */
+  async #checkHosts(members: readonly string[]): Promise<void> {
     const found = members.map(async (node) => {
-      const { words, env } = await this.#startedWith(node);
+      const { words, env } = await this.#launchSettings(node);
       const [file, ...args] = words;
-      const cwd = this.#homes.get(node);
+      const cwd = this.#workingDirs.get(node);
       const command = { file, args, env, ...(cwd === undefined ? {} : { cwd }) };
       return this.#plans.get(node)?.machine.missing(command, this.#filesIn(words)) ?? [];
     });
@@ -380,7 +381,7 @@ class Nodes implements UserProgram, Operated {
     );
   }
 
-  /** Words of a command that are files of the adapter's folder, and not just called like one. */
+  /** The arguments that look like relative paths and exist in the adapter's folder. */
   #filesIn(words: readonly string[]): readonly string[] {
     const { cwd } = this.#options;
     if (cwd === undefined) return [];
@@ -453,13 +454,13 @@ class Nodes implements UserProgram, Operated {
   async #run(plan: NodePlan, words: readonly string[]): Promise<void> {
     const setup = this.layout.setupOf(plan.node);
     const [file = '', ...args] = this.#accounts.get(plan.node)?.wrap(words) ?? words;
-    const cwd = this.#homes.get(plan.node);
+    const cwd = this.#workingDirs.get(plan.node);
     const env = { ...this.#temporary.get(plan.node), ...setup.env?.(this.at(plan.node)) };
     const command = { file, args, env, ...(cwd === undefined ? {} : { cwd }) };
     await runToEnd(plan, words[0] ?? '', command, setup.startTimeoutMs);
   }
 
-  async #startedWith(node: string) {
+  async #launchSettings(node: string) {
     const { system, file } = this.#options;
     const at = this.at(node);
     const setup = this.layout.setupOf(node);

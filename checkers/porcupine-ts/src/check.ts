@@ -23,9 +23,9 @@ import type {
 } from './result.ts';
 import { explored } from './search/exploration.ts';
 import { withIdle } from './search/idle.ts';
-import type { KnownSearch } from './search/known-search.ts';
 import { Portfolio } from './search/portfolio.ts';
 import { type Problem, problem } from './search/problem.ts';
+import type { SpecializedSearch } from './search/specialized-search.ts';
 import { Violation } from './violation.ts';
 
 /** Steps for each partition in the first round; doubled in every round. */
@@ -49,7 +49,7 @@ const registerStepsBeforeSpecialized = 200_000;
 const specializedHeadStart = 100_000;
 const specializedStepsPerStep = 16;
 /** Steps between budget checks. */
-const stepsPerLook = 256;
+const stepsPerCheck = 256;
 
 /** Keeps only the model's semantics, state equality and partitioning. */
 function withoutHints<State, Input, Output>(
@@ -76,7 +76,7 @@ class PartitionCheck<State, Input, Output> {
   #walker: Walker<State, Input, Output> | undefined;
   #problem: Problem<State, Input, Output> | undefined;
   #shouldWalk = false;
-  #specialized: KnownSearch<State, Input, Output> | undefined;
+  #specialized: SpecializedSearch<State, Input, Output> | undefined;
   #triedSpecialized = false;
   #searchedAlone = 0;
   /** The walk's lead over the general search, in steps, when the walk became hard. */
@@ -105,14 +105,14 @@ class PartitionCheck<State, Input, Output> {
   }
 
   /** Tries the near-linear fast paths. Throws OutOfTime. */
-  begin(memoryLimitBytes: number, look: () => void): void {
-    let p = problem(this.#model, this.#part.operations, look);
+  begin(memoryLimitBytes: number, checkBudget: () => void): void {
+    let p = problem(this.#model, this.#part.operations, checkBudget);
     const isEasy = p.required.length < walkFromOperations;
-    let verdict = decideFast(p, look, isEasy);
+    let verdict = decideFast(p, checkBudget, isEasy);
     const isOpaque = p.register === undefined && p.text === undefined;
     if (verdict.kind === 'unsuited' && isOpaque && p.required.length >= exploreFromOperations) {
       p = explored(p) ?? p;
-      if (p.register !== undefined) verdict = decideFast(p, look, isEasy);
+      if (p.register !== undefined) verdict = decideFast(p, checkBudget, isEasy);
     }
     if (verdict.kind === 'ok') {
       this.#finish({
@@ -122,14 +122,14 @@ class PartitionCheck<State, Input, Output> {
       });
       return;
     }
-    look();
+    checkBudget();
     if (verdict.kind === 'unsuited') {
       this.#problem = p;
       this.#shouldWalk = p.register !== undefined;
       this.#hasDeferredRefutation = this.#shouldWalk && isEasy;
       return;
     }
-    this.#reportViolation(p, verdict, memoryLimitBytes, look);
+    this.#reportViolation(p, verdict, memoryLimitBytes, checkBudget);
   }
 
   /** Records a violation that a fast path found, and completes its explanation. */
@@ -137,10 +137,10 @@ class PartitionCheck<State, Input, Output> {
     p: Problem<State, Input, Output>,
     verdict: FastViolation<State, Input, Output>,
     memoryLimitBytes: number,
-    look: () => void,
+    checkBudget: () => void,
   ): void {
     this.#conflict = verdict.conflict;
-    if (verdict.isLate === true) {
+    if (verdict.isLazy === true) {
       const later = (): Explanation<State, Input, Output> =>
         explained(p, verdict, memoryLimitBytes);
       this.#finish(this.#illegal(p, lazily(later)));
@@ -150,7 +150,7 @@ class PartitionCheck<State, Input, Output> {
     if (verdict.isExact !== true) {
       // A short search often explains it better.
       this.#problem = p;
-      this.run(explanationSteps, memoryLimitBytes, look);
+      this.run(explanationSteps, memoryLimitBytes, checkBudget);
     }
     if (this.#result !== undefined) return;
     const order = this.#search?.order() ?? [];
@@ -164,22 +164,22 @@ class PartitionCheck<State, Input, Output> {
   }
 
   /** Runs this many steps, or until there is a verdict. Throws OutOfTime. */
-  run(steps: number, memoryLimitBytes: number, look: () => void): void {
+  run(steps: number, memoryLimitBytes: number, checkBudget: () => void): void {
     const p = this.#problem;
     if (p === undefined) return;
     const until = this.steps + steps;
     while (this.steps < until) {
-      look();
+      checkBudget();
       if (this.#usesSpecialized(p) && !this.#isSearchNext()) {
         if (this.#runSpecialized(p, memoryLimitBytes)) return;
         continue;
       }
       if (this.#shouldWalk && this.#isWalkNext(p)) {
-        if (this.#tryRefutation(p, memoryLimitBytes, look) || this.#walk(p)) return;
+        if (this.#tryRefutation(p, memoryLimitBytes, checkBudget) || this.#walk(p)) return;
         continue;
       }
       this.#search ??= new Portfolio(p);
-      const end = this.#search.run(stepsPerLook, memoryLimitBytes);
+      const end = this.#search.run(stepsPerCheck, memoryLimitBytes);
       if (end === 'paused') continue;
       this.#decide(p, this.#search, end);
       return;
@@ -212,8 +212,8 @@ class PartitionCheck<State, Input, Output> {
 
   /** Returns whether it reached a verdict. */
   #runSpecialized(p: Problem<State, Input, Output>, memoryLimitBytes: number): boolean {
-    const known = this.#specialized as KnownSearch<State, Input, Output>;
-    const verdict = known.run(stepsPerLook, memoryLimitBytes);
+    const known = this.#specialized as SpecializedSearch<State, Input, Output>;
+    const verdict = known.run(stepsPerCheck, memoryLimitBytes);
     if (verdict === 'paused') return false;
     this.#conflict = known.conflict;
     this.#finish(
@@ -245,21 +245,21 @@ class PartitionCheck<State, Input, Output> {
   #tryRefutation(
     p: Problem<State, Input, Output>,
     memoryLimitBytes: number,
-    look: () => void,
+    checkBudget: () => void,
   ): boolean {
     if (!this.#hasDeferredRefutation) return false;
     this.#hasDeferredRefutation = false;
-    const verdict = decideRegister(p, look, false);
+    const verdict = decideRegister(p, checkBudget, false);
     if (verdict.kind !== 'illegal') return false;
     this.#shouldWalk = false;
-    this.#reportViolation(p, verdict, memoryLimitBytes, look);
+    this.#reportViolation(p, verdict, memoryLimitBytes, checkBudget);
     return true;
   }
 
   /** Returns whether it found a linearization. */
   #walk(p: Problem<State, Input, Output>): boolean {
     this.#walker ??= walker(p);
-    const got = this.#walker?.run(stepsPerLook) ?? 'failed';
+    const got = this.#walker?.run(stepsPerCheck) ?? 'failed';
     if (got === 'paused') return false;
     if (got === 'failed') {
       this.#steps += this.#walker?.steps ?? 0;

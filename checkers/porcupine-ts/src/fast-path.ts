@@ -36,7 +36,7 @@ export interface FastViolation<State, Input, Output> {
    */
   readonly isExact?: true | undefined;
   /** All fields except `kind` and `conflict` are computed on first access. */
-  readonly isLate?: true;
+  readonly isLazy?: true;
 }
 
 /**

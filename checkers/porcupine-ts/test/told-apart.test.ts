@@ -13,7 +13,7 @@ import {
   type Operation,
   type RegisterOutput,
 } from '../src/index.ts';
-import { toldApart } from '../src/register/epochs.ts';
+import { splitEpochs } from '../src/register/epochs.ts';
 import { decideRegister } from '../src/register/register.ts';
 import { registerHistory } from '../src/register/view.ts';
 import { problem } from '../src/search/problem.ts';
@@ -96,7 +96,7 @@ describe('what comes again', () => {
     const both = [write(1, 0, 5), write(2, 1, 6), write(1, 2, 7), read(1, 3, 8), read(1, 9, 10)];
     const h = registerHistory(problem(casRegister(0), both, () => {}));
     assert.ok(h !== undefined);
-    assert.equal(toldApart(h).values, 3);
+    assert.equal(splitEpochs(h).values, 3);
     assert.equal(check(casRegister(0), both).verdict, 'ok');
   });
 

@@ -71,7 +71,7 @@ export class AdapterCluster {
     return this.#plans.get(this.node(node).id) as NodePlan;
   }
 
-  /** Resolves when the first members are ready. */
+  /** Resolves when the initial members are ready. */
   async start(): Promise<void> {
     await this.program.initialize?.([...this.#plans.values()], this.#context.nodes);
     const start = async (nodes: readonly string[]): Promise<void> => {
@@ -80,10 +80,10 @@ export class AdapterCluster {
     await this.program.startUp?.({ start, backingDir: () => undefined });
   }
 
-  /** Of the nodes that respond. */
+  /** The status of each node that responds. */
   async views(): Promise<ReadonlyMap<string, UserView>> {
-    const asked = [...this.nodes.values()].filter(({ isResponsive }) => isResponsive);
-    const probes = asked.map(async ({ id }) => {
+    const responsive = [...this.nodes.values()].filter(({ isResponsive }) => isResponsive);
+    const probes = responsive.map(async ({ id }) => {
       const view = await this.program.probe(this.planOf(id), limits.statusAnswer);
       if (this.#system.roleIn === undefined) this.traces.changed(id, view);
       return [id, view] as const;

@@ -5,20 +5,20 @@
 
 import { missingInit, numberOrText, pairs, recordedAsFailed } from '../history/index.ts';
 import type { Operation } from '../history/operation.ts';
-import { type Judged, judge } from './judge.ts';
+import { type Checked, checkEvents } from './judge.ts';
 import { type Subject, subject } from './subjects.ts';
 
 /** The time limit for checking again with an inferred initial value. */
 const recheckMsMax = 5000;
 
-export interface Asked {
+export interface CheckSettings {
   readonly model: string;
   readonly init: unknown;
   readonly timeLimitMs: number;
 }
 
 /** For each violation, the events of the operations that show it. */
-function witnessesOf({ events, result }: Judged): readonly Operation[][] {
+function witnessesOf({ events, result }: Checked): readonly Operation[][] {
   const all = pairs(events.history);
   return result.partitions.flatMap((part) => {
     if (part.verdict !== 'illegal') return [];
@@ -32,8 +32,8 @@ function witnessesOf({ events, result }: Judged): readonly Operation[][] {
 /** The hints for each violation, in the order of the illegal partitions. */
 export async function causesOf(
   spec: Subject,
-  checked: Judged,
-  { model, init, timeLimitMs }: Asked,
+  checked: Checked,
+  { model, init, timeLimitMs }: CheckSettings,
 ): Promise<readonly (readonly string[])[]> {
   const { events, result } = checked;
   if (result.verdict !== 'illegal' || checked.verdict !== 'illegal') return [];
@@ -42,13 +42,17 @@ export async function causesOf(
   const failures = await recordedAsFailed(
     events.history,
     witnesses,
-    (history, limitMs) => judge(spec, { ...events, history }, limitMs).result.verdict,
+    (history, limitMs) => checkEvents(spec, { ...events, history }, limitMs).result.verdict,
     left,
   );
   const forgotten =
     init === undefined
       ? await missingInit(model, events.history, (value) => {
-          const recheck = judge(subject(model, value), events, Math.min(recheckMsMax, timeLimitMs));
+          const recheck = checkEvents(
+            subject(model, value),
+            events,
+            Math.min(recheckMsMax, timeLimitMs),
+          );
           return recheck.verdict === 'ok';
         })
       : undefined;

@@ -59,7 +59,7 @@ const withoutPlaceholderKey = (result: Result): Result => ({
 });
 
 /** A verdict with the history that it applies to. */
-export interface Judged {
+export interface Checked {
   /** In the order that was checked. */
   readonly events: ReadHistory;
   readonly history: readonly Operation<Input, unknown>[];
@@ -77,7 +77,7 @@ const tooCoarse =
   'the clock is too coarse: processes did several things at the same time, and the verdict depends on their order';
 
 /** Takes the events in their given order. */
-export function judge(subject: Subject, events: ReadHistory, timeLimitMs: number): Judged {
+export function checkEvents(subject: Subject, events: ReadHistory, timeLimitMs: number): Checked {
   const model = overKeys(subject.model);
   const history = operations(subject, events);
   const result = withoutPlaceholderKey(check(model, history, { timeLimitMs, exhaustive: 'cheap' }));
@@ -89,12 +89,16 @@ export function judge(subject: Subject, events: ReadHistory, timeLimitMs: number
 }
 
 /** Reports a violation only if it holds for every order of tied timestamps. */
-export function judgeInTime(subject: Subject, events: ReadHistory, timeLimitMs: number): Judged {
-  const first = judge(subject, events, timeLimitMs);
+export function checkAllowingTies(
+  subject: Subject,
+  events: ReadHistory,
+  timeLimitMs: number,
+): Checked {
+  const first = checkEvents(subject, events, timeLimitMs);
   if (first.verdict !== 'illegal' || events.coarse === undefined) return first;
   let relaxed = first;
   for (const order of loosenings(events)) {
-    relaxed = judge(subject, order, timeLimitMs);
+    relaxed = checkEvents(subject, order, timeLimitMs);
     if (relaxed.verdict === 'illegal') return relaxed;
   }
   return { ...relaxed, verdict: 'unknown', reason: tooCoarse };

@@ -21,7 +21,7 @@ import { brief, show } from '../visualize/texts.ts';
 import { visualize } from '../visualize/visualize.ts';
 import { annotationsOf } from './annotations.ts';
 import { causesOf } from './causes.ts';
-import { type Judged, judgeInTime, type Model, type Result } from './judge.ts';
+import { type Checked, checkAllowingTies, type Model, type Result } from './judge.ts';
 import { modelNames, overKeys, subject } from './subjects.ts';
 
 const help = `porcupine-ts check FILE --model MODEL [options]
@@ -179,7 +179,7 @@ const sentences = ({ key, line, operation, statesBefore, causes = [] }: Violatio
   return [brief(`${where}${operation} (line ${line}) cannot be linearized${held}`), ...causes];
 };
 
-function renderReport({ events, history, result }: Judged, model: Model, title: string): string {
+function renderReport({ events, history, result }: Checked, model: Model, title: string): string {
   const times = events.history.map(({ time }) => time / 1e6);
   // A history without timestamps uses indices as times.
   const hasTimes = events.history.some(({ time, index }) => time !== index);
@@ -196,7 +196,7 @@ async function run(request: Command): Promise<number> {
   const model = overKeys(spec.model);
   const events = await read(request);
   for (const { message } of events.warnings) process.stderr.write(`warning: ${plain(message)}\n`);
-  const checked = judgeInTime(spec, events, timeLimitMs);
+  const checked = checkAllowingTies(spec, events, timeLimitMs);
   const { history, result, verdict, reason } = checked;
   const writeError =
     page === undefined ? undefined : writePage(page, renderReport(checked, model, basename(file)));

@@ -8,11 +8,17 @@ import { PlainInterner } from '../intern.ts';
 import { at } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
 import type { BufferShape } from '../shape.ts';
-import { type Doing, type Lifetimes, lifetimes, none, type Section } from './lifetimes.ts';
+import {
+  type BufferAction,
+  type HistoryPrefix,
+  type Lifetimes,
+  lifetimes,
+  none,
+} from './lifetimes.ts';
 import { type BufferVerdict, decideQueue } from './queue.ts';
 import { decideStack } from './stack.ts';
 import { sortByTimes, type Timeline } from './timeline.ts';
-import { giveInQueue, giveInStack } from './unknown-takes.ts';
+import { assignInQueue, assignInStack } from './unknown-takes.ts';
 import type { ShapeVerdict } from './verdict.ts';
 
 type Decided =
@@ -25,19 +31,19 @@ const areTaken = (l: Lifetimes, values: readonly number[], required: number): bo
   values.every((v) => at(l.take, v) !== none && at(l.take, v) < required);
 
 /** Discards a conflict that an indeterminate take might resolve. */
-function keepIfCertain(s: Section, l: Lifetimes, verdict: BufferVerdict): Decided {
+function keepIfCertain(s: HistoryPrefix, l: Lifetimes, verdict: BufferVerdict): Decided {
   if (verdict.kind === 'ok') return verdict;
   const isCertain = l.unknown.length === 0 || areTaken(l, verdict.values, s.required);
   return isCertain ? { kind: 'illegal', conflict: verdict.conflict } : { kind: 'unsuited' };
 }
 
-function decideSection(kind: 'queue' | 'stack', s: Section): Decided {
+function decideSection(kind: 'queue' | 'stack', s: HistoryPrefix): Decided {
   const built = lifetimes(s);
   if (built.kind === 'unsuited') return built;
   if (built.kind === 'conflict') return { kind: 'illegal', conflict: built.conflict };
   const l = built.lifetimes;
-  if (kind === 'stack') return keepIfCertain(s, l, decideStack(s.t, giveInStack(s.t, l)));
-  const assigned = giveInQueue(s.t, l, s.required);
+  if (kind === 'stack') return keepIfCertain(s, l, decideStack(s.t, assignInStack(s.t, l)));
+  const assigned = assignInQueue(s.t, l, s.required);
   if (assigned.kind === 'conflict') return { kind: 'illegal', conflict: assigned.conflict };
   return keepIfCertain(s, l, decideQueue(s.t, assigned.lifetimes));
 }
@@ -48,20 +54,20 @@ function actionsOf<State, Input, Output>(
   t: Timeline,
   shape: BufferShape<Input, Output>,
   values: PlainInterner<unknown>,
-): readonly Doing[] | undefined {
-  const doings: Doing[] = [];
+): readonly BufferAction[] | undefined {
+  const actions: BufferAction[] = [];
   for (const [e, input] of p.inputs.entries()) {
     t.tick();
     const view = shape.view(input, p.outputs[e]);
     if (view === undefined) return undefined;
     const hasValue = view.kind === 'put' || view.kind === 'take';
-    doings.push({ kind: view.kind, value: hasValue ? values.idOf(view.value) : none });
+    actions.push({ kind: view.kind, value: hasValue ? values.idOf(view.value) : none });
   }
-  return doings;
+  return actions;
 }
 
 /** The prefix up to the return of required operation number `required - 1`. */
-const prefixOf = (whole: Section, required: number): Section => ({
+const prefixOf = (whole: HistoryPrefix, required: number): HistoryPrefix => ({
   ...whole,
   required,
   until: required === 0 ? -1 : at(whole.t.return, required - 1),
@@ -69,9 +75,9 @@ const prefixOf = (whole: Section, required: number): Section => ({
 
 class BufferCheck {
   readonly #kind: 'queue' | 'stack';
-  readonly #whole: Section;
+  readonly #whole: HistoryPrefix;
 
-  constructor(kind: 'queue' | 'stack', whole: Section) {
+  constructor(kind: 'queue' | 'stack', whole: HistoryPrefix) {
     this.#kind = kind;
     this.#whole = whole;
   }
@@ -124,11 +130,11 @@ class BufferCheck {
 
   /** Inserts each no-op into the order at its call. */
   #withNoOps(order: readonly number[]): readonly number[] {
-    const { t, doings } = this.#whole;
+    const { t, actions } = this.#whole;
     const found: number[] = [];
     for (let i = 0; i < t.required; i += 1) {
       t.tick();
-      if (doings[at(t.effect, i)]?.kind === 'nothing') found.push(i);
+      if (actions[at(t.effect, i)]?.kind === 'nothing') found.push(i);
     }
     if (found.length === 0) return order;
     const noOps = Int32Array.from(found);
@@ -156,9 +162,9 @@ export function decideBuffer<State, Input, Output>(
   for (const value of shape.initial) values.idOf(value);
   // Values must be unique, including the initial ones.
   if (values.size < shape.initial.length) return { kind: 'unsuited' };
-  const doings = actionsOf(p, t, shape, values);
-  if (doings === undefined) return { kind: 'unsuited' };
+  const actions = actionsOf(p, t, shape, values);
+  if (actions === undefined) return { kind: 'unsuited' };
   const initial = shape.initial.length;
-  const common = { t, doings, initial, values: values.size };
+  const common = { t, actions: actions, initial, values: values.size };
   return new BufferCheck(shape.kind, { ...common, required: t.required, until: Infinity }).decide();
 }

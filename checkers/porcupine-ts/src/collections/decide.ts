@@ -32,6 +32,6 @@ export function decideShape<State, Input, Output>(
     }
   };
   const verdict = decide();
-  p.look();
+  p.checkBudget();
   return proven(p, t, verdict);
 }

@@ -21,7 +21,7 @@ export type Gaps =
   | { readonly kind: 'covered'; readonly empty: number; readonly values: readonly number[] };
 
 /** The values that have a zone, sorted by its start. */
-export function forward(t: Timeline, l: Lifetimes): Int32Array {
+export function valuesWithZones(t: Timeline, l: Lifetimes): Int32Array {
   const values: number[] = [];
   for (let v = 0; v < l.count; v += 1) {
     t.tick();
@@ -67,7 +67,7 @@ function coverAt(all: readonly Cover[], time: number): Cover | undefined {
  * Greedily picks the fewest values whose zones cover `from` to `to`. `values` must be sorted by
  * zone.
  */
-export function chain(
+export function coveringChain(
   t: Timeline,
   l: Lifetimes,
   values: ArrayLike<number>,
@@ -94,7 +94,7 @@ export function chain(
 /** Finds the earliest gap for each empty take. */
 export function gaps(t: Timeline, l: Lifetimes): Gaps {
   if (l.empties.length === 0) return { kind: 'gaps', gaps: [] };
-  const values = forward(t, l);
+  const values = valuesWithZones(t, l);
   const all = mergeZones(t, l, values);
   const found: Gap[] = [];
   for (const i of l.empties) {
@@ -108,7 +108,7 @@ export function gaps(t: Timeline, l: Lifetimes): Gaps {
     const returned = at(t.return, i);
     if (cover.to > returned) {
       const covering = values.subarray(cover.first, cover.last);
-      return { kind: 'covered', empty: i, values: chain(t, l, covering, call, returned) };
+      return { kind: 'covered', empty: i, values: coveringChain(t, l, covering, call, returned) };
     }
     found.push({ i, time: cover.to + 0.5 });
   }

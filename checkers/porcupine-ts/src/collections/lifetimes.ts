@@ -20,7 +20,7 @@ export const end = never - 1;
 export const none = -1;
 
 /** An effect, with its value interned. */
-export interface Doing {
+export interface BufferAction {
   readonly kind: 'put' | 'take' | 'found-empty' | 'take-unknown' | 'nothing';
   /** For `put` and `take` only. */
   readonly value: number;
@@ -30,9 +30,9 @@ export interface Doing {
  * The history up to a return. Operations that returned by then are required; those still open are
  * optional.
  */
-export interface Section {
+export interface HistoryPrefix {
   readonly t: Timeline;
-  readonly doings: readonly Doing[];
+  readonly actions: readonly BufferAction[];
   /** Values 0 .. initial - 1 are the initial contents, in order. */
   readonly initial: number;
   readonly values: number;
@@ -57,14 +57,14 @@ export interface Lifetimes {
   readonly unknown: readonly number[];
 }
 
-export type Filed =
+export type LifetimesResult =
   | { readonly kind: 'filed'; readonly lifetimes: Lifetimes }
   /** These operations contradict each other. */
   | { readonly kind: 'conflict'; readonly conflict: readonly number[] }
   | { readonly kind: 'unsuited' };
 
 class LifetimeBuilder {
-  readonly #s: Section;
+  readonly #s: HistoryPrefix;
   readonly #put: Int32Array;
   readonly #take: Int32Array;
   readonly #empties: number[] = [];
@@ -73,21 +73,24 @@ class LifetimeBuilder {
   #duplicateTakes: readonly [number, number] | undefined;
   #isUnsuited = false;
 
-  constructor(s: Section) {
+  constructor(s: HistoryPrefix) {
     this.#s = s;
     this.#put = new Int32Array(s.values).fill(none);
     this.#take = new Int32Array(s.values).fill(none);
   }
 
-  file(): Filed {
-    const { t, doings, until } = this.#s;
+  build(): LifetimesResult {
+    const { t, actions, until } = this.#s;
     for (let i = 0; i < t.count; i += 1) {
       t.tick();
-      if (at(t.call, i) <= until) this.#add(i, doings[at(t.effect, i)] as Doing);
+      if (at(t.call, i) <= until) this.#add(i, actions[at(t.effect, i)] as BufferAction);
     }
     if (this.#isUnsuited) return { kind: 'unsuited' };
     if (this.#duplicateTakes !== undefined) {
-      const put = at(this.#put, (doings[at(t.effect, this.#duplicateTakes[0])] as Doing).value);
+      const put = at(
+        this.#put,
+        (actions[at(t.effect, this.#duplicateTakes[0])] as BufferAction).value,
+      );
       return {
         kind: 'conflict',
         conflict: [put, ...this.#duplicateTakes].filter((i) => i !== none),
@@ -96,7 +99,7 @@ class LifetimeBuilder {
     return this.#lifetimes();
   }
 
-  #add(i: number, action: Doing): void {
+  #add(i: number, action: BufferAction): void {
     const { required, initial } = this.#s;
     const isRequired = i < required;
     switch (action.kind) {
@@ -129,7 +132,7 @@ class LifetimeBuilder {
     else if (i < required) this.#duplicateTakes ??= [other, i];
   }
 
-  #lifetimes(): Filed {
+  #lifetimes(): LifetimesResult {
     const { t, values, initial, required } = this.#s;
     const array = () => new Int32Array(values);
     const [put, take, putCall, putReturn] = [array(), array(), array(), array()];
@@ -163,7 +166,7 @@ class LifetimeBuilder {
   }
 }
 
-export const lifetimes = (s: Section): Filed => new LifetimeBuilder(s).file();
+export const lifetimes = (s: HistoryPrefix): LifetimesResult => new LifetimeBuilder(s).build();
 
 /** The puts and takes of these values. */
 export const operationsOf = (l: Lifetimes, values: readonly number[]): readonly number[] =>

@@ -33,7 +33,7 @@ interface Flags {
 interface Found {
   readonly placements: Placements;
   /** Flags for which the greedy method was inconclusive. */
-  readonly doubtful: ReadonlySet<number>;
+  readonly undecided: ReadonlySet<number>;
   /** An operation that definitely cannot be linearized. */
   readonly blocked: number | undefined;
 }
@@ -42,7 +42,7 @@ interface Found {
 function greedy(t: Timeline, flags: Flags): Found {
   const placements = new Placements(t.count);
   const toggles = flags.initial.map((value) => new Toggle(value, placements));
-  const doubtful = new Set<number>();
+  const undecided = new Set<number>();
   const eventAt = events(t);
   for (let position = 0; position < eventAt.length; position += 1) {
     t.tick();
@@ -51,17 +51,17 @@ function greedy(t: Timeline, flags: Flags): Found {
     const i = event < t.count ? event : event - t.count;
     const effect = at(t.effect, i);
     const owner = at(flags.owner, effect);
-    if (doubtful.has(owner)) continue;
+    if (undecided.has(owner)) continue;
     const toggle = toggles[owner] as Toggle;
     const action = flags.actions[effect] as Action;
     placements.now = position;
     if (event < t.count) toggle.call(i, action, i >= t.required);
     else if (!toggle.return(i, action)) {
-      if (toggle.isCertain) return { placements, doubtful, blocked: i };
-      doubtful.add(owner);
+      if (toggle.isCertain) return { placements, undecided, blocked: i };
+      undecided.add(owner);
     }
   }
-  return { placements, doubtful, blocked: undefined };
+  return { placements, undecided, blocked: undefined };
 }
 
 type Searched =
@@ -75,11 +75,11 @@ function searchSubset<State, Input, Output>(
   members: readonly number[],
 ): Searched {
   const copies = members.map((i): Operation<Input, Output> => ({ ...operation(p, i), id: i }));
-  const part = problem(p.model, copies, p.look);
+  const part = problem(p.model, copies, p.checkBudget);
   const search = new Search(part);
   const numberOf = (op: Operation<Input, Output>): number => Number(op.id);
   while (search.steps < searchStepsMax) {
-    p.look();
+    p.checkBudget();
     const end = search.run(searchStepsPerTick, searchMemoryBytes);
     if (end === 'ok')
       return { kind: 'ok', order: withIdle(part, search.order(), true).map(numberOf) };
@@ -94,7 +94,7 @@ function searchSubset<State, Input, Output>(
  */
 function merged(
   t: Timeline,
-  { placements, doubtful }: Found,
+  { placements, undecided }: Found,
   flags: Flags,
   orders: readonly (readonly number[])[],
 ): readonly number[] {
@@ -102,7 +102,7 @@ function merged(
   const times = new Int32Array(t.count);
   for (const [k, i] of placements.order.entries()) {
     t.tick();
-    if (doubtful.has(at(flags.owner, at(t.effect, i)))) continue;
+    if (undecided.has(at(flags.owner, at(t.effect, i)))) continue;
     all.push(i);
     times[i] = placements.times[k] as number;
   }
@@ -124,14 +124,14 @@ function decideFlags<State, Input, Output>(
   flags: Flags,
 ): ShapeVerdict {
   const found = greedy(t, flags);
-  const { placements, doubtful, blocked } = found;
-  if (doubtful.size === 0) {
+  const { placements, undecided, blocked } = found;
+  if (undecided.size === 0) {
     return blocked === undefined
       ? { kind: 'ok', order: placements.order }
       : { kind: 'illegal', blocked, before: placements.order };
   }
   if (blocked !== undefined) return { kind: 'illegal', blocked };
-  const members = new Map<number, number[]>([...doubtful].map((owner) => [owner, []]));
+  const members = new Map<number, number[]>([...undecided].map((owner) => [owner, []]));
   for (let i = 0; i < t.count; i += 1) {
     t.tick();
     members.get(at(flags.owner, at(t.effect, i)))?.push(i);

@@ -56,7 +56,7 @@ class Snapshots {
   }
 
   /** Returns false unless the history has only plain additions, full reads and no-ops. */
-  file(views: readonly SetView[]): boolean {
+  load(views: readonly SetView[]): boolean {
     const t = this.#t;
     const found = new Map<number, ReadonlySet<number>>();
     for (let i = 0; i < t.count; i += 1) {
@@ -197,5 +197,5 @@ export function decideSnapshots(
   initial: readonly unknown[],
 ): ShapeVerdict {
   const snapshots = new Snapshots(t, initial);
-  return snapshots.file(views) ? snapshots.decide() : { kind: 'unsuited' };
+  return snapshots.load(views) ? snapshots.decide() : { kind: 'unsuited' };
 }

@@ -11,16 +11,16 @@
 
 import { partitionPoint } from '../partition-point.ts';
 import { at } from '../search/ints.ts';
-import { chain, coveredBy, forward, type Gap, gaps } from './gaps.ts';
+import { coveredBy, coveringChain, type Gap, gaps, valuesWithZones } from './gaps.ts';
 import { end, type Lifetimes, none, operationsOf } from './lifetimes.ts';
 import type { BufferVerdict } from './queue.ts';
 import { sortByTimes, type Timeline } from './timeline.ts';
-import { CountdownTree, SmallestTree } from './trees.ts';
+import { CountdownTree, MinTree } from './trees.ts';
 
 type Step =
   /** Order the remaining values in this index range. */
   | { readonly kind: 'component'; readonly from: number; readonly to: number }
-  | { readonly kind: 'pop'; readonly place: number };
+  | { readonly kind: 'pop'; readonly index: number };
 
 type Nested =
   /** Pushes (value + 1) and pops (-value - 1). */
@@ -37,13 +37,13 @@ class Nesting {
    */
   readonly #values: Int32Array;
   /** The start of each zone. */
-  readonly #zoneStart: SmallestTree;
+  readonly #zoneStart: MinTree;
   /** The end of each zone, negated. */
-  readonly #lastEnd: SmallestTree;
+  readonly #lastEnd: MinTree;
   /** The call of each push that is still too late for the bottom of its component. */
-  readonly #notCalled: SmallestTree;
+  readonly #notCalled: MinTree;
   /** The return of the pop, negated, for values whose push is early enough for the bottom. */
-  readonly #lastReturn: SmallestTree;
+  readonly #lastReturn: MinTree;
   /** How many other zones contain the start of each zone; 0 starts a component. */
   readonly #cover: CountdownTree;
 
@@ -51,16 +51,16 @@ class Nesting {
     this.#t = t;
     this.#l = l;
     this.#values = values;
-    const tree = (number: (v: number) => number): SmallestTree => {
-      t.look();
-      return new SmallestTree(Float64Array.from(values, number));
+    const tree = (number: (v: number) => number): MinTree => {
+      t.checkBudget();
+      return new MinTree(Float64Array.from(values, number));
     };
     this.#zoneStart = tree((v) => at(l.putReturn, v));
     this.#lastEnd = tree((v) => -at(l.takeCall, v));
     this.#notCalled = tree((v) => at(l.putCall, v));
     this.#lastReturn = tree(() => Infinity);
     this.#cover = new CountdownTree(this.#counts());
-    t.look();
+    t.checkBudget();
   }
 
   order(): Nested {
@@ -69,14 +69,14 @@ class Nesting {
     for (let step = open.pop(); step !== undefined; step = open.pop()) {
       this.#t.tick();
       if (step.kind === 'pop') {
-        tour.push(-this.#value(step.place) - 1);
+        tour.push(-this.#value(step.index) - 1);
         continue;
       }
       const { from, to } = step;
       const bottom = this.#bottom(from, to);
       if (bottom < 0) return { kind: 'conflict', values: this.#conflict(from, to) };
       tour.push(this.#value(bottom) + 1);
-      open.push({ kind: 'pop', place: bottom });
+      open.push({ kind: 'pop', index: bottom });
       this.#remove(bottom);
       for (const part of this.#split(from, to)) open.push(part);
     }
@@ -159,7 +159,7 @@ class Nesting {
     }
     const first = this.#value(from);
     const ends = -this.#lastEnd.least(from, to);
-    return [first, ...chain(this.#t, this.#l, others, at(this.#l.takeCall, first), ends)];
+    return [first, ...coveringChain(this.#t, this.#l, others, at(this.#l.takeCall, first), ends)];
   }
 }
 
@@ -223,7 +223,7 @@ export function decideStack(t: Timeline, l: Lifetimes): BufferVerdict {
     const { empty, values } = found;
     return { kind: 'illegal', conflict: coveredBy(l, empty, values), values };
   }
-  const nested = new Nesting(t, l, forward(t, l)).order();
+  const nested = new Nesting(t, l, valuesWithZones(t, l)).order();
   if (nested.kind === 'conflict') {
     const { values } = nested;
     return { kind: 'illegal', conflict: operationsOf(l, values), values };

@@ -11,7 +11,7 @@ export interface Amount {
   readonly id: number;
   readonly delta: number;
   /** Subsets without this amount are preferred. */
-  readonly isSpare: boolean;
+  readonly isOptional: boolean;
 }
 
 const maxBitsPerRow = 2 ** 20;
@@ -79,16 +79,16 @@ class Reachable {
  * `needsOptional`, each has at least one. Of equal amounts, the earlier ones are used. Yields
  * undefined to let the caller pause.
  */
-export function* choices(
+export function* subsetsWithSum(
   given: readonly Amount[],
   sum: number,
   needsOptional: boolean,
 ): Generator<readonly number[] | undefined> {
   const amounts = given.toSorted(
-    (a, b) => Number(b.isSpare) - Number(a.isSpare) || a.delta - b.delta,
+    (a, b) => Number(b.isOptional) - Number(a.isOptional) || a.delta - b.delta,
   );
   const count = amounts.length;
-  const optionalCount = amounts.findIndex(({ isSpare }) => !isSpare);
+  const optionalCount = amounts.findIndex(({ isOptional }) => !isOptional);
   const firstRequired = optionalCount < 0 ? count : optionalCount;
   const reachable = new Reachable(amounts);
   yield* reachable.build(amounts);
@@ -110,7 +110,7 @@ export function* choices(
       j -= 1;
       continue;
     }
-    const { delta, isSpare } = amounts[j] as Amount;
+    const { delta, isOptional } = amounts[j] as Amount;
     const rest = left[j] as number;
     tried[j] = (tried[j] as number) + 1;
     if (tried[j] === 1) {
@@ -119,7 +119,7 @@ export function* choices(
     } else {
       const before = amounts[j - 1];
       const isDuplicate =
-        before?.delta === delta && before.isSpare === isSpare && isTaken[j - 1] === 0;
+        before?.delta === delta && before.isOptional === isOptional && isTaken[j - 1] === 0;
       if (tried[j] !== 2 || isDuplicate || !reachable.has(j + 1, rest - delta)) {
         isTaken[j] = 0;
         tried[j] = 0;

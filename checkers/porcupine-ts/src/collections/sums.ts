@@ -12,12 +12,12 @@ import type { Operation } from '../operation.ts';
 import { firstImpossible } from '../search/first-impossible.ts';
 import { withIdle } from '../search/idle.ts';
 import { at } from '../search/ints.ts';
-import type { KnownSearch } from '../search/known-search.ts';
 import type { Problem } from '../search/problem.ts';
 import type { Progress } from '../search/search.ts';
+import type { SpecializedSearch } from '../search/specialized-search.ts';
 import type { CounterView } from '../shape.ts';
 import { type CounterViews, counterViews } from './counter-views.ts';
-import { choices } from './subset-sums.ts';
+import { subsetsWithSum } from './subset-sums.ts';
 import { events, operations, type Timeline, timeline } from './timeline.ts';
 
 /** The estimated overhead of a cache entry, besides its key. */
@@ -39,8 +39,8 @@ interface Configuration {
 
 /** A configuration and its untried branches. The iterator yields undefined to pause. */
 interface ChoicePoint {
-  readonly place: Configuration;
-  readonly ways: Iterator<readonly number[] | undefined>;
+  readonly config: Configuration;
+  readonly branches: Iterator<readonly number[] | undefined>;
 }
 
 class SumSearch {
@@ -92,9 +92,9 @@ class SumSearch {
       }
       const point = this.#choicePoints.at(-1);
       if (point === undefined) return 'illegal';
-      const branch = point.ways.next();
+      const branch = point.branches.next();
       if (branch.done === true) this.#choicePoints.pop();
-      else if (branch.value !== undefined) this.#current = this.#after(point.place, branch.value);
+      else if (branch.value !== undefined) this.#current = this.#after(point.config, branch.value);
       if (this.#bytes > memoryLimitBytes) this.#clearCache();
     }
     return 'paused';
@@ -149,7 +149,7 @@ class SumSearch {
     if (this.#visited.has(key)) return;
     this.#visited.add(key);
     this.#bytes += bytesPerConfiguration + 2 * key.length;
-    this.#choicePoints.push({ place: config, ways: this.#branches(config, returning) });
+    this.#choicePoints.push({ config, branches: this.#branches(config, returning) });
   }
 
   /** Yields sets of additions that complete `returning` or satisfy a waiting read. */
@@ -168,13 +168,13 @@ class SumSearch {
     const needed = open
       .filter((i) => i !== returning)
       .sort((a, b) => a - b)
-      .map((id) => ({ id, delta: this.#delta(id), isSpare: false }));
-    for (const goal of goals) yield* choices(needed, goal - sum, false);
+      .map((id) => ({ id, delta: this.#delta(id), isOptional: false }));
+    for (const goal of goals) yield* subsetsWithSum(needed, goal - sum, false);
     const optional = this.#optional
       .filter((i) => at(this.#t.call, i) < position && !used.includes(i))
-      .map((id) => ({ id, delta: this.#delta(id), isSpare: true }));
+      .map((id) => ({ id, delta: this.#delta(id), isOptional: true }));
     if (optional.length === 0) return;
-    for (const goal of goals) yield* choices([...needed, ...optional], goal - sum, true);
+    for (const goal of goals) yield* subsetsWithSum([...needed, ...optional], goal - sum, true);
   }
 
   #delta(i: number): number {
@@ -203,7 +203,7 @@ class SumSearch {
 }
 
 /** Adapts `SumSearch` to the interface that `check` schedules. */
-export class SumDecision<State, Input, Output> implements KnownSearch<State, Input, Output> {
+export class SumDecision<State, Input, Output> implements SpecializedSearch<State, Input, Output> {
   readonly conflict = undefined;
   readonly #p: Problem<State, Input, Output>;
   readonly #t: Timeline;

@@ -19,18 +19,18 @@ export interface Timeline {
   /** A throttled budget check, cheap enough for every loop iteration. Throws OutOfTime. */
   readonly tick: () => void;
   /** Checks the budget immediately. */
-  readonly look: () => void;
+  readonly checkBudget: () => void;
 }
 
 const callsPerCheck = 4096;
 
-function throttled(look: () => void): () => void {
+function throttled(checkBudget: () => void): () => void {
   let left = callsPerCheck;
   return () => {
     left -= 1;
     if (left > 0) return;
     left = callsPerCheck;
-    look();
+    checkBudget();
   };
 }
 
@@ -48,13 +48,21 @@ export function timeline<State, Input, Output>(p: Problem<State, Input, Output>)
     const [start, end] = [at(p.classStart, k), at(p.classStart, k + 1)];
     effect.fill(at(p.classEffect, k), required + start, required + end);
   }
-  const { look } = p;
-  return { required, count, effect, call, return: returned, tick: throttled(look), look };
+  const { checkBudget } = p;
+  return {
+    required,
+    count,
+    effect,
+    call,
+    return: returned,
+    tick: throttled(checkBudget),
+    checkBudget,
+  };
 }
 
 /** Sorts indices by their times, stably and in place. */
 export function sortByTimes(t: Timeline, numbers: Int32Array, times: Int32Array): Int32Array {
-  sortByTime(numbers, new Float64Array(times), t.look);
+  sortByTime(numbers, new Float64Array(times), t.checkBudget);
   return numbers;
 }
 
@@ -119,7 +127,7 @@ export function replay<State, Input, Output>(
 }
 
 /** Whether the order has every required operation. */
-export function isWhole(t: Timeline, order: readonly number[]): boolean {
+export function isComplete(t: Timeline, order: readonly number[]): boolean {
   let found = 0;
   for (const i of order) {
     t.tick();

@@ -45,15 +45,15 @@ export class Placements {
 /** The open writes and waiting reads of one value. */
 class Side {
   readonly strict = new Heap();
-  readonly free = new Heap();
+  readonly unconditional = new Heap();
   readonly optional: number[] = [];
   readonly waiting: number[] = [];
   /** Whether a write of this value has been called. */
-  isTurnedTo = false;
+  isWritten = false;
 
   /** Removes and returns the write to linearize next. */
   next(): number | undefined {
-    return this.strict.pop() ?? this.free.pop() ?? this.optional.pop();
+    return this.strict.pop() ?? this.unconditional.pop() ?? this.optional.pop();
   }
 }
 
@@ -71,7 +71,7 @@ export class Toggle {
 
   /** Whether a failure proves a violation. */
   get isCertain(): boolean {
-    return !(this.#hasUnconditional && this.#off.isTurnedTo && this.#on.isTurnedTo);
+    return !(this.#hasUnconditional && this.#off.isWritten && this.#on.isWritten);
   }
 
   call(i: number, action: Action, isOptional: boolean): void {
@@ -85,7 +85,7 @@ export class Toggle {
       return;
     }
     const side = this.#side(action.to);
-    side.isTurnedTo = true;
+    side.isWritten = true;
     if (isOptional) {
       side.optional.push(i);
       return;
@@ -96,7 +96,7 @@ export class Toggle {
     }
     this.#hasUnconditional = true;
     if (action.to === this.#value) this.#placements.add(i);
-    else side.free.push(i);
+    else side.unconditional.push(i);
   }
 
   /** Returns false if the operation cannot be linearized. */
@@ -119,9 +119,9 @@ export class Toggle {
     this.#placements.add(next);
     this.#value = to;
     for (const i of side.waiting) this.#placements.add(i);
-    for (const i of side.free.items()) this.#placements.add(i);
+    for (const i of side.unconditional.items()) this.#placements.add(i);
     side.waiting.length = 0;
-    side.free.clear();
+    side.unconditional.clear();
     return true;
   }
 }

@@ -1,7 +1,7 @@
 /** Two segment trees for range-minimum queries. */
 
 /** Range minimum with point updates. */
-export class SmallestTree {
+export class MinTree {
   readonly #leaves: number;
   readonly #min: Float64Array;
 

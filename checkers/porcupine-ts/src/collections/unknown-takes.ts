@@ -78,7 +78,7 @@ function mostUrgent(t: Timeline, all: readonly Demand[]): (put: number) => Deman
   };
 }
 
-export type Given =
+export type Assignment =
   | { readonly kind: 'given'; readonly lifetimes: Lifetimes }
   /** There are too few indeterminate takes to meet the demands. */
   | { readonly kind: 'conflict'; readonly conflict: readonly number[] };
@@ -87,7 +87,7 @@ export type Given =
  * In a queue, a value must be taken before any later value, and before any later empty take.
  * Matches values in deadline order with takes in call order, which is optimal.
  */
-export function giveInQueue(t: Timeline, l: Lifetimes, required: number): Given {
+export function assignInQueue(t: Timeline, l: Lifetimes, required: number): Assignment {
   if (l.unknown.length === 0) return { kind: 'given', lifetimes: l };
   const demandOn = mostUrgent(t, demands(t, l, required));
   const urgent: { readonly v: number; readonly demand: Demand }[] = [];
@@ -122,7 +122,7 @@ export function giveInQueue(t: Timeline, l: Lifetimes, required: number): Given 
  * A heuristic. Prefers values whose push overlaps the take, which removes their zone, then the
  * others in push order.
  */
-export function giveInStack(t: Timeline, l: Lifetimes): Lifetimes {
+export function assignInStack(t: Timeline, l: Lifetimes): Lifetimes {
   if (l.unknown.length === 0) return l;
   const byPut = sortByTimes(t, Int32Array.from(untakenValues(t, l)), l.putReturn);
   const pairs: [number, number][] = [];

@@ -6,7 +6,7 @@
 import type { FastVerdict } from '../fast-path.ts';
 import { illegal } from '../model.ts';
 import type { Problem } from '../search/problem.ts';
-import { isWhole, operation, operations, replay, type Timeline } from './timeline.ts';
+import { isComplete, operation, operations, replay, type Timeline } from './timeline.ts';
 
 export type ShapeVerdict =
   | { readonly kind: 'ok'; readonly order: readonly number[] }
@@ -36,7 +36,7 @@ export function proven<State, Input, Output>(
       return verdict;
     case 'ok': {
       const { order } = verdict;
-      const confirmed = isWhole(t, order) && replay(p, t, order) !== illegal;
+      const confirmed = isComplete(t, order) && replay(p, t, order) !== illegal;
       return confirmed
         ? { kind: 'ok', linearization: operations(p, t, order) }
         : { kind: 'unsuited' };

@@ -6,10 +6,10 @@
 
 import { ints } from '../search/ints.ts';
 import { Board, orderOf } from './board.ts';
-import type { Layout, Touch } from './layout.ts';
+import type { Access, Layout } from './layout.ts';
+import { Lookahead } from './lookahead.ts';
 import { Moves } from './moves.ts';
-import { Outlook } from './outlook.ts';
-import { Position } from './position.ts';
+import { ConfigurationKey } from './position.ts';
 
 /** The beam width: configurations kept per return. */
 const initialWidth = 4;
@@ -27,7 +27,7 @@ interface Node {
   readonly length: number;
   /** A required operation, or `#count` plus a class of optional operations. */
   readonly choice: number;
-  readonly way: readonly Touch[];
+  readonly way: readonly Access[];
   /** The optional operations used so far, plus a lower bound on those still needed. */
   readonly cost: number;
 }
@@ -41,10 +41,10 @@ export class FieldBeam {
   steps = 0;
   readonly #layout: Layout;
   readonly #count: number;
-  readonly #outlooks: readonly Outlook[];
+  readonly #lookaheads: readonly Lookahead[];
   readonly #moves: Moves;
   readonly #board: Board;
-  readonly #position: Position;
+  readonly #position: ConfigurationKey;
   /** The steps currently applied to the board. */
   readonly #path: Node[] = [];
   /** The frontier, by the first operation that is not linearized. */
@@ -63,16 +63,16 @@ export class FieldBeam {
     const { problem: p, fields, optional } = layout;
     this.#layout = layout;
     this.#count = p.required.length;
-    this.#outlooks = fields.map((field) => new Outlook(field, field.problem.required.length));
-    this.#moves = new Moves(p, layout, this.#outlooks);
-    this.#board = new Board(p, layout, this.#outlooks, ints(optional.length).fill(1));
-    this.#position = new Position(this.#outlooks, this.#board);
+    this.#lookaheads = fields.map((field) => new Lookahead(field, field.problem.required.length));
+    this.#moves = new Moves(p, layout, this.#lookaheads);
+    this.#board = new Board(p, layout, this.#lookaheads, ints(optional.length).fill(1));
+    this.#position = new ConfigurationKey(this.#lookaheads, this.#board);
     const start = { before: undefined, length: 0, choice: -1, way: [], cost: 0 };
     this.#settle(start, start);
   }
 
   get bytes(): number {
-    return this.#outlooks.reduce((all, { bytes }) => all + bytes, bytesPerNode * this.steps);
+    return this.#lookaheads.reduce((all, { bytes }) => all + bytes, bytesPerNode * this.steps);
   }
 
   /**
@@ -153,7 +153,7 @@ export class FieldBeam {
   /** Adds the board's configuration to the frontier, unless it has a cheaper path. */
   #record(node: Node): void {
     const { first } = this.#board.window;
-    this.#position.note();
+    this.#position.update();
     const key = this.#position.words.join();
     const level = this.#levels.get(first) ?? new Map<string, Node | undefined>();
     const isNew = !level.has(key);
@@ -180,7 +180,7 @@ export class FieldBeam {
   }
 
   #undo(): void {
-    this.#board.takeBack();
+    this.#board.undo();
     this.#path.pop();
   }
 
@@ -194,7 +194,7 @@ export class FieldBeam {
     }
   }
 
-  #try(from: Node, choice: number, way: readonly Touch[]): void {
+  #try(from: Node, choice: number, way: readonly Access[]): void {
     this.#settle(from, this.#after(from, choice, way));
   }
 
@@ -211,7 +211,7 @@ export class FieldBeam {
   }
 
   /** Applies a step. Undefined if it is pruned. */
-  #after(before: Node, choice: number, way: readonly Touch[]): Node | undefined {
+  #after(before: Node, choice: number, way: readonly Access[]): Node | undefined {
     const board = this.#board;
     this.#layout.problem.tick();
     const needed = sum(board.costsBefore(way));
@@ -221,7 +221,7 @@ export class FieldBeam {
     this.#step(unscored);
     const more = sum(board.costs()) - needed;
     if (more === Infinity) return undefined;
-    const isUnpromising = isOptional && more >= 0 && this.#moves.isStepping(choice - this.#count);
+    const isUnpromising = isOptional && more >= 0 && this.#moves.isOpaque(choice - this.#count);
     // An optional step that lowers no estimate is tried only after a dead end, since estimates can
     // be wrong.
     if (isUnpromising && this.#width === initialWidth) return undefined;

@@ -8,12 +8,12 @@ import type { Problem } from '../search/problem.ts';
 import { Supply } from '../search/supply.ts';
 import { impossible } from '../search/transitions.ts';
 import { Window } from '../search/window.ts';
-import type { Layout, Touch } from './layout.ts';
-import type { Outlook } from './outlook.ts';
+import type { Access, Layout } from './layout.ts';
+import type { Lookahead } from './lookahead.ts';
 
 /** The undo record of one field. */
 interface Change {
-  readonly touch: Touch;
+  readonly access: Access;
   readonly state: number;
   readonly mark: number;
   readonly first: number;
@@ -35,47 +35,47 @@ export class Board {
   readonly window: Window;
   readonly supply: Supply;
   /** The state id of each field. */
-  readonly held: Int32Array;
+  readonly states: Int32Array;
   readonly steps: Step[] = [];
   readonly #p: Problem<unknown, unknown, unknown>;
   readonly #layout: Layout;
-  readonly #outlooks: readonly Outlook[];
+  readonly #lookaheads: readonly Lookahead[];
 
   /** Starts with nothing linearized, as the lookaheads must too. For `counted`, see `Supply`. */
   constructor(
     p: Problem<unknown, unknown, unknown>,
     layout: Layout,
-    outlooks: readonly Outlook[],
+    lookaheads: readonly Lookahead[],
     counted: Int32Array,
   ) {
     this.#p = p;
     this.#layout = layout;
-    this.#outlooks = outlooks;
+    this.#lookaheads = lookaheads;
     this.window = new Window(p);
     this.supply = new Supply(p, counted);
-    this.held = copied(layout.fields.map(({ transitions }) => transitions.initial()));
+    this.states = copied(layout.fields.map(({ transitions }) => transitions.initial()));
   }
 
   /** Whether all these field accesses are legal in the current state. */
-  isPossible(way: readonly Touch[]): boolean {
-    return way.every((touch) => this.next(touch) !== impossible);
+  isPossible(way: readonly Access[]): boolean {
+    return way.every((access) => this.next(access) !== impossible);
   }
 
   /** Whether a legal access changes its field. */
-  changes(touch: Touch): boolean {
-    return this.next(touch) !== at(this.held, touch.field);
+  changes(access: Access): boolean {
+    return this.next(access) !== at(this.states, access.field);
   }
 
   /** The field's state after the access, or `impossible`. */
-  next({ field, effect }: Touch): number {
+  next({ field, effect }: Access): number {
     const { transitions } = this.#layout.fields[field] as Layout['fields'][number];
-    return transitions.next(at(this.held, field), effect);
+    return transitions.next(at(this.states, field), effect);
   }
 
   /** Linearizes an open required operation, whose accesses must be legal. */
-  place(j: number, way: readonly Touch[]): void {
+  place(j: number, way: readonly Access[]): void {
     const { mark, first } = this.window;
-    const changes = way.map((touch) => this.#change(touch));
+    const changes = way.map((access) => this.#change(access));
     this.window.place(j);
     const operation = at(this.#p.required, j);
     this.steps.push({ choice: j, operation, mark, first, overdrew: false, changes });
@@ -86,7 +86,7 @@ export class Board {
     const { mark, first, count, deadline } = this.window;
     const operation = this.supply.nextOperation(k);
     const overdrew = this.supply.use(k, deadline);
-    const changes = (this.#layout.optional[k] ?? []).map((touch) => this.#change(touch));
+    const changes = (this.#layout.optional[k] ?? []).map((access) => this.#change(access));
     this.steps.push({ choice: count + k, operation, mark, first, overdrew, changes });
   }
 
@@ -101,45 +101,46 @@ export class Board {
    */
   costs(): readonly number[] {
     const { changes } = this.steps[this.steps.length - 1] as Step;
-    return changes.map(({ touch, state }) => {
-      const hasChanged = state !== at(this.held, touch.field);
-      if (hasChanged && (this.#outlooks[touch.field] as Outlook).isMissed(state)) return Infinity;
-      return this.#costOf(touch.field);
+    return changes.map(({ access, state }) => {
+      const hasChanged = state !== at(this.states, access.field);
+      if (hasChanged && (this.#lookaheads[access.field] as Lookahead).isStillNeeded(state))
+        return Infinity;
+      return this.#costOf(access.field);
     });
   }
 
   /** The same costs, before a step with these accesses. */
-  costsBefore(way: readonly Touch[]): readonly number[] {
+  costsBefore(way: readonly Access[]): readonly number[] {
     return way.map(({ field }) => this.#costOf(field));
   }
 
   #costOf(field: number): number {
-    return (this.#outlooks[field] as Outlook).cost(at(this.held, field));
+    return (this.#lookaheads[field] as Lookahead).cost(at(this.states, field));
   }
 
-  takeBack(): void {
+  undo(): void {
     const { choice, mark, first, overdrew, changes } = this.steps.pop() as Step;
     const { count } = this.window;
     if (choice < count) this.window.unplace(choice, mark, first);
     else this.supply.unuse(choice - count, overdrew);
-    for (const { touch, state, ...before } of changes) {
-      this.held[touch.field] = state;
-      if (touch.place < 0) continue;
-      (this.#outlooks[touch.field] as Outlook).window.unplace(
-        touch.place,
+    for (const { access, state, ...before } of changes) {
+      this.states[access.field] = state;
+      if (access.requiredIndex < 0) continue;
+      (this.#lookaheads[access.field] as Lookahead).window.unplace(
+        access.requiredIndex,
         before.mark,
         before.first,
       );
     }
   }
 
-  #change(touch: Touch): Change {
-    const { window } = this.#outlooks[touch.field] as Outlook;
+  #change(access: Access): Change {
+    const { window } = this.#lookaheads[access.field] as Lookahead;
     const { mark, first } = window;
-    const state = at(this.held, touch.field);
-    this.held[touch.field] = this.next(touch);
-    if (touch.place >= 0) window.place(touch.place);
-    return { touch, state, mark, first };
+    const state = at(this.states, access.field);
+    this.states[access.field] = this.next(access);
+    if (access.requiredIndex >= 0) window.place(access.requiredIndex);
+    return { access, state, mark, first };
   }
 }
 

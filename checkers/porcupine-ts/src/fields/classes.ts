@@ -7,7 +7,7 @@
 import { none } from '../search/effects.ts';
 import { at, copied } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
-import type { Field, Touch } from './layout.ts';
+import type { Access, Field } from './layout.ts';
 
 /** Maps each effect of the field to the first equivalent one. */
 function representatives({ problem: { register, inputs } }: Field): readonly number[] {
@@ -26,16 +26,16 @@ function representatives({ problem: { register, inputs } }: Field): readonly num
 }
 
 /** Returns a function that replaces each access's effect with its representative. */
-export function unified(fields: readonly Field[]): (way: readonly Touch[]) => readonly Touch[] {
+export function unified(fields: readonly Field[]): (way: readonly Access[]) => readonly Access[] {
   const same = fields.map(representatives);
   return (way) =>
-    way.map((touch) => ({
-      ...touch,
-      effect: (same[touch.field] as readonly number[])[touch.effect] as number,
+    way.map((access) => ({
+      ...access,
+      effect: (same[access.field] as readonly number[])[access.effect] as number,
     }));
 }
 
-const keyOf = (way: readonly Touch[]): string =>
+const keyOf = (way: readonly Access[]): string =>
   way
     .map(({ field, effect }) => `${field} ${effect}`)
     .sort()
@@ -52,8 +52,8 @@ export type Classes = Pick<
  */
 export function regrouped(
   p: Classes,
-  wayOf: (k: number) => readonly Touch[],
-): { readonly classes: Classes; readonly ways: readonly (readonly Touch[])[] } {
+  wayOf: (k: number) => readonly Access[],
+): { readonly classes: Classes; readonly ways: readonly (readonly Access[])[] } {
   const members = Array.from(p.classEffect, (effect, k) => {
     const way = wayOf(k);
     const name = keyOf(way);
@@ -61,7 +61,7 @@ export function regrouped(
       { length: at(p.classStart, k + 1) - at(p.classStart, k) },
       (_, i) => at(p.classStart, k) + i,
     );
-    return indices.map((place) => ({ name, way, effect, call: at(p.optionalCall, place), place }));
+    return indices.map((index) => ({ name, way, effect, call: at(p.optionalCall, index), index }));
   }).flat();
   // Node 20 has no Map.groupBy.
   const byName = new Map<string, typeof members>();
@@ -79,7 +79,7 @@ export function regrouped(
     classes: {
       classEffect: copied(groups.map(([one]) => one?.effect ?? none)),
       classStart: copied(starts),
-      optional: copied(sorted.map(({ place }) => at(p.optional, place))),
+      optional: copied(sorted.map(({ index }) => at(p.optional, index))),
       optionalCall: copied(sorted.map(({ call }) => call)),
     },
     ways: groups.map(([one]) => one?.way ?? []),

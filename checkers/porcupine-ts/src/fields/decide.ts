@@ -8,9 +8,9 @@ import { decideFast } from '../fast-path.ts';
 import type { Operation } from '../operation.ts';
 import { firstImpossible } from '../search/first-impossible.ts';
 import { withIdle } from '../search/idle.ts';
-import type { KnownSearch } from '../search/known-search.ts';
 import type { Problem } from '../search/problem.ts';
 import type { Progress } from '../search/search.ts';
+import type { SpecializedSearch } from '../search/specialized-search.ts';
 import { FieldBeam } from './beam.ts';
 import { type Field, type Layout, layout } from './layout.ts';
 import { FieldSearch } from './search.ts';
@@ -22,7 +22,9 @@ const beamStepsPerStep = 4;
 /** The beam search's fraction of the memory limit. */
 const beamShare = 0.25;
 
-export class FieldDecision<State, Input, Output> implements KnownSearch<State, Input, Output> {
+export class FieldDecision<State, Input, Output>
+  implements SpecializedSearch<State, Input, Output>
+{
   conflict: readonly Operation<Input, Output>[] | undefined;
   readonly #p: Problem<State, Input, Output>;
   readonly #layout: Layout;
@@ -79,7 +81,7 @@ export class FieldDecision<State, Input, Output> implements KnownSearch<State, I
   }
 
   #isIllegal({ problem, origin }: Field): boolean {
-    const verdict = decideFast(problem, this.#p.look);
+    const verdict = decideFast(problem, this.#p.checkBudget);
     if (verdict.kind !== 'illegal') return false;
     this.conflict = verdict.conflict?.map((op) =>
       this.#operation(origin[problem.operations.indexOf(op)] as number),

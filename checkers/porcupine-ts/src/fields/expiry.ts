@@ -7,8 +7,8 @@
 import { none } from '../search/effects.ts';
 import { at, ints } from '../search/ints.ts';
 import type { Supply } from '../search/supply.ts';
-import type { Layout, Touch } from './layout.ts';
-import { Once } from './once.ts';
+import type { Access, Layout } from './layout.ts';
+import { UniqueValues } from './unique-values.ts';
 
 const nothing = ints(0);
 
@@ -28,7 +28,7 @@ export class Expiry {
   }
 
   /** Recomputes `bits`. `first` is the first required operation that is not linearized. */
-  note(first: number): void {
+  update(first: number): void {
     this.#masks[first] ??= this.#maskAt(first);
     const mask = this.#masks[first];
     for (let i = 0; i < this.bits.length; i += 1) {
@@ -62,16 +62,16 @@ function lastNeeds({ fields, optional, rank }: Layout): readonly number[] {
     }
     return needs;
   });
-  const lastOf = ({ field, effect }: Touch): number => {
+  const lastOf = ({ field, effect }: Access): number => {
     const to = at(fields[field]?.problem.register?.to ?? nothing, effect);
     const needs = last[field];
     return needs === undefined ? Infinity : (needs.get(to) ?? -1);
   };
-  const once = fields.map(({ problem }) => new Once(problem));
+  const unique = fields.map(({ problem }) => new UniqueValues(problem));
   return optional.map((way) => {
     const bound = way.map(({ field, effect }) => {
       const { problem: p, origin } = fields[field] as Layout['fields'][number];
-      const needing = once[field]?.lastNeeding(at(p.register?.to ?? nothing, effect));
+      const needing = unique[field]?.lastReader(at(p.register?.to ?? nothing, effect));
       if (needing === undefined) return Infinity;
       return at(rank, origin[at(p.required, needing)] as number);
     });

@@ -20,22 +20,22 @@ export interface Field {
 }
 
 /** What an operation does to a field. */
-export interface Touch {
+export interface Access {
   readonly field: number;
   /** An effect id of the field's problem. */
   readonly effect: number;
   /** Its index among the field's required operations, or -1. */
-  readonly place: number;
+  readonly requiredIndex: number;
 }
 
 export interface Layout {
   readonly fields: readonly Field[];
   /** Per required operation: its alternatives (`Fields.ways`), each a list of accesses. */
-  readonly required: readonly (readonly (readonly Touch[])[])[];
+  readonly required: readonly (readonly (readonly Access[])[])[];
   /** The whole partition, with equivalent optional operations merged (see `classes.ts`). */
   readonly problem: Problem<unknown, unknown, unknown>;
   /** The accesses of each optional class. */
-  readonly optional: readonly (readonly Touch[])[];
+  readonly optional: readonly (readonly Access[])[];
   /** Per operation: its index among the required ones, or their count if it is not required. */
   readonly rank: Int32Array;
 }
@@ -75,7 +75,7 @@ interface Row {
    * Part of a no-op, or of one of several alternatives: it gets an effect id, but is not required
    * in its field.
    */
-  readonly isOnlyNumbered: boolean;
+  readonly isNotRequired: boolean;
 }
 
 /** Groups the parts of all operations by field. */
@@ -94,9 +94,9 @@ class FieldSplitter<Input, Output> {
     const isUnknown = op.kind === 'unknown';
     const ways = this.#fields.ways(op.input, isUnknown ? undefined : op.output, isUnknown);
     if (ways === undefined) return false;
-    const isOnlyNumbered = isIdle || ways.length > 1;
+    const isNotRequired = isIdle || ways.length > 1;
     this.ways.push(
-      ways.map((way) => way.map((part) => this.#addRow({ part, index, isOnlyNumbered }))),
+      ways.map((way) => way.map((part) => this.#addRow({ part, index, isNotRequired }))),
     );
     return true;
   }
@@ -123,10 +123,10 @@ function historyOf(
   parts: readonly FieldPart[],
   operations: readonly AnyOperation[],
 ): Operation<FieldPart, undefined>[] {
-  return rows.map(({ index, isOnlyNumbered }, i) => {
+  return rows.map(({ index, isNotRequired }, i) => {
     const op = operations[index] as AnyOperation;
     const called = { input: parts[i] as FieldPart, call: op.call };
-    if (op.kind === 'unknown' || isOnlyNumbered) return { ...called, kind: 'unknown' };
+    if (op.kind === 'unknown' || isNotRequired) return { ...called, kind: 'unknown' };
     return { ...called, kind: 'completed', output: undefined, return: op.return };
   });
 }
@@ -191,13 +191,13 @@ export function layout<State, Input, Output>(
     if (!splitter.add(op, index, idle.has(index))) return undefined;
   }
   const projections = Array.from(splitter.rows, ([name, rows]) =>
-    project(name, fields, rows, whole.operations, whole.look),
+    project(name, fields, rows, whole.operations, whole.checkBudget),
   );
   const operations = forPrefixes
     ? whole.operations
     : completeObserved(whole.operations, projections);
-  const p = forPrefixes ? whole : problem(whole.model, operations, whole.look);
-  const all = projections.map((one) => fieldOf(one, operations, whole.look));
+  const p = forPrefixes ? whole : problem(whole.model, operations, whole.checkBudget);
+  const all = projections.map((one) => fieldOf(one, operations, whole.checkBudget));
   const numbers = new Map([...splitter.rows.keys()].map((name, number) => [name, number]));
   const accessesOf = accessLookup(splitter.ways, numbers, all);
   const rank = ints(p.operations.length).fill(p.required.length);
@@ -220,18 +220,18 @@ function accessLookup(
   ways: FieldSplitter<never, never>['ways'],
   numbers: ReadonlyMap<string, number>,
   fields: readonly Field[],
-): (index: number) => readonly (readonly Touch[])[] {
-  const places = fields.map(({ problem: { operations, required } }) => {
+): (index: number) => readonly (readonly Access[])[] {
+  const prefixes = fields.map(({ problem: { operations, required } }) => {
     const place = ints(operations.length).fill(-1);
     for (let j = 0; j < required.length; j += 1) place[at(required, j)] = j;
     return place;
   });
   return (index) =>
     (ways[index] ?? []).map((way) =>
-      way.map(({ field, row }): Touch => {
+      way.map(({ field, row }): Access => {
         const number = numbers.get(field) as number;
         const effect = at((fields[number] as Field).problem.effectOf, row);
-        return { field: number, effect, place: at(places[number] as Int32Array, row) };
+        return { field: number, effect, requiredIndex: at(prefixes[number] as Int32Array, row) };
       }),
     );
 }

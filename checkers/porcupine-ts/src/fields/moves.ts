@@ -7,8 +7,8 @@ import { none } from '../search/effects.ts';
 import { at, ints } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
 import type { Board } from './board.ts';
-import type { Layout, Touch } from './layout.ts';
-import type { Outlook } from './outlook.ts';
+import type { Access, Layout } from './layout.ts';
+import type { Lookahead } from './lookahead.ts';
 
 /** A field has to hold this value. */
 interface Need {
@@ -20,10 +20,10 @@ const noClasses: readonly number[] = [];
 
 export class Moves {
   /** Classes that change a field which is not a register, so that their usefulness is unknown. */
-  readonly stepping: readonly number[];
+  readonly opaqueClasses: readonly number[];
   readonly #p: Problem<unknown, unknown, unknown>;
   readonly #layout: Layout;
-  readonly #outlooks: readonly Outlook[];
+  readonly #lookaheads: readonly Lookahead[];
   /** Per field and value: the classes that write it. */
   readonly #writers: readonly ReadonlyMap<number, readonly number[]>[];
   readonly #isOpaque: readonly boolean[];
@@ -32,26 +32,30 @@ export class Moves {
   readonly #classStamps: Int32Array;
   #stamp = 0;
 
-  constructor(p: Problem<unknown, unknown, unknown>, layout: Layout, outlooks: readonly Outlook[]) {
+  constructor(
+    p: Problem<unknown, unknown, unknown>,
+    layout: Layout,
+    lookaheads: readonly Lookahead[],
+  ) {
     this.#p = p;
     this.#layout = layout;
-    this.#outlooks = outlooks;
+    this.#lookaheads = lookaheads;
     this.#writers = writersByValue(layout);
     this.#isOpaque = layout.optional.map((way) =>
       way.some(({ field }) => layout.fields[field]?.problem.register === undefined),
     );
-    this.stepping = [...layout.optional.keys()].filter((k) => this.isStepping(k));
+    this.opaqueClasses = [...layout.optional.keys()].filter((k) => this.isOpaque(k));
     this.#effectStamps = ints(p.inputs.length);
     this.#classStamps = ints(p.classEffect.length);
   }
 
-  /** Whether class k is in `stepping`. */
-  isStepping(k: number): boolean {
+  /** Whether class k is in `opaqueClasses`. */
+  isOpaque(k: number): boolean {
     return this.#isOpaque[k] === true;
   }
 
   /** An open read-only operation that is legal now, with its legal alternative, if any. */
-  readonlyNow(board: Board): { readonly j: number; readonly way: readonly Touch[] } | undefined {
+  readonlyNow(board: Board): { readonly j: number; readonly way: readonly Access[] } | undefined {
     const { readonly, effect } = this.#p;
     const w = board.window;
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
@@ -87,23 +91,23 @@ export class Moves {
   optional(board: Board): number[] {
     const found: number[] = [];
     this.#stamp += 1;
-    for (const k of this.stepping) {
+    for (const k of this.opaqueClasses) {
       if (!board.supply.available(k, board.window.deadline)) continue;
       const way = this.#layout.optional[k] ?? [];
-      if (!board.isPossible(way) || !way.some((touch) => board.changes(touch))) continue;
+      if (!board.isPossible(way) || !way.some((access) => board.changes(access))) continue;
       this.#classStamps[k] = this.#stamp;
       found.push(k);
     }
     const needs = this.#needs();
     for (const { field, value } of needs) {
-      if (value === at(board.held, field)) continue;
+      if (value === at(board.states, field)) continue;
       for (const k of this.#writers[field]?.get(value) ?? noClasses) {
         if (at(this.#classStamps, k) === this.#stamp) continue;
         this.#classStamps[k] = this.#stamp;
         if (!board.supply.available(k, board.window.deadline)) continue;
         const way = this.#layout.optional[k] ?? [];
         if (board.isPossible(way)) found.push(k);
-        else for (const touch of way) this.#addNeed(touch.field, touch.effect, needs);
+        else for (const access of way) this.#addNeed(access.field, access.effect, needs);
       }
     }
     return found;
@@ -113,7 +117,7 @@ export class Moves {
   #needs(): Need[] {
     const needs: Need[] = [];
     for (const [field, { problem: p }] of this.#layout.fields.entries()) {
-      const { window: w } = this.#outlooks[field] as Outlook;
+      const { window: w } = this.#lookaheads[field] as Lookahead;
       for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
         this.#addNeed(field, at(p.effect, j), needs);
       }

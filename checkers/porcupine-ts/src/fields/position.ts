@@ -4,31 +4,31 @@
 
 import { at, ints } from '../search/ints.ts';
 import type { Board } from './board.ts';
-import type { Outlook } from './outlook.ts';
+import type { Lookahead } from './lookahead.ts';
 
 /** The key is the window's `first`, the fields' states, then the window's bits. */
 export const firstWord = 0;
 const statesWord = 1;
 
-export class Position {
-  /** Valid after `note`. */
+export class ConfigurationKey {
+  /** Valid after `update`. */
   readonly words: Int32Array;
   readonly #board: Board;
-  readonly #outlooks: readonly Outlook[];
+  readonly #lookaheads: readonly Lookahead[];
 
-  constructor(outlooks: readonly Outlook[], board: Board) {
+  constructor(lookaheads: readonly Lookahead[], board: Board) {
     this.#board = board;
-    this.#outlooks = outlooks;
-    this.words = ints(statesWord + outlooks.length + board.window.bits.length);
+    this.#lookaheads = lookaheads;
+    this.words = ints(statesWord + lookaheads.length + board.window.bits.length);
   }
 
   /** Encodes the board's current configuration. */
-  note(): void {
-    const { window, held } = this.#board;
+  update(): void {
+    const { window, states } = this.#board;
     this.words[firstWord] = window.first;
-    for (const [field, outlook] of this.#outlooks.entries()) {
-      this.words[statesWord + field] = outlook.thatMatters(at(held, field));
+    for (const [field, lookahead] of this.#lookaheads.entries()) {
+      this.words[statesWord + field] = lookahead.canonicalState(at(states, field));
     }
-    this.words.set(window.bits, statesWord + held.length);
+    this.words.set(window.bits, statesWord + states.length);
   }
 }

@@ -14,7 +14,7 @@ const maxStates = 32;
 /** Call `begin`, then query with `after`. */
 export interface Reach {
   /** False if the exploration was truncated. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
   /**
    * Starts from `state`, with the optional operations called before `deadline`. Skips states for
    * which `isHopeless` holds.
@@ -36,7 +36,7 @@ type Flat = Pick<
 
 /** For registers, where reachability can be precomputed per value. */
 class RegisterReach implements Reach {
-  readonly isWhole = true;
+  readonly isComplete = true;
   #state = 0;
   #deadline = 0;
   readonly #register: RegisterEffects<unknown>;
@@ -97,14 +97,14 @@ interface Reached {
   /** The distance of each reachable state, in order of discovery. */
   readonly steps: ReadonlyMap<number, number>;
   /** False if truncated. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /** Breadth-first search, for other models. */
 class GeneralReach implements Reach {
   readonly #p: Flat;
   readonly #transitions: Steps;
-  #reached: Reached = { steps: new Map(), isWhole: true };
+  #reached: Reached = { steps: new Map(), isComplete: true };
   /**
    * By number of available classes, then by state. Unused with pruning, which depends on the
    * window.
@@ -116,8 +116,8 @@ class GeneralReach implements Reach {
     this.#transitions = transitions;
   }
 
-  get isWhole(): boolean {
-    return this.#reached.isWhole;
+  get isComplete(): boolean {
+    return this.#reached.isComplete;
   }
 
   begin(state: number, deadline: number, isHopeless?: (state: number) => boolean): void {
@@ -141,9 +141,9 @@ class GeneralReach implements Reach {
       }
       if (steps.size > maxStates) break;
     }
-    const isWhole = steps.size <= maxStates;
+    const isComplete = steps.size <= maxStates;
     steps.delete(state);
-    return { steps, isWhole };
+    return { steps, isComplete };
   }
 
   /** Classes are in the order of their first calls. */

@@ -2,7 +2,7 @@
  * A complete depth-first search over a multi-field object, for histories with many indeterminate
  * (optional) operations.
  *
- * - A step is pruned if some field alone can no longer be linearized (`outlook.ts`).
+ * - A step is pruned if some field alone can no longer be linearized (`lookahead.ts`).
  * - An optional operation is used only if it writes a value that is needed next (`moves.ts`).
  * - A legal read-only operation is linearized immediately.
  * - Equivalent optional operations start with an unlimited supply (`search/supply.ts`).
@@ -11,10 +11,10 @@
 import { at, ints } from '../search/ints.ts';
 import type { Progress } from '../search/search.ts';
 import { Board, orderOf } from './board.ts';
-import type { Layout, Touch } from './layout.ts';
+import type { Access, Layout } from './layout.ts';
+import { Lookahead } from './lookahead.ts';
 import { Moves } from './moves.ts';
-import { Outlook } from './outlook.ts';
-import { Tried } from './tried.ts';
+import { Visited } from './visited.ts';
 
 /** The penalty for using more operations of a class than it has. */
 const overdrawnCost = 1000;
@@ -35,13 +35,13 @@ export class FieldSearch {
   steps = 0;
   readonly #p: Layout['problem'];
   readonly #layout: Layout;
-  readonly #outlooks: readonly Outlook[];
+  readonly #lookaheads: readonly Lookahead[];
   readonly #moves: Moves;
   readonly #counted: Int32Array;
   /** The number of required operations to linearize. */
   readonly #until: number;
   #board: Board;
-  #visited: Tried;
+  #visited: Visited;
   #frames: Frame[] = [];
   #isEntering = true;
   /** Whether optional moves that lower no field's cost are tried, and whether any were skipped. */
@@ -55,27 +55,27 @@ export class FieldSearch {
     this.#p = layout.problem;
     this.#layout = layout;
     this.#until = until;
-    this.#outlooks = layout.fields.map((field) => {
+    this.#lookaheads = layout.fields.map((field) => {
       const { required } = field.problem;
       const last = required.findIndex((i) => at(layout.rank, field.origin[i] as number) >= until);
-      return new Outlook(field, last < 0 ? required.length : last);
+      return new Lookahead(field, last < 0 ? required.length : last);
     });
-    this.#moves = new Moves(this.#p, layout, this.#outlooks);
+    this.#moves = new Moves(this.#p, layout, this.#lookaheads);
     this.#counted = ints(layout.optional.length);
     // An unlimited supply of these could generate infinitely many states.
-    for (const k of this.#moves.stepping) this.#counted[k] = 1;
+    for (const k of this.#moves.opaqueClasses) this.#counted[k] = 1;
     this.#board = this.#newBoard();
-    this.#visited = new Tried(this.#layout, this.#outlooks, this.#board);
+    this.#visited = new Visited(this.#layout, this.#lookaheads, this.#board);
   }
 
   get bytes(): number {
-    return this.#outlooks.reduce((sum, { bytes }) => sum + bytes, this.#visited.bytes);
+    return this.#lookaheads.reduce((sum, { bytes }) => sum + bytes, this.#visited.bytes);
   }
 
   /** Runs this many steps. Throws OutOfTime and the model's exceptions. */
   run(steps: number, memoryLimitBytes: number): Progress {
     const end = this.steps + steps;
-    if (this.bytes > memoryLimitBytes) this.#visited.forget();
+    if (this.bytes > memoryLimitBytes) this.#visited.evict();
     while (this.steps < end) {
       this.steps += 1;
       this.#p.tick();
@@ -112,7 +112,9 @@ export class FieldSearch {
   }
 
   #isEveryFieldFeasible(): boolean {
-    return this.#outlooks.every((outlook, i) => outlook.cost(at(this.#board.held, i)) < Infinity);
+    return this.#lookaheads.every(
+      (lookahead, i) => lookahead.cost(at(this.#board.states, i)) < Infinity,
+    );
   }
 
   #proceed(): Progress {
@@ -143,7 +145,7 @@ export class FieldSearch {
     else this.#board.use(choice - count);
   }
 
-  #wayOf(choice: number): readonly Touch[] {
+  #wayOf(choice: number): readonly Access[] {
     const { count } = this.#board.window;
     const { required, optional } = this.#layout;
     return (choice < count ? required[choice]?.[0] : optional[choice - count]) ?? [];
@@ -165,10 +167,10 @@ export class FieldSearch {
     this.#step(choice);
     const after = board.costs();
     const overdrawn = board.hasOverdrawn ? overdrawnCost : 0;
-    board.takeBack();
+    board.undo();
     const cost = sum(after) - sum(before);
     const k = choice - board.window.count;
-    const isUnpromising = k >= 0 && this.#moves.isStepping(k) && !this.#isExhaustive;
+    const isUnpromising = k >= 0 && this.#moves.isOpaque(k) && !this.#isExhaustive;
     if (
       cost === Infinity ||
       !isUnpromising ||
@@ -182,7 +184,7 @@ export class FieldSearch {
 
   #backtrack(): Progress {
     if (this.#frames.length === 0) return this.#exhausted();
-    this.#board.takeBack();
+    this.#board.undo();
     return 'paused';
   }
 
@@ -198,14 +200,14 @@ export class FieldSearch {
   /** Restarts, with the supply of these classes limited too. */
   #refine(overdrawn: readonly number[]): void {
     for (const k of overdrawn) this.#counted[k] = 1;
-    while (this.#board.steps.length > 0) this.#board.takeBack();
+    while (this.#board.steps.length > 0) this.#board.undo();
     this.#board = this.#newBoard();
-    this.#visited = new Tried(this.#layout, this.#outlooks, this.#board);
+    this.#visited = new Visited(this.#layout, this.#lookaheads, this.#board);
     this.#frames = [];
     this.#isEntering = true;
   }
 
   #newBoard(): Board {
-    return new Board(this.#p, this.#layout, this.#outlooks, this.#counted);
+    return new Board(this.#p, this.#layout, this.#lookaheads, this.#counted);
   }
 }

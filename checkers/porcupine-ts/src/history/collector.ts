@@ -54,7 +54,10 @@ export interface Collected {
   readonly history: readonly Operation[];
   readonly lines: readonly number[];
   readonly warnings: readonly Warning[];
-  /** A tick of the clock in which several processes had several events. `loosenings` gives the orders that are certain. */
+  /**
+   * The first timestamp whose tied events could not be ordered without adding constraints. See
+   * `loosenings`.
+   */
   readonly coarse?: CoarseTick;
   /** The format orders operations only within a process: the order of the history says nothing about real time. */
   readonly lacksRealTime?: true;
@@ -63,7 +66,7 @@ export interface Collected {
 const types: ReadonlySet<unknown> = new Set<OperationType>(['invoke', 'ok', 'fail', 'info']);
 const isType = (value: unknown): value is OperationType => types.has(value);
 
-/** `OK`, ` ok ` and `:ok` are what people and spreadsheets make of `ok`. */
+/** Also accepts variants such as `OK`, ` ok ` and `:ok`. */
 export function typeOf(value: unknown): OperationType | undefined {
   if (isType(value)) return value;
   const word = typeof value === 'string' ? value.trim().toLowerCase().replace(/^:/, '') : value;
@@ -125,7 +128,7 @@ export class Collector {
     return this.#history.length;
   }
 
-  /** Adds one operation, found on `line`. Throws BadInput when a field is missing or has a value that it cannot have. */
+  /** Adds the operation found on `line`. Throws BadInput for a missing or invalid field. */
   add(raw: RawOperation, line: number): void {
     refuseIfFull(this.#file, this.size);
     const { key, value } = raw;
@@ -186,7 +189,7 @@ export class Collector {
     return this.#bad(line, problem, `invoke, ok, fail, info in ${operationFields}`, next);
   }
 
-  /** Given positions need not be ours (a part of a longer history is fine), but the order must be. */
+  /** Indices must increase but may have gaps, as in an excerpt of a longer history. */
   #checkIndex(given: unknown, line: number): void {
     const index = typeof given === 'string' && /^\d{1,15}$/.test(given) ? Number(given) : given;
     if (!isNatural(index) || index <= this.#lastIndex) {
@@ -280,7 +283,7 @@ export class Collector {
         'an integer from 0, in nanoseconds, or a date such as 2026-02-03T10:00:00.123Z',
       );
     }
-    const at = this.#counted(time);
+    const at = this.#relativeTime(time);
     if (!this.#timed) this.#startClock(at);
     if (at === this.#lastTime) this.#hasTies = true;
     else if (at < this.#lastTime) this.#wentBack = true;
@@ -289,14 +292,14 @@ export class Collector {
     return at;
   }
 
-  #counted(time: number | bigint): number {
+  #relativeTime(time: number | bigint): number {
     if (typeof time === 'number' && this.#origin === undefined) return time;
     const exact = BigInt(typeof time === 'number' ? Math.trunc(time) : time);
     this.#origin ??= this.#timed ? 0n : exact;
     return Number(exact - this.#origin);
   }
 
-  /** The first time in the file: operations before it, which had none, happened by then. */
+  /** Gives the file's first timestamp to the untimed operations before it. */
   #startClock(at: number): void {
     this.#timed = true;
     this.#lastTime = at;
@@ -313,6 +316,6 @@ function nameProcess(op: Draft, name: string): void {
 const isKey = (value: unknown): value is Key =>
   typeof value === 'string' || (typeof value === 'number' && Number.isFinite(value));
 
-/** Errors are often data ([:timed-out nil]); here they are text. */
+/** Errors are often structured, such as `[:timed-out nil]`, but are stored as strings. */
 const asText = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);

@@ -23,9 +23,9 @@ function recordedValue(holder: unknown): unknown {
 const write = (key: unknown, value: unknown, end: Effect['end']): Effect => ({
   f: 'write',
   key,
-  asked: value,
+  argument: value,
   end,
-  answer: undefined,
+  result: undefined,
 });
 
 /** Keys that were put with a lease are deleted with it, unless they were put again since. */
@@ -35,7 +35,7 @@ export class EtcdRequests {
   readonly #skipped = new Map<string, number>();
 
   /** The responses that are not checked, if any: `3 reads of ranges, 1 condition`. */
-  get leftOut(): string | undefined {
+  get skipped(): string | undefined {
     const counts = [...this.#skipped].map(([what, count]) => `${count} ${what}`);
     return counts.length === 0 ? undefined : counts.join(', ');
   }
@@ -106,7 +106,7 @@ export class EtcdRequests {
     if ((end ?? '') !== '') return this.#skip('reads of ranges');
     const [first] = listOf(get(found, 'KVs'));
     const result = first === undefined ? null : recordedValue(first);
-    return [{ f: 'read', key, asked: null, end: 'ok', answer: result }];
+    return [{ f: 'read', key, argument: null, end: 'ok', result }];
   }
 
   #skip(what: string): Effect[] {

@@ -151,15 +151,15 @@ export class Intervals {
     for (const timed of sorted) {
       refuseIfFull(this.#file, events.length);
       const { line, effect, call, returned } = timed;
-      const { f, key, asked, answer, end } = effect;
+      const { f, key, argument, result, end } = effect;
       const common = { process: lanes.free(timed), f, ...(key === undefined ? {} : { key }) };
       const event = (at: Time, raw: RawOperation): void => {
         const time = Number(exact(at) - first);
         events.push({ line, raw: { ...common, ...raw, time }, time });
       };
-      event(call, { type: 'invoke', value: asked });
+      event(call, { type: 'invoke', value: argument });
       if (returned === undefined) continue;
-      event(returned, { type: end, value: answer === undefined ? asked : answer });
+      event(returned, { type: end, value: result === undefined ? argument : result });
     }
     // The sort is stable, so a client's return stays before its next call at the same time.
     events.sort((a, b) => a.time - b.time);
@@ -175,9 +175,9 @@ export class Intervals {
       const message = `${this.#file}: operations have numbers; 0 was read as get, 1 as put, 2 as append. For other meanings use, for example, ${flag}`;
       warnings.push({ kind: 'numbered', message });
     }
-    const { leftOut } = this.#etcd;
-    if (leftOut !== undefined) {
-      const message = `${this.#file}: only reads and writes of single keys were checked; ignored: ${leftOut}`;
+    const { skipped } = this.#etcd;
+    if (skipped !== undefined) {
+      const message = `${this.#file}: only reads and writes of single keys were checked; ignored: ${skipped}`;
       warnings.push({ kind: 'left-out', message });
     }
     return warnings;

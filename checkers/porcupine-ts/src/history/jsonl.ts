@@ -33,7 +33,7 @@ export function jsonlReader(file: string, mapping = new Mapping()): FormatReader
 
 const isBlankOrComment = (text: string): boolean => /^\s*(?:$|\/\/|#)/.test(text);
 
-/** The object on a line; undefined when it is blank or cut off. */
+/** The object on a line; undefined for a blank, comment or truncated line. */
 function fieldsOf(file: string, { text, number, terminated }: Line): Fields | undefined {
   if (isTooDeep(text)) throw tooDeep(file, number);
   const value = parseJson(text) ?? parseJson(text.trimEnd().replace(/,$/, ''));
@@ -47,7 +47,6 @@ function fieldsOf(file: string, { text, number, terminated }: Line): Fields | un
   });
 }
 
-/** The warning that a last line was cut off. */
 export const tornLine = (
   file: string,
   { text, number }: Pick<Line, 'text' | 'number'>,
@@ -64,7 +63,7 @@ export const tornLine = (
 export function serializeOperation(op: Operation): string {
   const { index, time, type, f, key, value, error, node, due, rawResponse } = op;
   const process = op.processName ?? op.process;
-  // Fields that are undefined are left out. One plain stringify was measured faster than putting the line together by hand.
+  // `stringify` omits undefined fields, and is faster than building the line by hand.
   const fields = {
     index,
     time,

@@ -19,7 +19,7 @@ export function versionEffectOf(
   const [{ version: named }, { version: found, err }] = [plainNames(input), plainNames(output)];
   if (typeof named !== 'number' || typeof found !== 'number' || err === undefined) return undefined;
   const common = { key: `${String(effect.key)} (version)`, end: effect.end };
-  if (effect.f === 'get') return { ...common, f: 'get', asked: null, answer: asValue(found) };
+  if (effect.f === 'get') return { ...common, f: 'get', argument: null, result: asValue(found) };
   if (effect.f !== 'put') return undefined;
-  return { ...common, f: 'cas', asked: [asValue(named), asValue(named + 1)], answer: undefined };
+  return { ...common, f: 'cas', argument: [asValue(named), asValue(named + 1)], result: undefined };
 }

@@ -22,7 +22,7 @@ import {
 import { dbcopReader, plumeReader } from './sessions.ts';
 import { show } from './source.ts';
 import { tableReader } from './table.ts';
-import { notText, type Piece, textOf } from './text.ts';
+import { notText, type TextChunk, textOf } from './text.ts';
 
 const readers: Readonly<Record<HistoryFormat, (file: string, mapping: Mapping) => FormatReader>> = {
   jsonl: jsonlReader,
@@ -77,7 +77,7 @@ class SniffingReader {
     this.#format = format;
   }
 
-  write({ text, isDamaged }: Piece): void {
+  write({ text, isDamaged }: TextChunk): void {
     if (this.#reader !== undefined) {
       this.#pass(this.#reader, text, isDamaged);
       return;

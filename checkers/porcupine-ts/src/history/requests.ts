@@ -5,7 +5,7 @@ import { isRead, mayCount, needsValue } from './functions.ts';
 import { isOutcomeName } from './outcomes.ts';
 import type { Field, Sorted } from './record-fields.ts';
 import { badLine, show } from './source.ts';
-import { inShort, isZero } from './whole.ts';
+import { abbreviateCas, isZero } from './whole.ts';
 
 export interface Request {
   readonly f: string;
@@ -40,7 +40,8 @@ export function requestOf(file: string, given: Sorted, line: number, mapping: Ma
 
 function functionOf(file: string, fields: Sorted, line: number): string {
   const { name = '', value: given } = fields.function ?? {};
-  if (typeof given === 'string' && given.trim() !== '') return inShort(given.trim().toLowerCase());
+  if (typeof given === 'string' && given.trim() !== '')
+    return abbreviateCas(given.trim().toLowerCase());
   if (typeof given !== 'number') {
     throw badLine(file, line, {
       problem: `no field names the operation${listUnread(fields.unread)}`,

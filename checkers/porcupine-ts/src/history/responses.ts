@@ -78,9 +78,9 @@ export class Responses {
     return {
       f,
       ...(fields.key === undefined ? {} : { key: fields.key.value }),
-      asked: argument,
+      argument,
       end,
-      answer: outcome === 'absent' && !isUpdate(f) ? absent : end === 'ok' ? value : undefined,
+      result: outcome === 'absent' && !isUpdate(f) ? absent : end === 'ok' ? value : undefined,
       ...(typeof fields.function?.value === 'number' ? { isNumbered: true } : {}),
     };
   }

@@ -21,7 +21,7 @@ interface Header {
   readonly delimiter: string;
   readonly names: readonly string[];
   /** A row is an operation with its call and its return. */
-  readonly isWhole: boolean;
+  readonly hasIntervals: boolean;
 }
 
 /** Splits a row. A quoted cell may contain the delimiter, line breaks and doubled quotes. */
@@ -62,10 +62,10 @@ export function headerOf(line: string, mapping = new Mapping()): Header | undefi
     });
     if (names.length < 2) continue;
     const row = Object.fromEntries(names.map((name) => [name, name]));
-    const isWhole = names.length > 3 && hasIntervalColumns(row, mapping);
+    const hasIntervals = names.length > 3 && hasIntervalColumns(row, mapping);
     const event = mapping.event(row);
-    if (isWhole || ('type' in event && 'f' in event)) {
-      return { delimiter, names, isWhole };
+    if (hasIntervals || ('type' in event && 'f' in event)) {
+      return { delimiter, names, hasIntervals };
     }
   }
   return undefined;
@@ -131,7 +131,7 @@ class Table {
     this.#add(this.#header, row, first);
   }
 
-  #add({ delimiter, names, isWhole }: Header, row: string, line: number): void {
+  #add({ delimiter, names, hasIntervals }: Header, row: string, line: number): void {
     const cells = cellsOf(row, delimiter);
     if (cells.every((cell) => cell === '')) return;
     const fields = names.map((name, i): [string, unknown] => {
@@ -150,7 +150,9 @@ class Table {
       const isNumber = delimiter === ';' && /^-?\d+,\d+$/.test(cell);
       return [name, cellValue(isNumber ? cell.replace(',', '.') : cell)];
     });
-    const present = fields.filter(([name, value]) => isWhole || name === 'value' || value !== null);
+    const present = fields.filter(
+      ([name, value]) => hasIntervals || name === 'value' || value !== null,
+    );
     this.#records.add(Object.fromEntries(present), line);
   }
 

@@ -11,7 +11,7 @@ import { BadInput } from '../errors.ts';
 import { canUnpackZstd, unpackZstd } from './zstd.ts';
 
 /** Lines and values may span chunks. */
-export interface Piece {
+export interface TextChunk {
   readonly text: string;
   /** Whether invalid bytes were replaced with U+FFFD. */
   readonly isDamaged: boolean;
@@ -33,7 +33,7 @@ const readError = (file: string, what: string, cause?: unknown): BadInput =>
  * Streams a file, or stdin for `-`. Handles gzip, zstd, UTF-8 and UTF-16, strips a byte order mark,
  * and converts CR-only line endings. Throws BadInput if it cannot be read.
  */
-export async function* textOf(file: string): AsyncGenerator<Piece> {
+export async function* textOf(file: string): AsyncGenerator<TextChunk> {
   let decoder: Decoder | undefined;
   try {
     for await (const bytes of decompressed(file)) {
@@ -115,7 +115,7 @@ function decompress(
   return whole;
 }
 
-type Decoder = (bytes: Uint8Array) => Piece;
+type Decoder = (bytes: Uint8Array) => TextChunk;
 
 function decoderOf(file: string, first: Uint8Array): Decoder {
   if (beginsWith(first, [0xff, 0xfe, 0, 0]) || beginsWith(first, [0, 0, 0xfe, 0xff])) {
@@ -161,7 +161,7 @@ function utf8Decoder(normalize: (text: string) => string): Decoder {
   };
 }
 
-function decoded(strict: TextDecoder, bytes: Uint8Array): Piece {
+function decoded(strict: TextDecoder, bytes: Uint8Array): TextChunk {
   // Most histories are plain ASCII, which needs no decoding.
   if (isAscii(bytes)) {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');

@@ -42,7 +42,9 @@ interface ProcessEvents {
  * Orders a tick's events, and lists the processes that completed one operation and invoked another.
  * Undefined if a process's events do not alternate.
  */
-function arranged(tick: readonly Located[]): { order: Located[]; goneOn: number[] } | undefined {
+function arranged(
+  tick: readonly Located[],
+): { order: Located[]; continuing: number[] } | undefined {
   const byProcess = new Map<number, ProcessEvents>();
   const first: Located[] = [];
   for (const event of tick) {
@@ -70,8 +72,10 @@ function arranged(tick: readonly Located[]): { order: Located[]; goneOn: number[
     if (next === undefined) last.push(event);
     else between.push(event, next);
   }
-  const goneOn = [...byProcess].filter(([, { next }]) => next.size > 0).map(([process]) => process);
-  return { order: [...first, ...between, ...last], goneOn };
+  const continuing = [...byProcess]
+    .filter(([, { next }]) => next.size > 0)
+    .map(([process]) => process);
+  return { order: [...first, ...between, ...last], continuing };
 }
 
 const located = (
@@ -103,7 +107,7 @@ export function arrangeTicks(history: Draft[], lines: number[]): CoarseTick | un
       history[start + i] = op;
       lines[start + i] = line;
     }
-    if (found.goneOn.length > 1)
+    if (found.continuing.length > 1)
       coarse ??= { time: tick[0]?.op.time ?? 0, line: tick[0]?.line ?? 0 };
   }
   return coarse;
@@ -114,10 +118,10 @@ function coarseTicks({ history, lines = [] }: Source & { readonly history: Histo
   const times = new Set<number>();
   const processes = new Set<number>();
   for (const [start, end] of ticksOf(history)) {
-    const { goneOn = [] } = arranged(located([...history], lines, start, end)) ?? {};
-    if (goneOn.length < 2) continue;
+    const { continuing = [] } = arranged(located([...history], lines, start, end)) ?? {};
+    if (continuing.length < 2) continue;
     times.add(history[start]?.time ?? 0);
-    for (const process of goneOn) processes.add(process);
+    for (const process of continuing) processes.add(process);
   }
   return { times, processes };
 }

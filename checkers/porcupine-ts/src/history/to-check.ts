@@ -8,7 +8,7 @@ import { withMissingKeysRead } from './missing-keys.ts';
 import { readHistory } from './read.ts';
 import type { ReadHistory, ReadOptions } from './reader.ts';
 import { withoutVersions } from './versions.ts';
-import { inWordsOf } from './words.ts';
+import { normalizeFunctions } from './words.ts';
 
 const withWarning = (read: ReadHistory, message: string): ReadHistory => {
   const warning: Warning = { kind: 'pairs', message: `${read.file}: ${message}` };
@@ -49,7 +49,7 @@ export async function readToCheck(
       `${found.file}: the format ${found.format} holds transactions without real-time order. Allowed: dissent check --model rw-register.`,
     );
   }
-  const named = model === undefined ? found : inWordsOf(model, found);
+  const named = model === undefined ? found : normalizeFunctions(model, found);
   const isRegister = model === 'register' || model === 'cas-register';
   const read = isRegister ? withoutVersions(named) : named;
   const isSettled = options.independent !== undefined || read !== named;

@@ -9,7 +9,7 @@ interface ProcessState {
   /** Its pending invocation. */
   open: Operation | undefined;
   /** Its last `info`: the operation may still happen, whatever the process does next. */
-  unanswered: Operation | undefined;
+  lastIndeterminate: Operation | undefined;
 }
 
 /**
@@ -44,7 +44,7 @@ function processComplaint(
   if (op.process === 'nemesis') return undefined;
   let state = processes.get(op.process);
   if (state === undefined) {
-    state = { open: undefined, unanswered: undefined };
+    state = { open: undefined, lastIndeterminate: undefined };
     processes.set(op.process, state);
   }
   if (op.type === 'invoke') {
@@ -55,7 +55,7 @@ function processComplaint(
   const { open } = state;
   if (open === undefined) return orphanComplaint(state, source);
   state.open = undefined;
-  if (op.type === 'info') state.unanswered = op;
+  if (op.type === 'info') state.lastIndeterminate = op;
   return mismatch(open, op, source);
 }
 
@@ -78,9 +78,9 @@ function invocationComplaint(state: ProcessState, source: Source): Complaint | u
 
 function orphanComplaint(state: ProcessState, source: Source): Complaint {
   const why =
-    state.unanswered === undefined
+    state.lastIndeterminate === undefined
       ? ''
-      : `; its previous operation ended with ${describeWithLine(state.unanswered, source)}`;
+      : `; its previous operation ended with ${describeWithLine(state.lastIndeterminate, source)}`;
   return {
     problem: `a completion without an invocation${why}`,
     allowed: 'ok, fail or info only after an invoke of the same process, once each',

@@ -2,13 +2,13 @@
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** An operation's argument, outcome and result. `answer` is undefined if the completion repeats the argument. */
+/** An operation's argument, outcome and result. `result` is undefined if the completion repeats the argument. */
 export interface Effect {
   readonly f: string;
   readonly key?: unknown;
-  readonly asked: unknown;
+  readonly argument: unknown;
   readonly end: 'ok' | 'fail' | 'info';
-  readonly answer: unknown;
+  readonly result: unknown;
   /** The function was a number. */
   readonly isNumbered?: boolean;
 }
@@ -21,7 +21,7 @@ export const plainNames = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [plainName(name), value]));
 
 /** `compareAndSet` and `compare_and_swap` are `cas`. */
-export const inShort = (f: string): string =>
+export const abbreviateCas = (f: string): string =>
   /^compare[-_ ]?and[-_ ]?(?:set|swap)$/i.test(f) ? 'cas' : f;
 
 /** Absent, or the zero value that Go and spreadsheets write for a field that was never set. */

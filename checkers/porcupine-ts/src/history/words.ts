@@ -3,7 +3,7 @@
 import { invocationCounts } from './long/functions.ts';
 import type { History, Operation } from './operation.ts';
 import type { ReadHistory } from './reader.ts';
-import { inShort } from './whole.ts';
+import { abbreviateCas } from './whole.ts';
 
 type Aliases = Readonly<Record<string, string>>;
 
@@ -62,7 +62,7 @@ const aliasesOf: Readonly<Record<string, Aliases>> = {
 
 /** Lower-cases all-caps names such as `WRITE`, but not mixed-case ones. */
 function plainName(given: string): string {
-  const f = inShort(given.trim());
+  const f = abbreviateCas(given.trim());
   return /^[A-Z_-]+$/.test(f) ? f.toLowerCase() : f;
 }
 
@@ -104,7 +104,7 @@ export function withFunctionsOf(model: string, history: History): History {
   return history.map((op) => (isAlias(op) ? renamed(op, nameFor(op.f)) : op));
 }
 
-export function inWordsOf(model: string, read: ReadHistory): ReadHistory {
+export function normalizeFunctions(model: string, read: ReadHistory): ReadHistory {
   const history = withFunctionsOf(model, read.history);
   return history === read.history ? read : { ...read, history };
 }

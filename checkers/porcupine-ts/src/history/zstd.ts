@@ -22,7 +22,7 @@ class Input {
     this.#source = source[Symbol.asyncIterator]();
   }
 
-  async *pieces(usedBytes: () => number): AsyncGenerator<Uint8Array> {
+  async *chunks(usedBytes: () => number): AsyncGenerator<Uint8Array> {
     for (;;) {
       this.#discard(usedBytes());
       const read = this.#next();
@@ -69,7 +69,7 @@ export async function* unpackZstd(
   let used = 0;
   do {
     const frame = zlib.createZstdDecompress({ chunkSize });
-    pipeline(Readable.from(input.pieces(() => frame.bytesWritten)), frame, () => {});
+    pipeline(Readable.from(input.chunks(() => frame.bytesWritten)), frame, () => {});
     yield* frame;
     used = frame.bytesWritten;
   } while (await input.endFrame(used));

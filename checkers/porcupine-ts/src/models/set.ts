@@ -25,7 +25,7 @@ type Content<Value> =
       readonly kind: 'difference';
       readonly name: unknown;
       readonly value: Value;
-      readonly isThere: boolean;
+      readonly isPresent: boolean;
       readonly to: SetState<Value>;
     };
 
@@ -68,15 +68,15 @@ export class SetState<Value> {
   }
 
   /** Adds or removes the value. Returns `this` if nothing changes. */
-  set(value: Value, isThere: boolean): SetState<Value> {
+  set(value: Value, isPresent: boolean): SetState<Value> {
     const name = tableKey(value);
     const table = this.#table();
-    if (table.has(name) === isThere) return this;
-    if (isThere) table.set(name, value);
+    if (table.has(name) === isPresent) return this;
+    if (isPresent) table.set(name, value);
     else table.delete(name);
     const hash = textHash(canonical(value));
-    const after = new SetState(table, (this.hash + (isThere ? hash : -hash)) | 0);
-    this.#content = { kind: 'difference', name, value, isThere: !isThere, to: after };
+    const after = new SetState(table, (this.hash + (isPresent ? hash : -hash)) | 0);
+    this.#content = { kind: 'difference', name, value, isPresent: !isPresent, to: after };
     return after;
   }
 
@@ -119,10 +119,10 @@ export class SetState<Value> {
     const { table } = version.#content;
     for (const earlier of path.reverse()) {
       if (earlier.#content.kind === 'table') continue;
-      const { name, value, isThere } = earlier.#content;
-      if (isThere) table.set(name, value);
+      const { name, value, isPresent } = earlier.#content;
+      if (isPresent) table.set(name, value);
       else table.delete(name);
-      version.#content = { kind: 'difference', name, value, isThere: !isThere, to: earlier };
+      version.#content = { kind: 'difference', name, value, isPresent: !isPresent, to: earlier };
       earlier.#content = { kind: 'table', table };
       version = earlier;
     }

@@ -7,11 +7,11 @@
 import { at, ints } from '../search/ints.ts';
 import { never } from '../search/problem.ts';
 import { isGet, isPut, type TextEffects } from '../search/text-effects.ts';
-import { lost } from '../search/texts.ts';
-import { Alike } from './alike.ts';
-import { initially, type Spelling, unspelled } from './spelling.ts';
+import { unobservable } from '../search/texts.ts';
+import { type Derivation, initially, underivable } from './derivation.ts';
+import { IntervalIndex } from './interval-index.ts';
 
-export const nobody = -1;
+export const unassigned = -1;
 
 /**
  * With more (state, candidate) pairs, constraint propagation is too slow, and the assignment is
@@ -27,23 +27,23 @@ interface Spans {
 
 interface Candidates {
   readonly state: number;
-  readonly those: readonly number[];
+  readonly operations: readonly number[];
 }
 
 /** The puts, appends and reads of a history. */
 export interface TextOperations {
   readonly count: number;
   readonly text: TextEffects;
-  readonly spelling: Spelling;
+  readonly derivation: Derivation;
   /** Per operation. `call` and `return` have an extra entry for the initial value. */
   readonly effect: Int32Array;
   readonly call: Int32Array;
   readonly return: Int32Array;
-  /** Linked lists of the puts and appends of each effect, terminated by `nobody`. */
+  /** Linked lists of the puts and appends of each effect, terminated by `unassigned`. */
   readonly firstOf: Int32Array;
   readonly nextOf: Int32Array;
   /** Throws OutOfTime. */
-  readonly look: () => void;
+  readonly checkBudget: () => void;
 }
 
 /** Assigns a producer to each state that the reads in a prefix of the history depend on. */
@@ -58,21 +58,21 @@ export class Appends {
   readonly #firstReturn: Int32Array;
   readonly #lastCall: Int32Array;
   /** Per state: the put or append that produced it. */
-  readonly by: Int32Array;
+  readonly producer: Int32Array;
   /** Per operation: the state that it is assigned to. */
-  readonly made: Int32Array;
+  readonly produced: Int32Array;
   isGuess = false;
 
   constructor(t: TextOperations, required: number, end: number) {
     this.#t = t;
     this.#required = required;
     this.#end = end;
-    const { states } = t.spelling;
+    const { states } = t.derivation;
     this.#isNeeded = ints(states);
     this.#firstReturn = ints(states).fill(never);
     this.#lastCall = ints(states).fill(-1);
-    this.by = ints(states).fill(nobody);
-    this.made = ints(t.count).fill(lost);
+    this.producer = ints(states).fill(unassigned);
+    this.produced = ints(t.count).fill(unobservable);
   }
 
   find(): 'found' | 'illegal' {
@@ -92,14 +92,14 @@ export class Appends {
    * Marks a state and its predecessors as needed. Returns false if no operations can produce it.
    */
   #need(state: number): boolean {
-    const { by, from } = this.#t.spelling;
+    const { by, from } = this.#t.derivation;
     const needed = this.#needed;
     let low = needed.length;
     for (let s = state; at(this.#isNeeded, s) === 0; s = at(from, s)) {
-      if (at(by, s) === unspelled) return false;
+      if (at(by, s) === underivable) return false;
       this.#isNeeded[s] = 1;
       needed.push(s);
-      if (at(from, s) === lost) break;
+      if (at(from, s) === unobservable) break;
     }
     // Reverse the new entries, so that predecessors come first.
     for (let high = needed.length - 1; low < high; low += 1, high -= 1) {
@@ -113,22 +113,22 @@ export class Appends {
   /** The first operation in the list from `start` on that belongs to the prefix. */
   #nextOf(start: number): number {
     let i = start;
-    while (i !== nobody && i >= this.#required && at(this.#t.call, i) > this.#end) {
+    while (i !== unassigned && i >= this.#required && at(this.#t.call, i) > this.#end) {
       i = at(this.#t.nextOf, i);
     }
     return i;
   }
 
   #assign(): 'found' | 'illegal' {
-    const { by } = this.#t.spelling;
+    const { by } = this.#t.derivation;
     const ambiguous: number[] = [];
     for (const state of this.#needed) {
       const effect = at(by, state);
       if (effect === initially) continue;
       const one = this.#nextOf(at(this.#t.firstOf, effect));
-      if (one === nobody) return 'illegal';
-      const isOnly = this.#nextOf(at(this.#t.nextOf, one)) === nobody;
-      const isPutHere = at(this.#t.spelling.from, state) === lost;
+      if (one === unassigned) return 'illegal';
+      const isOnly = this.#nextOf(at(this.#t.nextOf, one)) === unassigned;
+      const isPutHere = at(this.#t.derivation.from, state) === unobservable;
       // A value that is put twice can be observed twice, so choosing one put is always a guess.
       if (isPutHere && !isOnly) this.isGuess = true;
       if (!isOnly) ambiguous.push(state);
@@ -139,9 +139,9 @@ export class Appends {
 
   /** Returns false if the operation is already assigned. */
   #bind(state: number, i: number): boolean {
-    if (at(this.made, i) !== lost) return false;
-    this.made[i] = state;
-    this.by[state] = i;
+    if (at(this.produced, i) !== unobservable) return false;
+    this.produced[i] = state;
+    this.producer[state] = i;
     return true;
   }
 
@@ -155,20 +155,20 @@ export class Appends {
     let left = this.#candidates(ambiguous, spans, indexes);
     if (left === undefined) return this.#assignGreedily(ambiguous, spans, indexes);
     while (left.length > 0) {
-      this.#t.look();
-      left = left.map(({ state, those }) => ({
+      this.#t.checkBudget();
+      left = left.map(({ state, operations }) => ({
         state,
-        those: those.filter((i) => at(this.made, i) === lost),
+        operations: operations.filter((i) => at(this.produced, i) === unobservable),
       }));
-      if (left.some(({ those }) => those.length === 0)) return false;
-      let forced = left.filter(({ those }) => those.length === 1);
+      if (left.some(({ operations }) => operations.length === 0)) return false;
+      let forced = left.filter(({ operations }) => operations.length === 1);
       if (forced.length === 0) {
         this.isGuess = true;
         forced = left.slice(0, 1);
       }
-      for (const { state, those } of forced)
-        if (!this.#bind(state, those[0] as number)) return false;
-      left = left.filter(({ state }) => at(this.by, state) === nobody);
+      for (const { state, operations } of forced)
+        if (!this.#bind(state, operations[0] as number)) return false;
+      left = left.filter(({ state }) => at(this.producer, state) === unassigned);
     }
     return true;
   }
@@ -177,51 +177,51 @@ export class Appends {
   #assignGreedily(
     ambiguous: readonly number[],
     spans: Spans,
-    indexes: ReadonlyMap<number, Alike>,
+    indexes: ReadonlyMap<number, IntervalIndex>,
   ): boolean {
     this.isGuess = true;
     return ambiguous.every((state) => {
-      const those = indexes.get(at(this.#t.spelling.by, state));
-      const i = those?.take(at(spans.before, state), at(spans.after, state));
+      const operations = indexes.get(at(this.#t.derivation.by, state));
+      const i = operations?.take(at(spans.before, state), at(spans.after, state));
       return i !== undefined && this.#bind(state, i);
     });
   }
 
   /** Bounds when each state was produced, in a forward and a backward pass. */
   #spans(): Spans {
-    const { spelling: spelled, call, return: returned } = this.#t;
-    const { from, states } = spelled;
+    const { derivation, call, return: returned } = this.#t;
+    const { from, states } = derivation;
     const before = ints(states).fill(-1);
     const after = this.#firstReturn.slice();
     for (const state of this.#needed) {
       const source = at(from, state);
-      if (source === lost) continue;
-      const made = at(this.by, source);
-      const called = made === nobody ? -1 : at(call, made);
+      if (source === unobservable) continue;
+      const made = at(this.producer, source);
+      const called = made === unassigned ? -1 : at(call, made);
       before[state] = Math.max(at(before, source), at(this.#lastCall, source), called);
     }
     for (let i = this.#needed.length - 1; i >= 0; i -= 1) {
       const state = this.#needed[i] as number;
       const source = at(from, state);
-      if (source === lost) continue;
-      const made = at(this.by, state);
-      const until = made === nobody || made >= this.#required ? never : at(returned, made);
+      if (source === unobservable) continue;
+      const made = at(this.producer, state);
+      const until = made === unassigned || made >= this.#required ? never : at(returned, made);
       after[source] = Math.min(at(after, source), at(after, state), until);
     }
     return { before, after };
   }
 
   /** Indexes the possible producers of these states. */
-  #indexByEffect(ambiguous: readonly number[]): ReadonlyMap<number, Alike> {
-    const { call, return: returned, firstOf, nextOf, spelling: spelled } = this.#t;
-    const found = new Map<number, Alike>();
+  #indexByEffect(ambiguous: readonly number[]): ReadonlyMap<number, IntervalIndex> {
+    const { call, return: returned, firstOf, nextOf, derivation } = this.#t;
+    const found = new Map<number, IntervalIndex>();
     for (const state of ambiguous) {
-      const effect = at(spelled.by, state);
+      const effect = at(derivation.by, state);
       if (found.has(effect)) continue;
-      const those: number[] = [];
+      const operations: number[] = [];
       let i = this.#nextOf(at(firstOf, effect));
-      for (; i !== nobody; i = this.#nextOf(at(nextOf, i))) those.push(i);
-      found.set(effect, new Alike(those, call, returned));
+      for (; i !== unassigned; i = this.#nextOf(at(nextOf, i))) operations.push(i);
+      found.set(effect, new IntervalIndex(operations, call, returned));
     }
     return found;
   }
@@ -233,19 +233,19 @@ export class Appends {
   #candidates(
     ambiguous: readonly number[],
     { before, after }: Spans,
-    indexes: ReadonlyMap<number, Alike>,
+    indexes: ReadonlyMap<number, IntervalIndex>,
   ): Candidates[] | undefined {
-    const { spelling: spelled, text } = this.#t;
+    const { derivation, text } = this.#t;
     const found: Candidates[] = [];
     let pairs = 0;
     for (const state of ambiguous) {
-      const effect = at(spelled.by, state);
-      const those = indexes.get(effect)?.between(at(before, state), at(after, state)) ?? [];
+      const effect = at(derivation.by, state);
+      const operations = indexes.get(effect)?.between(at(before, state), at(after, state)) ?? [];
       const isPutHere = at(text.kind, effect) === isPut;
       // A put produces only one state, so its pairs are at most linear in number.
-      if (!isPutHere) pairs += those.length;
+      if (!isPutHere) pairs += operations.length;
       if (pairs > pairsMax) return undefined;
-      found.push({ state, those: isPutHere ? those.toReversed() : those });
+      found.push({ state, operations: isPutHere ? operations.toReversed() : operations });
     }
     return found;
   }

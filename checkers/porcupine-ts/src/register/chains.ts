@@ -11,14 +11,14 @@
 import { at, ints } from '../search/ints.ts';
 import { sortByTime } from '../search/positions.ts';
 import { type Prefix, type Sources, several } from './sources.ts';
-import { isCas, isRead, none, operationsPerLook } from './view.ts';
+import { isCas, isRead, none, operationsPerCheck } from './view.ts';
 import { disjoint, type Zone, zoneAt } from './zones.ts';
 
 /** `order` holds indices into the `RegisterHistory`. */
 export type ChainVerdict =
   | { readonly kind: 'ok'; readonly order: readonly number[] }
-  /** `isRough`: found by the incomplete checks of `rejections.ts`. */
-  | { readonly kind: 'illegal'; readonly isRough?: true }
+  /** `isInexact`: found by the incomplete checks of `rejections.ts`. */
+  | { readonly kind: 'illegal'; readonly isInexact?: true }
   | { readonly kind: 'unsuited' };
 
 const illegal: ChainVerdict = { kind: 'illegal' };
@@ -45,17 +45,17 @@ class Chains {
     if (links === undefined) return illegal;
     let linked = 0;
     for (let i = 0; i < this.#roots.length; i += 1) {
-      if (i % operationsPerLook === 0) this.#p.h.look();
+      if (i % operationsPerCheck === 0) this.#p.h.checkBudget();
       const length = this.#addZone(this.#roots[i] as number);
       if (length === undefined) return illegal;
       linked += length;
     }
     // Links that no root reaches form a cycle.
     if (linked < links) return illegal;
-    const zones = disjoint(this.#forward, this.#p.h.look);
+    const zones = disjoint(this.#forward, this.#p.h.checkBudget);
     if (zones === undefined) return illegal;
     for (const [i, { f, s }] of this.#backward.entries()) {
-      if (i % operationsPerLook === 0) this.#p.h.look();
+      if (i % operationsPerCheck === 0) this.#p.h.checkBudget();
       if (f < (zoneAt(zones, s)?.s ?? -1)) return illegal;
     }
     return { kind: 'ok', order: this.#order(zones) };
@@ -70,7 +70,7 @@ class Chains {
     const { source, needed } = this.#sources;
     let links = 0;
     for (let i = 0; i <= h.count; i += 1) {
-      if (i % operationsPerLook === 0) h.look();
+      if (i % operationsPerCheck === 0) h.checkBudget();
       if (at(h.call, i) > end || at(h.kind, i) === isRead) continue;
       const tookEffect = i < required || i === this.#initial || at(needed, at(h.to, i)) === 1;
       if (!tookEffect) continue;
@@ -120,11 +120,11 @@ class Chains {
   /** The witness: the chains in zone order, with each writer followed by its readers. */
   #order(zones: readonly Zone[]): readonly number[] {
     const { head, next } = this.#readers();
-    const { look } = this.#p.h;
+    const { checkBudget } = this.#p.h;
     const placed = this.#sortedRoots(zones);
     const order: number[] = [];
     for (let n = 0; n < placed.length; n += 1) {
-      if (n % operationsPerLook === 0) look();
+      if (n % operationsPerCheck === 0) checkBudget();
       for (let i = at(placed, n); i !== none; i = at(this.#next, i)) {
         if (i !== this.#initial) order.push(i);
         for (let j = at(head, i); j !== none; j = at(next, j)) order.push(j);
@@ -135,7 +135,7 @@ class Chains {
 
   /** The chains' roots in zone order. A backward zone goes as early as possible. */
   #sortedRoots(zones: readonly Zone[]): Int32Array {
-    const { look } = this.#p.h;
+    const { checkBudget } = this.#p.h;
     const count = this.#forward.length + this.#backward.length;
     const time = new Float64Array(this.#initial + 1);
     const owners = ints(count);
@@ -146,13 +146,13 @@ class Chains {
       n += 1;
     }
     for (const { s, owner } of this.#backward) {
-      if (n % operationsPerLook === 0) look();
+      if (n % operationsPerCheck === 0) checkBudget();
       const inside = zoneAt(zones, s);
       owners[n] = owner;
       time[owner] = inside === undefined ? s : inside.s + 0.5;
       n += 1;
     }
-    sortByTime(owners, time, look);
+    sortByTime(owners, time, checkBudget);
     return owners;
   }
 
@@ -163,7 +163,7 @@ class Chains {
     const tail = ints(h.count + 1);
     const next = ints(h.count + 1).fill(none);
     for (let n = 0; n < h.byCall.length; n += 1) {
-      if (n % operationsPerLook === 0) h.look();
+      if (n % operationsPerCheck === 0) h.checkBudget();
       const j = at(h.byCall, n);
       if (j >= required || at(h.kind, j) !== isRead) continue;
       const source = at(this.#sources.source, at(h.from, j));

@@ -13,10 +13,10 @@ import type { Open } from './open.ts';
 export const valueWord = 0;
 export const trailWord = 1;
 /** 1 if the last step was not observed, so that an overwrite next would make it redundant. */
-export const vainWord = 2;
+export const unobservedWord = 2;
 export const setsStart = 3;
 
-export function bitsIn(word: number): number {
+export function popCount(word: number): number {
   let bits = word - ((word >>> 1) & 0x55555555);
   bits = (bits & 0x33333333) + ((bits >>> 2) & 0x33333333);
   return Math.imul((bits + (bits >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
@@ -62,7 +62,7 @@ export class Configurations {
     return to;
   }
 
-  become(other: Configurations): void {
+  copyFrom(other: Configurations): void {
     this.size = 0;
     for (let i = 0; i < other.size; i += 1) this.add(other, i);
   }
@@ -107,7 +107,7 @@ export class Configurations {
  * done, the same cas operations done, and every write equal or covered. Ignores optional
  * operations.
  */
-export function isAsFree(
+export function dominates(
   open: Open,
   a: Configurations,
   i: number,

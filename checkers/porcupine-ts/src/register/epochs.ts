@@ -10,7 +10,7 @@
 
 import { at, ints } from '../search/ints.ts';
 import { never } from '../search/problem.ts';
-import { isCas, none, operationsPerLook, type RegisterHistory } from './view.ts';
+import { isCas, none, operationsPerCheck, type RegisterHistory } from './view.ts';
 
 /**
  * For each suffix of the operations in call order: the earliest return, and the earliest that
@@ -30,7 +30,7 @@ class EarliestReturns {
     this.#value = ints(length + 1).fill(none);
     this.#other = ints(length + 1).fill(never);
     for (let n = length - 1; n >= 0; n -= 1) {
-      if (n % operationsPerLook === 0) h.look();
+      if (n % operationsPerCheck === 0) h.checkBudget();
       this.#add(n, at(h.byCall, n));
     }
   }
@@ -85,16 +85,16 @@ function visibilityEnds(h: RegisterHistory): Int32Array {
     if (at(to, i) !== none) end[i] = returns.ofOthers(index, at(to, i));
   };
   endOf(count, 0);
-  let place = 0;
+  let index = 0;
   for (let i = 0; i < required; i += 1) {
-    while (place < byCall.length && at(call, at(byCall, place)) < at(returned, i)) place += 1;
-    endOf(i, place);
+    while (index < byCall.length && at(call, at(byCall, index)) < at(returned, i)) index += 1;
+    endOf(i, index);
   }
   return end;
 }
 
 /** The renamed history, which is linearizable iff the original is. */
-export function toldApart(h: RegisterHistory): RegisterHistory {
+export function splitEpochs(h: RegisterHistory): RegisterHistory {
   const end = visibilityEnds(h);
   const from = ints(h.count + 1).fill(none);
   const to = ints(h.count + 1).fill(none);

@@ -11,11 +11,11 @@
 import { at, ints } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
 import {
-  bitsIn,
   Configurations,
-  isAsFree,
+  dominates,
+  popCount,
   trailWord,
-  vainWord,
+  unobservedWord,
   valueWord,
 } from './configurations.ts';
 import type { Open } from './open.ts';
@@ -107,13 +107,13 @@ export class Expansion {
     queue.size = 0;
     this.#found.size = 0;
     queue.add(from, index);
-    queue.data[vainWord] = 0;
+    queue.data[unobservedWord] = 0;
     const slot = at(this.#slot, j);
     const isCovered = (at(queue.data, queue.covered(0) + (slot >> 5)) >>> (slot & 31)) & 1;
     this.#wasCovered = isCovered === 1;
     for (let head = 0; head < queue.size && this.steps < limit; head += 1) {
       this.#swaps(head);
-      const afterUnobserved = at(queue.data, head * queue.stride + vainWord) === 1;
+      const afterUnobserved = at(queue.data, head * queue.stride + unobservedWord) === 1;
       const coversMore = this.#hasUncovered(head);
       if (!afterUnobserved) this.#writes(head, coversMore);
       if (usesOptional) this.#optional(head, afterUnobserved, coversMore);
@@ -253,7 +253,7 @@ export class Expansion {
     }
     // A required swap is never redundant.
     const isUnobserved = (overwrites || k !== none) && !isObserved;
-    data[vainWord] = isUnobserved ? 1 : 0;
+    data[unobservedWord] = isUnobserved ? 1 : 0;
     const isDone = this.#isTargetIn(scratch.done(c));
     // A newly covered target may return as it is, but the search also continues to linearize it.
     const isReached = isDone || (!this.#wasCovered && this.#isTargetIn(scratch.covered(c)));
@@ -297,12 +297,12 @@ export class Expansion {
   #isDominated(): boolean {
     const queue = this.#queue;
     const value = at(this.#scratch.data, valueWord);
-    const afterUnobserved = at(this.#scratch.data, vainWord);
+    const afterUnobserved = at(this.#scratch.data, unobservedWord);
     for (let i = 0; i < queue.size; i += 1) {
       const start = i * queue.stride;
       if (at(queue.data, start + valueWord) !== value) continue;
-      if (at(queue.data, start + vainWord) > afterUnobserved) continue;
-      if (isAsFree(this.#open, queue, i, this.#scratch, 0)) return true;
+      if (at(queue.data, start + unobservedWord) > afterUnobserved) continue;
+      if (dominates(this.#open, queue, i, this.#scratch, 0)) return true;
     }
     return false;
   }
@@ -327,9 +327,9 @@ export class Expansion {
       const covered = at(data, list.covered(index) + w);
       const writes = at(open.writes, w) & counted;
       cost +=
-        undoneCost * bitsIn((at(open.reads, w) | at(open.swaps, w)) & ~done & counted) +
-        spentCost * bitsIn(writes & done) +
-        uncoveredCost * bitsIn(writes & ~done & ~covered);
+        undoneCost * popCount((at(open.reads, w) | at(open.swaps, w)) & ~done & counted) +
+        spentCost * popCount(writes & done) +
+        uncoveredCost * popCount(writes & ~done & ~covered);
     }
     const used = list.used(index);
     for (let k = 0; k < this.#called.length; k += 1) {
@@ -352,8 +352,8 @@ export class Expansion {
       for (let w = 0; w < open.words; w += 1) {
         const undone = ~at(data, list.done(index) + w);
         const cell = value * open.words + w;
-        needed += bitsIn(at(open.swapsFrom, cell) & undone);
-        supplied += bitsIn((at(open.writesOf, cell) | at(open.swapsTo, cell)) & undone);
+        needed += popCount(at(open.swapsFrom, cell) & undone);
+        supplied += popCount((at(open.writesOf, cell) | at(open.swapsTo, cell)) & undone);
         reads |= at(open.readsOf, cell) & undone;
       }
       if (needed === 0 && reads !== 0) needed = 1;

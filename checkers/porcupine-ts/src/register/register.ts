@@ -13,7 +13,7 @@ import type { Problem } from '../search/problem.ts';
 import { replay } from '../search/replay.ts';
 import { type ChainVerdict, decideChains } from './chains.ts';
 import type { Decider } from './decider.ts';
-import { toldApart } from './epochs.ts';
+import { splitEpochs } from './epochs.ts';
 import { isRejected } from './rejections.ts';
 import { prefix, sources } from './sources.ts';
 import { textDecider } from './text.ts';
@@ -37,7 +37,7 @@ export function decidePrefix(h: RegisterHistory, required: number): ChainVerdict
   if (observed === undefined) return { kind: 'illegal' };
   const verdict = decideChains(p, observed);
   if (verdict.kind !== 'unsuited') return verdict;
-  return isRejected(p, observed) ? { kind: 'illegal', isRough: true } : verdict;
+  return isRejected(p, observed) ? { kind: 'illegal', isInexact: true } : verdict;
 }
 
 /** Also accepts values with several writers. */
@@ -63,7 +63,7 @@ class Register<State, Input, Output> {
       case 'unsuited':
         return verdict;
       case 'illegal':
-        return verdict.isRough === true || this.#decider.required > maxLazyOperations
+        return verdict.isInexact === true || this.#decider.required > maxLazyOperations
           ? { kind: 'illegal', ...this.#explain() }
           : this.#lazyViolation();
       case 'ok': {
@@ -80,7 +80,7 @@ class Register<State, Input, Output> {
     const explanation = lazily(() => this.#explain());
     return {
       kind: 'illegal',
-      isLate: true,
+      isLazy: true,
       get blocked() {
         return explanation().blocked;
       },
@@ -169,7 +169,7 @@ export function decideRegister<State, Input, Output>(
   if (easy && hasDuplicates) return { kind: 'unsuited' };
   const h = registerHistory(p);
   const decider =
-    h === undefined ? textDecider(p) : registerDecider(hasDuplicates ? toldApart(h) : h);
+    h === undefined ? textDecider(p) : registerDecider(hasDuplicates ? splitEpochs(h) : h);
   if (decider === undefined) return { kind: 'unsuited' };
   tick();
   return new Register(p, decider, tick).decide();

@@ -7,7 +7,7 @@
 
 import { at, ints } from '../search/ints.ts';
 import type { Prefix, Sources } from './sources.ts';
-import { isCas, isRead, none, operationsPerLook } from './view.ts';
+import { isCas, isRead, none, operationsPerCheck } from './view.ts';
 import { disjoint, type Zone, zoneAt } from './zones.ts';
 
 /** The forward zones of the observed values that have a single writer. */
@@ -16,7 +16,7 @@ function zonesOf(p: Prefix, found: Sources): Zone[] {
   const first = found.firstReturn.slice();
   const last = found.lastCall.slice();
   for (let j = 0; j < required; j += 1) {
-    if (j % operationsPerLook === 0) h.look();
+    if (j % operationsPerCheck === 0) h.checkBudget();
     // A cas observes the old value, which extends that value's zone.
     if (at(h.kind, j) !== isCas) continue;
     const from = at(h.from, j);
@@ -43,7 +43,7 @@ function firstPossible(p: Prefix): Int32Array {
   const { h, end } = p;
   const first = ints(h.values).fill(0x7fffffff);
   for (let i = 0; i <= h.count; i += 1) {
-    if (i % operationsPerLook === 0) h.look();
+    if (i % operationsPerCheck === 0) h.checkBudget();
     const to = at(h.to, i);
     if (to !== none && at(h.call, i) <= end) first[to] = Math.min(at(first, to), at(h.call, i));
   }
@@ -53,11 +53,11 @@ function firstPossible(p: Prefix): Int32Array {
 /** True only if the prefix is not linearizable. */
 export function isRejected(p: Prefix, found: Sources): boolean {
   const { h, required } = p;
-  const zones = disjoint(zonesOf(p, found), h.look);
+  const zones = disjoint(zonesOf(p, found), h.checkBudget);
   if (zones === undefined) return true;
   const possible = firstPossible(p);
   for (let j = 0; j < required; j += 1) {
-    if (j % operationsPerLook === 0) h.look();
+    if (j % operationsPerCheck === 0) h.checkBudget();
     const from = at(h.from, j);
     if (from !== none && at(possible, from) > at(h.return, j)) return true;
     const zone = zoneAt(zones, at(h.call, j));

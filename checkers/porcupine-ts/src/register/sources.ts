@@ -1,7 +1,7 @@
 /** Finds the writer (source) of each observed register value. */
 
 import { at, ints } from '../search/ints.ts';
-import { isCas, isRead, none, operationsPerLook, type RegisterHistory } from './view.ts';
+import { isCas, isRead, none, operationsPerCheck, type RegisterHistory } from './view.ts';
 
 /** Marks a value with more than one possible writer. */
 export const several = -2;
@@ -50,7 +50,7 @@ export function sources(p: Prefix): Sources | undefined {
     worklist.push(value);
   };
   for (let i = 0; i <= h.count; i += 1) {
-    if (i % operationsPerLook === 0) h.look();
+    if (i % operationsPerCheck === 0) h.checkBudget();
     if (at(h.call, i) > end) continue;
     const from = at(h.from, i);
     if (at(h.kind, i) === isRead) {

@@ -1,7 +1,7 @@
 /**
  * Reduces a string with put, append and get to a register, which `chains.ts` can check.
  *
- * Given a unique parse of each observed string (`spelling.ts`), an observed append is a cas from
+ * Given a unique parse of each observed string (`derivation.ts`), an observed append is a cas from
  * the previous string to the next. An unobserved append must lie between the last read of a string
  * and the next put, so it is a write of a value that is never read.
  *
@@ -11,12 +11,12 @@
 import { at, ints } from '../search/ints.ts';
 import { betweenPasses, never, type Problem } from '../search/problem.ts';
 import { isAppend, isPut, isSwap, type TextEffects } from '../search/text-effects.ts';
-import { lost } from '../search/texts.ts';
-import { Appends, nobody, type TextOperations } from './appends.ts';
+import { unobservable } from '../search/texts.ts';
+import { Appends, type TextOperations, unassigned } from './appends.ts';
 import { type ChainVerdict, decideChains } from './chains.ts';
 import type { Decider } from './decider.ts';
+import { type Derivation, deriveStrings } from './derivation.ts';
 import { prefix, sources } from './sources.ts';
-import { type Spelling, spelling } from './spelling.ts';
 import { isCas, isRead, isWrite, none, type RegisterHistory } from './view.ts';
 
 const illegal: ChainVerdict = { kind: 'illegal' };
@@ -27,22 +27,22 @@ class TextHistory implements Decider, TextOperations {
   readonly required: number;
   readonly count: number;
   readonly text: TextEffects;
-  readonly spelling: Spelling;
+  readonly derivation: Derivation;
   readonly effect: Int32Array;
   readonly call: Int32Array;
   readonly return: Int32Array;
   readonly firstOf: Int32Array;
   readonly nextOf: Int32Array;
   readonly #byCall: Int32Array;
-  readonly look: () => void;
+  readonly checkBudget: () => void;
 
-  constructor(p: Problem<unknown, unknown, unknown>, text: TextEffects, derivation: Spelling) {
+  constructor(p: Problem<unknown, unknown, unknown>, text: TextEffects, derivation: Derivation) {
     this.text = text;
-    this.spelling = derivation;
+    this.derivation = derivation;
     this.required = p.required.length;
     this.count = this.required + p.optional.length;
     this.#byCall = p.byCall;
-    this.look = betweenPasses(this.count, p.look);
+    this.checkBudget = betweenPasses(this.count, p.checkBudget);
     this.effect = ints(this.count);
     this.effect.set(p.effect);
     for (let k = 0; k < p.classEffect.length; k += 1) {
@@ -55,7 +55,7 @@ class TextHistory implements Decider, TextOperations {
     this.return = ints(this.count + 1).fill(never);
     this.return.set(p.return);
     this.return[this.count] = -1;
-    this.firstOf = ints(text.kind.length).fill(nobody);
+    this.firstOf = ints(text.kind.length).fill(unassigned);
     this.nextOf = ints(this.count);
     for (let i = this.count - 1; i >= 0; i -= 1) {
       const e = at(this.effect, i);
@@ -71,7 +71,7 @@ class TextHistory implements Decider, TextOperations {
     const end = required < this.required ? returned : Infinity;
     const appends = new Appends(this, required, end);
     const found = appends.find();
-    const isGuess = appends.isGuess || this.spelling.isGuess;
+    const isGuess = appends.isGuess || this.derivation.isGuess;
     if (found === 'illegal') return isGuess ? unsuited : illegal;
     const p = prefix(this.#register(appends), required);
     const known = sources(p);
@@ -89,15 +89,15 @@ class TextHistory implements Decider, TextOperations {
       switch (at(text.kind, e)) {
         case isPut: {
           const state = at(text.to, e);
-          const by = at(appends.by, state);
+          const by = at(appends.producer, state);
           kind[i] = isWrite;
-          to[i] = by === nobody || by === i ? state : lost;
+          to[i] = by === unassigned || by === i ? state : unobservable;
           break;
         }
         case isAppend: {
-          const made = at(appends.made, i);
-          kind[i] = made === lost ? isWrite : isCas;
-          if (made !== lost) from[i] = at(this.spelling.from, made);
+          const made = at(appends.produced, i);
+          kind[i] = made === unobservable ? isWrite : isCas;
+          if (made !== unobservable) from[i] = at(this.derivation.from, made);
           to[i] = made;
           break;
         }
@@ -109,7 +109,7 @@ class TextHistory implements Decider, TextOperations {
     kind[count] = isWrite;
     to[count] = text.initial;
     const { required, call, return: returned } = this;
-    const values = this.spelling.states;
+    const values = this.derivation.states;
     return {
       required,
       count,
@@ -120,7 +120,7 @@ class TextHistory implements Decider, TextOperations {
       call,
       return: returned,
       byCall: this.#byCall,
-      look: this.look,
+      checkBudget: this.checkBudget,
     };
   }
 }
@@ -129,6 +129,6 @@ class TextHistory implements Decider, TextOperations {
 export function textDecider(p: Problem<unknown, unknown, unknown>): Decider | undefined {
   const { text } = p;
   if (text === undefined || text.kind.includes(isSwap)) return undefined;
-  const derivation = spelling(text);
+  const derivation = deriveStrings(text);
   return derivation === undefined ? undefined : new TextHistory(p, text, derivation);
 }

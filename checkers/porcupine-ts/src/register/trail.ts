@@ -8,7 +8,7 @@
  */
 
 import { at, grown, ints } from '../search/ints.ts';
-import { isWrite, none, operationsPerLook, type RegisterHistory } from './view.ts';
+import { isWrite, none, operationsPerCheck, type RegisterHistory } from './view.ts';
 
 export class Trail {
   #parent = ints(1024);
@@ -21,7 +21,7 @@ export class Trail {
   }
 
   /** Discards the entries from this index on. */
-  cut(length: number): void {
+  truncate(length: number): void {
     this.#length = length;
   }
 
@@ -47,7 +47,7 @@ export class Trail {
   order(last: number, h: RegisterHistory, required: number): Int32Array | undefined {
     let length = 0;
     for (let i = last; i !== none; i = at(this.#parent, i)) length += 1;
-    h.look();
+    h.checkBudget();
     const path = ints(length);
     const times = ints(length);
     for (let i = last; i !== none; i = at(this.#parent, i)) {
@@ -55,7 +55,7 @@ export class Trail {
       path[length] = at(this.#operation, i);
       times[length] = at(this.#time, i);
     }
-    h.look();
+    h.checkBudget();
     return new OrderBuilder(h, path, times, required).order();
   }
 }
@@ -85,13 +85,13 @@ class OrderBuilder {
   }
 
   order(): Int32Array | undefined {
-    const { byCall, call, look } = this.#h;
+    const { byCall, call, checkBudget } = this.#h;
     const isPlaced = ints(this.#h.count);
     for (const i of this.#path) isPlaced[i] = 1;
     let step = 0;
     let filled = 0;
     for (let n = 0; n < byCall.length; n += 1) {
-      if (n % operationsPerLook === 0) look();
+      if (n % operationsPerCheck === 0) checkBudget();
       const j = at(byCall, n);
       if (j >= this.#required || at(isPlaced, j) === 1) continue;
       while (step < this.#path.length && at(this.#times, step) < at(call, j)) step += 1;
@@ -103,7 +103,7 @@ class OrderBuilder {
     const order = ints(this.#path.length + filled);
     let length = 0;
     for (let i = 0; i <= this.#path.length; i += 1) {
-      if (i % operationsPerLook === 0) look();
+      if (i % operationsPerCheck === 0) checkBudget();
       for (let list = 2 * i; list < 2 * i + 2; list += 1) {
         for (let j = at(this.#head, list); j !== none; j = at(this.#next, j)) {
           order[length] = j;

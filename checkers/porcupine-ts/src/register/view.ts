@@ -30,11 +30,11 @@ export interface RegisterHistory {
   readonly return: Int32Array;
   /** Required operations in the order of their calls. */
   readonly byCall: Int32Array;
-  /** Long loops call this every `operationsPerLook` operations. Throws OutOfTime. */
-  readonly look: () => void;
+  /** Long loops call this every `operationsPerCheck` operations. Throws OutOfTime. */
+  readonly checkBudget: () => void;
 }
 
-export const operationsPerLook = 16_384;
+export const operationsPerCheck = 16_384;
 
 /** Undefined unless every operation has a register view. */
 export function registerHistory(
@@ -53,7 +53,7 @@ export function registerHistory(
     kind[i] = from[i] === none ? isWrite : to[i] === none ? isRead : isCas;
   };
   for (let j = 0; j < required; j += 1) {
-    if (j % operationsPerLook === 0) p.look();
+    if (j % operationsPerCheck === 0) p.checkBudget();
     set(j, at(p.effect, j));
   }
   for (let k = 0; k < p.classEffect.length; k += 1) {
@@ -70,7 +70,7 @@ export function registerHistory(
   call.set(p.call);
   returned.set(p.return);
   call.set(p.optionalCall, required);
-  p.look();
+  p.checkBudget();
   return {
     required,
     count,
@@ -81,6 +81,6 @@ export function registerHistory(
     call,
     return: returned,
     byCall: p.byCall,
-    look: betweenPasses(count, p.look),
+    checkBudget: betweenPasses(count, p.checkBudget),
   };
 }

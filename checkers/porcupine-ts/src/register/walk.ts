@@ -11,7 +11,7 @@ import type { Operation } from '../operation.ts';
 import { at, ints } from '../search/ints.ts';
 import type { Problem } from '../search/problem.ts';
 import { slots } from '../search/slots.ts';
-import { Configurations, isAsFree, trailWord, valueWord } from './configurations.ts';
+import { Configurations, dominates, trailWord, valueWord } from './configurations.ts';
 import { Expansion } from './expansion.ts';
 import { Open } from './open.ts';
 import { Trail } from './trail.ts';
@@ -19,7 +19,7 @@ import {
   isRead,
   isWrite,
   none,
-  operationsPerLook,
+  operationsPerCheck,
   type RegisterHistory,
   registerHistory,
 } from './view.ts';
@@ -70,9 +70,9 @@ function eventsOf(p: Problem<unknown, unknown, unknown>): Int32Array {
   let last = p.return.length === 0 ? -1 : at(p.return, p.return.length - 1);
   for (const call of p.optionalCall) last = Math.max(last, call);
   const all = ints(last + 1).fill(none);
-  p.look();
+  p.checkBudget();
   for (let j = 0; j < p.call.length; j += 1) {
-    if (j % operationsPerLook === 0) p.look();
+    if (j % operationsPerCheck === 0) p.checkBudget();
     all[at(p.call, j)] = 4 * j + isCall;
     all[at(p.return, j)] = 4 * j + isReturn;
   }
@@ -254,8 +254,8 @@ export class Walk {
     for (let i = 0; i < next.size; i += 1) {
       if (at(next.data, i * next.stride + valueWord) !== value) continue;
       const other = next.costs[i] as number;
-      if (other <= cost && isAsFree(this.#open, next, i, from, index)) return;
-      if (cost <= other && isAsFree(this.#open, from, index, next, i)) {
+      if (other <= cost && dominates(this.#open, next, i, from, index)) return;
+      if (cost <= other && dominates(this.#open, from, index, next, i)) {
         next.remove(i);
         i -= 1;
       }
@@ -277,7 +277,7 @@ export class Walk {
     checkpoint.trailLength = this.#trail.length;
     checkpoint.open.set(open.holder);
     checkpoint.called.set(this.#called);
-    checkpoint.configurations.become(this.#beam);
+    checkpoint.configurations.copyFrom(this.#beam);
     this.#checkpoints.push(checkpoint);
     if (this.#event > this.#stuckAt + eventsPerCheckpoint && this.#retries > 0) {
       this.#retries = 0;
@@ -295,10 +295,10 @@ export class Walk {
     const to = Math.max(0, this.#checkpoints.length - 2 ** this.#retries);
     const checkpoint = this.#checkpoints[to] as Checkpoint;
     this.#event = checkpoint.event - 1;
-    this.#trail.cut(checkpoint.trailLength);
+    this.#trail.truncate(checkpoint.trailLength);
     this.#open.restore(checkpoint.open);
     this.#called.set(checkpoint.called);
-    this.#beam.become(checkpoint.configurations);
+    this.#beam.copyFrom(checkpoint.configurations);
     this.#checkpointPool.push(...this.#checkpoints.splice(to));
     return true;
   }
@@ -338,7 +338,7 @@ export class Walker<State, Input, Output> {
     const { optional, required } = this.#p;
     const count = required.length;
     const isPlaced = ints(count + optional.length);
-    this.#p.look();
+    this.#p.checkBudget();
     for (const i of order) {
       if (isPlaced[i] === 1) return 'failed';
       isPlaced[i] = 1;
@@ -347,7 +347,7 @@ export class Walker<State, Input, Output> {
     const missing = isPlaced.indexOf(0);
     const isComplete = missing === -1 || missing >= count;
     if (!isComplete || !this.#isAccepted(order)) return 'failed';
-    this.#p.look();
+    this.#p.checkBudget();
     return this.#operations(order);
   }
 
@@ -384,7 +384,7 @@ export class Walker<State, Input, Output> {
     let held = at(to, count);
     let lastCall = -1;
     for (let n = 0; n < order.length; n += 1) {
-      if (n % operationsPerLook === 0) this.#p.look();
+      if (n % operationsPerCheck === 0) this.#p.checkBudget();
       const i = at(order, n);
       if (at(returned, i) < lastCall) return false;
       lastCall = Math.max(lastCall, at(call, i));

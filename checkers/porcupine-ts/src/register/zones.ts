@@ -21,14 +21,17 @@ export interface Zone {
 }
 
 /** Sorts forward zones by time; undefined if two overlap. Throws OutOfTime. */
-export function disjoint(forward: readonly Zone[], look: () => void): readonly Zone[] | undefined {
+export function disjoint(
+  forward: readonly Zone[],
+  checkBudget: () => void,
+): readonly Zone[] | undefined {
   const order = ints(forward.length);
   const times = new Float64Array(forward.length);
   for (let i = 0; i < forward.length; i += 1) {
     order[i] = i;
     times[i] = (forward[i] as Zone).f;
   }
-  sortByTime(order, times, look);
+  sortByTime(order, times, checkBudget);
   const ordered: Zone[] = [];
   let last = -1;
   for (const i of order) {

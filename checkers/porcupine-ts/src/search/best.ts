@@ -36,7 +36,7 @@ export class Best {
   }
 
   /** Call before the search undoes the step at `depth`, or stops. */
-  retreat(path: Int32Array, depth: number): void {
+  beforeBacktrack(path: Int32Array, depth: number): void {
     if (this.#pendingDepth > 0) this.#copy(path, this.#pendingDepth);
     if (depth - 1 < this.#common) this.#common = depth - 1;
   }

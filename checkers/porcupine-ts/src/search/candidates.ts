@@ -13,7 +13,7 @@ export const foundNothing = 0;
 export const foundRequired = 1;
 export const foundOptional = 2;
 /** This class could be overdrawn indefinitely, so it must be counted (see `supply.ts`). */
-export const foundEndless = 3;
+export const foundUnbounded = 3;
 export type Found = 0 | 1 | 2 | 3;
 
 export class Candidates<State, Input, Output> {
@@ -109,7 +109,7 @@ export class Candidates<State, Input, Output> {
       this.to = to;
       // An unlimited supply could generate new states forever without linearizing a required
       // operation.
-      return stack.runOf(count + k, count) >= supply.size(k) ? foundEndless : foundOptional;
+      return stack.runOf(count + k, count) >= supply.size(k) ? foundUnbounded : foundOptional;
     }
     return foundNothing;
   }

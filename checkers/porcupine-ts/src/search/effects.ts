@@ -4,7 +4,7 @@ import type { Interner } from '../intern.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { at, copied, ints } from './ints.ts';
-import { Numbers } from './numbers.ts';
+import { StructuralIds } from './numbers.ts';
 import { PairTable } from './pairs.ts';
 import { stateInterner } from './states.ts';
 import { readAsText, type TextEffects } from './text-effects.ts';
@@ -45,7 +45,7 @@ export interface Effects<State, Input, Output> {
 }
 
 /** Derives the hints from register semantics. */
-export function registerPromises({
+export function registerHints({
   from,
   to,
 }: Pick<RegisterEffects<unknown>, 'from' | 'to'>): Pick<
@@ -99,7 +99,7 @@ class RegisterReader<State, Input, Output> {
       of,
       inputs: this.#inputs,
       outputs: this.#outputs,
-      ...registerPromises({ from, to }),
+      ...registerHints({ from, to }),
       register: { from, to, values: this.#values, initial },
       text: undefined,
     };
@@ -149,7 +149,10 @@ function genericEffects<State, Input, Output>(
   const of = ints(operations.length);
   const inputs: Input[] = [];
   const outputs: (Output | undefined)[] = [];
-  const numbers = new Numbers(tick, Math.min(pairsPerOperation * operations.length, firstPairs));
+  const numbers = new StructuralIds(
+    tick,
+    Math.min(pairsPerOperation * operations.length, firstPairs),
+  );
   const known = new PairTable(Math.min(operations.length, firstPairs));
   for (let i = 0; i < operations.length; i += 1) {
     if (i % operationsPerTick === 0) tick();

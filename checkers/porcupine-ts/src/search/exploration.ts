@@ -7,7 +7,7 @@
  */
 
 import { illegal } from '../model.ts';
-import { none, type RegisterEffects, registerPromises } from './effects.ts';
+import { none, type RegisterEffects, registerHints } from './effects.ts';
 import { at, ints } from './ints.ts';
 import { type Problem, problem } from './problem.ts';
 import { stateInterner } from './states.ts';
@@ -68,7 +68,7 @@ interface EffectSummary {
   legalIn: number;
   changingIn: number;
   /** Whether it always yields the same state. */
-  isOne: boolean;
+  isConstant: boolean;
 }
 
 function summarize(rows: readonly Int32Array[], effect: number): EffectSummary {
@@ -77,7 +77,7 @@ function summarize(rows: readonly Int32Array[], effect: number): EffectSummary {
     changing: 0,
     legalIn: none,
     changingIn: none,
-    isOne: true,
+    isConstant: true,
   };
   let result = none;
   for (let state = 0; state < rows.length; state += 1) {
@@ -85,7 +85,7 @@ function summarize(rows: readonly Int32Array[], effect: number): EffectSummary {
     if (to === impossible) continue;
     summary.legal += 1;
     summary.legalIn = state;
-    summary.isOne &&= result === none || result === to;
+    summary.isConstant &&= result === none || result === to;
     result = to;
     if (to === state) continue;
     summary.changing += 1;
@@ -101,11 +101,11 @@ type Move = Readonly<Record<'from' | 'to', number>>;
  * that it does not change can be ignored.
  */
 function moveOf(rows: readonly Int32Array[], effect: number, optional: boolean): Move | undefined {
-  const { legal, changing, legalIn, changingIn, isOne } = summarize(rows, effect);
+  const { legal, changing, legalIn, changingIn, isConstant } = summarize(rows, effect);
   const successorOf = (state: number): number => at(rows[state] as Int32Array, effect);
   const isTotal = legal === rows.length;
   if (changing === 0 && (isTotal || optional)) return { from: none, to: none };
-  if (isTotal && isOne) return { from: none, to: successorOf(legalIn) };
+  if (isTotal && isConstant) return { from: none, to: successorOf(legalIn) };
   if (legal === 1) return { from: legalIn, to: changing === 0 ? none : successorOf(legalIn) };
   return optional && changing === 1 ? { from: changingIn, to: successorOf(changingIn) } : undefined;
 }
@@ -135,11 +135,11 @@ function hintsOf<State>({ rows }: Table<State>, count: number) {
   const blind = ints(count);
   const total = ints(count);
   for (let e = 0; e < count; e += 1) {
-    const { legal, changing, isOne } = summarize(rows, e);
+    const { legal, changing, isConstant } = summarize(rows, e);
     if (changing === 0) readonly[e] = 1;
     if (legal < rows.length) continue;
     total[e] = 1;
-    if (changing > 0 && isOne) blind[e] = 1;
+    if (changing > 0 && isConstant) blind[e] = 1;
   }
   return { readonly, blind, total };
 }
@@ -162,11 +162,11 @@ export function explored<State, Input, Output>(
 ): Problem<State, Input, Output> | undefined {
   const table = tableOf(p);
   if (table === undefined) return undefined;
-  p.look();
+  p.checkBudget();
   const { inputs, outputs, effectOf: of } = p;
   const register = registerOf(table, p);
-  const hints = register === undefined ? hintsOf(table, inputs.length) : registerPromises(register);
+  const hints = register === undefined ? hintsOf(table, inputs.length) : registerHints(register);
   if (!anyIdle(p, hints)) return { ...p, ...hints, register };
   const effects = { of, inputs, outputs, ...hints, register, text: undefined };
-  return problem(p.model, p.operations, p.look, effects);
+  return problem(p.model, p.operations, p.checkBudget, effects);
 }

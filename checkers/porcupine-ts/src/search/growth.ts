@@ -27,12 +27,12 @@ interface GrowthRelation {
   /** False only if the effect cannot become legal from this state without a jump. */
   leadsTo(state: number, effect: number): boolean;
   /** Call when states are renumbered. */
-  forget(): void;
+  clearCache(): void;
   /** Estimated memory use. */
   readonly bytes: number;
 }
 
-/** `Growth` over effect ids, from the model's hint or inferred by `guess.ts`. */
+/** `Growth` over effect ids, from the model's hint or inferred by `hint-inference.ts`. */
 export interface EffectGrowth<State> {
   jumps(effect: number): boolean;
   leadsTo(state: State, effect: number): boolean;
@@ -76,7 +76,7 @@ class ModelGrowth<State, Input, Output> implements GrowthRelation {
     return bytesPerPair * this.#leads.size;
   }
 
-  forget(): void {
+  clearCache(): void {
     this.#leads = new Map();
   }
 }
@@ -98,10 +98,10 @@ class TextGrowth implements GrowthRelation {
   leadsTo(state: number, effect: number): boolean {
     const kind = at(this.#text.kind, effect);
     if (kind !== isGet && kind !== isSwap) return true;
-    return this.#text.places.leadsTo(state, at(this.#text.from, effect));
+    return this.#text.prefixes.leadsTo(state, at(this.#text.from, effect));
   }
 
-  forget(): void {}
+  clearCache(): void {}
 }
 
 /** Undefined without a growth hint. */
@@ -186,13 +186,13 @@ export class GrowthLookahead {
   }
 
   /** Call when states are renumbered. */
-  forget(): void {
-    this.#growth.forget();
+  clearCache(): void {
+    this.#growth.clearCache();
     this.#jumpTargets = [];
   }
 
   /** Whether an open operation or an upcoming read can no longer become legal. */
-  isHopeless(w: Window, supply: Supply, state: number): boolean {
+  isDeadEnd(w: Window, supply: Supply, state: number): boolean {
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
       if (this.#isUnsatisfiable(j, w, supply, state)) return true;
     }

@@ -1,9 +1,9 @@
 /**
- * A speculative search, pruned by inferred hints (see `guess.ts`). The caller must verify its
+ * A speculative search, pruned by inferred hints (see `hint-inference.ts`). The caller must verify its
  * witness, and its failure is inconclusive.
  */
 
-import { Guess } from './guess.ts';
+import { HintInference } from './hint-inference.ts';
 import type { Problem } from './problem.ts';
 import { Search } from './search.ts';
 import type { Transitions } from './transitions.ts';
@@ -18,7 +18,7 @@ export class Hunch<State, Input, Output> {
   readonly #maxSteps: number;
   /** Set if `tick` threw, to distinguish that from the model's exceptions. */
   #isStopped = false;
-  #inference: Guess<State, Input, Output> | undefined;
+  #inference: HintInference<State, Input, Output> | undefined;
   #search: Search<State, Input, Output> | undefined;
 
   /** Hints are inferred from the states that `transitions` has seen by the first `run`. */
@@ -62,7 +62,7 @@ export class Hunch<State, Input, Output> {
 
   #run(steps: number, memoryLimitBytes: number): 'ok' | 'failed' | 'paused' {
     if (this.#search === undefined) {
-      this.#inference ??= new Guess(this.#p, this.#transitions);
+      this.#inference ??= new HintInference(this.#p, this.#transitions);
       if (!this.#inference.run(steps)) return 'paused';
       const hinted = this.#inference.problem();
       if (hinted === undefined) return 'failed';

@@ -57,7 +57,7 @@ const isPlain = (value: object): value is Fields =>
   Object.getPrototypeOf(value) === Object.prototype &&
   Object.getOwnPropertySymbols(value).length === 0;
 
-export class Numbers {
+export class StructuralIds {
   #count = 3;
   #parts = 0;
   readonly #primitives = new Map<unknown, number>();

@@ -57,7 +57,7 @@ export class Parts {
    * True only if the parts form a prefix code with few distinct lengths. If so, `partAt` is valid
    * until the next `add`.
    */
-  haveOneSpelling(): boolean {
+  isPrefixFree(): boolean {
     this.#lengths.sort((a, b) => a - b);
     if (this.#lengths[0] === 0 || this.#lengths.length > maxLengths) return false;
     return this.texts.every((text) => this.partAt(text, 0, text.length) === none);

@@ -82,7 +82,7 @@ export class Position {
   /**
    * Undoes the latest step. Its choice and flags stay readable on the stack until the next step.
    */
-  takeBack(): void {
+  undo(): void {
     const { stack, window: w } = this;
     stack.depth -= 1;
     const d = stack.depth;

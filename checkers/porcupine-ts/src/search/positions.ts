@@ -111,12 +111,12 @@ export function positions(
   const n = operations.length;
   const isShort = n <= scratchLength;
   const [callTime, returnTime] = isShort ? scratch : [new Float64Array(n), new Float64Array(n)];
-  const look = isShort ? noop : tick;
+  const checkBudget = isShort ? noop : tick;
   const byCall = ints(n);
   const completed = ints(n);
   let count = 0;
   for (let i = 0; i < n; i += 1) {
-    if (i % elementsPerTick === 0) look();
+    if (i % elementsPerTick === 0) checkBudget();
     const op = operations[i] as Operation<unknown, unknown>;
     callTime[i] = op.call;
     byCall[i] = i;
@@ -126,11 +126,11 @@ export function positions(
     count += 1;
   }
   const byReturn = count === n ? completed : completed.subarray(0, count);
-  look();
-  sortByTime(byCall, callTime, look);
-  look();
-  sortByTime(byReturn, returnTime, look);
-  look();
+  checkBudget();
+  sortByTime(byCall, callTime, checkBudget);
+  checkBudget();
+  sortByTime(byReturn, returnTime, checkBudget);
+  checkBudget();
   const call = ints(n);
   const returned = ints(count);
   let next = 0;

@@ -23,7 +23,7 @@ export interface Problem<State, Input, Output> extends Omit<Effects<State, Input
   /** A throttled budget check, for every model step and other hot loops. Throws OutOfTime. */
   readonly tick: () => void;
   /** The unthrottled check, for calls about a millisecond apart. */
-  readonly look: () => void;
+  readonly checkBudget: () => void;
 
   /** Per operation: its effect. */
   readonly effectOf: Int32Array;
@@ -71,8 +71,8 @@ const shortOperations = 4096;
 const noop = (): void => {};
 
 /** The budget check for linear passes, which short histories skip. */
-export const betweenPasses = (count: number, look: () => void): (() => void) =>
-  count > shortOperations ? look : noop;
+export const betweenPasses = (count: number, checkBudget: () => void): (() => void) =>
+  count > shortOperations ? checkBudget : noop;
 
 /** Values of `rank` for indeterminate operations and no-ops. */
 const isUnknown = 0;
@@ -217,7 +217,7 @@ export function problem<State, Input, Output>(
     model,
     operations,
     tick: paced(tick),
-    look: tick,
+    checkBudget: tick,
     inputs,
     outputs,
     effectOf: of,

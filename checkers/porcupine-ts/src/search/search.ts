@@ -19,10 +19,10 @@ import type { Operation } from '../operation.ts';
 import { Best } from './best.ts';
 import {
   Candidates,
-  foundEndless,
   foundNothing,
   foundOptional,
   foundRequired,
+  foundUnbounded,
 } from './candidates.ts';
 import { type GrowthLookahead, growthLookahead } from './growth.ts';
 import { at, ints } from './ints.ts';
@@ -32,13 +32,13 @@ import type { Problem } from './problem.ts';
 import { replay } from './replay.ts';
 import { forced, hidden } from './stack.ts';
 import { Transitions } from './transitions.ts';
-import { Tried } from './tried.ts';
+import { Visited } from './visited.ts';
 
 /** `paused`: out of steps, call again. */
 export type Progress = 'ok' | 'illegal' | 'paused';
 
 /** Steps between memory checks. */
-const stepsPerLook = 256;
+const stepsPerCheck = 256;
 /** Extra steps after an illegal verdict, to make the explanation exact. */
 const explanationSteps = 20_000;
 /** Lookahead starts after this many steps, beyond one per operation. */
@@ -62,7 +62,7 @@ export class Search<State, Input, Output> {
   /** 1 for the optional classes whose supply is limited (see `supply.ts`). */
   readonly #counted: Int32Array;
   #position: Position;
-  #visited: Tried;
+  #visited: Visited;
   /** True on reaching a new configuration; false when resuming after `#cursor`. */
   #entering = true;
   #cursor = atStart;
@@ -77,7 +77,7 @@ export class Search<State, Input, Output> {
   #memoryLimitBytes = Infinity;
 
   /** Checks its memory every `everySteps` steps. Throws OutOfTime and the model's exceptions. */
-  constructor(p: Problem<State, Input, Output>, everySteps = stepsPerLook) {
+  constructor(p: Problem<State, Input, Output>, everySteps = stepsPerCheck) {
     this.#p = p;
     this.#stepsPerCheck = everySteps;
     this.#nextCheck = everySteps;
@@ -87,7 +87,7 @@ export class Search<State, Input, Output> {
     this.#anyBlind = p.blind.includes(1);
     this.#counted = ints(p.classEffect.length);
     this.#position = new Position(p, this.#counted, this.transitions.initial());
-    this.#visited = new Tried(p, this.#position);
+    this.#visited = new Visited(p, this.#position);
   }
 
   /** Estimated memory use. */
@@ -124,7 +124,7 @@ export class Search<State, Input, Output> {
   ids(): Int32Array {
     const { path, depth } = this.#position.stack;
     const done = this.#position.isEnd;
-    if (!done) this.#best.retreat(path, depth);
+    if (!done) this.#best.beforeBacktrack(path, depth);
     const ids = done ? path.slice(0, depth) : this.#best.order();
     const { blind, effectOf } = this.#p;
     return unfolded(ids, (i) => at(blind, at(effectOf, i)) === 1);
@@ -185,7 +185,7 @@ export class Search<State, Input, Output> {
     const { choice, to } = candidates;
     if (found === foundRequired) position.place(choice, to, 0);
     else if (found === foundOptional) position.use(choice, to);
-    else if (found === foundEndless) this.#refine([choice]);
+    else if (found === foundUnbounded) this.#refine([choice]);
     this.#entering = true;
     return 'paused';
   }
@@ -203,8 +203,8 @@ export class Search<State, Input, Output> {
     const position = this.#position;
     const { stack } = position;
     while (stack.depth > 0) {
-      this.#best.retreat(stack.path, stack.depth);
-      position.takeBack();
+      this.#best.beforeBacktrack(stack.path, stack.depth);
+      position.undo();
       const flags = stack.flags(stack.depth);
       if ((flags & forced) !== 0) continue;
       this.#entering = false;
@@ -232,18 +232,18 @@ export class Search<State, Input, Output> {
   #refine(overdrawn: readonly number[]): void {
     for (const k of overdrawn) this.#counted[k] = 1;
     const { path, depth } = this.#position.stack;
-    this.#best.retreat(path, depth);
+    this.#best.beforeBacktrack(path, depth);
     this.#best.restart();
     this.#furthest = -1;
     this.#furthestOverdrew = [];
     this.#position = new Position(this.#p, this.#counted, this.transitions.initial());
-    this.#visited = new Tried(this.#p, this.#position);
+    this.#visited = new Visited(this.#p, this.#position);
     this.#entering = true;
   }
 
   #isHopeless(): boolean {
     const { window, supply, state } = this.#position;
-    return this.#growth?.isHopeless(window, supply, state) === true;
+    return this.#growth?.isDeadEnd(window, supply, state) === true;
   }
 
   /** Enables lookahead once the search is hard, and enforces the memory limit. */
@@ -267,7 +267,7 @@ export class Search<State, Input, Output> {
    */
   #evict(): void {
     const { stack, window } = this.#position;
-    this.#visited.forget(window.first);
+    this.#visited.evict(window.first);
     const current = Int32Array.of(this.#position.state);
     const best = this.#best.states();
     const visited = this.#visited.states();
@@ -277,6 +277,6 @@ export class Search<State, Input, Output> {
     this.#visited.renumber(visited);
     this.#position.state = at(current, 0);
     this.#best.renumber(best);
-    this.#growth?.forget();
+    this.#growth?.clearCache();
   }
 }

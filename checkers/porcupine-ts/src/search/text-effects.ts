@@ -9,7 +9,7 @@ import type { TextShape, TextView } from '../shape.ts';
 import type { Effects } from './effects.ts';
 import { at, ints } from './ints.ts';
 import { none, Parts } from './parts.ts';
-import { Places, Sights } from './texts.ts';
+import { Observations, PrefixStates } from './texts.ts';
 
 const operationsPerTick = 8192;
 
@@ -19,9 +19,9 @@ export const isPut = 2;
 export const isAppend = 3;
 export const isSwap = 4;
 
-/** States are the prefix ids of `places`. */
+/** States are the prefix ids of `prefixes`. */
 export interface TextEffects {
-  readonly places: Places;
+  readonly prefixes: PrefixStates;
   readonly initial: number;
   readonly initialText: string;
   /** Per effect. */
@@ -60,7 +60,7 @@ class TextReader<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #shape: TextShape<Input, Output>;
   readonly #operations: readonly Operation<Input, Output>[];
-  readonly #observations = new Sights();
+  readonly #observations = new Observations();
   readonly #parts: Parts;
   /** Effect ids by old value, then by new value. */
   #swaps: Map<string, Map<string, number>> | undefined;
@@ -100,8 +100,8 @@ class TextReader<State, Input, Output> {
       of[i] = this.#effectOf(view, i);
     }
     tick();
-    const places = new Places(this.#observations);
-    this.#internReads(of, places);
+    const prefixes = new PrefixStates(this.#observations);
+    this.#internReads(of, prefixes);
     tick();
     const inputs: Input[] = [];
     const outputs: (Output | undefined)[] = [];
@@ -112,7 +112,7 @@ class TextReader<State, Input, Output> {
       inputs[e] = op.input;
       outputs[e] = op.kind === 'completed' ? op.output : undefined;
     }
-    const text = this.#text(places);
+    const text = this.#text(prefixes);
     return { of, inputs, outputs, ...hintsOf(text), text };
   }
 
@@ -174,14 +174,14 @@ class TextReader<State, Input, Output> {
   }
 
   /** Gives reads of the same string the same effect. */
-  #internReads(of: Int32Array, places: Places): void {
+  #internReads(of: Int32Array, prefixes: PrefixStates): void {
     const byObservation = ints(this.#observations.count).fill(none);
     const byState: (number | undefined)[] = [];
     for (let i = 0; i < of.length; i += 1) {
       if (at(of, i) >= 0) continue;
       const observation = ~at(of, i);
       if (at(byObservation, observation) === none) {
-        const state = places.seen(observation);
+        const state = prefixes.seen(observation);
         byState[state] ??= this.#add(i, isGet, none, observation);
         byObservation[observation] = byState[state];
       }
@@ -189,7 +189,7 @@ class TextReader<State, Input, Output> {
     }
   }
 
-  #text(places: Places): TextEffects {
+  #text(prefixes: PrefixStates): TextEffects {
     const count = this.#count;
     const kind = this.#kind.subarray(0, count);
     const from = ints(count);
@@ -197,12 +197,12 @@ class TextReader<State, Input, Output> {
     for (let e = 0; e < count; e += 1) {
       const code = at(kind, e);
       if (code === isPut || code === isSwap)
-        to[e] = places.of(this.#parts.texts[at(this.#part, e)] as string);
-      if (at(this.#observation, e) !== none) from[e] = places.seen(at(this.#observation, e));
+        to[e] = prefixes.of(this.#parts.texts[at(this.#part, e)] as string);
+      if (at(this.#observation, e) !== none) from[e] = prefixes.seen(at(this.#observation, e));
     }
     return {
-      places,
-      initial: places.of(this.#shape.initial),
+      prefixes,
+      initial: prefixes.of(this.#shape.initial),
       initialText: this.#shape.initial,
       kind,
       from,
@@ -249,7 +249,7 @@ export function stepText(text: TextEffects, state: number, effect: number): numb
     case isSwap:
       return at(text.from, effect) === state ? at(text.to, effect) : impossible;
     case isAppend:
-      return text.places.after(state, text.parts.texts[at(text.part, effect)] ?? '');
+      return text.prefixes.after(state, text.parts.texts[at(text.part, effect)] ?? '');
     default:
       return state;
   }

@@ -2,7 +2,7 @@
  * Represents the states of an appendable string as integers.
  *
  * A string that is not a prefix of any observed string stays unobservable until the next put, so
- * all such strings are one state, `lost`. Every other state is an observed string and a prefix
+ * all such strings are one state, `unobservable`. Every other state is an observed string and a prefix
  * length. A step therefore compares a few characters, and never builds or hashes a string.
  */
 
@@ -10,7 +10,7 @@ import { partitionPoint } from '../partition-point.ts';
 import { at, ints } from './ints.ts';
 import { PairTable } from './pairs.ts';
 
-export const lost = 0;
+export const unobservable = 0;
 
 /** An estimate, for the initial table size. */
 const statesPerText = 8;
@@ -37,7 +37,7 @@ const arePrefixRelated = (a: string, b: string): boolean =>
  * The observed strings. Most extend a recent one or are a prefix of it. Such strings form a *run*,
  * of which only the longest is kept.
  */
-export class Sights {
+export class Observations {
   /** The longest string of each run. */
   readonly tips: string[] = [];
   /** Per observation: its run and its length. */
@@ -83,12 +83,12 @@ export class Sights {
   }
 }
 
-export class Places {
+export class PrefixStates {
   /** The maximal observed strings, sorted. */
   readonly longest: readonly string[];
   /** The length of the common prefix of strings i and i + 1. */
   readonly #common: Int32Array;
-  readonly #observations: Sights;
+  readonly #observations: Observations;
   /** Per run: the index of a maximal string that extends it. */
   readonly #longestOf: Int32Array;
   readonly #ids: PairTable;
@@ -97,7 +97,7 @@ export class Places {
   readonly #end: number[] = [-1];
   readonly #length: number[] = [-1];
 
-  constructor(observations: Sights) {
+  constructor(observations: Observations) {
     const { tips } = observations;
     const sorted = [...tips].sort();
     const longest = sorted.filter((text, i) => {
@@ -127,17 +127,19 @@ export class Places {
   of(text: string): number {
     const i = this.#lowerBound(text);
     const longest = this.longest[i];
-    return longest !== undefined && startsWith(longest, text) ? this.#state(i, text.length) : lost;
+    return longest !== undefined && startsWith(longest, text)
+      ? this.#state(i, text.length)
+      : unobservable;
   }
 
   /** The state of an observation. */
   seen(observation: number): number {
     const longest = at(this.#longestOf, this.#observations.run(observation));
-    return this.beginning(longest, this.#observations.length(observation));
+    return this.prefix(longest, this.#observations.length(observation));
   }
 
   /** The state of a prefix of a maximal string. */
-  beginning(longest: number, length: number): number {
+  prefix(longest: number, length: number): number {
     let first = longest;
     while (first > 0 && at(this.#common, first - 1) >= length) first -= 1;
     return this.#state(first, length);
@@ -145,7 +147,7 @@ export class Places {
 
   /** The state after something is appended. */
   after(state: number, appended: string): number {
-    if (state === lost) return lost;
+    if (state === unobservable) return unobservable;
     const length = this.length(state);
     const end = this.#end[state] as number;
     for (let i = this.first(state); i < end; i += 1) {
@@ -153,18 +155,18 @@ export class Places {
         return this.#state(i, length + appended.length);
       }
     }
-    return lost;
+    return unobservable;
   }
 
   /** Whether `from` is a prefix of `to`. */
   leadsTo(from: number, to: number): boolean {
-    if (from === lost || to === lost) return from === to;
+    if (from === unobservable || to === unobservable) return from === to;
     const first = this.first(to);
     const isBelow = first >= this.first(from) && first < (this.#end[from] as number);
     return isBelow && this.length(to) >= this.length(from);
   }
 
-  /** The index of the first maximal string with this prefix. The state must not be `lost`. */
+  /** The index of the first maximal string with this prefix. The state must not be `unobservable`. */
   first(state: number): number {
     return this.#first[state] as number;
   }
@@ -173,9 +175,9 @@ export class Places {
     return this.#length[state] as number;
   }
 
-  /** Undefined for `lost`, which stands for many strings. */
+  /** Undefined for `unobservable`, which stands for many strings. */
   text(state: number): string | undefined {
-    return state === lost
+    return state === unobservable
       ? undefined
       : this.longest[this.first(state)]?.slice(0, this.length(state));
   }

@@ -10,11 +10,11 @@ import { Budget, OutOfTime } from '../budget.ts';
 import type { Operation } from '../operation.ts';
 import { type Part, partitions } from '../partitions.ts';
 import type { CheckOptions, CheckResult, PartitionResult, StopSignal } from '../result.ts';
-import { Hand } from './hand.ts';
 import { received, undecided } from './received.ts';
 import { type AnyModel, type ModelReference, resolveModel, sendable } from './reference.ts';
 import { parallelism, type WorkerLike } from './start.ts';
 import { Stop } from './stop.ts';
+import { WorkerHandle } from './worker-handle.ts';
 
 export interface CheckInWorkersOptions extends CheckOptions {
   /**
@@ -68,7 +68,7 @@ class Run<Input, Output> {
   readonly #stop = new Stop();
   readonly #stopFlag: Int32Array<SharedArrayBuffer> | undefined;
   #parts: readonly Part<Input, Output>[] = [];
-  #workers: readonly Hand<Input, Output>[] = [];
+  #workers: readonly WorkerHandle<Input, Output>[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #nextProgressMs = progressEveryMs;
 
@@ -126,10 +126,12 @@ class Run<Input, Output> {
   async #dispatch(): Promise<void> {
     const { workers = parallelism(), timeLimitMs = Infinity, createWorker } = this.#options;
     const threads = Math.min(workers, this.#parts.length);
-    const started: Hand<Input, Output>[] = [];
+    const started: WorkerHandle<Input, Output>[] = [];
     this.#workers = started;
     for (const share of balance(this.#parts, threads)) {
-      started.push(new Hand(share, this.#parts, { told: () => this.#onUpdate(), createWorker }));
+      started.push(
+        new WorkerHandle(share, this.#parts, { onUpdate: () => this.#onUpdate(), createWorker }),
+      );
     }
     const begin = {
       kind: 'begin',
@@ -143,7 +145,7 @@ class Run<Input, Output> {
       stop: this.#stopFlag?.buffer,
     } as const;
     const timeLeftMs = (): number => timeLimitMs - this.#budget.elapsedMs;
-    const submitted = started.map((worker) => worker.ask(begin, timeLeftMs, this.#stop));
+    const submitted = started.map((worker) => worker.submit(begin, timeLeftMs, this.#stop));
     const all = Promise.all([...submitted, ...started.map((worker) => worker.done)]);
     await Promise.race([all, this.#stop.happened]);
     if (this.#stop.reason === undefined) return;
@@ -165,7 +167,7 @@ class Run<Input, Output> {
     const { elapsedMs } = this.#budget;
     if (elapsedMs < this.#nextProgressMs) return;
     this.#nextProgressMs = elapsedMs + progressEveryMs;
-    const sum = (of: (worker: Hand<Input, Output>) => number): number =>
+    const sum = (of: (worker: WorkerHandle<Input, Output>) => number): number =>
       this.#workers.reduce((total, worker) => total + of(worker), 0);
     onProgress({
       elapsedMs,

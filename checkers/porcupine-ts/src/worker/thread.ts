@@ -78,7 +78,7 @@ class Thread {
     this.#port = port;
   }
 
-  async take(message: ToThread): Promise<void> {
+  async handle(message: ToThread): Promise<void> {
     switch (message.kind) {
       case 'begin':
         this.#begin = message;
@@ -125,7 +125,7 @@ const port = connect();
 if (port !== undefined) {
   const thread = new Thread(port);
   port.listen((message) => {
-    thread.take(message).catch((error: unknown) => {
+    thread.handle(message).catch((error: unknown) => {
       port.post({
         kind: 'failed',
         error: error instanceof Error ? error : new Error(String(error)),

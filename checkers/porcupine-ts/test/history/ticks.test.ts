@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { judgeInTime } from '../../src/cli/judge.ts';
+import { checkAllowingTies } from '../../src/cli/judge.ts';
 import { subject } from '../../src/cli/subjects.ts';
 import { parseHistory, validateHistory } from '../../src/history/index.ts';
 
@@ -70,7 +70,7 @@ describe('equal times', () => {
       fc.property(asked, (operations) => {
         const read = parseHistory(linesOf(operations), { format: 'jsonl' });
         validateHistory(read.history, read);
-        const { verdict, reason } = judgeInTime(subject('register', undefined), read, 60_000);
+        const { verdict, reason } = checkAllowingTies(subject('register', undefined), read, 60_000);
         if (verdict === 'unknown') {
           if (reason?.startsWith('the clock') === true) seen.unknown += 1;
           return;

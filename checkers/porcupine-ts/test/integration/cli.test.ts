@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { annotationsOf } from '../../src/cli/annotations.ts';
-import { judge } from '../../src/cli/judge.ts';
+import { checkEvents } from '../../src/cli/judge.ts';
 import { modelNames, subject } from '../../src/cli/subjects.ts';
 import { BadInput } from '../../src/errors.ts';
 import { pairs, parseHistory } from '../../src/history/index.ts';
@@ -197,7 +197,7 @@ describe('a history for models and pages', () => {
       format: 'jsonl',
       warnings: [],
     } as const;
-    const judged = judge(subject('register', undefined), events, 60_000);
+    const judged = checkEvents(subject('register', undefined), events, 60_000);
     assert.deepEqual(
       judged.history.map(({ id, client, kind }) => [id, client, kind]),
       [[7, 'anna', 'unknown']],

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { canonical } from '../../src/canonical.ts';
 import { check, illegal, type Model, type Operation } from '../../src/index.ts';
-import { gates } from '../../src/search/gates.ts';
 import { problem } from '../../src/search/problem.ts';
+import { quiescentPoints } from '../../src/search/quiescence.ts';
 import { type Progress, Search } from '../../src/search/search.ts';
 import { isLinearizable } from '../oracle/brute-force.ts';
 import { generate, larger, small } from '../oracle/generate.ts';
@@ -50,7 +50,7 @@ function bySections<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
 ): { readonly verdict: 'ok' | 'illegal'; readonly sections: number } {
   const p = problem(model, history, look);
-  const isGate = gates(p);
+  const isGate = quiescentPoints(p);
   let states: readonly State[] = [model.init()];
   let sections = 0;
   let section: Operation<Input, Output>[] = [];
@@ -75,7 +75,7 @@ describe('quiescent points', function () {
       subjects.get('counter')?.((subject) => {
         const dice = random(seedOf(5, n));
         const p = problem(bare(subject.model), generate(subject, dice, larger(dice)), look);
-        const isGate = gates(p);
+        const isGate = quiescentPoints(p);
         const order = [...p.required.keys()];
         for (let j = 1; j < order.length; j += 1) {
           const isQuiet = order

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { check, illegal, type Model, type Operation } from '../../src/index.ts';
-import { Guess } from '../../src/search/guess.ts';
+import { HintInference } from '../../src/search/hint-inference.ts';
 import { Hunch } from '../../src/search/hunch.ts';
 import { Portfolio } from '../../src/search/portfolio.ts';
 import { type Problem, problem } from '../../src/search/problem.ts';
@@ -223,7 +223,7 @@ describe('a guess', () => {
     const p = problem(text, history, look);
     const search = new Search(p);
     search.run(30, memoryLimitBytes);
-    const guess = new Guess(p, search.transitions);
+    const guess = new HintInference(p, search.transitions);
     while (!guess.run(1));
     const seems = guess.problem();
     assert.ok(seems !== undefined);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { canonical } from '../../src/canonical.ts';
-import { Numbers } from '../../src/search/numbers.ts';
+import { StructuralIds } from '../../src/search/numbers.ts';
 
 const look = (): void => {};
 
@@ -21,7 +21,7 @@ const values = fc.letrec((tie) => ({
 
 describe('numbers of values', () => {
   it('are equal only for equal values', () => {
-    const numbers = new Numbers(look, 8);
+    const numbers = new StructuralIds(look, 8);
     const known = new Map<number, string>();
     fc.assert(
       fc.property(values, (value) => {
@@ -38,7 +38,7 @@ describe('numbers of values', () => {
   it('are equal for copies', () => {
     fc.assert(
       fc.property(values, (value) => {
-        const numbers = new Numbers(look, 8);
+        const numbers = new StructuralIds(look, 8);
         numbers.of('something else');
         assert.equal(numbers.of(value), numbers.of(structuredClone(value)));
       }),
@@ -46,7 +46,7 @@ describe('numbers of values', () => {
   });
 
   it('differ where a field without a name differs', () => {
-    const numbers = new Numbers(look, 8);
+    const numbers = new StructuralIds(look, 8);
     const field = Symbol('field');
     assert.notEqual(numbers.of({ [field]: 1 }), numbers.of({ [field]: 2 }));
     assert.notEqual(numbers.of({ [field]: 1 }), numbers.of({}));
@@ -54,7 +54,7 @@ describe('numbers of values', () => {
 
   it('look at the clock within one large value', () => {
     let looks = 0;
-    const numbers = new Numbers(() => {
+    const numbers = new StructuralIds(() => {
       looks += 1;
     }, 8);
     numbers.of(Array.from({ length: 100_000 }, (_, i) => i));

@@ -1,4 +1,4 @@
-/** One line of a history as runs record it, read from its bytes. */
+/** Parses one line of a Dissent history directly from its bytes. */
 
 import type { Operation } from '../operation.ts';
 import { absent, type LongHistory, type Row } from './long-history.ts';
@@ -8,7 +8,7 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const [quote, backslash, comma, closing, zero, nine] = [0x22, 0x5c, 0x2c, 0x7d, 0x30, 0x39];
 const [openList, closeList, openObject] = [0x5b, 0x5d, 0x7b];
 
-const words = {
+const tokens = {
   index: bytesOf('{"index":'),
   time: bytesOf(',"time":'),
   type: bytesOf(',"type":"'),
@@ -23,7 +23,7 @@ const words = {
   rawResponse: bytesOf(',"rawResponse":'),
 } as const;
 
-/** In the order of their codes. */
+/** Indexed by `Row.type`. */
 const types = ['invoke', 'ok', 'fail', 'info'].map(bytesOf);
 
 const largestProcess = 2 ** 31 - 1;
@@ -53,48 +53,48 @@ export class LineParser {
   }
 
   /**
-   * Reads bytes[start] to below bytes[end] into `row`: a line as `serializeOperation` writes it, with the next index. `other` for anything
-   * else.
+   * Parses bytes [start, end) into `row`. Returns `other` unless the line has the exact layout of
+   * `serializeOperation` and the next index.
    */
   read(bytes: Uint8Array, start: number, end: number): 'client' | 'nemesis' | 'other' {
     const { row } = this;
     this.#bytes = bytes;
     this.#at = start;
-    if (!this.#skip(words.index) || this.#number() !== this.#history.length) return 'other';
-    if (!this.#skip(words.time)) return 'other';
+    if (!this.#skip(tokens.index) || this.#number() !== this.#history.length) return 'other';
+    if (!this.#skip(tokens.time)) return 'other';
     row.time = this.#number();
-    if (!this.#skip(words.type)) return 'other';
-    row.type = types.findIndex((word) => this.#skip(word));
-    if (row.type < 0 || !this.#skip(words.process)) return 'other';
-    if (this.#skip(words.nemesis)) return 'nemesis';
+    if (!this.#skip(tokens.type)) return 'other';
+    row.type = types.findIndex((token) => this.#skip(token));
+    if (row.type < 0 || !this.#skip(tokens.process)) return 'other';
+    if (this.#skip(tokens.nemesis)) return 'nemesis';
     row.process = this.#number();
-    if (!(row.process <= largestProcess) || !this.#skip(words.f)) return 'other';
+    if (!(row.process <= largestProcess) || !this.#skip(tokens.f)) return 'other';
     row.f = this.#value(isText);
     if (row.f === absent) return 'other';
-    row.key = this.#skip(words.key) ? this.#value(isKey) : absent;
-    row.value = this.#skip(words.value) ? this.#value() : absent;
-    row.error = this.#skip(words.error) ? this.#value(isText) : absent;
-    row.node = this.#skip(words.node) ? this.#value(isText) : absent;
+    row.key = this.#skip(tokens.key) ? this.#value(isKey) : absent;
+    row.value = this.#skip(tokens.value) ? this.#value() : absent;
+    row.error = this.#skip(tokens.error) ? this.#value(isText) : absent;
+    row.node = this.#skip(tokens.node) ? this.#value(isText) : absent;
     row.late = 0;
-    if (this.#skip(words.due)) {
+    if (this.#skip(tokens.due)) {
       row.late = row.time - this.#number();
       if (!(row.late > 0)) return 'other';
     }
     // Raw responses are mostly unique, and would take more memory than all other fields.
-    if (this.#skip(words.rawResponse)) this.#at = this.#endOfValue();
+    if (this.#skip(tokens.rawResponse)) this.#at = this.#endOfValue();
     return this.#at === end - 1 && bytes[this.#at] === closing ? 'client' : 'other';
   }
 
-  #skip(word: Uint8Array): boolean {
-    const { length } = word;
+  #skip(token: Uint8Array): boolean {
+    const { length } = token;
     for (let i = 0; i < length; i += 1) {
-      if (this.#bytes[this.#at + i] !== word[i]) return false;
+      if (this.#bytes[this.#at + i] !== token[i]) return false;
     }
     this.#at += length;
     return true;
   }
 
-  /** Digits alone; NaN for anything else, and for more than a number can hold. */
+  /** Parses a non-negative safe integer; otherwise NaN. */
   #number(): number {
     let value = 0;
     const start = this.#at;
@@ -106,17 +106,20 @@ export class LineParser {
     return this.#at > start && value <= Number.MAX_SAFE_INTEGER ? value : Number.NaN;
   }
 
-  /** The number of the value that begins here. Where there is none, or not of this kind: `absent`, and it stays here. */
-  #value(isRight?: (value: unknown) => boolean): number {
+  /**
+   * Interns the value at the cursor and returns its id. If it is invalid, returns `absent` without
+   * advancing.
+   */
+  #value(isValid?: (value: unknown) => boolean): number {
     const { texts } = this.#history;
     const end = this.#endOfValue();
     const number = texts.numberOf(this.#bytes, this.#at, end);
-    if (number === undefined || isRight?.(texts.valueOf(number)) === false) return absent;
+    if (number === undefined || isValid?.(texts.valueOf(number)) === false) return absent;
     this.#at = end;
     return number;
   }
 
-  /** Whether all is well in between is for the parser of JSON to say. */
+  /** Only finds the end; the JSON parser validates the contents. */
   #endOfValue(): number {
     const bytes = this.#bytes;
     let at = this.#at;
@@ -158,7 +161,7 @@ const known: ReadonlySet<string> = new Set([
   'node',
 ]);
 
-/** A line of the nemesis; undefined when it is not as a run writes it. */
+/** Validates a nemesis event; undefined unless it has only the fields that a run writes. */
 export function remarkIn(value: unknown): Operation | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const { time, f, error = '', node = '' } = value as Partial<Operation>;

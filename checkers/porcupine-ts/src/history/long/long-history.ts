@@ -42,7 +42,7 @@ export class LongHistory {
   readonly #nemesisEvents = new Map<number, Operation>();
 
   /** In order. */
-  get remarks(): readonly Operation[] {
+  get nemesisEvents(): readonly Operation[] {
     return [...this.#nemesisEvents.values()];
   }
 
@@ -61,7 +61,7 @@ export class LongHistory {
     this.#late[at] = row.late;
   }
 
-  addRemark(op: Operation): void {
+  addNemesisEvent(op: Operation): void {
     this.#process[this.#next()] = absent;
     this.#nemesisEvents.set(this.length - 1, op);
   }

@@ -36,7 +36,7 @@ class LongReader {
     if (kind === 'client') this.history.add(this.#parser.row);
     if (kind !== 'nemesis') return kind === 'client';
     const event = remarkIn(parseJson(Buffer.from(bytes.subarray(start, end)).toString()));
-    if (event !== undefined) this.history.addRemark(event);
+    if (event !== undefined) this.history.addNemesisEvent(event);
     return event !== undefined;
   }
 }

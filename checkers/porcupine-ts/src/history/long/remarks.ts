@@ -8,6 +8,6 @@ import { LongHistory } from './long-history.ts';
 export function remarksIn(history: History): readonly Operation[] {
   const source = sourceOf(history);
   return source instanceof LongHistory
-    ? source.remarks
+    ? source.nemesisEvents
     : history.filter(({ process }) => process === 'nemesis');
 }

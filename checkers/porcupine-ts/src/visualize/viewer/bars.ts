@@ -109,9 +109,9 @@ export class Bars {
   }
 
   #bar(bar: Bar): void {
-    const { part, placeOf } = this.#state;
+    const { part, stepOf } = this.#state;
     const ctx = this.#ctx;
-    const isPlaced = (placeOf[bar.op] ?? -1) >= 0;
+    const isPlaced = (stepOf[bar.op] ?? -1) >= 0;
     const isOpen = part.return[bar.op] === null;
     const [color, tint] = isOpen
       ? [this.#theme.info, this.#theme['info-tint']]

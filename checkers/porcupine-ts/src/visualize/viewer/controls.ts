@@ -12,8 +12,8 @@ const clickPx = 4;
 
 /** Zooms around the selected operation if it is visible. */
 function zoom(state: State, factor: number): void {
-  const { selected, layout, view, placeOf, moments } = state;
-  const step = selected === undefined ? -1 : (placeOf[selected] ?? -1);
+  const { selected, layout, view, stepOf, moments } = state;
+  const step = selected === undefined ? -1 : (stepOf[selected] ?? -1);
   const at =
     step >= 0 ? moments[step] : selected === undefined ? undefined : layout.start[selected];
   view.zoom(factor, at !== undefined && at >= view.from && at <= view.to ? at : undefined);

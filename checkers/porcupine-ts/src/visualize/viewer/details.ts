@@ -16,7 +16,7 @@ function when({ part, page }: State, op: number): string {
 }
 
 function positionFacts(state: State, op: number): readonly Fact[] {
-  const step = state.placeOf[op] ?? -1;
+  const step = state.stepOf[op] ?? -1;
   if (step < 0) {
     const isUnknown = state.part.return[op] === null;
     const without = isUnknown

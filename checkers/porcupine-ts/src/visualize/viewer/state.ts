@@ -18,7 +18,7 @@ export class State {
   orderIndex = 0;
   moments = new Float64Array(0);
   /** Per operation: its index in the linearization, or -1. */
-  placeOf = new Int32Array(0);
+  stepOf = new Int32Array(0);
   selected: number | undefined;
   pointed: number | undefined;
   /** Per operation: 1 where the search matches. */
@@ -85,8 +85,8 @@ export class State {
     this.orderIndex = index;
     this.order = this.part.orders[index] ?? noOrder;
     this.moments = moments(this.order.operations, this.layout);
-    this.placeOf = new Int32Array(this.part.call.length).fill(-1);
-    for (const [step, op] of this.order.operations.entries()) this.placeOf[op] = step;
+    this.stepOf = new Int32Array(this.part.call.length).fill(-1);
+    for (const [step, op] of this.order.operations.entries()) this.stepOf[op] = step;
     this.changed();
   }
 
@@ -105,7 +105,7 @@ export class State {
     if (op !== undefined) {
       const from = this.layout.start[op] ?? 0;
       const to = Math.min(this.layout.end[op] ?? from, this.layout.width);
-      const step = this.placeOf[op] ?? -1;
+      const step = this.stepOf[op] ?? -1;
       // If the interval is wider than the viewport, show its linearization point.
       const moment = step < 0 ? from : (this.moments[step] ?? from);
       this.view.reveal(from, to, moment);
@@ -118,7 +118,7 @@ export class State {
   step(by: number): void {
     const count = this.order.operations.length;
     if (count === 0) return;
-    const now = this.selected === undefined ? -1 : (this.placeOf[this.selected] ?? -1);
+    const now = this.selected === undefined ? -1 : (this.stepOf[this.selected] ?? -1);
     const isBlocked = this.selected !== undefined && this.selected === this.part.blocked;
     // The blocked operation follows the last step.
     const from = now >= 0 ? now : isBlocked ? count : by > 0 ? -1 : count;

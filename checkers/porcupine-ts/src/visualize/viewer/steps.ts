@@ -87,9 +87,9 @@ export class Steps {
   }
 
   #reveal(): void {
-    const { selected, placeOf, order, part } = this.#state;
+    const { selected, stepOf, order, part } = this.#state;
     if (selected === undefined) return;
-    const step = selected === part.blocked ? order.operations.length : (placeOf[selected] ?? -1);
+    const step = selected === part.blocked ? order.operations.length : (stepOf[selected] ?? -1);
     if (step < 0) return;
     const top = step * rowHeight;
     const { scrollTop, clientHeight } = this.element;

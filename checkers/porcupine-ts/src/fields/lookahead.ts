@@ -10,10 +10,10 @@ import { at, ints } from '../search/ints.ts';
 import { Supply } from '../search/supply.ts';
 import { impossible } from '../search/transitions.ts';
 import { Window } from '../search/window.ts';
-import { Known } from './known.ts';
+import { IntTupleMap } from './int-tuple-map.ts';
 import type { Field } from './layout.ts';
-import { Once } from './once.ts';
 import { type Reach, reachOf } from './reach.ts';
+import { UniqueValues } from './unique-values.ts';
 
 /** More than one, because some reads, such as a failed cas, constrain little. */
 const readsAhead = 8;
@@ -50,7 +50,7 @@ interface Frame {
   readonly next: number[];
   tried: number;
   /** Whether `next` includes the moves that need optional operations first. */
-  isPrepared: boolean;
+  isExpanded: boolean;
   /** The lowest cost found so far to complete the field from here. */
   cost: number;
   /** The move that led here: its operation, the window's undo data, and its cost. */
@@ -69,17 +69,17 @@ const maxOptionalSuccessors = 4;
 /** High but finite: the search was truncated, so a completion may exist. */
 const unknownCost = 1 << 20;
 
-export class Outlook {
+export class Lookahead {
   /** The field's linearized operations. `Board` keeps it in step with the main search. */
   readonly window: Window;
   steps = 0;
   readonly #field: Field;
   /** The number of required operations to linearize. */
   readonly #until: number;
-  readonly #memo: Known;
+  readonly #memo: IntTupleMap;
   readonly #key: Int32Array;
   readonly #reach: Reach;
-  readonly #unique: Once;
+  readonly #unique: UniqueValues;
   /** For a register: the values that operations other than the required ones may observe. */
   readonly #observed: ReadonlySet<number> | undefined;
   readonly #growth: GrowthLookahead | undefined;
@@ -97,11 +97,11 @@ export class Outlook {
     this.#until = until;
     this.window = new Window(p);
     this.#key = ints(bitsWord + this.window.bits.length);
-    this.#memo = new Known(this.#key.length);
+    this.#memo = new IntTupleMap(this.#key.length);
     this.#reach = reachOf(p, transitions);
-    this.#unique = new Once(p, until);
-    const isWhole = until === p.required.length;
-    this.#growth = isWhole ? growthLookahead(p, transitions, readsAhead) : undefined;
+    this.#unique = new UniqueValues(p, until);
+    const isComplete = until === p.required.length;
+    this.#growth = isComplete ? growthLookahead(p, transitions, readsAhead) : undefined;
     this.#acceptableCost = p.register === undefined ? unknownCost - 1 : 0;
     this.#supply = new Supply(p, ints(p.classEffect.length));
     this.#stamps = ints(p.inputs.length);
@@ -116,7 +116,7 @@ export class Outlook {
    * The state for cache keys: -1 for a register value that no operation can observe next. Other
    * states are unchanged.
    */
-  thatMatters(state: number): number {
+  canonicalState(state: number): number {
     if (this.#observed === undefined || this.#observed.has(state)) return state;
     const { problem: p } = this.#field;
     const from = p.register?.from as Int32Array;
@@ -129,7 +129,7 @@ export class Outlook {
   }
 
   /** Whether the value cannot recur and still has a reader to linearize. */
-  isMissed(state: number): boolean {
+  isStillNeeded(state: number): boolean {
     return this.#unique.isNeeded(state, this.window);
   }
 
@@ -149,7 +149,7 @@ export class Outlook {
       else if (frame.tried < frame.next.length && frame.cost > 0) {
         this.#tryNext(frame, path);
         continue;
-      } else if (!frame.isPrepared && frame.cost > this.#acceptableCost) {
+      } else if (!frame.isExpanded && frame.cost > this.#acceptableCost) {
         this.#addOptionalMoves(frame);
         continue;
       }
@@ -182,8 +182,8 @@ export class Outlook {
   #newFrame(state: number, placed: number, mark: number, first: number, taken: number): Frame {
     this.#field.problem.tick();
     const next: number[] = [];
-    const isPrepared = this.#isHopeless(state) || this.#findNext(state, next);
-    return { state, next, tried: 0, isPrepared, cost: Infinity, placed, mark, first, taken };
+    const isExpanded = this.#isHopeless(state) || this.#findNext(state, next);
+    return { state, next, tried: 0, isExpanded, cost: Infinity, placed, mark, first, taken };
   }
 
   /**
@@ -214,22 +214,22 @@ export class Outlook {
   #addOptionalMoves(frame: Frame): void {
     const { state, next } = frame;
     const w = this.window;
-    frame.isPrepared = true;
+    frame.isExpanded = true;
     this.#reach.begin(state, w.deadline, this.#growth && this.#isHopeless);
-    let { isWhole } = this.#reach;
+    let { isComplete } = this.#reach;
     for (let j = at(w.next, w.count); j !== w.count; j = at(w.next, j)) {
       if (this.#unique.isNeeded(state, w, j)) continue;
       const most = next.length + nextWords * maxOptionalSuccessors;
       this.#reach.after(at(this.#field.problem.effect, j), (to, steps) => {
         if (next.length < most) next.push(j, to, steps);
-        else isWhole = false;
+        else isComplete = false;
       });
     }
-    if (!isWhole) frame.cost = Math.min(frame.cost, unknownCost);
+    if (!isComplete) frame.cost = Math.min(frame.cost, unknownCost);
   }
 
   readonly #isHopeless = (state: number): boolean =>
-    this.#growth?.isHopeless(this.window, this.#supply, state) === true;
+    this.#growth?.isDeadEnd(this.window, this.#supply, state) === true;
 
   #lookUp(state: number): number {
     this.#setKey(state);
@@ -244,7 +244,7 @@ export class Outlook {
   #setKey(state: number): void {
     const { bits, first } = this.window;
     this.#key[firstWord] = first;
-    this.#key[stateWord] = this.thatMatters(state);
+    this.#key[stateWord] = this.canonicalState(state);
     for (let i = 0; i < bits.length; i += 1) this.#key[bitsWord + i] = at(bits, i);
   }
 }

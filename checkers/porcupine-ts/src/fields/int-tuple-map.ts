@@ -4,7 +4,7 @@ import { at, finish, grown, ints, mix } from '../search/ints.ts';
 
 const initialCells = 256;
 
-export class Known {
+export class IntTupleMap {
   readonly #keyWords: number;
   /** Each entry is its value followed by its key. */
   #entries = ints(initialCells);

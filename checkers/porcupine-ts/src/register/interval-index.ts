@@ -6,7 +6,7 @@
 import { partitionPoint } from '../partition-point.ts';
 import { at, ints } from '../search/ints.ts';
 
-export class Alike {
+export class IntervalIndex {
   readonly #operations: Int32Array;
   readonly #call: Int32Array;
   readonly #return: Int32Array;

@@ -17,7 +17,9 @@ import type { Problem } from './problem.ts';
  * Per required operation in return order: 1 if a quiescent point precedes it. An extra entry marks
  * the end of the history.
  */
-export function gates(p: Pick<Problem<unknown, unknown, unknown>, 'call' | 'return'>): Int32Array {
+export function quiescentPoints(
+  p: Pick<Problem<unknown, unknown, unknown>, 'call' | 'return'>,
+): Int32Array {
   const count = p.call.length;
   const isQuiescent = ints(count + 1);
   isQuiescent[count] = 1;

@@ -14,7 +14,7 @@ const minBuckets = 16;
 /** Entries between budget checks during a full scan. */
 const entriesPerTick = 65_536;
 
-export class Seen {
+export class DominanceCache {
   readonly #tick: () => void;
   readonly #keyWords: number;
   readonly #bitWords: number;
@@ -70,7 +70,7 @@ export class Seen {
    * whose progress is marked in `kept` or at least `from`, if they are few enough. Otherwise keeps
    * every second entry, which favours no part of the search.
    */
-  forget(word: number, kept: Int32Array, from: number): void {
+  evict(word: number, kept: Int32Array, from: number): void {
     const keyAt = headerWords + word;
     let stay = 0;
     const stays = (i: number): boolean => {

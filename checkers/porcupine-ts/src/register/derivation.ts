@@ -8,15 +8,15 @@
 import { at, grown, ints } from '../search/ints.ts';
 import { none } from '../search/parts.ts';
 import type { TextEffects } from '../search/text-effects.ts';
-import { lost } from '../search/texts.ts';
+import { unobservable } from '../search/texts.ts';
 
 /** In `by`: the state is the initial value. */
 export const initially = -2;
 /** In `by`: no sequence of operations produces the state. */
-export const unspelled = -1;
+export const underivable = -1;
 
-/** Per state (see `Places`): the effect that produced it, and for an append the previous state. */
-export interface Spelling {
+/** Per state (see `PrefixStates`): the effect that produced it, and for an append the previous state. */
+export interface Derivation {
   readonly by: Int32Array;
   readonly from: Int32Array;
   readonly states: number;
@@ -38,16 +38,16 @@ class Parser {
 
   constructor(text: TextEffects) {
     this.#text = text;
-    this.#records = ints(recordWords * (text.places.count + text.parts.texts.length));
+    this.#records = ints(recordWords * (text.prefixes.count + text.parts.texts.length));
   }
 
   /** Undefined after a hash collision between fragments. */
-  spell(): Spelling | undefined {
-    const { initial, places } = this.#text;
-    if (initial !== lost) this.#record(initial, initially, lost);
-    for (let i = 0; i < places.longest.length; i += 1) if (!this.#parseOne(i)) return undefined;
-    const states = places.count;
-    const by = ints(states).fill(unspelled);
+  parse(): Derivation | undefined {
+    const { initial, prefixes } = this.#text;
+    if (initial !== unobservable) this.#record(initial, initially, unobservable);
+    for (let i = 0; i < prefixes.longest.length; i += 1) if (!this.#parseOne(i)) return undefined;
+    const states = prefixes.count;
+    const by = ints(states).fill(underivable);
     const from = ints(states);
     for (let i = 0; i < this.#recordsLength; i += recordWords) {
       const state = at(this.#records, i);
@@ -70,10 +70,10 @@ class Parser {
    * Parses one maximal observed string as far as possible. Returns false after a hash collision.
    */
   #parseOne(longest: number): boolean {
-    const { initial, initialText, parts, places } = this.#text;
-    const whole = places.longest[longest] as string;
+    const { initial, initialText, parts, prefixes } = this.#text;
+    const whole = prefixes.longest[longest] as string;
     const isInitial = whole.startsWith(initialText);
-    let state: number = isInitial ? initial : lost;
+    let state: number = isInitial ? initial : unobservable;
     let parsed = isInitial ? initialText : '';
     while (parsed.length < whole.length) {
       const done = parsed.length;
@@ -81,13 +81,13 @@ class Parser {
       if (part === none) break;
       // Only the first fragment can come from a put, and an append needs a previous state.
       const put = done === 0 ? (parts.puts[part] as number) : none;
-      const append = state === lost ? none : (parts.appends[part] as number);
+      const append = state === unobservable ? none : (parts.appends[part] as number);
       if (put !== none && append !== none) this.#isGuess = true;
       const effect = put === none ? append : put;
       if (effect === none) break;
-      const before = put === none ? state : lost;
+      const before = put === none ? state : unobservable;
       parsed += parts.texts[part] as string;
-      state = places.beginning(longest, parsed.length);
+      state = prefixes.prefix(longest, parsed.length);
       this.#record(state, effect, before);
     }
     return whole.startsWith(parsed);
@@ -95,9 +95,9 @@ class Parser {
 }
 
 /** Undefined if the parse might not be unique. */
-export function spelling(text: TextEffects): Spelling | undefined {
+export function deriveStrings(text: TextEffects): Derivation | undefined {
   const { initialText, parts } = text;
   // The initial value counts as a virtual put, so a real put of it is ambiguous.
   if (initialText !== '' && parts.puts[parts.add(initialText)] !== none) return undefined;
-  return parts.haveOneSpelling() ? new Parser(text).spell() : undefined;
+  return parts.isPrefixFree() ? new Parser(text).parse() : undefined;
 }

@@ -1,19 +1,19 @@
-/** Encodes the general search's configurations for the dominance cache of `seen.ts`. */
+/** Encodes the general search's configurations for the dominance cache of `dominance-cache.ts`. */
 
-import { gates } from './gates.ts';
+import { DominanceCache } from './dominance-cache.ts';
 import { at, ints } from './ints.ts';
 import type { Position } from './position.ts';
 import type { Problem } from './problem.ts';
-import { Seen } from './seen.ts';
+import { quiescentPoints } from './quiescence.ts';
 
 /** The key is the window's `first`, the state, then the window's bits. */
 const firstWord = 0;
 const stateWord = 1;
 const bitsWord = 2;
 
-export class Tried {
+export class Visited {
   readonly #p: Problem<unknown, unknown, unknown>;
-  readonly #seen: Seen;
+  readonly #seen: DominanceCache;
   readonly #key: Int32Array;
   /**
    * The dominance bits, of which fewer is better: optional operations used, then open operations
@@ -30,7 +30,7 @@ export class Tried {
     this.#anyBlind = p.blind.includes(1);
     this.#key = ints(bitsWord + window.bits.length);
     this.#used = ints(supply.bits.length + (this.#anyBlind ? window.bits.length : 0));
-    this.#seen = new Seen(this.#key.length, this.#used.length, window.count, p.tick);
+    this.#seen = new DominanceCache(this.#key.length, this.#used.length, window.count, p.tick);
   }
 
   get bytes(): number {
@@ -55,9 +55,9 @@ export class Tried {
   }
 
   /** Evicts about half of the entries, preferably from the sections before `first`. */
-  forget(first: number): void {
-    this.#quiescentPoints ??= gates(this.#p);
-    this.#seen.forget(firstWord, this.#quiescentPoints, first);
+  evict(first: number): void {
+    this.#quiescentPoints ??= quiescentPoints(this.#p);
+    this.#seen.evict(firstWord, this.#quiescentPoints, first);
   }
 
   /** The state of every entry. The order is valid until the next change. */

@@ -26,17 +26,23 @@ const differing = -2;
 /** How one effect behaved in the sampled states. */
 interface Sample {
   legal: number;
-  refused: number;
+  rejected: number;
   changed: number;
   /** The common resulting state; `none` before the first, or `differing`. */
-  left: number;
+  result: number;
   /** Whether some result did not extend its previous state. */
   jumped: boolean;
 }
 
-const emptySample = (): Sample => ({ legal: 0, refused: 0, changed: 0, left: none, jumped: false });
+const emptySample = (): Sample => ({
+  legal: 0,
+  rejected: 0,
+  changed: 0,
+  result: none,
+  jumped: false,
+});
 
-export class Guess<State, Input, Output> {
+export class HintInference<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #states: readonly State[];
   readonly #interner: Interner<State>;
@@ -82,9 +88,9 @@ export class Guess<State, Input, Output> {
     const readonly = this.#flags(this.#p.readonly, ({ changed }) => changed === 0);
     const blind = this.#flags(
       this.#p.blind,
-      ({ refused, changed, left }) => refused === 0 && changed > 0 && left !== differing,
+      ({ rejected, changed, result }) => rejected === 0 && changed > 0 && result !== differing,
     );
-    const total = this.#flags(this.#p.total, ({ refused }) => refused === 0);
+    const total = this.#flags(this.#p.total, ({ rejected }) => rejected === 0);
     const gains = (before: Int32Array, after: Int32Array): boolean =>
       after.some((value, e) => value !== at(before, e));
     const isBetter =
@@ -107,12 +113,12 @@ export class Guess<State, Input, Output> {
       tick();
       const after = model.step(before, inputs[effect] as Input, outputs[effect]);
       if (after === illegal) {
-        sample.refused += 1;
+        sample.rejected += 1;
         continue;
       }
       const to = this.#interner.idOf(after);
       sample.legal += 1;
-      sample.left = sample.left === none || sample.left === to ? to : differing;
+      sample.result = sample.result === none || sample.result === to ? to : differing;
       if (to === this.#interner.idOf(before)) continue;
       sample.changed += 1;
       sample.jumped ||= !extendsState(after, before);
@@ -127,7 +133,7 @@ export class Guess<State, Input, Output> {
     const sample = this.#samples[effect];
     const { model, inputs, outputs } = this.#p;
     const initial = this.#initial;
-    if (sample === undefined || sample.legal > 1 || sample.refused === 0 || !isSequence(initial)) {
+    if (sample === undefined || sample.legal > 1 || sample.rejected === 0 || !isSequence(initial)) {
       return undefined;
     }
     const input = inputs[effect] as Input;

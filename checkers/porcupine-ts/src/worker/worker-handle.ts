@@ -19,7 +19,7 @@ const yieldToEventLoop = (): Promise<void> =>
         setTimeout(resolve, 0);
       });
 
-export class Hand<Input, Output> {
+export class WorkerHandle<Input, Output> {
   readonly parts: readonly number[];
   progress: Progress | undefined;
   result: readonly SentPartition[] | undefined;
@@ -33,10 +33,10 @@ export class Hand<Input, Output> {
     parts: readonly number[],
     all: readonly Part<Input, Output>[],
     {
-      told,
+      onUpdate,
       createWorker,
     }: {
-      readonly told: () => void;
+      readonly onUpdate: () => void;
       readonly createWorker: (() => WorkerLike) | undefined;
     },
   ) {
@@ -51,7 +51,7 @@ export class Hand<Input, Output> {
     const message = (received: FromThread): void => {
       try {
         this.#onMessage(received);
-        told();
+        onUpdate();
       } catch (error) {
         this.#fail(error instanceof Error ? error : new Error(String(error)));
       }
@@ -60,7 +60,7 @@ export class Hand<Input, Output> {
   }
 
   /** Sends the operations and starts the check. Throws TypeError if one cannot be cloned. */
-  async ask(
+  async submit(
     begin: Parameters<RunningThread['post']>[0],
     timeLeftMs: () => number,
     stop: Stop,

@@ -4,7 +4,7 @@ import type { Explanation } from '../explanation.ts';
 import type { Operation } from '../operation.ts';
 import type { Progress } from './search.ts';
 
-export interface KnownSearch<State, Input, Output> {
+export interface SpecializedSearch<State, Input, Output> {
   readonly steps: number;
   /** After `illegal`: a small set of contradictory operations, if known. */
   readonly conflict: readonly Operation<Input, Output>[] | undefined;

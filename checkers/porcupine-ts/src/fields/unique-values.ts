@@ -15,7 +15,7 @@ type Flat = Pick<
 
 const noReaders: readonly number[] = [];
 
-export class Once {
+export class UniqueValues {
   /** Per such value: the required operations that observe it. */
   readonly #readers = new Map<number, number[]>();
 
@@ -34,7 +34,7 @@ export class Once {
   }
 
   /** Undefined if the value has several writers or no reader. */
-  lastNeeding(value: number): number | undefined {
+  lastReader(value: number): number | undefined {
     return this.#readers.get(value)?.at(-1);
   }
 
