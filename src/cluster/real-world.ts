@@ -26,18 +26,18 @@ import { type Network, type NetworkOptions, startNetwork } from './network/netwo
 import { type NodeExit, NodeNotReady, type NodeProcess } from './node-process.ts';
 import type { ClusterPlan, NodePlan } from './plan.ts';
 
-/** The least that a node can say of itself. */
+/** The minimal status that a node reports. */
 export interface NodeView {
   readonly role: string;
   readonly term: number;
   /** See `World.shardOf`. */
   readonly shard?: string | undefined;
-  /** Who counts, as far as it knows; left out: that cannot change. */
+  /** The membership as this node knows it. Omitted if membership is static. */
   readonly configuration?: Configuration;
   readonly commitIndex?: number;
 }
 
-/** The newest term first. */
+/** The self-reported leaders, highest term first. */
 export const leadersIn = (views: ReadonlyMap<Node, NodeView>): readonly Node[] =>
   [...views]
     .filter(([, { role }]) => role === 'leader')
@@ -53,13 +53,13 @@ export interface ClusterAccess {
   readonly spares: readonly Node[];
   /** Starts the node, if it does not run, and waits until it is up. */
   start(node: Node): Promise<void>;
-  /** Whether it runs, and is not paused. */
+  /** Whether the node is running and not paused. */
   isUp(node: Node): boolean;
-  /** Who says that it leads, the newest term first. */
+  /** The self-reported leaders, highest term first. */
   leaders(): Promise<readonly Node[]>;
 }
 
-/** For programs that start their first members in an order of their own. */
+/** For programs that start their initial members in a specific order. */
 export interface StartUp {
   /** Starts these nodes and waits until they are ready. */
   readonly start: (nodes: readonly Node[]) => Promise<void>;
@@ -71,75 +71,89 @@ export interface StartUp {
 export interface Program<View extends NodeView> {
   /** Names of the listeners that each node needs besides those for clients and peers. */
   readonly listeners?: readonly string[];
-  /** Once, before `prepare` and before fault-injecting file systems are mounted: what it puts into data directories is durable. */
+  /**
+   * Called once, before `prepare` and before fault-injecting file systems are mounted, so the data
+   * that it writes is durable.
+   */
   initialize?(plans: readonly NodePlan[], members: readonly Node[]): Promise<void>;
   /** If omitted, all members start at once. */
   startUp?(cluster: StartUp): Promise<void>;
   /** Replaces the default time for this node to become ready. */
   startTimeoutMs?(node: Node): number | undefined;
   /**
-   * Once, when it is known where everything will be, and before the first node starts. Gives what is to be disposed of when all nodes have
-   * ended. Left out: there is nothing to prepare.
+   * Called once, after addresses are assigned and before the first node starts. The result is
+   * disposed of after all nodes have exited.
    */
   prepare?(plans: readonly NodePlan[], members: readonly Node[]): Promise<AsyncDisposable>;
   /** How to start a node. Called before every start, so it may write the node's configuration. */
   command(plan: NodePlan, members: readonly Node[], spares?: readonly Node[]): Promise<NodeCommand>;
   /** Changes membership, leadership and options on request. If omitted, the cluster supports none of these. */
   operator?(cluster: ClusterAccess): Operator;
-  /** What these members are for; left out: all are alike. */
+  /** The members' roles. By default, all have the same. */
   rolesOf?(members: readonly Node[]): Roles;
-  /** Whether it was asked to leave the cluster, after which it may end by itself. */
+  /** Whether the node was removed from the cluster, in which case its exit is expected. */
   hasLeft?(node: Node): boolean;
-  /** Asks a node about itself, on its own client port. Rejects when it does not answer in time: it is not ready. */
+  /** Requests a node's status on its client port, bypassing the proxy. Rejects on timeout. */
   probe(plan: NodePlan, timeoutMs: number): Promise<View>;
   /**
-   * Whether the process has come up, where that is less than answering `probe`: a node that answers only once it has heard of a leader is
-   * up long before, perhaps. Rejects when it has not. Left out: `probe` tells.
+   * The readiness check; rejects if the node is not up. Defaults to `probe`, which is too strict
+   * for a node that reports its status only once it knows a leader.
    */
   isUp?(plan: NodePlan, timeoutMs: number): Promise<unknown>;
   /** Those of these running nodes that have not joined the cluster since their last start. If omitted, a ready node has joined. */
   notJoined?(nodes: readonly Node[]): Promise<readonly Node[]>;
   readonly needsRestart?: World['needsRestart'];
   /**
-   * Nodes also answer on the connections that others dialled, so what a node sends to another takes both of their links. Left out: only
-   * the one who dialled sends.
+   * Whether nodes also respond on accepted connections, so that traffic in one direction passes the
+   * proxies of both. By default, only the dialling node sends.
    */
   readonly answersPeers?: boolean;
-  /** Its nodes may find each other without the proxies, so a fault on links has to prove that it has an effect. */
+  /**
+   * Whether nodes might bypass the proxies, so that link faults must prove that they took effect.
+   */
   readonly mayGoAround?: boolean;
-  /** What `devices` can make its nodes say; left out: nothing. */
+  /** The Byzantine behaviours that `devices` supports. Default: none. */
   readonly lying?: Omit<LyingNodes, 'nodeOf'> | undefined;
   /** The clock and disk of a node that injects these faults itself. If omitted, `clock` and `disk` apply. */
   readonly devices?: DevicesOf;
-  /** Where there are no `devices`: its clock is the operating system's, as its processes see it. Left out: it cannot be set. */
+  /**
+   * Without `devices`: how the clock of its processes is skewed. If omitted, clock faults are
+   * unsupported.
+   */
   readonly clock?: ClockKind;
   /**
-   * Where there are no `devices`: `folder` puts the data folder on a file system of ours whose disk can fail, where that can be had
-   * (Linux, root), and files of nodes that are down can be damaged anywhere. Left out: nothing can be done to its disk and its power.
+   * Without `devices`: `folder` enables file corruption and, on Linux as root, mounts a
+   * fault-injecting file system on the data folder. If omitted, disk and power faults are
+   * unsupported.
    */
   readonly disk?: 'folder';
 }
 
 export interface ClusterOptions<View extends NodeView> extends NetworkOptions {
-  /** The members at the start. */
+  /** The initial members. */
   readonly nodes: readonly Node[];
-  /** Names for nodes that may join them; none of them runs before a fault needs it. Left out: the cluster has no operator. */
+  /**
+   * Nodes that may join later, started when a fault needs them. If omitted, the cluster has no
+   * operator.
+   */
   readonly spares?: readonly Node[];
   readonly program: Program<View>;
   /** The run folder. */
   readonly folder: string;
   /** `process.hrtime.bigint()` at time 0 of the run. */
   readonly originNs: bigint;
-  /** Aborting ends a start that is under way. A cluster that is up is stopped by disposing of it. */
+  /** Aborts the start-up only. To stop a running cluster, dispose of it. */
   readonly signal: AbortSignal;
   /** Seeds the embedded proxy's random choices. */
   readonly seed: number;
   /** The crash model's profile. Default: `ext4`. */
   readonly diskProfile?: DiskProfile | undefined;
   readonly readyTimeoutMs?: number;
-  /** Told at once of every node that ended although nobody ended it; `expected` where a fault made it. */
+  /** Called as soon as a node crashes. `expected` is set if a fault explains it. */
   readonly onUnexpectedExit?: (exit: NodeExit) => void;
-  /** Told when the proxy server is gone: from then on what happens says nothing about the system under test. */
+  /**
+   * Called if infrastructure such as the proxy server dies, which invalidates the rest of the run.
+   */
   readonly onHarnessFailure?: (reason: string) => void;
 }
 
@@ -149,19 +163,19 @@ export interface RealCluster<View extends NodeView = NodeView>
     AsyncDisposable {
   /** Where clients reach the node: its proxy. */
   clientAddress(node: Node): Address;
-  /** The node's own client port, past the proxy. */
+  /** The node's own client port, bypassing the proxy. */
   directAddress(node: Node): Address;
-  /** What each node says of itself. Nodes that are down, paused or do not answer are left out. */
+  /** Each node's status. Omits nodes that are down, paused or unresponsive. */
   statuses(): Promise<ReadonlyMap<Node, View>>;
   /** undefined while it is down. */
   pid(node: Node): number | undefined;
-  /** What it wrote to stdout and stderr. */
+  /** The file with the node's stdout and stderr. */
   logFile(node: Node): string;
-  /** Nodes that ended although neither anybody here nor a fault ended them, in order of time. */
+  /** Crashes that no fault explains, in chronological order. */
   readonly exits: readonly NodeExit[];
   /** Which Toxiproxy carries the links, for the report. */
   readonly proxy: string;
-  /** Starts nodes that ended by themselves and that nobody keeps down. Throws NodeNotReady. */
+  /** Restarts the crashed nodes that no fault keeps down. Throws NodeNotReady. */
   revive(): Promise<void>;
   /** Deletes what a node has on disk. Throws RangeError when it is running: kill it first. */
   wipe(node: Node): Promise<void>;
@@ -242,18 +256,18 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   }
 
   async statuses(): Promise<ReadonlyMap<Node, View>> {
-    const answering = [...this.#children].flatMap(([node, child]) =>
+    const running = [...this.#children].flatMap(([node, child]) =>
       child.isAnswering ? [node] : [],
     );
-    const answers = await Promise.allSettled(
-      answering.map(async (node) => {
-        const view = await this.#options.program.probe(this.#at(node), limits.statusAnswer);
+    const responses = await Promise.allSettled(
+      running.map(async (node) => {
+        const view = await this.#options.program.probe(this.#planOf(node), limits.statusAnswer);
         return [node, view] as const;
       }),
     );
-    this.#unresponsive = answering.filter((_, i) => answers[i]?.status === 'rejected');
+    this.#unresponsive = running.filter((_, i) => responses[i]?.status === 'rejected');
     this.#lastViews = new Map(
-      answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])),
+      responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])),
     );
     return this.#lastViews;
   }
@@ -286,11 +300,11 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   }
 
   clientAddress(node: Node): Address {
-    return this.#at(node).clientProxy;
+    return this.#planOf(node).clientProxy;
   }
 
   directAddress(node: Node): Address {
-    return this.#at(node).clientListen;
+    return this.#planOf(node).clientListen;
   }
 
   pid(node: Node): number | undefined {
@@ -298,15 +312,15 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   }
 
   logFile(node: Node): string {
-    return this.#at(node).logFile;
+    return this.#planOf(node).logFile;
   }
 
   async revive(): Promise<void> {
-    // A kill takes a node that ended by itself into custody, and its release starts it again.
-    const ended = [...this.#children].flatMap(([node, child]) =>
+    // Killing a crashed node marks it as killed, so the release restarts it.
+    const crashed = [...this.#children].flatMap(([node, child]) =>
       child.hasEndedByItself ? [node] : [],
     );
-    await all(ended.map((node) => this.processes.kill('revive', node)));
+    await all(crashed.map((node) => this.processes.kill('revive', node)));
     await this.processes.release('revive');
   }
 
@@ -329,14 +343,14 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
       members: this.#members,
       damaged: this.#damaged,
       spares,
-      planOf: (node) => this.#at(node),
+      planOf: (node) => this.#planOf(node),
       start: (node) => this.#child(node).start(),
       isUp: (node) => this.#child(node).isAnswering,
       leaders: () => this.leaders(),
     });
   }
 
-  #at(node: Node): NodePlan {
+  #planOf(node: Node): NodePlan {
     const plan = this.#plan.nodes.get(node);
     if (plan === undefined) throw new RangeError(`no such node: ${node}`);
     return plan;
@@ -379,12 +393,12 @@ function startMembers<View extends NodeView>(
   return program.startUp?.({ start, backingDir }) ?? start(members);
 }
 
-const farClock: Support = {
+const remoteClock: Support = {
   kind: 'none',
   reason: 'clocks of programs on other hosts are out of reach',
 };
 
-/** Undefined where the disks of this program are its own affair. */
+/** Undefined if the harness does not manage this program's disks. */
 async function foldersOf<View extends NodeView>(
   { program, hosts, diskProfile, onHarnessFailure }: ClusterOptions<View>,
   plan: ClusterPlan,
@@ -397,8 +411,9 @@ async function foldersOf<View extends NodeView>(
 }
 
 /**
- * Brings up a cluster in which every node is ready. Throws HarnessFailure when it cannot (no ports, no proxy, a node that does
- * not come up), and the signal's reason when aborted; then nothing that was started is left.
+ * Starts a cluster and waits until every node is ready. Throws HarnessFailure if ports, proxies or
+ * nodes fail, or the signal's reason if aborted. Either way, it first stops everything that it
+ * started.
  */
 export async function startCluster<View extends NodeView>(
   options: ClusterOptions<View>,
@@ -429,9 +444,9 @@ export async function startCluster<View extends NodeView>(
   if (folders !== undefined) starting.use(folders);
   starting.use(await program.prepare?.([...plan.nodes.values()], members));
   signal.throwIfAborted();
-  const inForce = new MembersInForce(members);
-  const damaged = new DamagedNodes(inForce, program.rolesOf?.bind(program));
-  const { children, exits, cleanUp, ...acts } = createNodes({
+  const membership = new MembersInForce(members);
+  const damaged = new DamagedNodes(membership, program.rolesOf?.bind(program));
+  const { children, exits, cleanUp, ...controls } = createNodes({
     plan,
     damaged,
     seed: options.seed,
@@ -439,7 +454,7 @@ export async function startCluster<View extends NodeView>(
     lying: program.lying,
     clock:
       program.clock &&
-      (options.hosts?.length ? farClock : await processClockSupport(program.clock)),
+      (options.hosts?.length ? remoteClock : await processClockSupport(program.clock)),
     folders,
     command: (at) => program.command(at, members, spares),
     hasLeft: (node) => program.hasLeft?.(node) === true,
@@ -452,6 +467,6 @@ export async function startCluster<View extends NodeView>(
   starting.defer(cleanUp);
   starting.defer(() => all([...children.values()].map((child) => child.stop())));
   await startMembers(options, children, folders);
-  const parts = { options, network, children, ...acts, exits, members: inForce, damaged };
+  const parts = { options, network, children, ...controls, exits, members: membership, damaged };
   return new Cluster({ ...parts, owned: starting.move() });
 }
