@@ -40,7 +40,7 @@ export class Contents {
     return this.#writtenBack;
   }
 
-  /** The descriptor of a file that is open here; for its attributes. */
+  /** The descriptor of the backing file, if it is open. */
   fd(inode: number): number | undefined {
     return this.#files.get(inode)?.fd;
   }
@@ -58,7 +58,7 @@ export class Contents {
     this.#limitIdle();
   }
 
-  /** Reads into `target` from `at` on; gives how many bytes there were. */
+  /** Fills `target` from index `at`, and returns the number of bytes read. */
   read(inode: number, offset: number, target: Buffer, at: number): number {
     const { fd } = this.#opened(inode);
     let done = 0;
@@ -73,13 +73,13 @@ export class Contents {
   write(inode: number, offset: number, bytes: Buffer): void {
     const file = this.#opened(inode);
     const old = Buffer.allocUnsafe(Math.max(0, Math.min(bytes.length, file.size - offset)));
-    const there = old.length === 0 ? 0 : this.read(inode, offset, old, 0);
+    const existing = old.length === 0 ? 0 : this.read(inode, offset, old, 0);
     // Backing files are sparse, so their block count shows whether a write fills a hole.
-    const blocks = there === bytes.length ? fstatSync(file.fd).blocks : undefined;
+    const blocks = existing === bytes.length ? fstatSync(file.fd).blocks : undefined;
     writeAll(file.fd, bytes, offset);
     const sizeAfter = Math.max(file.size, offset + bytes.length);
     this.#model.recordChange(inode, {
-      replaced: there === 0 ? [] : [{ offset, bytes: old.subarray(0, there) }],
+      replaced: existing === 0 ? [] : [{ offset, bytes: old.subarray(0, existing) }],
       offset,
       length: bytes.length,
       sizeBefore: file.size,
@@ -153,8 +153,8 @@ export class Contents {
 
   #nonZero(inode: number, from: number, until: number): readonly Extent[] {
     const extents: Extent[] = [];
-    for (let at = from; at < until; at += limits.pieceBytes) {
-      const bytes = Buffer.alloc(Math.min(limits.pieceBytes, until - at));
+    for (let at = from; at < until; at += limits.extentBytes) {
+      const bytes = Buffer.alloc(Math.min(limits.extentBytes, until - at));
       this.read(inode, at, bytes, 0);
       if (!bytes.equals(zeros.subarray(0, bytes.length))) extents.push({ offset: at, bytes });
     }
@@ -177,7 +177,7 @@ export class Contents {
     if (sum > limits.savedBytes) this.#writeBack(largest.inode);
   }
 
-  /** Files that were closed without a sync, the oldest first. */
+  /** Writes back the oldest file that was closed without a sync. */
   #limitIdle(): void {
     if (this.#files.size <= limits.idleFiles) return;
     for (const [inode, file] of this.#files) {
@@ -189,7 +189,7 @@ export class Contents {
   }
 }
 
-const zeros = Buffer.alloc(limits.pieceBytes);
+const zeros = Buffer.alloc(limits.extentBytes);
 
 function writeAll(fd: number, bytes: Buffer, offset: number): void {
   for (let done = 0; done < bytes.length; ) {

@@ -1,4 +1,4 @@
-/** The side of whoever tests: starts the process that serves it, and tells it what is to go wrong. */
+/** The harness's side of the FUSE file system: starts the server process, and sends it faults. */
 
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { createWriteStream, openSync } from 'node:fs';
@@ -7,58 +7,64 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import type {
+  Command,
+  DiskOperation,
+  FolderConfig,
+  FolderStatus,
+  ServerMessage,
+} from './commands.ts';
+import type { FolderFault } from './faults.ts';
 import { limits } from './limits.ts';
 import type { Loss } from './model/loss.ts';
 import { type DiskProfile, defaultDiskProfile } from './model/profile.ts';
 import { isMounted, unmount, whyNoMounts } from './mount.ts';
-import type { Answer, DiskOperation, FolderConfig, FolderStatus, Order } from './orders.ts';
-import type { FolderTrouble } from './troubles.ts';
 
 export interface FaultyFolderOptions {
   /** Where programs see the files. */
   readonly mountPoint: string;
-  /** Where they really are: what is changed there while no program runs is seen by the next one. */
+  /** The backing directory. It may be changed directly while no program runs. */
   readonly files: string;
-  /** Gets what the server's process has to complain about. */
+  /** Receives the server's stderr. */
   readonly logFile: string;
   /** Default: `ext4`. */
   readonly profile?: DiskProfile | undefined;
-  /** Makes the errors of a server that does not start, does not answer or is gone; left out: an Error. */
+  /** Creates the error for a server that fails to start, times out or has exited. Default: a plain Error. */
   readonly failure?: (message: string) => Error;
 }
 
-/** This machine cannot mount one, and why. */
+/** FUSE mounts are unavailable on this machine. */
 export class NoMounts extends Error {
   override readonly name = 'NoMounts';
 }
 
-/** A mounted folder whose disk can fail. Disposing of it unmounts it. Every method rejects with a `failure` when the server is gone. */
+/** A mounted file system. Disposing of it unmounts it. Every method rejects with a `failure` once the server has exited. */
 export interface FaultyFolder extends AsyncDisposable {
   readonly mountPoint: string;
   readonly files: string;
   /** Of the server's process. */
   readonly pid: number;
   status(): Promise<FolderStatus>;
-  /** Replaces those of before; what has happened once does not happen again for the same `id`. */
-  setTroubles(troubles: readonly FolderTrouble[]): Promise<FolderStatus>;
+  /** Replaces the active faults. A one-time error does not fire again under the same `id`. */
+  setFaults(faults: readonly FolderFault[]): Promise<FolderStatus>;
   /** Reports each later operation of this kind, until the returned function is called. */
   watch(operation: DiskOperation, listener: () => void): () => void;
-  /** From now on nothing is done and no call returns, until the process that made it has been sent SIGKILL. */
+  /** Blocks every further call, without executing it, until its process is killed. */
   powerOff(): Promise<void>;
-  /** What was not synced is lost or torn. To be called after `powerOff`, when no process has a file of the folder open. */
+  /** Discards or tears what is not durable. Call it after `powerOff`, once no process has a file open. */
   lose(how: 'lost' | 'torn', seed: number): Promise<Loss>;
   powerOn(): Promise<void>;
   /** Makes everything written so far durable, as the kernel's write-back would. Programs may be running. */
   settle(): Promise<void>;
-  /** All of it is on the disk now. To be called before files are changed below, while no process has one of them open. */
+  /** Flushes and drops all cached state. Call it before changing the backing directory, while no process has a file open. */
   writeBack(): Promise<void>;
-  /** Resolves when the server has ended although nobody here ended it, with what is known of it. */
+  /** Resolves with a description if the server exits unexpectedly. */
   readonly died: Promise<string>;
 }
 
 const mainFile = fileURLToPath(import.meta.resolve('#packages/faulty-folder/main'));
 
-/** Mounts it. Throws NoMounts where that cannot be done, and a `failure` when the server does not start. */
+/** Mounts the file system. Throws NoMounts if FUSE is unavailable, and a `failure` if the server does not start. */
 export async function startFaultyFolder(options: FaultyFolderOptions): Promise<FaultyFolder> {
   const {
     mountPoint,
@@ -71,30 +77,30 @@ export async function startFaultyFolder(options: FaultyFolderOptions): Promise<F
   if (reason !== undefined) throw new NoMounts(reason);
   await mkdir(mountPoint, { recursive: true });
   await mkdir(files, { recursive: true });
-  const config: FolderConfig = { mountPoint, files, kept: `${files}.removed`, profile };
+  const config: FolderConfig = { mountPoint, files, trash: `${files}.removed`, profile };
   const log = createWriteStream(logFile, { fd: openSync(logFile, 'a') });
   const child = spawn(process.execPath, [mainFile, JSON.stringify(config)], {
-    // A session of its own: Ctrl-C must not reach it. It ends when its stdin does.
+    // A separate session, so that Ctrl-C does not reach it. It exits when its stdin closes.
     detached: true,
     stdio: ['pipe', 'pipe', log],
   });
   log.destroy();
-  const served = new Served(child, config, logFile, failure);
+  const served = new MountedFolder(child, config, logFile, failure);
   await served.mounted();
   return served;
 }
 
-/** Until the kernel has forgotten the directories of before; it counts in ticks of up to 10 ms. */
+/** Waits until the kernel's directory cache has expired. Its timer ticks are up to 10 ms apart. */
 const cacheExpiry = (): Promise<void> => delay(limits.directoryCache + 20);
 
 type Child = ChildProcessByStdio<Writable, Readable, null>;
 
-interface Waiting {
+interface PendingCommand {
   readonly resolve: (status: FolderStatus) => void;
   readonly reject: (error: Error) => void;
 }
 
-class Served implements FaultyFolder {
+class MountedFolder implements FaultyFolder {
   readonly mountPoint: string;
   readonly files: string;
   readonly died: Promise<string>;
@@ -102,8 +108,8 @@ class Served implements FaultyFolder {
   readonly #config: FolderConfig;
   readonly #failure: (message: string) => Error;
   readonly #ended: Promise<string>;
-  readonly #first: Promise<Answer>;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #first: Promise<ServerMessage>;
+  readonly #waiting = new Map<number, PendingCommand>();
   readonly #watches = new Set<{
     readonly operation: DiskOperation;
     readonly listener: () => void;
@@ -123,13 +129,13 @@ class Served implements FaultyFolder {
     this.files = config.files;
     this.#child = child;
     this.#config = config;
-    const { promise: first, resolve: tellFirst } = Promise.withResolvers<Answer>();
+    const { promise: first, resolve: resolveFirst } = Promise.withResolvers<ServerMessage>();
     this.#first = first;
     createInterface({ input: child.stdout }).on('line', (line) => {
-      const answer = JSON.parse(line) as Answer;
-      if (answer.kind === 'done' || answer.kind === 'failed') this.#answered(answer);
-      else if (answer.kind === 'seen') this.#seen(answer.operation);
-      else tellFirst(answer);
+      const response = JSON.parse(line) as ServerMessage;
+      if (response.kind === 'done' || response.kind === 'failed') this.#onResponse(response);
+      else if (response.kind === 'seen') this.#seen(response.operation);
+      else resolveFirst(response);
     });
     child.stdin.on('error', () => undefined);
     this.#ended = new Promise((resolve) => {
@@ -151,7 +157,7 @@ class Served implements FaultyFolder {
     return this.#child.pid ?? 0;
   }
 
-  /** Throws NoMounts when it cannot be mounted, a failure when nothing is heard of it. Then nothing is left. */
+  /** Cleans up and throws if the mount fails (NoMounts) or times out (a `failure`). */
   async mounted(): Promise<void> {
     const late = delay(limits.mount, 'late' as const, { ref: false });
     const first = await Promise.race([this.#first, this.#ended, late]);
@@ -166,11 +172,11 @@ class Served implements FaultyFolder {
   }
 
   status(): Promise<FolderStatus> {
-    return this.#tell({ kind: 'status' });
+    return this.#send({ kind: 'status' });
   }
 
-  setTroubles(troubles: readonly FolderTrouble[]): Promise<FolderStatus> {
-    return this.#tell({ kind: 'troubles', troubles });
+  setFaults(faults: readonly FolderFault[]): Promise<FolderStatus> {
+    return this.#send({ kind: 'faults', faults });
   }
 
   watch(operation: DiskOperation, listener: () => void): () => void {
@@ -178,7 +184,7 @@ class Served implements FaultyFolder {
     const update = (): void => {
       const operations = [...this.#watches].map((one) => one.operation);
       // `died` reports a server that is gone.
-      this.#tell({ kind: 'watch', operations }).catch(() => undefined);
+      this.#send({ kind: 'watch', operations }).catch(() => undefined);
     };
     this.#watches.add(watch);
     update();
@@ -192,55 +198,55 @@ class Served implements FaultyFolder {
   }
 
   async powerOff(): Promise<void> {
-    await this.#tell({ kind: 'power-off' });
+    await this.#send({ kind: 'power-off' });
   }
 
   async lose(how: 'lost' | 'torn', seed: number): Promise<Loss> {
-    const { loss } = await this.#tell({ kind: 'lose', how, seed });
-    if (loss === undefined) throw this.#failure('a loss of power was told without its loss');
+    const { loss } = await this.#send({ kind: 'lose', how, seed });
+    if (loss === undefined) throw this.#failure('the response to a power loss lacks its result');
     await cacheExpiry();
     return loss;
   }
 
   async powerOn(): Promise<void> {
-    await this.#tell({ kind: 'power-on' });
+    await this.#send({ kind: 'power-on' });
   }
 
   async settle(): Promise<void> {
-    await this.#tell({ kind: 'settle' });
+    await this.#send({ kind: 'settle' });
   }
 
   async writeBack(): Promise<void> {
-    await this.#tell({ kind: 'write-back' });
+    await this.#send({ kind: 'write-back' });
     await cacheExpiry();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (!this.#isStopping) {
       this.#isStopping = true;
-      this.#child.stdin.end(`${JSON.stringify({ id: 0, order: { kind: 'stop' } })}\n`);
+      this.#child.stdin.end(`${JSON.stringify({ id: 0, command: { kind: 'stop' } })}\n`);
       const late = delay(limits.unmount, 'late' as const, { ref: false });
       if ((await Promise.race([this.#ended, late])) === 'late') this.#child.kill('SIGKILL');
     }
     await this.#ended;
-    // Only when the server could not do it itself.
+    // The server normally unmounts by itself.
     if (isMounted(this.mountPoint)) {
       const why = await unmount(this.mountPoint, true);
       if (why !== undefined) throw this.#failure(`${this.mountPoint} stays mounted: ${why}`);
     }
-    await rm(this.#config.kept, { recursive: true, force: true });
+    await rm(this.#config.trash, { recursive: true, force: true });
   }
 
-  #tell(order: Order): Promise<FolderStatus> {
+  #send(command: Command): Promise<FolderStatus> {
     if (this.#isGone) return Promise.reject(this.#goneError());
     this.#count += 1;
     const id = this.#count;
     return new Promise<FolderStatus>((resolve, reject) => {
       const late = setTimeout(() => {
-        const what = `${this.mountPoint}: no answer to ${order.kind} within ${limits.answer} ms`;
+        const what = `${this.mountPoint}: no response to ${command.kind} within ${limits.response} ms`;
         this.#waiting.delete(id);
         reject(this.#failure(what));
-      }, limits.answer);
+      }, limits.response);
       late.unref();
       const clear =
         <T>(then: (value: T) => void) =>
@@ -249,15 +255,15 @@ class Served implements FaultyFolder {
           then(value);
         };
       this.#waiting.set(id, { resolve: clear(resolve), reject: clear(reject) });
-      this.#child.stdin.write(`${JSON.stringify({ id, order })}\n`);
+      this.#child.stdin.write(`${JSON.stringify({ id, command })}\n`);
     });
   }
 
-  #answered(answer: Extract<Answer, { kind: 'done' | 'failed' }>): void {
-    const waiting = this.#waiting.get(answer.id);
-    this.#waiting.delete(answer.id);
-    if (answer.kind === 'done') waiting?.resolve(answer.status);
-    else waiting?.reject(this.#failure(`${this.mountPoint}: ${answer.reason}`));
+  #onResponse(response: Extract<ServerMessage, { kind: 'done' | 'failed' }>): void {
+    const waiting = this.#waiting.get(response.id);
+    this.#waiting.delete(response.id);
+    if (response.kind === 'done') waiting?.resolve(response.status);
+    else waiting?.reject(this.#failure(`${this.mountPoint}: ${response.reason}`));
   }
 
   #goneError(): Error {

@@ -1,4 +1,4 @@
-/** Requests of the kernel, carried out on the folder below. Only syncs are not answered here: they take their time. */
+/** Executes FUSE requests on the backing directory. Syncs are asynchronous, so the server responds to them itself. */
 
 import {
   type BigIntStats,
@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import type { Random } from '../seeded-random/random.ts';
 import { Contents } from './contents.ts';
+import type { Faults } from './faults.ts';
 import { CrashModel, type PendingSync, type SyncKind } from './model/crash-model.ts';
 import type { Loss } from './model/loss.ts';
 import type { DiskProfile } from './model/profile.ts';
@@ -18,30 +19,29 @@ import { Names } from './names.ts';
 import {
   type AttributeChange,
   type Attributes,
-  answer,
-  attributesAnswer,
-  createAnswer,
+  attributesResponse,
+  createResponse,
   decodeAttributeChange,
-  entriesAnswer,
-  entryAnswer,
+  ErrnoError,
+  entriesResponse,
+  entryResponse,
   type Header,
-  initAnswer,
+  initResponse,
   names,
   number,
   opcodes,
-  openAnswer,
+  openResponse,
   outHeaderBytes,
-  Refusal,
-  spaceAnswer,
-  writtenAnswer,
+  response,
+  spaceResponse,
+  writtenResponse,
 } from './protocol.ts';
-import type { Troubles } from './troubles.ts';
 
 export interface FolderPaths {
-  /** Where the files really are. */
+  /** The backing directory. */
   readonly files: string;
-  /** For files whose removal is not durable; on the same file system. */
-  readonly kept: string;
+  /** Holds unlinked files until their removal is durable. It must be on the backing file system. */
+  readonly trash: string;
 }
 
 type Handler = (header: Header, body: Buffer) => Buffer;
@@ -51,10 +51,10 @@ export class FileSystem {
   readonly #model: CrashModel<number>;
   readonly #names: Names;
   readonly #contents: Contents;
-  readonly #troubles: Troubles;
+  readonly #faults: Faults;
   readonly #handlers: ReadonlyMap<number, Handler>;
 
-  constructor(paths: FolderPaths, profile: DiskProfile, troubles: Troubles) {
+  constructor(paths: FolderPaths, profile: DiskProfile, faults: Faults) {
     this.#files = paths.files;
     this.#model = new CrashModel<number>(profile, {
       nowMs: () => performance.now(),
@@ -62,14 +62,14 @@ export class FileSystem {
       apply: (inode, step) => this.#contents.apply(inode, step),
       onClean: (inode) => this.#contents.closeIfIdle(inode),
     });
-    this.#names = new Names(paths.files, paths.kept, this.#model);
+    this.#names = new Names(paths.files, paths.trash, this.#model);
     this.#contents = new Contents(this.#model, (inode) => this.#names.path(inode));
-    this.#troubles = troubles;
+    this.#faults = faults;
     this.#handlers = new Map([
-      ...this.#ofNames(),
-      ...this.#ofChanges(),
-      ...this.#ofFiles(),
-      ...this.#ofFolder(),
+      ...this.#creationHandlers(),
+      ...this.#linkHandlers(),
+      ...this.#fileHandlers(),
+      ...this.#directoryHandlers(),
     ]);
   }
 
@@ -82,10 +82,10 @@ export class FileSystem {
     return this.#contents.writtenBack;
   }
 
-  /** Throws Refusal, and errors of the file system below. */
+  /** Throws ErrnoError, and errors of the backing file system. */
   handle(header: Header, body: Buffer): Buffer {
     const handler = this.#handlers.get(header.opcode);
-    if (handler === undefined) throw new Refusal('ENOSYS');
+    if (handler === undefined) throw new ErrnoError('ENOSYS');
     return handler(header, body);
   }
 
@@ -124,77 +124,77 @@ export class FileSystem {
     this.#names.reset();
   }
 
-  #ofNames(): readonly (readonly [number, Handler])[] {
+  #creationHandlers(): readonly (readonly [number, Handler])[] {
     return [
       [
         opcodes.lookup,
         ({ inode }, body) => {
           const found = this.#names.lookup(inode, name(body, 0));
-          return entryAnswer(found.inode, found.stats);
+          return entryResponse(found.inode, found.stats);
         },
       ],
       [
         opcodes.create,
         (header, body) => {
-          this.#troubles.check('space');
+          this.#faults.check('space');
           const mode = body.readUInt32LE(4);
-          const made = this.#names.makeFile(header.inode, name(body, 16), mode, header);
-          this.#contents.open(made.inode);
-          return createAnswer(made.inode, made.stats);
+          const created = this.#names.makeFile(header.inode, name(body, 16), mode, header);
+          this.#contents.open(created.inode);
+          return createResponse(created.inode, created.stats);
         },
       ],
       [
         opcodes.mknod,
         (header, body) => {
           const mode = body.readUInt32LE(0);
-          if ((mode & 0o170000) !== 0o100000) throw new Refusal('EPERM');
-          this.#troubles.check('space');
-          const made = this.#names.makeFile(header.inode, name(body, 16), mode, header);
-          return entryAnswer(made.inode, made.stats);
+          if ((mode & 0o170000) !== 0o100000) throw new ErrnoError('EPERM');
+          this.#faults.check('space');
+          const created = this.#names.makeFile(header.inode, name(body, 16), mode, header);
+          return entryResponse(created.inode, created.stats);
         },
       ],
       [
         opcodes.mkdir,
         (header, body) => {
-          this.#troubles.check('space');
+          this.#faults.check('space');
           const mode = body.readUInt32LE(0);
-          const made = this.#names.makeDirectory(header.inode, name(body, 8), mode, header);
-          return entryAnswer(made.inode, made.stats);
+          const created = this.#names.makeDirectory(header.inode, name(body, 8), mode, header);
+          return entryResponse(created.inode, created.stats);
         },
       ],
       [
         opcodes.symlink,
         (header, body) => {
-          this.#troubles.check('space');
+          this.#faults.check('space');
           const [own, target] = names(body, 0, 2) as [string, string];
-          const made = this.#names.makeSymlink(header.inode, own, target, header);
-          return entryAnswer(made.inode, made.stats);
+          const created = this.#names.makeSymlink(header.inode, own, target, header);
+          return entryResponse(created.inode, created.stats);
         },
       ],
     ];
   }
 
-  #ofChanges(): readonly (readonly [number, Handler])[] {
+  #linkHandlers(): readonly (readonly [number, Handler])[] {
     return [
       [
         opcodes.link,
         ({ inode }, body) => {
-          const made = this.#names.link(number(body, 0), inode, name(body, 8));
-          return entryAnswer(made.inode, made.stats);
+          const created = this.#names.link(number(body, 0), inode, name(body, 8));
+          return entryResponse(created.inode, created.stats);
         },
       ],
       [
         opcodes.unlink,
         ({ inode }, body) => {
           this.#names.removeFile(inode, name(body, 0));
-          return answer(0);
+          return response(0);
         },
       ],
       [
         opcodes.rmdir,
         ({ inode }, body) => {
           this.#names.removeDirectory(inode, name(body, 0));
-          return answer(0);
+          return response(0);
         },
       ],
       [
@@ -208,40 +208,41 @@ export class FileSystem {
       ],
       [
         opcodes.readlink,
-        ({ inode }) => Buffer.concat([answer(0), Buffer.from(this.#names.readlink(inode), 'utf8')]),
+        ({ inode }) =>
+          Buffer.concat([response(0), Buffer.from(this.#names.readlink(inode), 'utf8')]),
       ],
     ];
   }
 
-  #ofFiles(): readonly (readonly [number, Handler])[] {
+  #fileHandlers(): readonly (readonly [number, Handler])[] {
     return [
-      [opcodes.getattr, ({ inode }) => attributesAnswer(this.#attributes(inode))],
+      [opcodes.getattr, ({ inode }) => attributesResponse(this.#attributes(inode))],
       [
         opcodes.setattr,
         ({ inode }, body) => {
           this.#change(inode, decodeAttributeChange(body));
-          return attributesAnswer(this.#attributes(inode));
+          return attributesResponse(this.#attributes(inode));
         },
       ],
       [
         opcodes.open,
         ({ inode }) => {
           this.#contents.open(inode);
-          return openAnswer();
+          return openResponse();
         },
       ],
       [
         opcodes.release,
         ({ inode }) => {
           this.#contents.release(inode);
-          return answer(0);
+          return response(0);
         },
       ],
-      [opcodes.flush, () => answer(0)],
+      [opcodes.flush, () => response(0)],
       [
         opcodes.read,
         ({ inode }, body) => {
-          const frame = answer(body.readUInt32LE(16));
+          const frame = response(body.readUInt32LE(16));
           const bytes = this.#contents.read(inode, number(body, 8), frame, outHeaderBytes);
           return frame.subarray(0, outHeaderBytes + bytes);
         },
@@ -249,10 +250,10 @@ export class FileSystem {
       [
         opcodes.write,
         ({ inode }, body) => {
-          this.#troubles.check('write');
+          this.#faults.check('write');
           const bytes = body.readUInt32LE(16);
           this.#contents.write(inode, number(body, 8), body.subarray(40, 40 + bytes));
-          return writtenAnswer(bytes);
+          return writtenResponse(bytes);
         },
       ],
       [
@@ -260,32 +261,32 @@ export class FileSystem {
         ({ inode }, body) => {
           const from = number(body, 8);
           this.#allocate(inode, from, from + number(body, 16), body.readUInt32LE(24));
-          return answer(0);
+          return response(0);
         },
       ],
     ];
   }
 
-  #ofFolder(): readonly (readonly [number, Handler])[] {
+  #directoryHandlers(): readonly (readonly [number, Handler])[] {
     return [
-      [opcodes.init, (_, body) => initAnswer(body)],
-      [opcodes.destroy, () => answer(0)],
-      [opcodes.statfs, () => spaceAnswer(statfsSync(this.#files, { bigint: true }))],
-      [opcodes.opendir, () => openAnswer()],
-      [opcodes.releasedir, () => answer(0)],
+      [opcodes.init, (_, body) => initResponse(body)],
+      [opcodes.destroy, () => response(0)],
+      [opcodes.statfs, () => spaceResponse(statfsSync(this.#files, { bigint: true }))],
+      [opcodes.opendir, () => openResponse()],
+      [opcodes.releasedir, () => response(0)],
       [
         opcodes.readdir,
         ({ inode }, body) =>
-          entriesAnswer(this.#names.entries(inode), number(body, 8), body.readUInt32LE(16)),
+          entriesResponse(this.#names.entries(inode), number(body, 8), body.readUInt32LE(16)),
       ],
     ];
   }
 
-  /** fallocate(2). Space is not reserved below: the file grows by a hole, which reads the same. */
+  /** fallocate(2). It reserves no space: the backing file grows by a hole, which reads the same. */
   #allocate(inode: number, from: number, until: number, mode: number): void {
     const [keepSize, punchHole, zeroRange] = [0x01, 0x02, 0x10];
-    if ((mode & ~(keepSize | punchHole | zeroRange)) !== 0) throw new Refusal('EOPNOTSUPP');
-    if ((mode & punchHole) === 0) this.#troubles.check('space');
+    if ((mode & ~(keepSize | punchHole | zeroRange)) !== 0) throw new ErrnoError('EOPNOTSUPP');
+    if ((mode & punchHole) === 0) this.#faults.check('space');
     if ((mode & (punchHole | zeroRange)) !== 0) this.#contents.zero(inode, from, until);
     const grows = (mode & keepSize) === 0 && until > Number(this.#attributes(inode).size);
     if (grows) this.#contents.resize(inode, until);
@@ -294,39 +295,39 @@ export class FileSystem {
   #move(parent: number, newParent: number, flags: number, both: readonly string[]): Buffer {
     const [from, to] = both as readonly [string, string];
     const noReplace = 1;
-    if ((flags & ~noReplace) !== 0) throw new Refusal('EINVAL');
+    if ((flags & ~noReplace) !== 0) throw new ErrnoError('EINVAL');
     this.#names.move({ parent, name: from }, { parent: newParent, name: to }, flags === noReplace);
-    return answer(0);
+    return response(0);
   }
 
   #attributes(inode: number): Attributes {
     if (this.#names.hasName(inode)) return lstatSync(this.#names.path(inode), { bigint: true });
     const fd = this.#contents.fd(inode);
-    if (fd === undefined) throw new Refusal('ESTALE');
-    // It is kept aside, but to programs it has no name any more.
+    if (fd === undefined) throw new ErrnoError('ESTALE');
+    // The file is still linked in the trash, but programs must see it as unlinked.
     const { ino, size, blocks, atimeNs, mtimeNs, ctimeNs, mode, uid, gid, rdev, blksize } =
       fstatSync(fd, { bigint: true });
     const times = { atimeNs, mtimeNs, ctimeNs };
     return { ino, size, blocks, ...times, mode, nlink: 0n, uid, gid, rdev, blksize };
   }
 
-  /** Only of the size there is a way back: a file's other attributes survive every loss of power. */
+  /** A power loss can undo only the size; other attributes are durable at once. */
   #change(inode: number, change: AttributeChange): void {
     const { mode, uid, gid, size, atimeNs, mtimeNs } = change;
     if (size !== undefined) {
       const grows = size > Number(this.#attributes(inode).size);
-      if (grows) this.#troubles.check('space');
+      if (grows) this.#faults.check('space');
       this.#contents.resize(inode, size);
     }
     if (!this.#names.hasName(inode)) return;
     const path = this.#names.path(inode);
     if (mode !== undefined) chmodSync(path, mode & 0o7777);
-    const seen: BigIntStats = lstatSync(path, { bigint: true });
+    const stats: BigIntStats = lstatSync(path, { bigint: true });
     if (uid !== undefined || gid !== undefined) {
-      lchownSync(path, uid ?? Number(seen.uid), gid ?? Number(seen.gid));
+      lchownSync(path, uid ?? Number(stats.uid), gid ?? Number(stats.gid));
     }
     if (atimeNs !== undefined || mtimeNs !== undefined) {
-      lutimesSync(path, seconds(atimeNs ?? seen.atimeNs), seconds(mtimeNs ?? seen.mtimeNs));
+      lutimesSync(path, seconds(atimeNs ?? stats.atimeNs), seconds(mtimeNs ?? stats.mtimeNs));
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The numbers by which the kernel knows files and directories, and their names now. A file with several names is one inode. */
+/** Maps FUSE node IDs to their current paths. Hard links to one file share an ID. */
 
 export const rootInode = 1;
 
@@ -9,11 +9,11 @@ interface Name {
 
 interface Inode {
   readonly id: number;
-  /** The number that the file system below has for it. */
+  /** The inode number in the backing file system. */
   readonly ino: bigint;
   readonly names: Name[];
   readonly children: Map<string, number>;
-  /** How often the kernel was told of it and has not forgotten. */
+  /** The kernel's reference count: lookups minus forgets. */
   lookups: number;
 }
 
@@ -34,7 +34,7 @@ export class Inodes {
     this.#add(newInode(rootInode, rootIno));
   }
 
-  /** The path from the root, without a slash in front; undefined when it has no name (any more). */
+  /** Relative to the root; undefined for an unlinked inode. */
   path(id: number): string | undefined {
     const parts: string[] = [];
     for (let at = id; at !== rootInode; ) {
@@ -46,23 +46,22 @@ export class Inodes {
     return parts.toReversed().join('/');
   }
 
-  /** The kernel is told of what has this name. Gives its number, the same for all its names. */
-  known(parent: number, name: string, ino: bigint): number {
+  /** Counts a lookup of this entry, and returns its node ID. */
+  lookup(parent: number, name: string, ino: bigint): number {
     const before = this.#child(parent, name);
-    if (before !== undefined && before.ino !== ino) this.unnamed(parent, name);
+    if (before !== undefined && before.ino !== ino) this.unlink(parent, name);
     const inode = this.#byIno.get(ino) ?? this.#new(ino);
     if (this.#child(parent, name) !== inode) this.#name(inode, parent, name);
     inode.lookups += 1;
     return inode.id;
   }
 
-  /** What has this name now, as far as the kernel has been told. */
-  named(parent: number, name: string): number | undefined {
+  /** The node ID of an entry that has been looked up. */
+  idOf(parent: number, name: string): number | undefined {
     return this.#child(parent, name)?.id;
   }
 
-  /** It does not have this name any more. */
-  unnamed(parent: number, name: string): void {
+  unlink(parent: number, name: string): void {
     const inode = this.#child(parent, name);
     if (inode === undefined) return;
     this.#byId.get(parent)?.children.delete(name);
@@ -71,16 +70,16 @@ export class Inodes {
     this.#drop(inode);
   }
 
-  moved(from: Name, to: Name): void {
+  rename(from: Name, to: Name): void {
     const inode = this.#child(from.parent, from.name);
-    this.unnamed(to.parent, to.name);
+    this.unlink(to.parent, to.name);
     if (inode === undefined) return;
     this.#name(inode, to.parent, to.name);
-    this.unnamed(from.parent, from.name);
+    this.unlink(from.parent, from.name);
   }
 
-  /** The number below belongs to another file from now on: this one is gone for good. */
-  gone(id: number): void {
+  /** The last link was removed, so the backing inode number may be reused for another file. */
+  retire(id: number): void {
     const inode = this.#byId.get(id);
     if (inode !== undefined && this.#byIno.get(inode.ino) === inode) this.#byIno.delete(inode.ino);
   }
@@ -92,7 +91,7 @@ export class Inodes {
     this.#drop(inode);
   }
 
-  /** After a loss of power all files are others to the kernel, so that nothing it remembers of them counts. */
+  /** Gives all files new IDs, which invalidates everything that the kernel has cached of them. */
   reset(): void {
     const root = this.#byId.get(rootInode) as Inode;
     this.#byId.clear();

@@ -1,22 +1,22 @@
-/** How much a faulty folder remembers, and how long it takes its time. */
+/** The memory limits and timeouts of the FUSE file system. */
 
 export const limits = {
-  /** Replaced bytes kept in memory, of all files together; beyond that the largest file is written back without a sync, as a kernel does. */
+  /** The undo data of all files. Beyond it the largest file is written back, as under memory pressure. */
   savedBytes: 64 * 1024 * 1024,
-  /** What one more entry costs besides its bytes. */
+  /** The overhead of one entry in an undo log. */
   changeBytes: 200,
-  /** Cut-off content is kept in pieces of this size, those of zeros not at all. */
-  pieceBytes: 64 * 1024,
-  /** Files that were closed without a sync and are kept open here. */
+  /** Truncated data is saved in extents of this size, except those that hold only zeros. */
+  extentBytes: 64 * 1024,
+  /** Backing files that may stay open for their unsynced changes. */
   idleFiles: 512,
   /** How long the kernel may cache a directory's name and attributes, ms; below 1000. */
   directoryCache: 100,
-  /** How often held requests are looked at whether the process that waits has been killed, ms. */
+  /** The interval for checking whether the caller of a held request was killed, ms. */
   heldPoll: 2,
-  /** From the start of the server's process to the mounted folder, ms. */
+  /** The timeout for starting the server and mounting, ms. */
   mount: 10_000,
-  /** An answer of the server's process, ms. */
-  answer: 10_000,
-  /** From the request to unmount to the end of the server's process, ms. */
+  /** The timeout of a command, ms. */
+  response: 10_000,
+  /** The timeout for unmounting and exiting, ms. */
   unmount: 5_000,
 } as const;

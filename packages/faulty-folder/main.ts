@@ -1,76 +1,79 @@
-/**
- * The process that serves one faulty folder. It ends, and the folder is unmounted, when it is told to, when its stdin ends (whoever started
- * it is gone), and on SIGTERM.
- */
+/** The server process of one mount. It unmounts and exits on `stop`, on SIGTERM, and when its stdin closes because its parent has died. */
 
 import { mkdirSync, openSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { independentStream } from '../seeded-random/random.ts';
+import type {
+  Command,
+  FolderConfig,
+  FolderStatus,
+  NumberedCommand,
+  ServerMessage,
+} from './commands.ts';
+import { Faults } from './faults.ts';
 import { FileSystem } from './file-system.ts';
 import type { Loss } from './model/loss.ts';
 import { fuseDevice, mount, unmount } from './mount.ts';
-import type { Answer, FolderConfig, FolderStatus, NumberedOrder, Order } from './orders.ts';
 import { Server } from './server.ts';
-import { Troubles } from './troubles.ts';
 
 const config = JSON.parse(process.argv[2] ?? '') as FolderConfig;
-const { mountPoint, files: backing, kept, profile } = config;
+const { mountPoint, files: backing, trash, profile } = config;
 
-const say = (line: Answer): void => {
+const send = (line: ServerMessage): void => {
   process.stdout.write(`${JSON.stringify(line)}\n`);
 };
 
-// Modes come from the kernel with the umask of who asked applied already.
+// The kernel has already applied the caller's umask.
 process.umask(0);
-rmSync(kept, { recursive: true, force: true });
-for (const folder of [mountPoint, backing, kept]) mkdirSync(folder, { recursive: true });
+rmSync(trash, { recursive: true, force: true });
+for (const folder of [mountPoint, backing, trash]) mkdirSync(folder, { recursive: true });
 
-const troubles = new Troubles();
-const files = new FileSystem({ files: backing, kept }, profile, troubles);
+const faults = new Faults();
+const files = new FileSystem({ files: backing, trash }, profile, faults);
 const fuse = openSync(fuseDevice, 'r+');
-const server = new Server(fuse, files, troubles);
+const server = new Server(fuse, files, faults);
 
-/** From unmounting to being told of it. */
+/** How long the request loop may take to notice the unmount. */
 const endGraceMs = 50;
 let ending = false;
 const serving = server.serve();
 
-async function end(atOnce: boolean, code = 0): Promise<void> {
+async function end(isLazy: boolean, code = 0): Promise<void> {
   if (ending) return;
   ending = true;
-  const why = await unmount(mountPoint, atOnce);
+  const why = await unmount(mountPoint, isLazy);
   if (why !== undefined) console.error(`cannot unmount ${mountPoint}: ${why}`);
-  rmSync(kept, { recursive: true, force: true });
-  // While somebody still uses the folder a thread waits for requests, and an orderly exit would wait for that thread.
+  rmSync(trash, { recursive: true, force: true });
+  // While the mount is in use, a thread stays blocked on /dev/fuse, and a normal exit would wait for it.
   const isServing = await Promise.race([serving.then(() => false), delay(endGraceMs, true)]);
   if (isServing) process.kill(process.pid, 'SIGKILL');
   process.exit(why === undefined ? code : 1);
 }
 
 const statusOf = (loss?: Loss): FolderStatus => ({
-  effects: troubles.effects,
-  troubles: troubles.active,
+  effects: faults.effects,
+  faults: faults.active,
   unsynced: files.unsynced,
   writtenBack: files.writtenBack,
   ...(loss === undefined ? {} : { loss }),
 });
 
-function obey(order: Order): FolderStatus {
-  switch (order.kind) {
-    case 'troubles':
-      troubles.set(order.troubles);
+function execute(command: Command): FolderStatus {
+  switch (command.kind) {
+    case 'faults':
+      faults.set(command.faults);
       break;
     case 'watch':
       server.onOperation = (operation) => {
-        if (order.operations.includes(operation)) say({ kind: 'seen', operation });
+        if (command.operations.includes(operation)) send({ kind: 'seen', operation });
       };
       break;
     case 'power-off':
       server.powerOff();
       break;
     case 'lose':
-      return statusOf(server.lose(order.how, independentStream(order.seed, 'torn')));
+      return statusOf(server.lose(command.how, independentStream(command.seed, 'torn')));
     case 'power-on':
       server.powerOn();
       break;
@@ -89,7 +92,7 @@ function obey(order: Order): FolderStatus {
   return statusOf();
 }
 
-// A terminal sends these to the whole process group: the folder stays while its owner does.
+// A terminal sends these to the whole process group, but the mount must last as long as its parent.
 for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined);
 process.on('SIGTERM', () => void end(true));
 process.on('uncaughtException', (error) => {
@@ -102,22 +105,22 @@ process.stdin.on('error', () => void end(true));
 const lines = createInterface({ input: process.stdin });
 lines.on('close', () => void end(true));
 lines.on('line', (line) => {
-  const { id, order } = JSON.parse(line) as NumberedOrder;
+  const { id, command } = JSON.parse(line) as NumberedCommand;
   try {
-    say({ kind: 'done', id, status: obey(order) });
+    send({ kind: 'done', id, status: execute(command) });
   } catch (error) {
-    say({ kind: 'failed', id, reason: String(error) });
+    send({ kind: 'failed', id, reason: String(error) });
   }
 });
 
 const refused = await mount(fuse, mountPoint);
 if (refused === undefined) {
-  say({ kind: 'mounted' });
+  send({ kind: 'mounted' });
   await serving;
-  // Somebody else may have unmounted it.
+  // Another process may have unmounted it.
   await end(true);
 } else {
-  rmSync(kept, { recursive: true, force: true });
+  rmSync(trash, { recursive: true, force: true });
   process.stdout.write(`${JSON.stringify({ kind: 'unavailable', reason: refused })}\n`, () =>
     process.exit(0),
   );

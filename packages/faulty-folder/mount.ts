@@ -1,11 +1,11 @@
-/** Mounting by the system's own mount(8), which makes the system call on a descriptor of ours. Linux, as root. */
+/** Mounts through mount(8), which inherits the /dev/fuse descriptor. Needs Linux and root. */
 
 import { spawn } from 'node:child_process';
 import { accessSync, constants, readFileSync } from 'node:fs';
 
 export const fuseDevice = '/dev/fuse';
 
-/** Why no folder can be mounted here; undefined: nothing is known that speaks against it. */
+/** Why FUSE mounts are unavailable; undefined if no obstacle is known. */
 export function whyNoMounts(): string | undefined {
   if (process.platform !== 'linux')
     return `the fault-injecting file system needs Linux, and this is ${process.platform}`;
@@ -18,14 +18,14 @@ export function whyNoMounts(): string | undefined {
   return undefined;
 }
 
-interface Ran {
+interface ProgramResult {
   readonly isOk: boolean;
-  /** What it said. */
+  /** Its stderr. */
   readonly text: string;
 }
 
-/** Never blocks this process, which may have to serve the folder meanwhile. `fd` becomes descriptor 3 of the program. */
-function run(program: string, args: readonly string[], fd?: number): Promise<Ran> {
+/** Asynchronous, because this process may have to serve FUSE requests meanwhile. `fd` becomes the program's descriptor 3. */
+function run(program: string, args: readonly string[], fd?: number): Promise<ProgramResult> {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
       stdio: ['ignore', 'ignore', 'pipe', ...(fd === undefined ? [] : [fd])],
@@ -39,7 +39,7 @@ function run(program: string, args: readonly string[], fd?: number): Promise<Ran
   });
 }
 
-/** Gives why it did not work. */
+/** Resolves with the error message, or with undefined on success. */
 export async function mount(fuse: number, mountPoint: string): Promise<string | undefined> {
   const options = 'fd=3,rootmode=40755,user_id=0,group_id=0,allow_other,default_permissions';
   const args = ['-i', '-n', '-t', 'fuse', '-o', options, 'dissent', mountPoint];
@@ -47,16 +47,15 @@ export async function mount(fuse: number, mountPoint: string): Promise<string | 
   return isOk ? undefined : `mount(8) refused: ${text.split('\n')[0] || 'no reason given'}`;
 }
 
-/** Unmounts it; when it is in use it is taken out of sight, and is gone when nobody uses it any more. Gives why it did not work. */
-export async function unmount(mountPoint: string, atOnce: boolean): Promise<string | undefined> {
+/** Falls back to a lazy unmount if the mount is busy. Resolves with the error message, or with undefined on success. */
+export async function unmount(mountPoint: string, isLazy: boolean): Promise<string | undefined> {
   const lazily = () => run('umount', ['-i', '-n', '-c', '-l', mountPoint]);
   const plainly = () => run('umount', ['-i', '-n', '-c', mountPoint]);
-  const first = atOnce ? await lazily() : await plainly();
-  const { isOk, text } = first.isOk || atOnce ? first : await lazily();
+  const first = isLazy ? await lazily() : await plainly();
+  const { isOk, text } = first.isOk || isLazy ? first : await lazily();
   return isOk ? undefined : text;
 }
 
-/** Whether something is mounted there. */
 export function isMounted(mountPoint: string): boolean {
   const escaped = mountPoint.replaceAll(' ', '\\040');
   return readFileSync('/proc/self/mountinfo', 'utf8')

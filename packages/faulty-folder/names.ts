@@ -1,4 +1,4 @@
-/** Names in the folder below: lookups, and changes with the way back. What is removed is kept aside until its removal is durable. */
+/** Lookups and directory operations on the backing directory. Unlinked files wait in a trash directory until their removal is durable. */
 
 import {
   type BigIntStats,
@@ -20,14 +20,14 @@ import {
 import { join } from 'node:path';
 import { Inodes } from './inodes.ts';
 import type { CrashModel } from './model/crash-model.ts';
-import { type DirectoryEntry, Refusal } from './protocol.ts';
+import { type DirectoryEntry, ErrnoError } from './protocol.ts';
 
 export interface Found {
   readonly inode: number;
   readonly stats: BigIntStats;
 }
 
-/** Who asks, and thus owns what is made. */
+/** The caller, who owns what it creates. */
 export interface Owner {
   readonly uid: number;
   readonly gid: number;
@@ -35,27 +35,27 @@ export interface Owner {
 
 export class Names {
   readonly #root: string;
-  readonly #kept: string;
+  readonly #trash: string;
   readonly #model: CrashModel<number>;
   readonly #inodes: Inodes;
-  #keptCount = 0;
+  #trashCount = 0;
 
-  /** `kept` is a folder on the same file system as `root`, and outside it. Both exist. */
-  constructor(root: string, kept: string, model: CrashModel<number>) {
+  /** `trash` is outside `root`, on the same file system. Both exist. */
+  constructor(root: string, trash: string, model: CrashModel<number>) {
     this.#root = root;
-    this.#kept = kept;
+    this.#trash = trash;
     this.#model = model;
     this.#inodes = new Inodes(lstatSync(root, { bigint: true }).ino);
   }
 
-  /** Where it is in the folder below. Throws Refusal ESTALE for what has no name. */
+  /** The backing path. Throws ESTALE for an unlinked inode. */
   path(inode: number): string {
     const path = this.#inodes.path(inode);
-    if (path === undefined) throw new Refusal('ESTALE');
+    if (path === undefined) throw new ErrnoError('ESTALE');
     return join(this.#root, path);
   }
 
-  /** From the root of the folder; undefined for a file without a name. */
+  /** Relative to the mount point; undefined for an unlinked inode. */
   relativePath(inode: number): string | undefined {
     return this.#inodes.path(inode);
   }
@@ -66,7 +66,7 @@ export class Names {
 
   lookup(parent: number, name: string): Found {
     const stats = lstatSync(join(this.path(parent), name), { bigint: true });
-    return { inode: this.#inodes.known(parent, name, stats.ino), stats };
+    return { inode: this.#inodes.lookup(parent, name, stats.ino), stats };
   }
 
   forget(inode: number, lookups: number): void {
@@ -109,14 +109,14 @@ export class Names {
 
   removeFile(parent: number, name: string): void {
     const path = join(this.path(parent), name);
-    if (lstatSync(path).isDirectory()) throw new Refusal('EISDIR');
+    if (lstatSync(path).isDirectory()) throw new ErrnoError('EISDIR');
     this.#remove(parent, name);
   }
 
   removeDirectory(parent: number, name: string): void {
     const path = join(this.path(parent), name);
-    if (!lstatSync(path).isDirectory()) throw new Refusal('ENOTDIR');
-    if (readdirSync(path).length > 0) throw new Refusal('ENOTEMPTY');
+    if (!lstatSync(path).isDirectory()) throw new ErrnoError('ENOTDIR');
+    if (readdirSync(path).length > 0) throw new ErrnoError('ENOTEMPTY');
     this.#remove(parent, name);
   }
 
@@ -129,26 +129,26 @@ export class Names {
     const source = join(this.path(from.parent), from.name);
     const target = join(this.path(to.parent), to.name);
     const moving = lstatSync(source, { bigint: true });
-    const there = lstatSync(target, { bigint: true, throwIfNoEntry: false });
-    if (there !== undefined && mustBeNew) throw new Refusal('EEXIST');
-    // POSIX: two names of one file stay as they are.
-    if (there?.ino === moving.ino) return;
-    if (there !== undefined) refuseToReplace(moving, there, target);
-    const kept = there === undefined ? undefined : this.#keep(to.parent, to.name);
+    const existing = lstatSync(target, { bigint: true, throwIfNoEntry: false });
+    if (existing !== undefined && mustBeNew) throw new ErrnoError('EEXIST');
+    // POSIX: a rename between two links to one file does nothing.
+    if (existing?.ino === moving.ino) return;
+    if (existing !== undefined) checkReplaceable(moving, existing, target);
+    const trash = existing === undefined ? undefined : this.#moveToTrash(to.parent, to.name);
     renameSync(source, target);
     this.#model.recordOperation({
       kind: 'rename',
       paths: [this.#relative(from.parent, from.name), this.#relative(to.parent, to.name)],
       directories: [from.parent, to.parent],
-      inode: this.#inodes.named(from.parent, from.name),
-      replaces: kept !== undefined,
+      inode: this.#inodes.idOf(from.parent, from.name),
+      replaces: trash !== undefined,
       undo() {
         renameSync(target, source);
-        kept?.undo();
+        trash?.undo();
       },
-      onDurable: () => kept?.onDurable(),
+      onDurable: () => trash?.onDurable(),
     });
-    this.#inodes.moved(from, to);
+    this.#inodes.rename(from, to);
   }
 
   /** Invalidates all inode numbers, because the backing directory has changed without the kernel's knowledge. */
@@ -183,23 +183,28 @@ export class Names {
 
   #remove(parent: number, name: string): void {
     const path = this.#relative(parent, name);
-    const kept = this.#keep(parent, name);
-    this.#model.recordOperation({ kind: 'removal', paths: [path], directories: [parent], ...kept });
+    const trash = this.#moveToTrash(parent, name);
+    this.#model.recordOperation({
+      kind: 'removal',
+      paths: [path],
+      directories: [parent],
+      ...trash,
+    });
   }
 
-  /** Moves what has this name aside. */
-  #keep(parent: number, name: string): { undo(): void; onDurable(): void } {
+  /** Unlinks an entry reversibly. */
+  #moveToTrash(parent: number, name: string): { undo(): void; onDurable(): void } {
     const path = join(this.path(parent), name);
     const { nlink } = lstatSync(path);
-    this.#keptCount += 1;
-    const kept = join(this.#kept, String(this.#keptCount));
-    renameSync(path, kept);
-    const inode = this.#inodes.named(parent, name);
-    this.#inodes.unnamed(parent, name);
-    if (inode !== undefined && nlink === 1) this.#inodes.gone(inode);
+    this.#trashCount += 1;
+    const trash = join(this.#trash, String(this.#trashCount));
+    renameSync(path, trash);
+    const inode = this.#inodes.idOf(parent, name);
+    this.#inodes.unlink(parent, name);
+    if (inode !== undefined && nlink === 1) this.#inodes.retire(inode);
     return {
-      undo: () => renameSync(kept, path),
-      onDurable: () => rmSync(kept, { recursive: true, force: true }),
+      undo: () => renameSync(trash, path),
+      onDurable: () => rmSync(trash, { recursive: true, force: true }),
     };
   }
 
@@ -208,12 +213,12 @@ export class Names {
   }
 }
 
-/** What rename(2) refuses, before anything has been moved. */
-function refuseToReplace(moving: BigIntStats, there: BigIntStats, path: string): void {
-  if (there.isDirectory()) {
-    if (!moving.isDirectory()) throw new Refusal('EISDIR');
-    if (readdirSync(path).length > 0) throw new Refusal('ENOTEMPTY');
+/** Throws the errors of rename(2) before the target is moved to the trash. */
+function checkReplaceable(moving: BigIntStats, existing: BigIntStats, path: string): void {
+  if (existing.isDirectory()) {
+    if (!moving.isDirectory()) throw new ErrnoError('EISDIR');
+    if (readdirSync(path).length > 0) throw new ErrnoError('ENOTEMPTY');
   } else if (moving.isDirectory()) {
-    throw new Refusal('ENOTDIR');
+    throw new ErrnoError('ENOTDIR');
   }
 }

@@ -1,12 +1,9 @@
-/**
- * The kernel's side of FUSE: what it asks, and how answers look. Version 7.31 of the protocol as in Linux's include/uapi/linux/fuse.h,
- * little-endian. Pure: bytes to values and back.
- */
+/** Decodes FUSE requests and encodes responses: protocol 7.31 as in Linux's include/uapi/linux/fuse.h, little-endian. */
 
 import { constants } from 'node:os';
 import { limits } from './limits.ts';
 
-/** The operations that are served; every other one is answered with ENOSYS, after which the kernel stops asking or does without. */
+/** The supported operations. All others get ENOSYS, after which the kernel stops sending them or falls back. */
 export const opcodes = {
   lookup: 1,
   forget: 2,
@@ -40,17 +37,16 @@ export const opcodes = {
   rename2: 45,
 } as const;
 
-/** The largest write in one request, and what else a request may need besides. */
+/** A request holds at most one write of this size, and its headers. */
 export const maxWriteBytes = 128 * 1024;
 export const requestBytesMax = maxWriteBytes + 4096;
 
-/** Of a request and of an answer. */
 export const inHeaderBytes = 40;
 export const outHeaderBytes = 16;
 
-/** A system call's error number as the answer to a request. */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
+/** Fails a request with an errno. */
+export class ErrnoError extends Error {
+  override readonly name = 'ErrnoError';
   readonly errno: number;
 
   constructor(code: keyof typeof constants.errno) {
@@ -61,12 +57,12 @@ export class Refusal extends Error {
 
 export interface Header {
   readonly opcode: number;
-  /** Names the request in its answer. */
+  /** The request ID, which the response repeats. */
   readonly unique: bigint;
   readonly inode: number;
   readonly uid: number;
   readonly gid: number;
-  /** The thread that waits for the answer; 0 when the kernel writes on its own account. */
+  /** The calling thread; 0 for the kernel's own write-back. */
   readonly thread: number;
 }
 
@@ -84,24 +80,24 @@ export function decodeHeader(request: Buffer): Header {
 /** A field of 64 bits. Offsets and sizes of files are below 2^53 here. */
 export const number = (bytes: Buffer, at: number): number => Number(bytes.readBigUInt64LE(at));
 
-/** The zero-terminated texts from `at` on. Names that are no UTF-8 are refused: they could not be told apart later. */
+/** The NUL-terminated strings from offset `at`. Invalid UTF-8 is rejected, because distinct names would decode to the same string. */
 export function names(body: Buffer, at: number, count: number): readonly string[] {
   const found: string[] = [];
   let from = at;
   while (found.length < count) {
     const end = body.indexOf(0, from);
-    if (end < 0) throw new Refusal('EINVAL');
+    if (end < 0) throw new ErrnoError('EINVAL');
     const bytes = body.subarray(from, end);
     const text = bytes.toString('utf8');
-    if (!Buffer.from(text, 'utf8').equals(bytes)) throw new Refusal('EILSEQ');
+    if (!Buffer.from(text, 'utf8').equals(bytes)) throw new ErrnoError('EILSEQ');
     found.push(text);
     from = end + 1;
   }
   return found;
 }
 
-/** An answer with room for its header, which `finish` fills in. */
-export const answer = (bodyBytes: number): Buffer => Buffer.alloc(outHeaderBytes + bodyBytes);
+/** Allocates a response. `finish` fills in its header. */
+export const response = (bodyBytes: number): Buffer => Buffer.alloc(outHeaderBytes + bodyBytes);
 
 /** Writes the header. `errno` 0: success. */
 export function finish(frame: Buffer, unique: bigint, errno = 0): Buffer {
@@ -111,7 +107,7 @@ export function finish(frame: Buffer, unique: bigint, errno = 0): Buffer {
   return frame;
 }
 
-/** What is known of a file, in the types of `fs.lstatSync(..., { bigint: true })`. */
+/** A subset of the result of `fs.lstatSync(..., { bigint: true })`. */
 export interface Attributes {
   readonly ino: bigint;
   readonly size: bigint;
@@ -130,56 +126,56 @@ export interface Attributes {
 const attributeBytes = 88;
 const nsPerSecond = 1_000_000_000n;
 
-function writeAttributes(frame: Buffer, at: number, seen: Attributes): void {
-  const times = [seen.atimeNs, seen.mtimeNs, seen.ctimeNs];
-  const wide = [seen.ino, seen.size, seen.blocks, ...times.map((ns) => ns / nsPerSecond)];
+function writeAttributes(frame: Buffer, at: number, stats: Attributes): void {
+  const times = [stats.atimeNs, stats.mtimeNs, stats.ctimeNs];
+  const wide = [stats.ino, stats.size, stats.blocks, ...times.map((ns) => ns / nsPerSecond)];
   for (const [n, value] of wide.entries()) frame.writeBigUInt64LE(value, at + 8 * n);
-  const { mode, nlink, uid, gid, rdev, blksize } = seen;
+  const { mode, nlink, uid, gid, rdev, blksize } = stats;
   const narrow = [...times.map((ns) => ns % nsPerSecond), mode, nlink, uid, gid, rdev, blksize];
   for (const [n, value] of narrow.entries()) frame.writeUInt32LE(Number(value), at + 48 + 4 * n);
 }
 
 /**
- * How long the kernel may cache a name and its attributes. Directories get a moment, which saves two requests per component of every path.
- * Files get none: after a power loss nothing that the kernel remembers may be older than the disk.
+ * How long the kernel may cache an entry and its attributes. A short time for directories saves two requests per path component.
+ * Files are not cached, because a power loss would leave the cache stale.
  */
 const validNs = ({ mode }: Attributes): number =>
   (mode & 0o170000n) === 0o040000n ? limits.directoryCache * 1e6 : 0;
 
-export function attributesAnswer(seen: Attributes): Buffer {
-  const frame = answer(16 + attributeBytes);
-  frame.writeUInt32LE(validNs(seen), outHeaderBytes + 8);
-  writeAttributes(frame, outHeaderBytes + 16, seen);
+export function attributesResponse(stats: Attributes): Buffer {
+  const frame = response(16 + attributeBytes);
+  frame.writeUInt32LE(validNs(stats), outHeaderBytes + 8);
+  writeAttributes(frame, outHeaderBytes + 16, stats);
   return frame;
 }
 
 const entryBytes = 40 + attributeBytes;
 
-function writeEntry(frame: Buffer, inode: number, seen: Attributes): void {
+function writeEntry(frame: Buffer, inode: number, stats: Attributes): void {
   frame.writeBigUInt64LE(BigInt(inode), outHeaderBytes);
-  for (const at of [32, 36]) frame.writeUInt32LE(validNs(seen), outHeaderBytes + at);
-  writeAttributes(frame, outHeaderBytes + 40, seen);
+  for (const at of [32, 36]) frame.writeUInt32LE(validNs(stats), outHeaderBytes + at);
+  writeAttributes(frame, outHeaderBytes + 40, stats);
 }
 
-export function entryAnswer(inode: number, seen: Attributes): Buffer {
-  const frame = answer(entryBytes);
-  writeEntry(frame, inode, seen);
+export function entryResponse(inode: number, stats: Attributes): Buffer {
+  const frame = response(entryBytes);
+  writeEntry(frame, inode, stats);
   return frame;
 }
 
 const openBytes = 16;
 
 /** No flag is set: the kernel caches pages while a file is open, so that memory maps work, and drops them at the next open. */
-export const openAnswer = (): Buffer => answer(openBytes);
+export const openResponse = (): Buffer => response(openBytes);
 
-export function createAnswer(inode: number, seen: Attributes): Buffer {
-  const frame = answer(entryBytes + openBytes);
-  writeEntry(frame, inode, seen);
+export function createResponse(inode: number, stats: Attributes): Buffer {
+  const frame = response(entryBytes + openBytes);
+  writeEntry(frame, inode, stats);
   return frame;
 }
 
-export function writtenAnswer(bytes: number): Buffer {
-  const frame = answer(8);
+export function writtenResponse(bytes: number): Buffer {
+  const frame = response(8);
   frame.writeUInt32LE(bytes, outHeaderBytes);
   return frame;
 }
@@ -187,9 +183,9 @@ export function writtenAnswer(bytes: number): Buffer {
 export const version = { major: 7, minor: 31 } as const;
 const bigWrites = 1 << 5;
 
-/** Asks for nothing but large writes: no write-back cache, so every write of a program is seen when it is made. */
-export function initAnswer(body: Buffer): Buffer {
-  const frame = answer(64);
+/** Requests only large writes. Without the write-back cache, the server sees every write as it is made. */
+export function initResponse(body: Buffer): Buffer {
+  const frame = response(64);
   const at = outHeaderBytes;
   frame.writeUInt32LE(version.major, at);
   frame.writeUInt32LE(version.minor, at + 4);
@@ -211,8 +207,8 @@ export interface Space {
   readonly bsize: bigint;
 }
 
-export function spaceAnswer({ blocks, bfree, bavail, files, ffree, bsize }: Space): Buffer {
-  const frame = answer(80);
+export function spaceResponse({ blocks, bfree, bavail, files, ffree, bsize }: Space): Buffer {
+  const frame = response(80);
   for (const [n, value] of [blocks, bfree, bavail, files, ffree].entries()) {
     frame.writeBigUInt64LE(value, outHeaderBytes + 8 * n);
   }
@@ -229,11 +225,11 @@ export interface DirectoryEntry {
   readonly type: number;
 }
 
-/** "Not known" to the kernel, which then asks for it. */
+/** FUSE_UNKNOWN_INO: the kernel looks the entry up. */
 const unknownIno = 0xffff_ffffn;
 
-/** As many entries from the `from`th on as fit. */
-export function entriesAnswer(
+/** Encodes as many entries as fit, starting at index `from`. */
+export function entriesResponse(
   entries: readonly DirectoryEntry[],
   from: number,
   bytesMax: number,
@@ -256,7 +252,7 @@ export function entriesAnswer(
   return Buffer.concat(frames);
 }
 
-/** What a change of attributes asks for; left out: stays as it is. Times in ns. */
+/** A SETATTR request. Omitted attributes stay unchanged. */
 export interface AttributeChange {
   readonly mode?: number;
   readonly uid?: number;

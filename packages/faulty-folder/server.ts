@@ -1,31 +1,31 @@
-/** Reads the kernel's requests one after the other, and answers them. */
+/** The FUSE request loop, which also applies sync faults and the power state. */
 
 import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../seeded-random/random.ts';
+import type { DiskOperation } from './commands.ts';
+import type { Faults } from './faults.ts';
 import type { FileSystem } from './file-system.ts';
 import { HeldRequests } from './held.ts';
 import type { SyncKind } from './model/crash-model.ts';
 import type { Loss } from './model/loss.ts';
-import type { DiskOperation } from './orders.ts';
 import {
-  answer,
   decodeHeader,
+  ErrnoError,
   finish,
   type Header,
   inHeaderBytes,
   number,
   opcodes,
-  Refusal,
   requestBytesMax,
+  response,
 } from './protocol.ts';
-import type { Troubles } from './troubles.ts';
 
 const { EPERM, ENODEV, EINTR, EAGAIN, ENOENT, EIO } = constants.errno;
 
-/** A dying process needs these answered to die; they change nothing. */
-const alwaysAnswered: ReadonlySet<number> = new Set([
+/** A killed process cannot exit without responses to these, and they change no data. */
+const servedWhileOff: ReadonlySet<number> = new Set([
   opcodes.init,
   opcodes.destroy,
   opcodes.flush,
@@ -45,25 +45,25 @@ export class Server {
   onOperation: (operation: DiskOperation) => void = () => undefined;
   readonly #fuse: number;
   readonly #files: FileSystem;
-  readonly #troubles: Troubles;
+  readonly #faults: Faults;
   readonly #held = new HeldRequests();
   #isOff = false;
   #offSinceMs = 0;
 
   /** `fuse`: an open /dev/fuse, mounted or about to be. */
-  constructor(fuse: number, files: FileSystem, troubles: Troubles) {
+  constructor(fuse: number, files: FileSystem, faults: Faults) {
     this.#fuse = fuse;
     this.#files = files;
-    this.#troubles = troubles;
+    this.#faults = faults;
   }
 
-  /** Nothing is done any more, and nobody gets an answer but who is being killed. */
+  /** Further requests are not executed, and get a response only when their caller is killed. */
   powerOff(): void {
     this.#isOff = true;
     this.#offSinceMs = performance.now();
   }
 
-  /** The disk is as it was synced; the power stays off. */
+  /** Discards what is not durable. The power stays off. */
   lose(how: 'lost' | 'torn', random: Random): Loss {
     return this.#files.lose(how, random, this.#offSinceMs);
   }
@@ -72,17 +72,17 @@ export class Server {
     this.#isOff = false;
   }
 
-  /** Serves until the folder is unmounted. Rejects when the kernel's side is broken. */
+  /** Serves until the unmount. Rejects if /dev/fuse cannot be read. */
   async serve(): Promise<void> {
     const request = Buffer.allocUnsafe(requestBytesMax);
     for (;;) {
       const got = await nextRequest(this.#fuse, request);
       if (got === undefined) return;
-      if (got > 0) this.#take(request.subarray(0, got));
+      if (got > 0) this.#dispatch(request.subarray(0, got));
     }
   }
 
-  #take(request: Buffer): void {
+  #dispatch(request: Buffer): void {
     const header = decodeHeader(request);
     const body = request.subarray(inHeaderBytes);
     switch (header.opcode) {
@@ -97,62 +97,62 @@ export class Server {
         }
         return;
       default:
-        if (this.#isOff && !alwaysAnswered.has(header.opcode)) this.#holdForEver(header);
+        if (this.#isOff && !servedWhileOff.has(header.opcode)) this.#holdUntilKilled(header);
         else if (header.opcode === opcodes.fsyncdir) this.#sync(header, 'directory');
         else if (header.opcode === opcodes.fsync) {
           this.#sync(header, body.readUInt32LE(8) & 1 ? 'fdatasync' : 'fsync');
-        } else this.#answer(header, body);
+        } else this.#execute(header, body);
     }
   }
 
-  #answer(header: Header, body: Buffer): void {
+  #execute(header: Header, body: Buffer): void {
     let frame: Buffer;
     try {
       frame = finish(this.#files.handle(header, body), header.unique);
       const operation = operations.get(header.opcode);
       if (operation !== undefined) this.onOperation(operation);
     } catch (error) {
-      frame = finish(answer(0), header.unique, errnoOf(error));
+      frame = finish(response(0), header.unique, errnoOf(error));
     }
     this.#send(frame);
   }
 
   #sync(header: Header, kind: SyncKind): void {
-    const refuse = (errno: number) => this.#send(finish(answer(0), header.unique, errno));
+    const respond = (errno: number) => this.#send(finish(response(0), header.unique, errno));
     try {
-      this.#troubles.check('sync');
+      this.#faults.check('sync');
     } catch (error) {
       this.#files.failSync(header.inode, kind);
-      refuse(errnoOf(error));
+      respond(errnoOf(error));
       return;
     }
     const start = () => {
       if (this.#isOff) {
-        this.#holdForEver(header);
+        this.#holdUntilKilled(header);
         return;
       }
       this.#files.sync(header.inode, kind, (error, sync) => {
-        // What was on its way when the power went is not on the disk, and nobody was told that it is.
-        if (this.#isOff) this.#holdForEver(header);
-        else if (error !== null) refuse(errnoOf(error));
+        // A sync in flight at the power loss is neither durable nor acknowledged.
+        if (this.#isOff) this.#holdUntilKilled(header);
+        else if (error !== null) respond(errnoOf(error));
         else {
-          if (!this.#troubles.lies()) sync.succeed();
+          if (!this.#faults.lies()) sync.succeed();
           this.onOperation('fsync');
-          refuse(0);
+          respond(0);
         }
       });
     };
-    const slownessMs = this.#troubles.slownessMs();
-    if (slownessMs === 0) start();
-    else this.#held.hold(header.thread, slownessMs, start, () => refuse(EINTR));
+    const syncDelayMs = this.#faults.syncDelayMs();
+    if (syncDelayMs === 0) start();
+    else this.#held.hold(header.thread, syncDelayMs, start, () => respond(EINTR));
   }
 
-  #holdForEver({ thread, unique }: Header): void {
+  #holdUntilKilled({ thread, unique }: Header): void {
     this.#held.hold(
       thread,
       Infinity,
       () => undefined,
-      () => this.#send(finish(answer(0), unique, thread === 0 ? EIO : EINTR)),
+      () => this.#send(finish(response(0), unique, thread === 0 ? EIO : EINTR)),
     );
   }
 
@@ -160,14 +160,14 @@ export class Server {
     try {
       writeSync(this.#fuse, frame);
     } catch (error) {
-      // ENOENT: nobody waits for it any more. ENODEV: unmounted meanwhile.
+      // ENOENT: the request was aborted. ENODEV: the file system was unmounted.
       const errno = errnoOf(error);
       if (errno !== ENOENT && errno !== ENODEV) throw error;
     }
   }
 }
 
-/** Bytes of the next request; 0: none, ask again; undefined: the folder is unmounted. */
+/** The length of the next request; 0 to retry, and undefined after the unmount. */
 async function nextRequest(fuse: number, request: Buffer): Promise<number | undefined> {
   const { error, bytes } = await new Promise<{ error: unknown; bytes: number }>((resolve) => {
     read(fuse, request, 0, request.length, null, (failed, count) => {
@@ -191,9 +191,9 @@ async function nextRequest(fuse: number, request: Buffer): Promise<number | unde
   }
 }
 
-/** Node's own `errno` of a system error is negative; what is no system error is a defect here, and an I/O error to programs. */
+/** Node's `errno` is negative. Any other exception is a bug in this server, which programs see as EIO. */
 function errnoOf(error: unknown): number {
-  if (error instanceof Refusal) return error.errno;
+  if (error instanceof ErrnoError) return error.errno;
   if (error instanceof Error && 'errno' in error && typeof error.errno === 'number') {
     return Math.abs(error.errno);
   }

@@ -1,4 +1,4 @@
-/** Disks of real nodes on behalf of owners: calls that fail or take long, the power cut, and damage to the files of a node that is down. */
+/** Disk faults on real nodes: errors, latency, power loss and corruption. Each fault owns its effects. */
 
 import { Claims } from '#nemesis/world/claims';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
@@ -13,16 +13,16 @@ import {
   type World,
 } from '#nemesis/world/world';
 import { type Random, stream } from '#packages/core/random/random';
-import type { DiskOperation } from '#packages/faulty-folder/orders';
+import type { DiskOperation } from '#packages/faulty-folder/commands';
 import type { ExpectedEnd } from './node-process.ts';
 import type { PowerOff } from './owned-processes.ts';
 
-/** `id` tells troubles apart, so that a one-time error is not injected twice. */
+/** `id` identifies a fault, so that a one-time error is not injected twice. */
 export type NumberedTrouble = DiskTrouble & { readonly id: string };
 
-/** The disk of one node, which nobody else interferes with. */
+/** The disk of one node. Callers serialize their updates. */
 export interface NodeDisk {
-  /** Whether a call may still fail because of a trouble. */
+  /** Whether an injected error is still active. */
   readonly isFailing: boolean;
   /** See `World['disks']`. */
   readonly choosesFiles?: boolean;
@@ -30,19 +30,19 @@ export interface NodeDisk {
   starting?(): Promise<void>;
   /** Makes everything written so far durable. */
   settle?(): Promise<void>;
-  /** Replaces the troubles of before. Resolves with what was seen of it; undefined when the node is not running and is told at its start. */
+  /** Replaces the active faults, and resolves with evidence of them; undefined if the node is down and gets them at its start. */
   setTroubles(troubles: readonly NumberedTrouble[]): Promise<unknown>;
-  /** Nothing reaches the disk any more and nobody is told that it did. Undefined when the node had ended before. */
+  /** Stops executing and acknowledging I/O. Undefined if the node had already exited. */
   powerOff(): Promise<Strike | undefined>;
-  /** What was done to calls so far; undefined where that is not counted. */
+  /** The calls that faults have affected; undefined if the disk does not count them. */
   effects(): Promise<DiskEffects | undefined>;
   /** See `World['disks']`. */
   watch?(operation: DiskOperation, listener: () => void): () => void;
   /** Why `damage` would find nothing to corrupt, as far as that is known while the node runs. */
   refusal?(damage: DiskDamage): string | undefined;
-  /** Only while the node is down. Resolves with what was done. */
+  /** The node must be down. Resolves with a description of the corruption. */
   damage(damage: DiskDamage, random: Random): Promise<string>;
-  /** Whether the disk made the node end, which ended although nobody ended it. `lines`: the end of its log. */
+  /** Whether a disk fault explains an unexpected exit. `lines`: the tail of the node's log. */
   expectedEnd(
     code: number | null,
     lines: readonly string[],
@@ -50,7 +50,7 @@ export interface NodeDisk {
   ): Promise<ExpectedEnd | undefined>;
 }
 
-/** Does to the files, once the process is gone, what the loss of power did; resolves with what that was. */
+/** Applies a power loss to the files once the process has exited, and resolves with what it discarded. */
 export type Strike = (unsynced: Exclude<Unsynced, 'kept'>, random: Random) => Promise<string>;
 
 /** A node as disk faults see it. */
@@ -58,7 +58,7 @@ export interface DiskNode {
   readonly disk: NodeDisk;
   /** `pid`: undefined while there is no process. */
   readonly child: { readonly pid: number | undefined };
-  /** Starts it when an injected error has ended it and nobody keeps it down. */
+  /** Restarts a node that exited after an injected error, unless another fault keeps it down. */
   restart(): Promise<void>;
 }
 
@@ -69,7 +69,7 @@ export interface Disks {
   readonly powerOff: PowerOff;
 }
 
-/** `reason`: why it cannot be had where there are no nodes, since the program offers no way. */
+/** `reason`: why disk faults are unavailable if `nodes` is empty. */
 export function disksOf(
   nodes: DiskNodes,
   seed: number,
@@ -82,7 +82,7 @@ export function disksOf(
       throw new Unavailable(nodes.size > 0 ? `no such node: ${name}` : reason);
     return node;
   };
-  const oneByOne = serial();
+  const serially = serial();
   return {
     world: {
       ...troublesOf(nodeOf),
@@ -102,7 +102,7 @@ export function disksOf(
           ? reason
           : (damaged.refusal(name) ?? (damage && nodeOf(name).disk.refusal?.(damage))),
       damage: (name, damage) =>
-        oneByOne(name, () => damageFiles(name, nodeOf(name), damage, { damaged, seed })),
+        serially(name, () => damageFiles(name, nodeOf(name), damage, { damaged, seed })),
     },
     powerOff: powerOffOf(nodeOf, seed),
   };
@@ -110,7 +110,7 @@ export function disksOf(
 
 function troublesOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'trouble' | 'release'> {
   const claims = new Claims<NumberedTrouble>();
-  const oneByOne = serial();
+  const serially = serial();
   let count = 0;
   const numbered = (trouble: DiskTrouble): NumberedTrouble => {
     count += 1;
@@ -120,13 +120,13 @@ function troublesOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'tro
     async trouble(owner, name, trouble) {
       const { disk } = nodeOf(name);
       claims.add(owner, name, numbered(trouble));
-      const seen = await oneByOne(name, () => disk.setTroubles(claims.on(name)));
+      const seen = await serially(name, () => disk.setTroubles(claims.on(name)));
       return seen ?? 'not running: from its start on';
     },
     release: (owner) =>
       all(
         claims.withdraw(owner).map((name) =>
-          oneByOne(name, async () => {
+          serially(name, async () => {
             const node = nodeOf(name);
             await node.disk.setTroubles(claims.on(name));
             if (!node.disk.isFailing) await node.restart();
@@ -160,7 +160,7 @@ async function damageFiles(
   const refusal = damaged.refusal(name);
   if (refusal !== undefined) throw new Unavailable(refusal);
   const isFirst = !damaged.has(name);
-  // Before anything is awaited: others may damage other nodes meanwhile.
+  // Before the first await, because concurrent faults count the corrupted nodes.
   damaged.add(name);
   try {
     const random = stream('seed' in damage ? damage.seed : seed, `damage/${name}`);

@@ -1,11 +1,11 @@
-/** The disk of a program that knows nothing of faults: its data is in a faulty folder, or, where there is none, in a plain one. */
+/** The disk of an external program: the FUSE file system, or a plain directory where that is unavailable. */
 
 import { createReadStream } from 'node:fs';
 import { describeLoss } from '#nemesis/world/discarded';
 import { type DiskDamage, type DiskEffects, Unavailable } from '#nemesis/world/world';
 import type { Random } from '#packages/core/random/random';
+import type { DiskOperation } from '#packages/faulty-folder/commands';
 import type { FaultyFolder } from '#packages/faulty-folder/faulty-folder';
-import type { DiskOperation } from '#packages/faulty-folder/orders';
 import type { NodeDisk, NumberedTrouble, Strike } from './disks.ts';
 import { damageFiles, whyNoDamage } from './file-damage.ts';
 import { emptyFolder } from './folders.ts';
@@ -18,11 +18,11 @@ export class FolderDisk implements NodeDisk {
   readonly #mounted: FaultyFolder | string;
   #isFailing = false;
   #hasStarted = false;
-  /** Calls that had failed, and lines that were in its log, by the time the process was started. */
+  /** The counts of failed calls and of log lines when the process started. */
   #failedBefore = 0;
   #linesBefore = 0;
 
-  /** `mounted`: the folder at `dataDir`, or why there is none: then files can be damaged, and nothing else. `logFile`: what it prints. */
+  /** `mounted`: the mount at `dataDir`, or why there is none, in which case only corruption works. `logFile`: the node's output. */
   constructor(
     { dataDir, logFile }: { readonly dataDir: string; readonly logFile: string },
     mounted: FaultyFolder | string,
@@ -51,9 +51,9 @@ export class FolderDisk implements NodeDisk {
   }
 
   async setTroubles(troubles: readonly NumberedTrouble[]): Promise<unknown> {
-    // Nothing was ever wrong with a plain folder.
+    // A plain directory has no faults to heal.
     if (typeof this.#mounted === 'string' && troubles.length === 0) return undefined;
-    const { troubles: active } = await this.#folder().setTroubles(troubles);
+    const { faults: active } = await this.#folder().setFaults(troubles);
     this.#isFailing = active.some(({ kind }) => kind === 'error');
     return active;
   }
@@ -72,7 +72,7 @@ export class FolderDisk implements NodeDisk {
     const folder = this.#folder();
     await folder.powerOff();
     return async (unsynced, random) => {
-      const loss = await folder.lose(unsynced, random.below(2 ** 31));
+      const loss = await folder.lose(unsynced, random.onBackingFiles(2 ** 31));
       await folder.powerOn();
       return describeLoss(loss, unsynced);
     };
@@ -84,15 +84,15 @@ export class FolderDisk implements NodeDisk {
   }
 
   async damage(damage: DiskDamage, random: Random): Promise<string> {
-    return this.#below((files) => damageFiles(files, damage, random));
+    return this.#onBackingFiles((files) => damageFiles(files, damage, random));
   }
 
   /** Deletes everything. Only while no process uses it. */
   async wipe(): Promise<void> {
-    await this.#below(emptyFolder);
+    await this.#onBackingFiles(emptyFolder);
   }
 
-  /** A program may end as it likes when a call of its own was refused since its start, or when its files are damaged. */
+  /** Any exit is expected after an injected error since the process started, or after corruption. */
   async expectedEnd(
     code: number | null,
     lines: readonly string[],
@@ -100,7 +100,7 @@ export class FolderDisk implements NodeDisk {
   ): Promise<ExpectedEnd | undefined> {
     const last = lines.findLast((line) => line.trim() !== '') ?? 'no last words';
     const how = code === null ? 'by a signal' : `with exit code ${code}`;
-    // Which lines those are is read by whoever looks for trouble in the logs: a panic that a fault has caused is none.
+    // The log checker parses this range, so that it does not report a panic that the fault caused.
     const written = `lines ${this.#linesBefore + 1} to ${await countLines(this.#logFile)}`;
     const ended = `it ended ${how}: ${last} (${written} of its log)`;
     const failed = await this.#failedSinceStart();
@@ -116,8 +116,8 @@ export class FolderDisk implements NodeDisk {
     return (await this.#mounted.status()).effects.failed - this.#failedBefore;
   }
 
-  /** Acts on the files themselves, past every fault. */
-  async #below<T>(act: (files: string) => Promise<T>): Promise<T> {
+  /** Acts on the backing directory, which bypasses all faults. */
+  async #onBackingFiles<T>(act: (files: string) => Promise<T>): Promise<T> {
     if (typeof this.#mounted === 'string') return act(this.#dataDir);
     await this.#mounted.writeBack();
     return act(this.#mounted.files);

@@ -1,4 +1,4 @@
-/** The faulty folders of a cluster: one per node, mounted where its data folder is. */
+/** Mounts the FUSE file system on the data directory of each node. */
 
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
@@ -21,19 +21,19 @@ export interface DataPlace {
   readonly dataDir: string;
 }
 
-/** Disposing of it unmounts the folders; afterwards every node's data is a plain folder, where it would have been without them. */
+/** Disposing of it unmounts them all, and moves each node's files back to its data directory. */
 export interface Folders extends AsyncDisposable {
-  /** undefined: this node's data is in a plain folder, for the reason. */
+  /** Undefined if the node has a plain directory; see `reason`. */
   folder(node: Node): FaultyFolder | undefined;
-  /** Why none could be mounted; undefined: they are. */
+  /** Why mounting is unavailable; undefined if it succeeded. */
   readonly reason: string | undefined;
 }
 
 const filesOf = ({ folder }: DataPlace): string => join(folder, 'disk');
 
 /**
- * Mounts one per node, or none where that cannot be done. Throws HarnessFailure when a server does not start. `onDied`: told when a
- * server has ended by itself; what happens from then on says nothing about the program.
+ * Mounts one file system per node, or none if FUSE is unavailable. Throws HarnessFailure if a server does not start. `onDied` is called
+ * if a server exits unexpectedly, after which the run says nothing about the program.
  */
 export async function startFolders(
   places: readonly DataPlace[],
@@ -53,7 +53,7 @@ export async function startFolders(
         logFile: join(place.folder, 'disk.log'),
         failure: (message) => new HarnessFailure(message),
       });
-      starting.defer(() => putBack(place));
+      starting.defer(() => restoreDataDir(place));
       starting.use(folder);
       folders.set(place.node, folder);
     }),
@@ -62,7 +62,7 @@ export async function startFolders(
   if (refused !== undefined) {
     if (!(refused.reason instanceof NoMounts)) throw refused.reason;
     await starting.disposeAsync();
-    await all(places.map(putBack));
+    await all(places.map(restoreDataDir));
     return {
       folder: () => undefined,
       reason: refused.reason.message,
@@ -78,15 +78,15 @@ export async function startFolders(
   };
 }
 
-/** Once it is unmounted. */
-async function putBack(place: DataPlace): Promise<void> {
+/** Call after the unmount. */
+async function restoreDataDir(place: DataPlace): Promise<void> {
   const files = filesOf(place);
   if (!existsSync(files)) return;
   if (existsSync(place.dataDir)) await rmdir(place.dataDir);
   await rename(files, place.dataDir);
 }
 
-/** Deletes what is in a folder, and not the folder, on which something may be mounted. */
+/** Keeps the directory itself, which may be a mount point. */
 export async function emptyFolder(path: string): Promise<void> {
   await mkdir(path, { recursive: true });
   const names = await readdir(path);

@@ -89,7 +89,7 @@ async function survivesOnFuse(one, folder) {
   await folder.settle();
   {
     await using _ = await perform(one, root, async (call) => {
-      await folder.setTroubles([{ kind: 'error', id: root, code: 'EIO', once: true }]);
+      await folder.setFaults([{ kind: 'error', id: root, code: 'EIO', once: true }]);
       call();
     });
     await folder.powerOff();

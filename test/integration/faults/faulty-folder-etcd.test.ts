@@ -1,4 +1,4 @@
-/** etcd in a faulty folder: what it has acknowledged survives every loss of power, unless the disk lies. */
+/** etcd on the FUSE disk: acknowledged writes survive every power loss, unless the disk ignores syncs. */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -13,7 +13,7 @@ import { needsMounts, withFolder } from '../../safety/support/disk-user.ts';
 
 const answer = z.object({ count: z.coerce.number().default(0) });
 
-/** One member that is its own cluster. */
+/** A single-member cluster. */
 class Etcd implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #url: string;
@@ -52,7 +52,7 @@ class Etcd implements AsyncDisposable {
     return true;
   }
 
-  /** How many keys there are that begin like this. */
+  /** The number of keys with this prefix. */
   async count(prefix: string): Promise<number> {
     const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
     const body = { key: base64(prefix), range_end: base64(end), count_only: true };
@@ -96,7 +96,7 @@ async function losePower(folder: FaultyFolder, etcd: Etcd, how: 'lost' | 'torn',
   return loss;
 }
 
-describe('etcd in a faulty folder', function () {
+describe('etcd on the FUSE disk', function () {
   this.timeout(360_000);
   let file = '';
   before(function () {
@@ -108,7 +108,7 @@ describe('etcd in a faulty folder', function () {
     file = found;
   });
 
-  it('keeps 20 acknowledged writes through losses of power, torn ones too', async () => {
+  it('keeps 20 acknowledged writes through power losses, also with torn writes', async () => {
     await withFolder(async (folder) => {
       const dataDir = `${folder.mountPoint}/data`;
       let total = 0;
@@ -126,13 +126,13 @@ describe('etcd in a faulty folder', function () {
     });
   });
 
-  it('loses 20 acknowledged writes to a disk that lies, and none to the same disk when it is merely killed', async () => {
+  it('with ignored syncs, loses 20 acknowledged writes at a power loss, and none at a kill', async () => {
     for (const isPowerLost of [true, false]) {
       await withFolder(async (folder) => {
         const dataDir = `${folder.mountPoint}/data`;
         await using before = await Etcd.start(file, dataDir);
         await before.put('old', 'kept');
-        await folder.setTroubles([{ kind: 'lying', id: '1' }]);
+        await folder.setFaults([{ kind: 'lying', id: '1' }]);
         for (let n = 0; n < 20; n += 1) await before.put(`key-${n}`, 'acknowledged');
         const { effects } = await folder.status();
         assert.ok(effects.lied >= 20, `${effects.lied} syncs were lies`);
@@ -142,7 +142,7 @@ describe('etcd in a faulty folder', function () {
         } else {
           await before.kill();
         }
-        await folder.setTroubles([]);
+        await folder.setFaults([]);
         await using after = await Etcd.start(file, dataDir);
         assert.equal(await after.count('old'), 1);
         assert.equal(await after.count('key'), isPowerLost ? 0 : 20);
@@ -150,12 +150,12 @@ describe('etcd in a faulty folder', function () {
     }
   });
 
-  it('ends when its disk fails a write, and comes back with all that it had acknowledged', async () => {
+  it('exits after a write error, and recovers all acknowledged writes', async () => {
     await withFolder(async (folder) => {
       const dataDir = `${folder.mountPoint}/data`;
       await using etcd = await Etcd.start(file, dataDir);
       for (let n = 0; n < 20; n += 1) await etcd.put(`key-${n}`, 'acknowledged');
-      await folder.setTroubles([{ kind: 'error', id: '1', code: 'EIO', once: true }]);
+      await folder.setFaults([{ kind: 'error', id: '1', code: 'EIO', once: true }]);
       await etcd.put('key-refused', 'value').catch(() => undefined);
       assert.equal(await etcd.ended(), 1);
       assert.match(etcd.said, /failed to save|input\/output error/);

@@ -1,4 +1,4 @@
-/** Faulty folders that are really mounted, and programs that use them: each of these fails when the fault does nothing. */
+/** The mounted FUSE disk, observed by a child process. Each test fails if its fault has no effect. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -25,7 +25,6 @@ const withUser = (use: (user: DiskUser, folder: FaultyFolder) => Promise<void>) 
     await use(user, folder);
   });
 
-/** The power goes, and comes back. */
 async function losePower(folder: FaultyFolder, user: DiskUser, how: 'lost' | 'torn', seed = 1) {
   await folder.powerOff();
   await user.kill();
@@ -34,13 +33,13 @@ async function losePower(folder: FaultyFolder, user: DiskUser, how: 'lost' | 'to
   return loss;
 }
 
-describe('a faulty folder', function () {
+describe('the FUSE disk', function () {
   this.timeout(240_000);
   before(function () {
     needsMounts(this);
   });
 
-  it('is like any other one while nothing is wrong with it', async () => {
+  it('behaves like a plain directory without faults', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'a', 0, 'x'.repeat(300_000));
       await user.do('write', 'a', 1, 'abc');
@@ -72,18 +71,18 @@ describe('a faulty folder', function () {
       await fallocate('--length', '3');
       assert.equal(await user.do('read', 'a'), 'abcdef');
       // fallocate(1) syncs the file at its end.
-      await folder.setTroubles([{ kind: 'lying', id: '1' }]);
+      await folder.setFaults([{ kind: 'lying', id: '1' }]);
       await fallocate('--offset', '4', '--length', '4');
       await fallocate('--punch-hole', '--offset', '1', '--length', '2');
       assert.equal(await user.do('read', 'a'), 'a\0\0def\0\0');
-      await folder.setTroubles([{ kind: 'error', id: '2', code: 'ENOSPC', once: false }]);
+      await folder.setFaults([{ kind: 'error', id: '2', code: 'ENOSPC', once: false }]);
       await assert.rejects(fallocate('--length', '100'), /No space left/);
       await losePower(folder, user, 'lost');
       assert.equal(readFileSync(`${folder.files}/a`, 'utf8'), 'abcdef');
     });
   });
 
-  it('loses with the power what was not synced, and keeps what was', async () => {
+  it('discards only unsynced writes at a power loss', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'synced');
       await user.do('fsync', 'wal');
@@ -110,7 +109,7 @@ describe('a faulty folder', function () {
     });
   });
 
-  it('keeps everything when a process is merely killed', async () => {
+  it('keeps unsynced writes when a process is killed', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'never synced');
       await user.kill();
@@ -119,7 +118,7 @@ describe('a faulty folder', function () {
     });
   });
 
-  it('takes back renames and removals that were not synced', async () => {
+  it('undoes unsynced renames and removals', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'state', 0, 'old');
       await user.do('write', 'gone', 0, 'still here');
@@ -143,7 +142,7 @@ describe('a faulty folder', function () {
     });
   });
 
-  it('tears what was not synced at the sectors of a disk', async () => {
+  it('tears unsynced writes at sector boundaries', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'a'.repeat(64 * 512));
       await user.do('fsync', 'wal');
@@ -152,60 +151,60 @@ describe('a faulty folder', function () {
       const sectors = readFileSync(`${folder.mountPoint}/wal`, 'latin1').match(/.{512}/g) ?? [];
       assert.equal(sectors.length, 64);
       assert.ok(sectors.every((sector) => /^(a+|b+)$/.test(sector)));
-      assert.equal(new Set(sectors).size, 2, 'either all of the write is there or nothing');
+      assert.equal(new Set(sectors).size, 2, 'the write was not torn');
     });
   });
 
-  it('fails the next call once, or every one until it is well again', async () => {
+  it('fails the next call, or every call until the heal', async () => {
     await withUser(async (user, folder) => {
       const codeOf = async (...call: Parameters<DiskUser['try']>) => {
         const seen = await user.try(...call);
         return seen.ok ? 'ok' : seen.code;
       };
       await user.do('write', 'wal', 0, 'fine');
-      await folder.setTroubles([{ kind: 'error', id: '1', code: 'EIO', once: true }]);
+      await folder.setFaults([{ kind: 'error', id: '1', code: 'EIO', once: true }]);
       assert.equal(await codeOf('write', 'wal', 0, 'lost'), 'EIO');
       assert.equal(await codeOf('write', 'wal', 4, '!'), 'ok');
       assert.equal(await user.do('read', 'wal'), 'fine!');
-      await folder.setTroubles([{ kind: 'error', id: '2', code: 'EIO', once: true }]);
+      await folder.setFaults([{ kind: 'error', id: '2', code: 'EIO', once: true }]);
       assert.equal(await codeOf('fsync', 'wal'), 'EIO');
       assert.equal(await codeOf('fdatasync', 'wal'), 'ok');
-      const { effects, troubles } = await folder.setTroubles([
+      const { effects, faults } = await folder.setFaults([
         { kind: 'error', id: '3', code: 'ENOSPC', once: false },
       ]);
-      assert.deepEqual([effects.failed, troubles.length], [2, 1]);
+      assert.deepEqual([effects.failed, faults.length], [2, 1]);
       assert.equal(await codeOf('write', 'wal', 0, 'lost'), 'ENOSPC');
       assert.equal(await codeOf('write', 'new', 0, 'lost'), 'ENOSPC');
       assert.equal(await codeOf('fsync', 'wal'), 'ok');
       assert.equal(await codeOf('write', 'wal', 0, 'lost'), 'ENOSPC');
-      await folder.setTroubles([{ kind: 'error', id: '4', code: 'EIO', once: false }]);
+      await folder.setFaults([{ kind: 'error', id: '4', code: 'EIO', once: false }]);
       assert.equal(await codeOf('fdatasync', 'wal'), 'EIO');
       assert.equal(await codeOf('fdatasync', 'wal'), 'EIO');
-      assert.equal((await folder.setTroubles([])).effects.failed, 7);
+      assert.equal((await folder.setFaults([])).effects.failed, 7);
       assert.equal(await codeOf('write', 'wal', 0, 'FINE'), 'ok');
       assert.equal(await codeOf('fsync', 'wal'), 'ok');
       assert.equal(await user.do('read', 'wal'), 'FINE!');
     });
   });
 
-  it('makes syncs take long, and only syncs', async () => {
+  it('delays syncs, but not writes', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'text');
-      await folder.setTroubles([{ kind: 'slow', id: '1', fsyncMs: 300 }]);
+      await folder.setFaults([{ kind: 'slow', id: '1', fsyncMs: 300 }]);
       const { ms } = await user.try('fsync', 'wal');
       assert.ok(ms >= 299, `a sync took ${ms} ms where each takes 300`);
-      const { effects } = await folder.setTroubles([{ kind: 'slow', id: '2', fsyncMs: neverMs }]);
+      const { effects } = await folder.setFaults([{ kind: 'slow', id: '2', fsyncMs: neverMs }]);
       assert.equal(effects.delayed, 1);
       await user.do('write', 'wal', 0, 'more');
       const unsynced = user.try('fsync', 'wal');
       await delay(50);
       await user.kill();
       assert.equal(await Promise.race([unsynced, Promise.resolve('no answer')]), 'no answer');
-      assert.equal((await folder.status()).unsynced.changes, 1, 'it has synced before its time');
+      assert.equal((await folder.status()).unsynced.changes, 1, 'the sync completed early');
     });
   });
 
-  it('answers nobody while the power is off, and what was on its way is not done', async () => {
+  it('neither executes nor acknowledges calls while the power is off', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'synced');
       await user.do('fsync', 'wal');
@@ -219,11 +218,11 @@ describe('a faulty folder', function () {
     });
   });
 
-  it('lies about syncs when it is told to', async () => {
+  it('can acknowledge syncs without making them durable', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'synced');
       await user.do('fsync', 'wal');
-      await folder.setTroubles([{ kind: 'lying', id: '1' }]);
+      await folder.setFaults([{ kind: 'lying', id: '1' }]);
       await user.do('write', 'wal', 6, ' or so it seems');
       await user.do('fsync', 'wal');
       assert.equal((await folder.status()).effects.lied, 1);
@@ -232,7 +231,7 @@ describe('a faulty folder', function () {
     });
   });
 
-  it('shows what was changed below while nobody used it', async () => {
+  it('shows changes to the backing directory', async () => {
     await withUser(async (user, folder) => {
       await user.do('write', 'wal', 0, 'before');
       await user.kill();
@@ -246,13 +245,13 @@ describe('a faulty folder', function () {
   });
 });
 
-describe('the process of a faulty folder', function () {
+describe('the FUSE server process', function () {
   this.timeout(240_000);
   before(function () {
     needsMounts(this);
   });
 
-  it('ends when it is told to, and nothing is left but the files', async () => {
+  it('exits on disposal, and leaves only the files', async () => {
     let pid = 0;
     await withFolder(async (folder, base) => {
       ({ pid } = folder);
@@ -267,7 +266,7 @@ describe('the process of a faulty folder', function () {
     assert.equal(isAlive(pid), false);
   });
 
-  it('unmounts also what is in use', async () => {
+  it('unmounts a busy mount', async () => {
     await withFolder(async (folder) => {
       await using user = new DiskUser(folder.mountPoint);
       await user.do('write', 'wal', 0, 'text');
@@ -277,7 +276,7 @@ describe('the process of a faulty folder', function () {
     });
   });
 
-  it('ends when whoever started it is killed', async () => {
+  it('exits when its parent is killed', async () => {
     await using base = await temporaryFolder();
     const owner = spawn(process.execPath, [ownerFixture, base.path], {
       stdio: ['pipe', 'pipe', 'inherit'],
@@ -290,7 +289,7 @@ describe('the process of a faulty folder', function () {
     assert.equal(isMounted(`${base.path}/mnt`), false);
   });
 
-  it('is missed when it ends by itself, and what it had mounted is unmounted', async () => {
+  it('is reported when it crashes, and its mount is cleaned up', async () => {
     await withFolder(async (folder) => {
       process.kill(folder.pid, 'SIGKILL');
       assert.match(await folder.died, /ended with SIGKILL/);

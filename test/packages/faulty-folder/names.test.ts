@@ -9,7 +9,7 @@ import { stream } from '#packages/core/random/random';
 import { rootInode } from '#packages/faulty-folder/inodes';
 import { CrashModel } from '#packages/faulty-folder/model/crash-model';
 import { Names } from '#packages/faulty-folder/names';
-import { Refusal } from '#packages/faulty-folder/protocol';
+import { ErrnoError } from '#packages/faulty-folder/protocol';
 
 const root = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
 
@@ -17,7 +17,7 @@ interface Stage {
   readonly model: CrashModel<number>;
   readonly names: Names;
   readonly files: string;
-  readonly kept: string;
+  readonly trash: string;
   readonly tree: () => readonly string[];
 }
 
@@ -25,22 +25,22 @@ function withFolder(profile, use: (stage: Stage) => void): void {
   const base = mkdtempSync(join(tmpdir(), 'dissent-names-'));
   try {
     const files = join(base, 'files');
-    const kept = join(base, 'kept');
+    const trash = join(base, 'trash');
     mkdirSync(files);
-    mkdirSync(kept);
+    mkdirSync(trash);
     const model = new CrashModel<number>(profile, {
       nowMs: () => 0,
       pathOf: String,
       apply: assert.fail,
     });
-    const names = new Names(files, kept, model);
-    use({ model, names, files, kept, tree: () => treeOf(files) });
+    const names = new Names(files, trash, model);
+    use({ model, names, files, trash, tree: () => treeOf(files) });
   } finally {
     rmSync(base, { recursive: true });
   }
 }
 
-/** Every path, and what is in the files. */
+/** All paths, with the contents of files. */
 function treeOf(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .map((entry) => {
@@ -85,7 +85,7 @@ const act = fc.oneof(
 );
 type Act = typeof act extends fc.Arbitrary<infer T> ? T : never;
 
-/** What the kernel would know of a directory. Throws where there is none. */
+/** Looks up a directory. Throws if it does not exist. */
 const inodeOf = ({ names }: Stage, directory: string): number =>
   directory === '' ? rootInode : names.lookup(rootInode, directory).inode;
 
@@ -99,7 +99,7 @@ function perform(stage: Stage, one: Act, n: number): void {
     case 'file': {
       const { parent, name: own } = at(one.at);
       const { inode } = names.makeFile(parent, own, 0o644, root);
-      // Below: its content is not what is tested here, only which file it is.
+      // The contents only identify the file.
       writeFileSync(names.path(inode), String(n));
       return;
     }
@@ -129,23 +129,23 @@ function perform(stage: Stage, one: Act, n: number): void {
   }
 }
 
-/** Refused calls change nothing, so they are as good as none. */
-function tried(stage: Stage, one: Act, n: number): boolean {
+/** Returns whether the call succeeded. */
+function attempt(stage: Stage, one: Act, n: number): boolean {
   try {
     perform(stage, one, n);
     return true;
   } catch (error) {
-    if (error instanceof Refusal || (error instanceof Error && 'code' in error)) return false;
+    if (error instanceof ErrnoError || (error instanceof Error && 'code' in error)) return false;
     throw error;
   }
 }
 
 /** All trees since the last sync, the synced one first. */
-function played(stage: Stage, acts: readonly Act[]): readonly (readonly string[])[] {
+function runAll(stage: Stage, acts: readonly Act[]): readonly (readonly string[])[] {
   let trees = [stage.tree()];
   for (const [n, one] of acts.entries()) {
     const before = stage.model.pendingOperations;
-    const isDone = tried(stage, one, n);
+    const isDone = attempt(stage, one, n);
     if (!isDone) assert.deepEqual(stage.tree(), trees.at(-1), 'a refused call changed something');
     if (one.kind === 'sync') trees = [stage.tree()];
     else if (stage.model.pendingOperations > before) trees.push(stage.tree());
@@ -153,27 +153,27 @@ function played(stage: Stage, acts: readonly Act[]): readonly (readonly string[]
   return trees;
 }
 
-describe('names in a faulty folder', () => {
-  it('are as they were at the last sync after a loss of power', () => {
+describe('directory operations of the FUSE disk', () => {
+  it('are undone back to the last sync by a power loss', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 30 }), (acts) => {
         withFolder('ext4', (stage) => {
-          const trees = played(stage, acts);
+          const trees = runAll(stage, acts);
           const lost = stage.model.losePower('lost', stream(1, 'torn')).undone.length;
           assert.equal(lost, trees.length - 1);
           assert.deepEqual(stage.tree(), trees[0]);
-          assert.deepEqual(readdirSync(stage.kept), [], 'removed files are kept for ever');
+          assert.deepEqual(readdirSync(stage.trash), [], 'the trash was not emptied');
         });
       }),
       { numRuns: 60 },
     );
   });
 
-  it('torn: they are as they were at some moment since then', () => {
+  it('torn: a prefix of them survives', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 30 }), fc.integer(), (acts, seed) => {
         withFolder('ext4', (stage) => {
-          const trees = played(stage, acts);
+          const trees = runAll(stage, acts);
           const lost = stage.model.losePower('torn', stream(seed, 'torn')).undone.length;
           assert.deepEqual(stage.tree(), trees[trees.length - 1 - lost]);
         });
@@ -188,11 +188,11 @@ describe('names in a faulty folder', () => {
       fc.property(fc.array(act, { maxLength: 40, size: 'max' }), fc.integer(), (acts, seed) => {
         withFolder('posix', (stage) => {
           const isSynced = seed % 2 === 0;
-          played(stage, isSynced ? [...acts, { kind: 'sync' }] : acts);
+          runAll(stage, isSynced ? [...acts, { kind: 'sync' }] : acts);
           const before = inRoot(stage.tree());
           stage.model.losePower('torn', stream(seed, 'torn'));
           if (isSynced) assert.deepEqual(inRoot(stage.tree()), before);
-          assert.deepEqual(readdirSync(stage.kept), []);
+          assert.deepEqual(readdirSync(stage.trash), []);
         });
       }),
       { numRuns: 40 },
@@ -207,7 +207,7 @@ describe('names in a faulty folder', () => {
     });
   });
 
-  it('lead to the same file before and after it is moved, and to another one once it is replaced', () => {
+  it('keep the node ID of a renamed file, and invalidate that of a replaced one', () => {
     withFolder('ext4', ({ names }) => {
       const wal = names.makeFile(rootInode, 'wal', 0o644, root).inode;
       const next = names.makeFile(rootInode, 'next', 0o644, root).inode;
@@ -215,9 +215,9 @@ describe('names in a faulty folder', () => {
       names.move({ parent: rootInode, name: 'next' }, { parent: rootInode, name: 'wal' }, false);
       assert.equal(names.lookup(rootInode, 'wal').inode, next);
       assert.equal(names.hasName(wal), false);
-      assert.throws(() => names.path(wal), Refusal);
+      assert.throws(() => names.path(wal), ErrnoError);
       names.reset();
-      assert.throws(() => names.path(next), Refusal, 'the kernel knows a file from before');
+      assert.throws(() => names.path(next), ErrnoError, 'a node ID survived the reset');
     });
   });
 });

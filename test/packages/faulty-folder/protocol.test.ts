@@ -1,23 +1,23 @@
-/** FUSE's structs, byte by byte where the kernel's header says where they are. */
+/** FUSE structs, against the offsets in the kernel's header. */
 
 import assert from 'node:assert/strict';
 import { constants } from 'node:os';
 import fc from 'fast-check';
 import {
   type Attributes,
-  answer,
-  attributesAnswer,
-  createAnswer,
+  attributesResponse,
+  createResponse,
   decodeAttributeChange,
   decodeHeader,
-  entriesAnswer,
-  entryAnswer,
+  ErrnoError,
+  entriesResponse,
+  entryResponse,
   finish,
-  initAnswer,
+  initResponse,
   names,
   opcodes,
   outHeaderBytes,
-  Refusal,
+  response,
 } from '#packages/faulty-folder/protocol';
 
 const seen: Attributes = {
@@ -35,7 +35,7 @@ const seen: Attributes = {
   blksize: 4096n,
 };
 
-/** The entries as getdents(2) would take them apart. */
+/** Parses directory entries as getdents(2) does. */
 function entriesOf(frame: Buffer): readonly { name: string; type: number; next: number }[] {
   const found = [];
   for (let at = outHeaderBytes; at < frame.length; ) {
@@ -50,8 +50,8 @@ function entriesOf(frame: Buffer): readonly { name: string; type: number; next: 
   return found;
 }
 
-describe('the protocol of FUSE', () => {
-  it('headers of requests say who asks what of which inode', () => {
+describe('the FUSE protocol', () => {
+  it('decodes the opcode, inode and caller of a request', () => {
     const request = Buffer.alloc(40);
     request.writeUInt32LE(40, 0);
     request.writeUInt32LE(opcodes.fsync, 4);
@@ -70,20 +70,20 @@ describe('the protocol of FUSE', () => {
     });
   });
 
-  it('answers have their length, the error below zero, and the number of their request', () => {
-    const frame = finish(answer(8), 99n, constants.errno.EIO);
+  it('encodes the length, negative errno and request ID of a response', () => {
+    const frame = finish(response(8), 99n, constants.errno.EIO);
     assert.deepEqual(
       [frame.length, frame.readUInt32LE(0), frame.readInt32LE(4), frame.readBigUInt64LE(8)],
       [24, 24, -5, 99n],
     );
-    assert.equal(finish(answer(0), 99n).readInt32LE(4), 0);
+    assert.equal(finish(response(0), 99n).readInt32LE(4), 0);
   });
 
-  it('attributes are where the kernel looks for them, alone and in entries', () => {
+  it('encodes attributes, alone and in entries', () => {
     const frames = [
-      { frame: attributesAnswer(seen), at: 16 + 16, bytes: 104 },
-      { frame: entryAnswer(5, seen), at: 16 + 40, bytes: 128 },
-      { frame: createAnswer(5, seen), at: 16 + 40, bytes: 144 },
+      { frame: attributesResponse(seen), at: 16 + 16, bytes: 104 },
+      { frame: entryResponse(5, seen), at: 16 + 40, bytes: 128 },
+      { frame: createResponse(5, seen), at: 16 + 40, bytes: 144 },
     ];
     for (const { frame, at, bytes } of frames) {
       assert.equal(frame.length, outHeaderBytes + bytes);
@@ -95,31 +95,31 @@ describe('the protocol of FUSE', () => {
       assert.equal(frame.readUInt32LE(at + 64), 2);
       assert.equal(frame.readUInt32LE(at + 68), 1000);
     }
-    assert.equal(entryAnswer(5, seen).readBigUInt64LE(16), 5n);
-    // How long the kernel may remember names and attributes: not at all.
-    assert.equal(entryAnswer(5, seen).readBigUInt64LE(32), 0n);
-    assert.equal(attributesAnswer(seen).readBigUInt64LE(16), 0n);
+    assert.equal(entryResponse(5, seen).readBigUInt64LE(16), 5n);
+    // Entries and attributes of files are not cached.
+    assert.equal(entryResponse(5, seen).readBigUInt64LE(32), 0n);
+    assert.equal(attributesResponse(seen).readBigUInt64LE(16), 0n);
   });
 
-  it('the version is agreed on, and no write is kept back by the kernel', () => {
+  it('negotiates the version, without the write-back cache', () => {
     const body = Buffer.alloc(64);
     body.writeUInt32LE(7, 0);
     body.writeUInt32LE(45, 4);
     body.writeUInt32LE(131_072, 8);
     body.writeUInt32LE(0xffff_ffff, 12);
-    const frame = initAnswer(body);
+    const frame = initResponse(body);
     assert.deepEqual([frame.readUInt32LE(16), frame.readUInt32LE(20)], [7, 31]);
     const writebackCache = 1 << 16;
     assert.equal(frame.readUInt32LE(28) & writebackCache, 0);
   });
 
-  it('names end with a zero, and those that are no UTF-8 are refused', () => {
+  it('decodes NUL-terminated names, and rejects invalid UTF-8', () => {
     assert.deepEqual(names(Buffer.from('xxold\0nëw\0'), 2, 2), ['old', 'nëw']);
-    assert.throws(() => names(Buffer.from('old'), 0, 1), Refusal);
-    assert.throws(() => names(Buffer.from([0xff, 0xfe, 0]), 0, 1), Refusal);
+    assert.throws(() => names(Buffer.from('old'), 0, 1), ErrnoError);
+    assert.throws(() => names(Buffer.from([0xff, 0xfe, 0]), 0, 1), ErrnoError);
   });
 
-  it('directories are read in as many pieces as it takes, each entry once', () => {
+  it('paginates a directory listing without gaps or duplicates', () => {
     const entry = fc
       .tuple(
         fc.string({ minLength: 1, maxLength: 40, unit: fc.constantFrom('a', 'ö', '.', '7') }),
@@ -133,7 +133,7 @@ describe('the protocol of FUSE', () => {
         (entries, bytes) => {
           const found: { name: string; type: number }[] = [];
           for (let from = 0; ; ) {
-            const frame = entriesAnswer(entries, from, bytes);
+            const frame = entriesResponse(entries, from, bytes);
             assert.ok(frame.length - outHeaderBytes <= bytes);
             const piece = entriesOf(frame);
             const last = piece.at(-1);
@@ -147,7 +147,7 @@ describe('the protocol of FUSE', () => {
     );
   });
 
-  it('only what is asked for is changed', () => {
+  it('decodes only the attributes that SETATTR marks as valid', () => {
     const body = Buffer.alloc(88);
     assert.deepEqual(decodeAttributeChange(body), {});
     body.writeBigUInt64LE(4096n, 16);

@@ -1,4 +1,4 @@
-/** The way back of a file, against a file that remembers all its contents. */
+/** The undo log, against a copy of every version of the file. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -42,7 +42,6 @@ function written(bytes: Buffer, offset: number, what: Uint8Array): Buffer {
   return next;
 }
 
-/** A disk as the steps change it. */
 const applied = (bytes: Buffer, steps: readonly Step[]): Buffer =>
   steps.reduce(
     (now, step) =>
@@ -50,14 +49,14 @@ const applied = (bytes: Buffer, steps: readonly Step[]): Buffer =>
     bytes,
   );
 
-/** What replaces what, as the file system notes it. */
+/** The change as the file system records it. */
 function changeOf(before: Buffer, after: Buffer, act: Act): Change {
   const [from, until] =
     act.kind === 'write'
       ? [act.offset, Math.min(before.length, act.offset + act.bytes.length)]
       : [after.length, before.length];
   const old = Buffer.from(before.subarray(from, Math.max(from, until)));
-  // Zeros that are cut off need not be kept; those that are overwritten do.
+  // Truncated zeros are omitted, as the FUSE disk omits them.
   const isKept = old.length > 0 && (act.kind === 'write' || old.some((byte) => byte !== 0));
   return {
     replaced: isKept ? [{ offset: from, bytes: old }] : [],
@@ -68,8 +67,8 @@ function changeOf(before: Buffer, after: Buffer, act: Act): Change {
   };
 }
 
-/** All contents since the last sync that has ended, the synced one first. */
-function played(acts: readonly Act[]): { readonly log: UndoLog; readonly contents: Buffer[] } {
+/** All versions since the last completed sync, the synced one first. */
+function runAll(acts: readonly Act[]): { readonly log: UndoLog; readonly contents: Buffer[] } {
   const log = new UndoLog();
   const contents: Buffer[] = [Buffer.alloc(0)];
   let syncing: { readonly end: number; readonly content: Buffer } | undefined;
@@ -100,11 +99,11 @@ const sectorsOf = (bytes: Buffer, size: number): readonly Buffer[] =>
     ),
   );
 
-describe('the way back of a file', () => {
-  it('leads to what was synced, whatever was written and cut since', () => {
+describe('the undo log of a file', () => {
+  it('restores the synced contents after any writes and truncations', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 25 }), (acts) => {
-        const { log, contents } = played(acts);
+        const { log, contents } = runAll(acts);
         const lost = applied(contents.at(-1) as Buffer, undoAll(log.changes));
         assert.deepEqual(lost, contents[0]);
         assert.equal(log.changes.length, contents.length - 1);
@@ -113,10 +112,10 @@ describe('the way back of a file', () => {
     );
   });
 
-  it('torn: every sector has one of the contents since then, and the file one of the sizes', () => {
+  it('torn: each sector has a version since the sync, and the size is an earlier one or a partial append', () => {
     fc.assert(
       fc.property(fc.array(act, { maxLength: 25 }), fc.integer(), (acts, seed) => {
-        const { log, contents } = played(acts);
+        const { log, contents } = runAll(acts);
         const steps = undoTorn(log.changes, sectorBytes, stream(seed, 'torn'));
         const torn = applied(contents.at(-1) as Buffer, steps);
         const sizes = contents.map(({ length }) => length);
@@ -137,8 +136,8 @@ describe('the way back of a file', () => {
     );
   });
 
-  it('torn: nothing that a surviving cut had taken comes back', () => {
-    const { log, contents } = played([
+  it('torn: never restores data that a surviving truncation removed', () => {
+    const { log, contents } = runAll([
       { kind: 'write', offset: 0, bytes: Buffer.alloc(32, 'a') },
       { kind: 'sync-starts' },
       { kind: 'sync-ends' },
@@ -153,8 +152,8 @@ describe('the way back of a file', () => {
     }
   });
 
-  it('torn: tears', () => {
-    const { log, contents } = played([
+  it('torn: mixes old and new sectors of one write', () => {
+    const { log, contents } = runAll([
       { kind: 'write', offset: 0, bytes: Buffer.alloc(64, 'a') },
       { kind: 'sync-starts' },
       { kind: 'sync-ends' },
@@ -170,8 +169,8 @@ describe('the way back of a file', () => {
     assert.ok(torn.filter((text) => text.includes('a') && text.includes('b')).length > 10);
   });
 
-  it('counts the bytes that it keeps, and forgets them with the sync', () => {
-    const { log } = played([
+  it('counts its saved bytes, and frees them at a sync', () => {
+    const { log } = runAll([
       { kind: 'write', offset: 0, bytes: Buffer.alloc(10, 'a') },
       { kind: 'sync-starts' },
       { kind: 'write', offset: 5, bytes: Buffer.alloc(10, 'b') },

@@ -1,28 +1,28 @@
-/** What the harness and the server's process say to each other: JSON lines over its stdin and stdout. Both ends are of one version. */
+/** The control protocol between the harness and the server process: JSON lines over stdin and stdout. Both ends have the same version. */
 
+import type { Effects, FolderFault } from './faults.ts';
 import type { Loss } from './model/loss.ts';
 import type { DiskProfile } from './model/profile.ts';
-import type { Effects, FolderTrouble } from './troubles.ts';
 
 /** The only argument of the server's process, as JSON. */
 export interface FolderConfig {
   /** Where programs see the files. */
   readonly mountPoint: string;
-  /** Where they really are. */
+  /** The backing directory. */
   readonly files: string;
-  /** For files whose removal is not durable; on the same file system, and gone at the end. */
-  readonly kept: string;
+  /** Holds unlinked files until their removal is durable. It is on the backing file system, and is deleted at the end. */
+  readonly trash: string;
   readonly profile: DiskProfile;
 }
 
 /** The completed calls that can be watched. */
 export type DiskOperation = 'write' | 'fsync' | 'rename';
 
-export type Order =
+export type Command =
   /** Replaces the operations that are reported. */
   | { readonly kind: 'watch'; readonly operations: readonly DiskOperation[] }
   | { readonly kind: 'status' }
-  | { readonly kind: 'troubles'; readonly troubles: readonly FolderTrouble[] }
+  | { readonly kind: 'faults'; readonly faults: readonly FolderFault[] }
   | { readonly kind: 'power-off' }
   /** Only while the power is off, and no process has a file open. */
   | { readonly kind: 'lose'; readonly how: 'lost' | 'torn'; readonly seed: number }
@@ -35,25 +35,25 @@ export type Order =
 export interface FolderStatus {
   /** Since the folder was mounted. */
   readonly effects: Effects;
-  /** Those in effect: one that happens once and did is not among them. */
-  readonly troubles: readonly FolderTrouble[];
+  /** The active faults, without one-time errors that have fired. */
+  readonly faults: readonly FolderFault[];
   /** Changes that no sync covers. */
   readonly unsynced: { readonly changes: number; readonly names: number };
-  /** Changes that became durable because there were too many to remember. */
+  /** The number of changes that were written back early to stay within the limits. */
   readonly writtenBack: number;
-  /** Of the last order `lose`. */
+  /** Only in the response to `lose`. */
   readonly loss?: Loss;
 }
 
-/** The first line says whether the folder is mounted; each other one answers an order, or reports a watched operation. */
-export type Answer =
+/** The first line reports the mount. Every later one responds to a command, or reports a watched operation. */
+export type ServerMessage =
   | { readonly kind: 'mounted' }
   | { readonly kind: 'unavailable'; readonly reason: string }
   | { readonly kind: 'seen'; readonly operation: DiskOperation }
   | { readonly kind: 'done'; readonly id: number; readonly status: FolderStatus }
   | { readonly kind: 'failed'; readonly id: number; readonly reason: string };
 
-export interface NumberedOrder {
+export interface NumberedCommand {
   readonly id: number;
-  readonly order: Order;
+  readonly command: Command;
 }
