@@ -114,12 +114,23 @@ export type Clients = {
   readonly [Name in WorkloadName]?: Connect<NativeClient<Op<Name>>>;
 } & { readonly [custom: string]: unknown };
 
+/** A client in any language, which exchanges JSON lines on stdin and stdout; see docs/client-programs.md. */
+export interface ClientProgram {
+  /** The command of one client of the node `at`, to which `address` leads. It runs in the adapter's folder. */
+  command(address: Address, at: At, run: Run): readonly string[];
+  /** The methods of `Client` that it serves, and whether it wants `setup` and `teardown`. Default: `read` and `write`, or none with `workloads`. */
+  readonly operations?: readonly string[];
+  /** The workloads whose native operations it executes. */
+  readonly workloads?: readonly string[];
+}
+
 /** `host:port`, a URL, or an address. */
 export type Endpoint = string | Address;
 
-/** The fields of a `System` that concern its clients. It needs `clients`, `connect`, or both. */
+/** The fields of a `System` that concern its clients. It needs `clients`, `connect` or both, or else `clientProgram`. */
 export interface ClientSide {
   readonly clients?: Clients;
+  readonly clientProgram?: ClientProgram;
   /** The operations that are sent only to a node for which `leads` holds: all, or all but reads. */
   readonly leaderOnly?: 'writes' | 'all';
   /** The key-value client, for workloads without a native one. If it throws, nothing was sent. */

@@ -34,6 +34,8 @@ export interface Dialler<Request> {
   onUnexplained(what: string): void;
   /** Overrides the pause after every node has refused a request. */
   readonly retryPauseMs?: number | undefined;
+  /** For clients that are processes: whether `connect` would have to start one, which must count as neither latency nor a timeout. */
+  readonly needsStart?: ((node: string) => boolean) | undefined;
 }
 
 type Attempt =
@@ -42,6 +44,8 @@ type Attempt =
   | { readonly kind: 'refused'; readonly error: string; readonly next: string | undefined };
 
 const shortestAttemptMs = 100;
+
+const longestTimerMs = 2 ** 31 - 1;
 
 const closedError = 'the connection was closed';
 
@@ -78,20 +82,40 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
   readonly #dialler: Dialler<Request>;
   readonly #clients = new Map<string, Invoker<Request>>();
   readonly #closing = new AbortController();
+  /** Defined once the caller uses `prepare`: the nodes for which calls found no client process. */
+  #wanted: Set<string> | undefined;
+  /** Why the latest start of a client process for a node failed. */
+  readonly #startErrors = new Map<string, string>();
 
   constructor(home: string, dialler: Dialler<Request>) {
     this.#home = home;
     this.#dialler = dialler;
   }
 
+  async prepare(): Promise<void> {
+    const nodes = [...new Set(this.#wanted).add(this.#preferredNode)];
+    this.#wanted = new Set();
+    await Promise.all(
+      nodes.filter((node) => this.#lacksClient(node)).map((node) => this.#start(node)),
+    );
+  }
+
   async call(call: Request, timeoutMs: number): Promise<Outcome> {
-    const deadlineMs = performance.now() + timeoutMs;
+    let deadlineMs = performance.now() + timeoutMs;
     let tried = new Set<string>();
     /** Each node's latest refusal. */
     const refusals = new Map<string, string>();
     let node = this.#preferredNode;
     for (;;) {
       if (this.#closing.signal.aborted) return { kind: 'fail', error: closedError };
+      if (this.#needsStart(node)) {
+        if (this.#wanted === undefined) deadlineMs += await this.#start(node);
+        else if (!this.#startErrors.has(node)) {
+          this.#wanted.add(node);
+          if (!refusals.has(node)) refusals.set(node, 'the client program has to be started first');
+          return { kind: 'fail', error: summarizeRefusals(refusals) };
+        }
+      }
       const attempt = await this.#attempt(node, call, deadlineMs - performance.now());
       if (attempt.kind !== 'refused') return node === this.#home ? attempt : { ...attempt, node };
       const { error, next } = attempt;
@@ -138,7 +162,32 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     return [...nodes.slice(at + 1), ...nodes.slice(0, at)].find(isCandidate);
   }
 
+  #lacksClient(node: string): boolean {
+    return !this.#clients.has(node) && this.#dialler.isUp(node);
+  }
+
+  #needsStart(node: string): boolean {
+    return this.#dialler.needsStart?.(node) === true && this.#lacksClient(node);
+  }
+
+  /** Returns how long a successful start took, in ms. The dialler has its own timeout. */
+  async #start(node: string): Promise<number> {
+    const startedMs = performance.now();
+    try {
+      await this.#open(node, longestTimerMs);
+      return performance.now() - startedMs;
+    } catch (error) {
+      this.#startErrors.set(node, messageOf(error));
+      return 0;
+    }
+  }
+
   async #attempt(node: string, call: Request, leftMs: number): Promise<Attempt> {
+    if (this.#needsStart(node)) {
+      const error = `no connection to ${node}: ${this.#startErrors.get(node)}`;
+      this.#startErrors.delete(node);
+      return { kind: 'refused', error, next: node };
+    }
     if (!this.#dialler.isUp(node)) {
       return { kind: 'refused', error: `${node} is down`, next: undefined };
     }

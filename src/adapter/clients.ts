@@ -1,6 +1,10 @@
 /** Opens the clients of a run, and checks once per adapter that they classify a lost response correctly. */
 
+import type { Call } from '#packages/core/client/connection';
+import type { NativeWorkload } from '#workloads/native';
 import type { RunningSystem, Session, StartContext } from '../system-kind/system.ts';
+import { methodsOf } from './client-program/clients.ts';
+import { programSession } from './client-program/session.ts';
 import { unwatched } from './driver-errors.ts';
 import { refuseLeftoverData } from './leftover-data.ts';
 import { type ProxiedCluster, refuseWrongRefusals } from './lost-answers.ts';
@@ -19,7 +23,6 @@ async function verified<Request>(
 ): Promise<Clients> {
   const { file } = target;
   try {
-    await refuseLeftoverData(target, session);
     const isConclusive = checked.get(client) ?? (await refuseWrongRefusals(file, cluster, session));
     if (session.marker !== undefined) checked.set(client, isConclusive);
     return isConclusive ? session : { ...session, lostAnswersUntried: true };
@@ -29,23 +32,36 @@ async function verified<Request>(
   }
 }
 
+async function onEmptyStore(target: Target): Promise<AdapterSession<Call>> {
+  const session = await keyValueSession(target);
+  await refuseLeftoverData(target, session);
+  return session;
+}
+
 export async function openClients(
   cluster: ProxiedCluster,
   target: Target & { readonly context: StartContext<unknown> },
 ): Promise<Clients> {
   const { system, context } = target;
   const original = unwatched(system);
-  const { clients = {} } = original;
+  const { clients = {}, clientProgram: program } = original;
+  const open = <Request>(
+    workload: NativeWorkload | undefined,
+    sessionOn: (target: Target) => Promise<AdapterSession<Request>>,
+  ) =>
+    program !== undefined && (workload !== undefined || methodsOf(program).length > 0)
+      ? programSession(target, program, workload, sessionOn)
+      : sessionOn(target);
   const session: NonNullable<Clients['session']> = async (workload) =>
     verified(
-      await nativeSession(target, workload),
-      clients[workload.name] as object,
+      await open(workload, (on) => nativeSession(on, workload)),
+      clients[workload.name] ?? workload,
       target,
       cluster,
     );
   const opened =
     context.workload === undefined
-      ? await verified(await keyValueSession(target), original, target, cluster)
+      ? await verified(await open(undefined, onEmptyStore), original, target, cluster)
       : await session(context.workload);
   return { ...opened, session };
 }

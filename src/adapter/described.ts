@@ -16,6 +16,7 @@ import { filled } from './template.ts';
 import { referenceProblems } from './yaml/check.ts';
 import { grpcProblems } from './yaml/check-grpc.ts';
 import { connectorOf } from './yaml/client.ts';
+import { clientProgramOf } from './yaml/client-program.ts';
 import { type Adapter, commandsOf, probed } from './yaml/commands.ts';
 import { formCluster } from './yaml/form.ts';
 import {
@@ -27,7 +28,7 @@ import {
 } from './yaml/placeholders.ts';
 import { loadMethods } from './yaml/proto.ts';
 import { dialOf } from './yaml/requests.ts';
-import { type Described, type DescribedNode, yamlSchema } from './yaml/schema.ts';
+import { type Described, type DescribedNode, requestsIn, yamlSchema } from './yaml/schema.ts';
 
 /** The fields of `from` that this part of the schema has. */
 const picked = (from: object, schema: object): object =>
@@ -82,7 +83,8 @@ function serverOf(server: NonNullable<Described['server']>): Server {
 
 function systemOf(adapter: Adapter, source: string): System {
   const { described, dial } = adapter;
-  const { name, groups, server, endpoints, consistencyModel, options } = described;
+  const { name, groups, server, endpoints, consistencyModel, options, needsRestart, client } =
+    described;
   const eachGroup = Object.entries(groups ?? {}).map(([group, fields]) => [
     group,
     { ...picked(fields, groupData), ...nodeOf(fields, adapter) },
@@ -101,7 +103,12 @@ function systemOf(adapter: Adapter, source: string): System {
     ...(consistencyModel !== undefined && {
       consistencyModel: modelFromDescription(consistencyModel, options, source),
     }),
-    connect: connectorOf(described.client, dial),
+    ...(needsRestart && {
+      needsRestart: async (at) => (await probed(needsRestart, adapter, at)).leads,
+    }),
+    ...('program' in client
+      ? { clientProgram: clientProgramOf(client) }
+      : { connect: connectorOf(client, dial) }),
   };
 }
 
@@ -121,7 +128,7 @@ export function systemFactory(value: unknown, source: string): () => System {
   const adapter = {
     described,
     cwd: dirname(resolve(source)),
-    dial: dialOf(described.client, grpc),
+    dial: dialOf(requestsIn(described), grpc),
   };
   checkedSystem(systemOf(adapter, source), source);
   return () => systemOf(adapter, source);

@@ -15,6 +15,7 @@ import {
   wrongShape,
 } from '#packages/core/shape';
 import { clockKinds } from '../cluster/clock-support.ts';
+import { programOperations } from './client-program/clients.ts';
 import { hasVersions, localPackage, remotePackage, versionOption } from './go/source.ts';
 import { groupsOf, isLeaderless } from './groups.ts';
 import { huntSpaceOf } from './hunt-space.ts';
@@ -147,6 +148,14 @@ export const systemData = {
   settings: allowed(scalars, 'names with a string, a number, true or false'),
 };
 
+export const clientProgramData = {
+  operations: allowed(
+    z.array(z.enum(programOperations)),
+    `a list out of ${programOperations.join(', ')}`,
+  ),
+  workloads: names('workloads'),
+};
+
 const nodeFields = {
   ...nodeData,
   init: aFunction,
@@ -198,6 +207,7 @@ export const systemSchema = fieldsOf(
     // Checked below, like `groups`.
     hunt: z.unknown(),
     connect: aFunction,
+    clientProgram: fieldsOf({ ...clientProgramData, command: aFunction }, ['command']),
     clients: z.record(z.string(), aFunction, 'functions by workload name'),
     endpoints: allowed(
       z.union([
@@ -292,7 +302,10 @@ function problemsOf(value: unknown): readonly string[] {
   return [
     ...(shapes.length > 0 ? shapes : conflicts(system)),
     ...(has('command', 'groups', 'endpoints') ? [] : ['command is missing']),
-    ...(has('connect', 'clients') ? [] : ['connect is missing']),
+    ...(has('connect', 'clients', 'clientProgram') ? [] : ['connect is missing']),
+    ...(has('clientProgram') && has('connect', 'clients')
+      ? ['clientProgram cannot be combined with connect or clients']
+      : []),
   ];
 }
 

@@ -14,7 +14,14 @@ import { canServe, emulationOf } from './kv/requests.ts';
 import { leaderOnly } from './leader-only.ts';
 import { isMistake, Mistake, messageOf, placeOf, wrongAdapter } from './mistakes.ts';
 import { watchReplicas } from './replicas.ts';
-import { type At, aborted, type Connect, type NativeClient, type System } from './system.ts';
+import {
+  type At,
+  aborted,
+  type Connect,
+  type NativeClient,
+  type Run,
+  type System,
+} from './system.ts';
 
 const setupTimeoutMs = 60_000;
 const teardownTimeoutMs = 5_000;
@@ -27,6 +34,9 @@ export interface Target {
   readonly external: boolean;
   readonly context: Pick<StartContext<unknown>, 'onBadInput' | 'onHarnessFailure' | 'onWarning'>;
   readonly retryPauseMs?: number | undefined;
+  readonly needsStart?: Dialler<never>['needsStart'];
+  /** What native clients know about the run. Default: `runOf`. */
+  readonly run?: Run;
   /** The current members. */
   nodes(): readonly string[];
   leaders(): Promise<readonly string[]>;
@@ -43,6 +53,16 @@ export interface AdapterSession<Request> extends Session {
 
 const newPrefix = (): string => `dissent_${randomBytes(4).toString('hex')}`;
 
+/** With a new prefix. */
+export const runOf = (target: Target, workload: NativeWorkload | undefined): Run => ({
+  workload: workload?.name ?? 'key-value',
+  prefix: newPrefix(),
+  options: workload?.options ?? {},
+  keys: workload?.keys ?? [],
+  external: target.external,
+  address: (node) => target.address(node),
+});
+
 const diallerOf = <Request extends { readonly f: string }>(
   target: Target,
   connect: Dialler<Request>['connect'],
@@ -53,6 +73,7 @@ const diallerOf = <Request extends { readonly f: string }>(
   isUp: (node) => target.isUp(node),
   connect: leaderOnly(target, connect),
   retryPauseMs: target.retryPauseMs,
+  needsStart: target.needsStart,
   onUnexplained: (what) => target.context.onBadInput(new Undecided(`${target.file}: ${what}`)),
   onMistake(what) {
     const error = failure(target, what);
@@ -143,16 +164,32 @@ async function administer(
   return outcome.kind === 'ok' ? undefined : outcome.error;
 }
 
+/** Runs `setup` if `first` has one, and returns the function that runs its `teardown`. */
+export async function setUpData(
+  target: Target,
+  { workload, prefix }: Run,
+  first: NativeClient,
+  open: (node: string) => Promise<NativeClient>,
+): Promise<() => Promise<void>> {
+  const tearDown = async (): Promise<void> => {
+    const error = first.teardown && (await administer(target, open, 'teardown', teardownTimeoutMs));
+    if (error === undefined || !target.external) return;
+    target.context.onWarning?.(`teardown failed, so the data of ${prefix} remains: ${error}`);
+  };
+  const error = first.setup && (await administer(target, open, 'setup', setupTimeoutMs));
+  if (error === undefined) return tearDown;
+  await tearDown();
+  throw failure(target, `setup of the ${workload} client failed: ${error}`);
+}
+
 /** Runs the client's `setup`; disposing runs its `teardown`. */
 export async function nativeSession(
   target: Target,
   workload: NativeWorkload,
 ): Promise<AdapterSession<Invocation>> {
-  const { system, file, external, context } = target;
-  const { name, options, keys, marker } = workload;
-  const prefix = newPrefix();
-  const address = (node: string): Address => target.address(node);
-  const run = { workload: name, prefix, options, keys, external, address };
+  const { system, file, external, run = runOf(target, workload) } = target;
+  const { name, marker } = workload;
+  const { prefix } = run;
   const connect = system.clients?.[name] as Connect<NativeClient>;
   const open = async (node: string) => connect(target.address(node), target.at(node), run);
   const first = await openFirst(target, `the ${name} client`, open);
@@ -160,16 +197,7 @@ export async function nativeSession(
     throw wrongAdapter(file, `the ${name} client has no invoke function`);
   }
   await first.close?.();
-  const tearDown = async (): Promise<void> => {
-    const error = first.teardown && (await administer(target, open, 'teardown', teardownTimeoutMs));
-    if (error === undefined || !external) return;
-    context.onWarning?.(`teardown failed, so the data of ${prefix} remains: ${error}`);
-  };
-  const error = first.setup && (await administer(target, open, 'setup', setupTimeoutMs));
-  if (error !== undefined) {
-    await tearDown();
-    throw failure(target, `setup of the ${name} client failed: ${error}`);
-  }
+  const tearDown = await setUpData(target, run, first, open);
   const replicas = watchReplicas(target);
   const dial = async (node: string) => {
     const client = await open(node);

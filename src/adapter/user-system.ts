@@ -11,6 +11,7 @@ import { bytesCarried, silenceWatch } from '../cluster/network/proven-links.ts';
 import { exitText, NodeNotReady } from '../cluster/node-process.ts';
 import { type RealCluster, startCluster } from '../cluster/real-world.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../system-kind/system.ts';
+import { methodsOf } from './client-program/clients.ts';
 import { openClients } from './clients.ts';
 import { watched } from './driver-errors.ts';
 import { nativeServer } from './go/server.ts';
@@ -205,13 +206,19 @@ export const userSystem = (system: System, file?: string): SystemKind<Options> =
   ...partsOf(system),
   networks: networksOf(system),
   partsOnHosts: system.engine === undefined ? ['processor'] : [],
-  nativeWorkloads: Object.keys(system.clients ?? {}),
-  ...(system.connect === undefined
-    ? { workloads: Object.keys(system.clients ?? {}).filter((name) => !extendedBy(name)) }
-    : {}),
+  ...workloadsOf(system),
   requests: storeRequests,
   electionTimeoutMs: ({ electionTimeoutMs: set }) =>
     typeof set === 'number' ? set : (system.electionTimeoutMs ?? defaultElectionTimeoutMs),
   controls: (options) => options,
   start: (context) => start(watched(system, context), file, context),
 });
+
+/** Without a key-value client, it supports only its native workloads. */
+function workloadsOf(system: System): Pick<SystemKind, 'workloads' | 'nativeWorkloads'> {
+  const { clientProgram: program, clients = {} } = system;
+  const nativeWorkloads = program?.workloads ?? Object.keys(clients);
+  const hasKeyValue = program ? methodsOf(program).length > 0 : system.connect !== undefined;
+  if (hasKeyValue) return { nativeWorkloads };
+  return { nativeWorkloads, workloads: nativeWorkloads.filter((name) => !extendedBy(name)) };
+}

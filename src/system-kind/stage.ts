@@ -11,7 +11,15 @@ import type { Timeline } from './timeline.ts';
 export interface Stage {
   readonly system: Pick<
     RunningSystem,
-    'world' | 'connect' | 'statuses' | 'requests' | 'hasLog' | 'replicaEvidence' | 'linkTraffic'
+    | 'world'
+    | 'connect'
+    | 'statuses'
+    | 'requests'
+    | 'hasLog'
+    | 'replicaEvidence'
+    | 'startClients'
+    | 'clientStartupMs'
+    | 'linkTraffic'
   > & {
     /** The number of client requests that each node has left without a response, if they are counted. */
     readonly owing?: ReadonlyMap<string, number>;

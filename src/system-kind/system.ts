@@ -62,6 +62,10 @@ export interface StartContext<Options> extends Pick<NetworkOptions, 'network' | 
 export interface Session extends AsyncDisposable {
   /** Opens the connection of a client process to a node, through that node's proxy. */
   connect(node: string): Connection<unknown>;
+  /** Only for clients that are processes: starts one for each entry of `nodes`, before the history begins. */
+  startClients?(nodes: readonly string[]): Promise<void>;
+  /** How long such a process takes to start. */
+  clientStartupMs?(): number;
   /** Which of an adapter's clients is in use. */
   readonly client?: 'native' | 'key-value';
   /** What the run's keys or tables begin with, on a cluster that holds other data too. */

@@ -26,5 +26,7 @@ export interface Connection<Request = Call> {
   call(call: Request, timeoutMs: number): Promise<Outcome>;
   /** `call` without a promise, which costs as much as several simulated messages. */
   start?(call: Request, timeoutMs: number, settle: (outcome: Outcome) => void): void;
+  /** Starts the client processes that the next call needs. Once it has been used, a call fails rather than wait for one. Never rejects. */
+  prepare?(): Promise<void>;
   close(): void;
 }

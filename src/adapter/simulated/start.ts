@@ -17,6 +17,7 @@ const pollMs = 50;
 
 function assertSimulatable(system: System, file: string, options: Options): void {
   const reasons = {
+    'has a client program': system.clientProgram,
     'runs its nodes in containers': system.engine,
     'runs an installed server': system.go === undefined ? system.server : undefined,
     'tests a running cluster':

@@ -11,19 +11,22 @@ import {
   type DescribedNode,
   type Probe,
   type Rules,
+  requestsIn,
   stepsOf,
 } from './schema.ts';
 
 type Placed = readonly [where: string, request: (ClientRequest & Probe) | undefined];
 
 function requestsOf(described: Described): readonly Placed[] {
-  const { client, groups = {}, form } = described;
+  const { groups = {}, form } = described;
+  const client = requestsIn(described);
   const probes = (prefix: string, node: DescribedNode): readonly Placed[] =>
     (['ready', 'joined', 'leads'] as const).map((name) => [prefix + name, node[name]]);
   return [
     ...(['read', 'write', 'cas'] as const).map((name): Placed => [`client.${name}`, client[name]]),
     ['client.cas.ifMissing', client.cas?.ifMissing],
     ...probes('', described),
+    ['needsRestart', described.needsRestart],
     ...Object.entries(groups).flatMap(([name, group]) => probes(`groups.${name}.`, group)),
     ...(stepsOf(form) ?? []).map((step, i): Placed => [`form[${i}]`, step]),
   ];
@@ -53,7 +56,7 @@ export function grpcProblems(
     if (where !== 'client.read') return statusProblems(where, request);
     return [
       ...statusProblems(where, request),
-      ...statusProblems('client', described.client),
+      ...statusProblems('client', requestsIn(described)),
       ...(request.field === undefined
         ? ['client.read.field is missing: it names the value in the response']
         : []),

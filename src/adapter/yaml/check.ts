@@ -2,6 +2,7 @@
 
 import { shown } from '#packages/core/shape';
 import { filters, placeholdersIn } from '../template.ts';
+import { programNames } from './client-program.ts';
 import { addressNames, commandWords, dialledPorts, nodeNames, portsOf } from './placeholders.ts';
 import {
   type Command,
@@ -113,6 +114,8 @@ function inForm(described: Described, known: readonly string[]): Problems {
 }
 
 function inClient(client: Described['client'], options: readonly string[]): Problems {
+  if ('program' in client)
+    return inCommand('client.program', client.program, [...programNames, ...options]);
   const { read, write, cas, headers, ok, refused, indeterminate, leader } = client;
   const protocolOf = ({ send, rpc }: Request): string =>
     (send && '`send`') ?? (rpc && '`rpc`') ?? 'HTTP requests';
@@ -161,6 +164,7 @@ export function referenceProblems(described: Described): Problems {
   const selections = ['all', 'others', 'self', ...Object.keys(groups)];
   return [
     ...inNode('', described, ports, known, slots),
+    ...inProbe('needsRestart', described.needsRestart, ports, known),
     ...Object.entries(groups).flatMap(([name, group]) =>
       inNode(`groups.${name}.`, group, ports, known, slots),
     ),

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { allowed, chosenBy, fieldsOf } from '#packages/core/shape';
 import { describedModel } from '../consistency-model.ts';
 import {
+  clientProgramData,
   groupData,
   groupsSchema,
   huntData,
@@ -11,7 +12,7 @@ import {
   serverData,
   systemData,
 } from '../problems.ts';
-import type { Group, HuntSpace, Server, System } from '../system.ts';
+import type { ClientProgram, Group, HuntSpace, Server, System } from '../system.ts';
 
 export const methods = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH'] as const;
 
@@ -118,9 +119,18 @@ export interface Described extends DescribedNode, Pick<System, keyof typeof syst
   readonly members?: Command;
   readonly transfer?: Command;
   readonly maintenance?: Readonly<Record<string, Command>>;
+  readonly needsRestart?: Probe;
   readonly hunt?: HuntSpace;
-  readonly client: DescribedClient;
+  readonly client: DescribedClient | DescribedProgram;
 }
+
+export interface DescribedProgram extends Omit<ClientProgram, 'command'> {
+  readonly program: Command;
+}
+
+/** The client's requests and rules; none for a client program. */
+export const requestsIn = ({ client }: Described): Partial<DescribedClient> =>
+  'program' in client ? {} : client;
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const code = z.union([z.number(), z.string()]);
@@ -259,6 +269,27 @@ function isPattern(source: string): boolean {
   }
 }
 
+export const clientSchema = fieldsOf(
+  {
+    read: request({
+      ...ruleFields,
+      missing: rule,
+      field,
+      decode: allowed(z.enum(['base64', 'hex', 'json']), 'base64, hex, json'),
+    }),
+    write: request(ruleFields),
+    cas: request({ ...casFields, ifMissing: request(casFields) }).refine(
+      (given) => count(given, ['no', 'field']) > 0,
+      'a request with `no` or `field`, which identify a failed comparison',
+    ),
+    headers: texts,
+    ...ruleFields,
+  },
+  ['read', 'write'],
+);
+
+const programSchema = fieldsOf({ program: command, ...clientProgramData }, ['program']);
+
 export const yamlSchema = fieldsOf(
   {
     ...systemData,
@@ -292,25 +323,9 @@ export const yamlSchema = fieldsOf(
     members: command,
     transfer: command,
     maintenance: z.record(z.string(), command, 'commands by operation name'),
+    needsRestart: probe(),
     hunt: huntData,
-    client: fieldsOf(
-      {
-        read: request({
-          ...ruleFields,
-          missing: rule,
-          field,
-          decode: allowed(z.enum(['base64', 'hex', 'json']), 'base64, hex, json'),
-        }),
-        write: request(ruleFields),
-        cas: request({ ...casFields, ifMissing: request(casFields) }).refine(
-          (given) => count(given, ['no', 'field']) > 0,
-          'a request with `no` or `field`, which identify a failed comparison',
-        ),
-        headers: texts,
-        ...ruleFields,
-      },
-      ['read', 'write'],
-    ),
+    client: chosenBy((given) => ('program' in Object(given) ? programSchema : clientSchema)),
   },
   ['name', 'client'],
 );

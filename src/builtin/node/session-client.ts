@@ -68,7 +68,7 @@ const errorText = (response: Extract<ClientResponse, { readonly kind: 'error' }>
 
 const closedError = 'the connection was closed';
 
-class NodeConnection implements Required<Connection> {
+class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   readonly #wire: Line;
   readonly #time: Time;
   readonly #patience: Required<Patience>;
@@ -232,4 +232,4 @@ export const connectOver = (
   time: Time,
   patience: Required<Patience> = usualPatience,
   queries: readonly string[] = storeQueries,
-): Required<Connection> => new NodeConnection(line, time, patience, queries);
+): Required<Omit<Connection, 'prepare'>> => new NodeConnection(line, time, patience, queries);

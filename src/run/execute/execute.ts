@@ -18,7 +18,7 @@ import { setUp } from './set-up.ts';
 
 /** A cluster that is up. */
 export interface Environment {
-  readonly system: Pick<RunningSystem, 'world' | 'connect' | 'serves'>;
+  readonly system: Pick<RunningSystem, 'world' | 'connect' | 'serves' | 'startClients'>;
   readonly control: RunControl;
   /** The file to which the history is written as it grows. If omitted, it is kept in memory only. */
   readonly historyFile?: string;

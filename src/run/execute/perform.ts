@@ -124,6 +124,7 @@ function runClients(
       hooks.beforeEach();
       return nodeOf(run, thread);
     },
+    preparesClients: stage.system.startClients !== undefined,
     signal: control.signal,
     graceMs: spec.opTimeoutMs + 500,
     ...(run.onProgress && { onProgress: hooks.onProgress }),
@@ -170,7 +171,9 @@ function finalOperations(run: Performance): Generator {
   const history = recorder.operations;
   markPhase(recorder, timeline.nowNs(), 'final');
   const finalFrom = history.length;
-  const patienceNs = spec.recoveryTimeoutMs * 1e6;
+  // A client may have to replace its process for every node before it is served.
+  const startupMs = (spec.nodes + 1) * (stage.system.clientStartupMs?.() ?? 0);
+  const patienceNs = (spec.recoveryTimeoutMs + startupMs) * 1e6;
   const isLost = (thread: number, isServed: boolean): boolean =>
     stage.isLost?.(nodeOf(run, thread), isServed) === true;
   const recovery = finalPhase(

@@ -1,4 +1,4 @@
-/** Sends a workload's set-up requests before the history starts. */
+/** Starts client processes and sends a workload's set-up requests before the history starts. */
 
 import { BadInput } from '#packages/core/errors';
 import type { Workload } from '#workloads/workload';
@@ -12,13 +12,17 @@ const timeoutMs = 10_000;
 export async function setUp(
   { setup = [] }: Pick<Workload<unknown>, 'setup'>,
   spec: TestSpec,
-  system: Pick<RunningSystem, 'world' | 'connect'>,
+  system: Pick<RunningSystem, 'world' | 'connect' | 'startClients'>,
   signal: AbortSignal,
 ): Promise<void> {
-  if (setup.length === 0) return;
   const { servers } = rolesOf(spec, system.world.nodes);
-  const thread = async (at: number): Promise<void> => {
-    const node = servers[at % servers.length] as string;
+  const nodes = Array.from(
+    { length: spec.clients },
+    (_, at) => servers[at % servers.length] as string,
+  );
+  if (system.startClients !== undefined) await system.startClients(nodes);
+  if (setup.length === 0) return;
+  const thread = async (node: string): Promise<void> => {
     const connection = system.connect(node);
     const close = (): void => connection.close();
     signal.addEventListener('abort', close, { once: true });
@@ -35,5 +39,5 @@ export async function setUp(
       close();
     }
   };
-  await Promise.all(Array.from({ length: spec.clients }, (_, at) => thread(at)));
+  await Promise.all(nodes.map(thread));
 }

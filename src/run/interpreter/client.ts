@@ -24,6 +24,7 @@ export function processClient<Request>(
   const client: ProcessClient = {
     invoke: (op) =>
       connection.call(workload.call(op), opTimeoutMs).then((outcome) => complete(op, outcome)),
+    prepare: () => connection.prepare?.(),
     close: () => connection.close(),
   };
   if (connection.start === undefined) return client;

@@ -35,6 +35,8 @@ export interface InterpreterOptions {
   /** Not closed by the interpreter. */
   readonly recorder: Recorder;
   readonly open: Open;
+  /** Whether clients are prepared at the start and after each unsuccessful operation. Their threads are busy meanwhile. */
+  readonly preparesClients?: boolean;
   /** The node to which a process is bound. Called before every operation; if the result changes, the thread continues as a new process. */
   readonly node?: (process: number, thread: number) => string | undefined;
   /** Executes the operations of the thread `nemesis`, which exists only if this is given. Closed at the end. */
@@ -105,6 +107,7 @@ class Interpreter {
   /** The numbers of threads with a pending operation, and in a generator's `sleep`. */
   #running = 0;
   #sleeping = 0;
+  #preparing = 0;
   #isTurnScheduled = false;
   #draining = false;
   /** Whether this turn may have settled a promise; see `Run`. */
@@ -132,6 +135,7 @@ class Interpreter {
     try {
       this.#scheduleProgress();
       if (signal?.aborted === true) this.#abort();
+      for (const worker of this.#workers) this.#prepare(worker);
       this.#soon();
       await this.#ended.promise;
     } finally {
@@ -219,6 +223,7 @@ class Interpreter {
       if (event.type === 'info') this.#retire(worker, thread);
     }
     if (this.#phase === 'generating') this.#update(event, thread);
+    if (event.type !== 'ok') this.#prepare(worker);
   }
 
   #recordAnswer(worker: ThreadWorker, op: Invocation, answer: Answer): Operation {
@@ -311,7 +316,7 @@ class Interpreter {
       // Infinity means that the generator waits for an event.
       if (untilNs !== Number.POSITIVE_INFINITY) return this.#wakeAt(untilNs);
     }
-    if (this.#running + this.#sleeping > 0) return;
+    if (this.#running + this.#sleeping + this.#preparing > 0) return;
     this.#idleSinceNs ??= nowNs;
     if (nowNs - this.#idleSinceNs >= limits.idleMaxNs) {
       throw this.#contractError(
@@ -342,7 +347,8 @@ class Interpreter {
     const { process, node } = worker;
     let event: Operation;
     try {
-      const due = nowNs - dueNs >= limits.lateFromNs ? dueNs : undefined;
+      const fromNs = dueNs + worker.preparingSince(dueNs);
+      const due = nowNs - fromNs >= limits.lateFromNs ? fromNs : undefined;
       event = this.#recorder.add(nowNs, 'invoke', process, op, op.value, undefined, node, due);
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
@@ -462,6 +468,18 @@ class Interpreter {
   }
 
   // ---- clients
+
+  #prepare(worker: ThreadWorker): void {
+    const { preparesClients = false, open } = this.#options;
+    if (!preparesClients || worker.thread === 'nemesis' || this.#phase !== 'generating') return;
+    this.#board.occupy(worker.thread);
+    this.#preparing += 1;
+    void worker.prepare(open).then(() => {
+      this.#preparing -= 1;
+      this.#board.release(worker.thread);
+      this.#soon();
+    });
+  }
 
   #close(client: Client, process: Process): void {
     this.#mayHaveSettled = true;

@@ -25,6 +25,8 @@ export interface Client {
     ended: (completion: Completed) => void,
     failed: (error: unknown) => void,
   ): void;
+  /** Does slow work, such as starting a process, that must not be part of the next operation. */
+  prepare?(): Promise<void> | undefined;
   close(): void | Promise<void>;
 }
 
@@ -61,6 +63,8 @@ export class ThreadWorker {
   /** Set while it sleeps. */
   sleep: Wake | undefined;
   readonly #listener: Listener;
+  /** The interval of its latest `prepare`. */
+  #preparedNs = { from: 0, until: 0 };
 
   constructor(thread: Thread, process: Process, listener: Listener) {
     this.thread = thread;
@@ -74,6 +78,24 @@ export class ThreadWorker {
     if (this.client === undefined) this.#open(op, open);
     else this.#invoke(this.client, op);
     return this.client?.start === undefined;
+  }
+
+  /** Opens its client early. An error is left to the next operation, which opens it again. */
+  async prepare(open: Open): Promise<void> {
+    const from = this.#listener.nowNs();
+    try {
+      this.client ??= await open(Number(this.process), Number(this.thread));
+      await this.client.prepare?.();
+    } catch {
+      return;
+    }
+    this.#preparedNs = { from, until: this.#listener.nowNs() };
+  }
+
+  /** The part of an operation's delay that `prepare` caused, and not the system. */
+  preparingSince(dueNs: number): number {
+    const { from, until } = this.#preparedNs;
+    return Math.max(0, until - Math.max(from, dueNs));
   }
 
   #invoke(client: Client, op: Invocation): void {

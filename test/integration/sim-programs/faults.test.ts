@@ -133,6 +133,18 @@ describe('faults of simulated programs', function () {
     assert.ok(slow.log('n1', 1000, 2000, 'tick').length < 7);
   });
 
+  it('restarts a node after a disk error only if its adapter asks for that', async () => {
+    const system = await loadSystemFile(`${import.meta.dirname}/fixtures/frozen.yaml`);
+    const schedule = [{ at: 500, for: 1000, target: 'n1', fault: { kind: 'disk', once: true } }];
+    const request = { system, world: 'sim', nodes: 1, clients: 2, rate: 30, time: 2, schedule };
+    const run = (restartOn) =>
+      runSimulated(buildSpec({ ...request, systemOptions: { restartOn } }, 1));
+    const restarted = await run('frozen');
+    assert.equal(restarted.verdict.kind, 'passed');
+    assert.match(JSON.stringify(restarted.history), /"restarted":true/);
+    assert.equal((await run('never')).verdict.by, 'liveness');
+  });
+
   it('slow-cpu delays timers', async () => {
     const { log } = await observe({ kind: 'slow-cpu', share: 0.05, periodMs: 500 });
     assert.ok(log('n1', 1001, 2000, 'tick').length <= 3);

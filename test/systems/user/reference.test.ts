@@ -3,7 +3,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { groupSchema, systemSchema } from '#src/adapter/problems';
-import { conditionFields, stepSchema, yamlSchema } from '#src/adapter/yaml/schema';
+import {
+  clientSchema as client,
+  conditionFields,
+  stepSchema,
+  yamlSchema,
+} from '#src/adapter/yaml/schema';
 
 const sections = new Map(
   readFileSync('docs/adapter-reference.md', 'utf8')
@@ -42,7 +47,7 @@ describe('the adapter reference', () => {
   }
 
   it('has the fields of requests, probes and lists', () => {
-    const { client, lists, leads } = yamlSchema.shape;
+    const { lists, leads } = yamlSchema.shape;
     const { read, write, cas } = client.shape;
     assert.deepEqual(documented('YAML', 'Client', 'Responses'), fields(client));
     assert.deepEqual(documented('YAML', 'Lists'), fields(lists));

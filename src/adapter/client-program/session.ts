@@ -1,0 +1,92 @@
+/** The session of an adapter whose client is a program: an ordinary session, over clients that are processes. */
+
+import { dirname, join, resolve } from 'node:path';
+import { BadInput } from '#packages/core/errors';
+import type { NativeWorkload } from '#workloads/native';
+import { startGuardian } from '../../cluster/guardian.ts';
+import type { StartContext } from '../../system-kind/system.ts';
+import { messageOf, wrongAdapter } from '../mistakes.ts';
+import { type AdapterSession, runOf, setUpData, type Target } from '../session.ts';
+import type { Address, At, ClientProgram, System } from '../system.ts';
+import { keyValueClient, nativeClient } from './clients.ts';
+import { ProcessPool } from './pool.ts';
+import { stderrLog } from './stderr-log.ts';
+import { warmUp } from './warm-up.ts';
+
+/** The stderr of all the processes, in the run folder. */
+const clientLog = 'clients.log';
+
+/** `open` is the session of the workload's native client, or without a workload that of the key-value client. */
+export async function programSession<Request>(
+  target: Target & { readonly context: StartContext<unknown> },
+  program: ClientProgram,
+  workload: NativeWorkload | undefined,
+  open: (target: Target) => Promise<AdapterSession<Request>>,
+): Promise<AdapterSession<Request>> {
+  const { system, file, context } = target;
+  await using starting = new AsyncDisposableStack();
+  const log = starting.use(stderrLog(join(context.folder, clientLog)));
+  const mistaken = new AbortController();
+  const run = runOf(target, workload);
+  const pool = starting.use(
+    new ProcessPool({
+      guardian: starting.use(await startGuardian()),
+      isStateful: workload !== undefined,
+      command(node) {
+        const [executable = '', ...args] = program.command(
+          target.address(node),
+          target.at(node),
+          run,
+        );
+        const env = { DISSENT_RUN: JSON.stringify(run), PYTHONUNBUFFERED: '1' };
+        return { file: executable, args, env, cwd: dirname(resolve(file)) };
+      },
+      onStderr: log.add,
+      onMistake(message) {
+        const error = new BadInput(`${file}: ${message}`);
+        mistaken.abort(error);
+        context.onBadInput(error);
+      },
+    }),
+  );
+  const signal = AbortSignal.any([mistaken.signal, context.signal]);
+  const failure = (problem: string, advice: string): unknown =>
+    signal.reason ?? wrongAdapter(file, `${problem}${log.tail()}\nnext: ${advice}`);
+  await pool.fill(target.nodes(), signal).catch((error: unknown) => {
+    throw failure(messageOf(error), "run its command by hand, in the adapter's folder");
+  });
+  const native = (node: string) => nativeClient(program, pool, node, run);
+  const clients: Partial<System> = {
+    connect: async (_, { node }) => keyValueClient(program, await native(node)),
+    clients: { [run.workload]: (_: Address, { node }: At) => native(node) },
+  };
+  const pooled: Target = {
+    ...target,
+    run,
+    system: Object.setPrototypeOf(clients, system),
+    needsStart: (node) => !pool.hasIdle(node),
+  };
+  // A native session runs `setup` itself.
+  if (workload === undefined) {
+    const first = await native(target.nodes()[0] ?? '');
+    first.close?.();
+    starting.defer(await setUpData(pooled, run, first, native));
+  }
+  const session = starting.use(await open(pooled));
+  const warm = async (nodes: readonly string[]): Promise<void> => {
+    const found = await warmUp(session, nodes, signal);
+    if (found !== undefined) throw failure(found.problem, found.advice);
+    signal.throwIfAborted();
+  };
+  await warm(target.nodes());
+  const owned = starting.move();
+  return {
+    ...session,
+    async startClients(nodes) {
+      await warm(nodes);
+      pool.beginWorkload();
+    },
+    clientStartupMs: () => pool.startupMs,
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
+}

@@ -1,0 +1,58 @@
+/** Sends a client program its first requests before the history starts, so that neither lazy initialization nor its bugs count against the server. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Outcome } from '#packages/core/client/connection';
+import type { Session } from '../../system-kind/system.ts';
+
+const requestTimeoutMs = 10_000;
+/** A cluster without `leads` may still be electing its leader. */
+const patienceMs = 10_000;
+const retryMs = 200;
+
+function adviceFor(outcome: Exclude<Outcome, { kind: 'ok' }>): string {
+  if (outcome.error.startsWith('aborted')) {
+    return 'if only the leader serves requests, add "retry":true to that outcome';
+  }
+  return outcome.error === 'no response in time'
+    ? 'end each outcome with a newline, and flush stdout'
+    : 'run the program by hand, and type that operation';
+}
+
+/**
+ * One client per entry of `nodes`, all at once. Returns what is wrong if a client cannot complete the session's last probe, the read that
+ * the liveness check depends on.
+ */
+export async function warmUp(
+  session: Session,
+  nodes: readonly string[],
+  signal: AbortSignal,
+): Promise<{ readonly problem: string; readonly advice: string } | undefined> {
+  const { requests = [], marker } = session;
+  const clients = nodes.map((node) => ({ node, connection: session.connect(node) }));
+  const close = (): void => {
+    for (const { connection } of clients) connection.close();
+  };
+  const warm = async ({ node, connection }: (typeof clients)[number]) => {
+    for (const deadlineMs = performance.now() + patienceMs; !signal.aborted; await delay(retryMs)) {
+      let outcome: Outcome | undefined;
+      for (const request of requests) outcome = await connection.call(request, requestTimeoutMs);
+      const where = `${JSON.stringify(requests.at(-1))} at ${node}`;
+      if (outcome?.kind === 'ok' && marker !== undefined && outcome.result === '1') {
+        const problem = `the client program returned the string "1" for ${where}, after the number 1 was written`;
+        return { problem, advice: 'store the value as JSON, and decode it after a read' };
+      }
+      if (outcome === undefined || outcome.kind === 'ok') break;
+      if (performance.now() < deadlineMs) continue;
+      const problem = `without any fault, the client program cannot complete ${where}: ${outcome.error}`;
+      return { problem, advice: adviceFor(outcome) };
+    }
+    return undefined;
+  };
+  signal.addEventListener('abort', close);
+  try {
+    return (await Promise.all(clients.map(warm))).find((found) => found !== undefined);
+  } finally {
+    signal.removeEventListener('abort', close);
+    close();
+  }
+}
