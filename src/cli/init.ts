@@ -12,8 +12,9 @@ import { describedSystem } from '../adapter/described.ts';
 import { setIfEqual } from '../adapter/resp.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { newCommand } from './command.ts';
+import { clientLanguages, clientSource, clientTemplate, withClient } from './init-client.ts';
 
-type Flags = Partial<Answers>;
+type Flags = Partial<Answers> & { readonly client?: string };
 
 interface Answers {
   readonly name: string;
@@ -53,6 +54,7 @@ async function asked(flags: Flags): Promise<Answers> {
     if (command === '') return usual;
     const name = await ask('name');
     const peers = command.includes('{peers}') ? await ask('peers') : usual.peers;
+    if (flags.client !== undefined) return { ...usual, name, command, peers };
     const protocol = await ask('protocol');
     const path = protocol === 'http' ? await ask('path') : usual.path;
     return { name, command, peers, protocol, path };
@@ -118,34 +120,46 @@ function isCommonJs(folder: string): boolean {
   return dirname(folder) !== folder && isCommonJs(dirname(folder));
 }
 
-/** The example store goes beside the adapter, since that is where its command runs. */
-function writeExample(file: string): void {
+/** The example store goes beside the adapter, since that is where its command runs. Returns the adapter's text. */
+function writeExample(file: string): string {
   const name = isCommonJs(resolve(dirname(file))) ? 'kv-server.mjs' : 'kv-server.js';
   const store = join(dirname(file), name);
   refuseToReplace(store);
   const adapter = readFileSync(exampleFile('examples/systems/kv.yaml'), 'utf8');
   copyFileSync(exampleFile('examples/systems/kv-server.js'), store);
-  writeFileSync(file, adapter.replaceAll('kv-server.js', name));
   console.log(`wrote ${store}, a small replicated store`);
+  return adapter.replaceAll('kv-server.js', name);
 }
 
 async function run(given: string | undefined, flags: Flags): Promise<void> {
+  const client = flags.client === undefined ? undefined : clientTemplate(flags.client);
+  if (client !== undefined && (flags.protocol ?? flags.path) !== undefined) {
+    throw new BadInput('--client replaces --protocol and --path: edit the program that it writes');
+  }
   const isTalking = process.stdin.isTTY && flags.command === undefined;
   const answers = isTalking ? await asked(flags) : { ...usual, ...flags };
   const isExample = answers.command === '';
   const file = given ?? (isExample ? 'kv.yaml' : `${answers.name}.yaml`);
   if (!/\.ya?ml$/i.test(file)) throw new BadInput(`${file}: allowed are names that end with .yaml`);
   refuseToReplace(file);
-  mkdirSync(dirname(file), { recursive: true });
-  if (isExample) writeExample(file);
-  else {
-    const text = textOf(answers);
-    describedSystem(parse(text), file);
-    writeFileSync(file, text);
+  const folder = dirname(file);
+  if (client !== undefined) refuseToReplace(join(folder, client.file));
+  mkdirSync(folder, { recursive: true });
+  const plain = isExample ? writeExample(file) : textOf(answers);
+  const text = client === undefined ? plain : withClient(plain, client);
+  describedSystem(parse(text), file);
+  writeFileSync(file, text);
+  console.log(`wrote ${file}`);
+  if (client !== undefined) {
+    writeFileSync(join(folder, client.file), clientSource(client));
+    console.log(`wrote ${join(folder, client.file)}`);
   }
-  console.log(
-    `wrote ${file}\nnext: npx dissent adapter ${shellWord(isAbsolute(file) ? file : `./${file}`)}`,
-  );
+  const build =
+    folder === '.'
+      ? client?.build
+      : client?.build && `(cd ${shellWord(folder)} && ${client.build})`;
+  const check = `npx dissent adapter ${shellWord(isAbsolute(file) ? file : `./${file}`)}`;
+  console.log(`next: ${build === undefined ? check : `${build} && ${check}`}`);
 }
 
 export const initCommand = (): Command =>
@@ -166,4 +180,8 @@ export const initCommand = (): Command =>
     )
     .option('--protocol <which>', 'the client protocol: http or redis (default: http)')
     .option('--path <path>', `the HTTP path of a key (default: ${usual.path})`)
+    .option(
+      '--client <language>',
+      `also write a client program, for any protocol: ${clientLanguages}`,
+    )
     .action(run);
