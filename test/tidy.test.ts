@@ -12,7 +12,6 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** Project jargon, and the standard terms to use instead. */
 const fieldWords: Readonly<Record<string, string>> = {
   calms: 'fault-free intervals',
-  digest: 'summary',
   hunch: 'speculative search',
   judge: 'verdict, run',
   judged: 'outcome',
@@ -20,7 +19,6 @@ const fieldWords: Readonly<Record<string, string>> = {
   plots: 'fault patterns',
   quest: 'search request',
   stretches: 'chunks, intervals',
-  swarm: 'random tests',
   tally: 'results, counts',
 };
 
@@ -42,12 +40,14 @@ const paraphrases: readonly (readonly [RegExp, string])[] = [
 /** The sources whose comments avoid them: what a newcomer reads first, and types that users see. */
 const plainlyWorded = [
   'checkers/{causal,growth,linearizable,objects,transactions,weaker}/**/*.ts',
-  'packages/core/metrics/*.ts',
+  'checkers/porcupine-ts/{src,tools}/**/*.ts',
+  'packages/{core,process-clock,seeded-random,toxiproxy-server}/**/*.ts',
   'reports/{campaign,compare,failover,run,sweep,trace}/types.ts',
   'reports/run/results.ts',
   'src/*.ts',
   'src/{check,cli,maelstrom,store}/**/*.ts',
-  'src/adapter/{client-api,resp,system}.ts',
+  'src/adapter/*.ts',
+  'src/adapter/{kv,running,simulated}/*.ts',
   'src/builtin/consensus/*.ts',
   'src/builtin/consensus/{invariants,paxos,raft,state-machine}/**/*.ts',
   'src/builtin/machine/{check-machine,machine}.ts',

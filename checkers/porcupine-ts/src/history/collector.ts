@@ -159,7 +159,7 @@ export class Collector {
   }
 
   finish(): Collected {
-    if (!this.#timed && this.#lastIndex < 0 && this.#stamps.giveTo(this.#history)) {
+    if (!this.#timed && this.#lastIndex < 0 && this.#stamps.applyTo(this.#history)) {
       this.#timed = true;
       this.#hasGaps = false;
       this.#wentBack = true;

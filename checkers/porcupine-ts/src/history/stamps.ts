@@ -30,7 +30,7 @@ export class Stamps {
    * Applies the timestamps if the file is grouped by process and not in time order. Returns whether
    * it did.
    */
-  giveTo(history: readonly Draft[]): boolean {
+  applyTo(history: readonly Draft[]): boolean {
     if (this.#name === undefined || !this.#wentBack || !isByProcess(history)) return false;
     const earliest = this.#times.reduce((a, b) => (b < a ? b : a));
     for (const [i, op] of history.entries()) op.time = since(earliest, this.#times[i] ?? earliest);

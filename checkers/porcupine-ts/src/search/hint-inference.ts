@@ -1,7 +1,7 @@
 /**
  * Infers likely hints for a model that declares few, by sampling each effect in a few states.
  *
- * Inferred hints only prune the speculative search (`hunch.ts`), whose witness is verified by
+ * Inferred hints only prune the speculative search (`speculative.ts`), whose witness is verified by
  * replay. A wrong hint can therefore lose a witness, but never cause a wrong verdict.
  */
 

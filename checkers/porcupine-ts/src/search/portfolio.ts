@@ -5,11 +5,11 @@
 
 import { illegal } from '../model.ts';
 import type { Operation } from '../operation.ts';
-import { Hunch } from './hunch.ts';
 import { withIdle } from './idle.ts';
 import type { Problem } from './problem.ts';
 import { replay } from './replay.ts';
 import { type Progress, Search } from './search.ts';
+import { SpeculativeSearch } from './speculative.ts';
 
 /** The schedule of the speculative search. */
 export interface Turns {
@@ -27,7 +27,7 @@ export class Portfolio<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #search: Search<State, Input, Output>;
   readonly #turns: Turns;
-  #speculative: Hunch<State, Input, Output> | undefined;
+  #speculative: SpeculativeSearch<State, Input, Output> | undefined;
   #speculativeSteps = 0;
   #maySpeculate: boolean;
   #isOk = false;
@@ -61,7 +61,7 @@ export class Portfolio<State, Input, Output> {
   }
 
   #speculate(steps: number, memoryLimitBytes: number): boolean {
-    this.#speculative ??= new Hunch(this.#p, this.#search.transitions);
+    this.#speculative ??= new SpeculativeSearch(this.#p, this.#search.transitions);
     const speculative = this.#speculative;
     const got = speculative.run(steps, memoryLimitBytes);
     this.#speculativeSteps = speculative.steps;

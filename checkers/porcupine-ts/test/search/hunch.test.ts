@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { check, illegal, type Model, type Operation } from '../../src/index.ts';
 import { HintInference } from '../../src/search/hint-inference.ts';
-import { Hunch } from '../../src/search/hunch.ts';
 import { Portfolio } from '../../src/search/portfolio.ts';
 import { type Problem, problem } from '../../src/search/problem.ts';
 import { Search } from '../../src/search/search.ts';
+import { SpeculativeSearch } from '../../src/search/speculative.ts';
 import { generate, larger } from '../oracle/generate.ts';
 import { demandAccepted } from '../oracle/judge.ts';
 import { type Random, random, seedOf } from '../oracle/random.ts';
@@ -201,14 +201,17 @@ describe('a search that trusts guesses', function () {
     const search = new Search(p);
     search.run(40, memoryLimitBytes);
     const throwing = { ...p, model: { ...p.model, step: () => assert.fail('never') } };
-    assert.equal(new Hunch(throwing, search.transitions).run(1e4, memoryLimitBytes), 'failed');
+    assert.equal(
+      new SpeculativeSearch(throwing, search.transitions).run(1e4, memoryLimitBytes),
+      'failed',
+    );
   });
 
   it('gives up where no order is right', () => {
     const p = problem(log, endless('a', 7), look);
     const search = new Search(p);
     search.run(40, memoryLimitBytes);
-    const hunch = new Hunch(p, search.transitions);
+    const hunch = new SpeculativeSearch(p, search.transitions);
     let end = hunch.run(100, memoryLimitBytes);
     for (let i = 0; end === 'paused' && i < 1e4; i += 1) end = hunch.run(100, memoryLimitBytes);
     assert.equal(end, 'failed');

@@ -7,9 +7,9 @@ import { FieldBeam } from '../../src/fields/beam.ts';
 import { fieldDecision } from '../../src/fields/decide.ts';
 import { type Layout, layout } from '../../src/fields/layout.ts';
 import { casRegister, check, type Model, type Operation } from '../../src/index.ts';
-import { Hunch } from '../../src/search/hunch.ts';
 import { problem } from '../../src/search/problem.ts';
 import { Search } from '../../src/search/search.ts';
+import { SpeculativeSearch } from '../../src/search/speculative.ts';
 import { endless, log } from '../support/endless.ts';
 import { registerHistory } from '../support/generated.ts';
 
@@ -67,7 +67,7 @@ describe('a limit', () => {
     const search = new Search(p);
     search.run(100, memoryLimitBytes);
     const before = steps();
-    const hunch = new Hunch({ ...p, tick: clock(500).tick }, search.transitions);
+    const hunch = new SpeculativeSearch({ ...p, tick: clock(500).tick }, search.transitions);
     assert.throws(() => {
       while (hunch.run(100, memoryLimitBytes) === 'paused');
     }, OutOfTime);

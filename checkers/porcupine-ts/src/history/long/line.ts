@@ -162,7 +162,7 @@ const known: ReadonlySet<string> = new Set([
 ]);
 
 /** Validates a nemesis event; undefined unless it has only the fields that a run writes. */
-export function remarkIn(value: unknown): Operation | undefined {
+export function nemesisEventIn(value: unknown): Operation | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const { time, f, error = '', node = '' } = value as Partial<Operation>;
   const isPlain =

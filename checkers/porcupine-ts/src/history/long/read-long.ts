@@ -4,7 +4,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import type { Collected } from '../collector.ts';
 import { parseJson } from '../json-text.ts';
 import { tornLine } from '../jsonl.ts';
-import { LineParser, remarkIn } from './line.ts';
+import { LineParser, nemesisEventIn } from './line.ts';
 import { listOf } from './list.ts';
 import { LongHistory } from './long-history.ts';
 
@@ -35,7 +35,7 @@ class LongReader {
     const kind = this.#parser.read(bytes, start, end);
     if (kind === 'client') this.history.add(this.#parser.row);
     if (kind !== 'nemesis') return kind === 'client';
-    const event = remarkIn(parseJson(Buffer.from(bytes.subarray(start, end)).toString()));
+    const event = nemesisEventIn(parseJson(Buffer.from(bytes.subarray(start, end)).toString()));
     if (event !== undefined) this.history.addNemesisEvent(event);
     return event !== undefined;
   }

@@ -12,7 +12,7 @@ import type { Transitions } from './transitions.ts';
 const stepsPerOperation = 200;
 const minSteps = 20_000;
 
-export class Hunch<State, Input, Output> {
+export class SpeculativeSearch<State, Input, Output> {
   readonly #p: Problem<State, Input, Output>;
   readonly #transitions: Transitions<State, Input, Output>;
   readonly #maxSteps: number;
