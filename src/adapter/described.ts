@@ -37,7 +37,7 @@ const picked = (from: object, schema: object): object =>
 function nodeOf(node: DescribedNode, adapter: Adapter): NodeSetup {
   const { described } = adapter;
   const { cwd, init, env, config, ready, joined, leads } = node;
-  // A group inherits each of the two on its own.
+  // A group inherits `command` and `firstStart` independently.
   const { command = described.command, firstStart = described.firstStart ?? [] } = node;
   return {
     ...picked(node, nodeData),

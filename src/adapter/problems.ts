@@ -25,11 +25,11 @@ import type { Groups, System } from './system.ts';
 const faultKinds = allowed(z.array(z.enum(shippedKinds)), `a list of ${shippedKinds.join(', ')}`);
 
 const line = allowed(z.string(), 'a line of text');
-const truth = allowed(z.boolean(), 'true, false');
+const aBoolean = allowed(z.boolean(), 'true, false');
 const names = (what: string) => allowed(z.array(z.string().min(1)), `a list of ${what}`);
 const between = (min: number, max: number) =>
   allowed(z.number().min(min).max(max), `a number from ${min} to ${max}`);
-const whole = (min: number, max: number) =>
+const integer = (min: number, max: number) =>
   allowed(z.int().min(min).max(max), `an integer from ${min} to ${max}`);
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const scalars = z.record(z.string(), scalar);
@@ -45,10 +45,10 @@ export const nodeData = {
 };
 
 export const groupData = {
-  count: whole(0, 25),
+  count: integer(0, 25),
   after: allowed(z.string(), 'the name of an earlier group'),
-  servesClients: truth,
-  votes: truth,
+  servesClients: aBoolean,
+  votes: aBoolean,
 };
 
 const version = allowed(z.string().regex(/^\d+(\.\d+)*$/), 'a version in quotes, such as "3.4"');
@@ -120,13 +120,13 @@ export const systemData = {
   excludeFaults: faultKinds,
   workloads: allowed(z.array(z.string()).min(1), 'a list of workload names'),
   defaults: fieldsOf({
-    nodes: whole(0, 25),
+    nodes: integer(0, 25),
     workload: allowed(z.string(), 'the name of a workload'),
     workloadOptions: allowed(
       z.record(z.string(), z.record(z.string(), z.unknown())),
       'workload names, each with its options',
     ),
-    clients: whole(1, 10_000),
+    clients: integer(1, 10_000),
     rate: allowed(z.number().positive(), 'a number of operations per second'),
     opTimeoutMs: between(1, 3_600_000),
     recoveryTimeoutMs: between(1, 3_600_000),
@@ -248,24 +248,25 @@ function groupProblems(system: System, groups: Groups): readonly string[] {
   ].filter((problem) => problem !== true);
 }
 
-/** Fields that have the right shape, and do not fit together. */
+/** Conflicts between fields that are individually valid. */
 function conflicts(system: System): readonly string[] {
   const { options = {}, upgrade = {}, flags = [], server } = system;
   const known = [...new Set([...Object.keys(options), ...(server ? [serverOption(server)] : [])])];
-  const there = known.join(', ') || 'none';
+  const optionNames = known.join(', ') || 'none';
   const groups = groupsOf(system);
   const hunt = huntSpaceOf(system);
   const shapes = [...problemsIn(groupsField, { groups }), ...problemsIn(huntField, { hunt })];
   if (shapes.length > 0) return shapes;
   return [
     Object.keys(upgrade).every((name) => known.includes(name)) ||
-      `upgrade is ${shown(upgrade)}; allowed: other values for options, which are: ${there}`,
+      `upgrade is ${shown(upgrade)}; allowed: other values for options, which are: ${optionNames}`,
     ...Object.keys(hunt.options ?? {}).map(
-      (name) => known.includes(name) || `hunt.options.${name} is no option; allowed: ${there}`,
+      (name) =>
+        known.includes(name) || `hunt.options.${name} is no option; allowed: ${optionNames}`,
     ),
     ...flags.map(
       ({ option }, i) =>
-        known.includes(option) || `flags[${i}].option is ${shown(option)}; allowed: ${there}`,
+        known.includes(option) || `flags[${i}].option is ${shown(option)}; allowed: ${optionNames}`,
     ),
     (system.add === undefined && system.remove === undefined) ||
       system.members !== undefined ||

@@ -85,7 +85,7 @@ export function disksOf(
   const serially = serial();
   return {
     world: {
-      ...troublesOf(nodeOf),
+      ...ioFaultsOf(nodeOf),
       effects: (name) => nodeOf(name).disk.effects(),
       watch(operation, listener) {
         const stops = [...nodes].map(([name, { disk }]) =>
@@ -108,7 +108,7 @@ export function disksOf(
   };
 }
 
-function troublesOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'trouble' | 'release'> {
+function ioFaultsOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'trouble' | 'release'> {
   const claims = new Claims<NumberedTrouble>();
   const serially = serial();
   let count = 0;
@@ -120,8 +120,8 @@ function troublesOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'tro
     async trouble(owner, name, trouble) {
       const { disk } = nodeOf(name);
       claims.add(owner, name, numbered(trouble));
-      const seen = await serially(name, () => disk.setTroubles(claims.on(name)));
-      return seen ?? 'not running: from its start on';
+      const evidence = await serially(name, () => disk.setTroubles(claims.on(name)));
+      return evidence ?? 'not running: from its start on';
     },
     release: (owner) =>
       all(
@@ -140,11 +140,11 @@ function troublesOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'tro
 function powerOffOf(nodeOf: (name: Node) => DiskNode, seed: number): PowerOff {
   let count = 0;
   return async (name, unsynced) => {
-    const strike = await nodeOf(name).disk.powerOff();
-    if (strike === undefined) return () => Promise.resolve('had ended before');
+    const discardUnsynced = await nodeOf(name).disk.powerOff();
+    if (discardUnsynced === undefined) return () => Promise.resolve('had ended before');
     count += 1;
     const random = stream(seed, `torn/${name}/${count}`);
-    return () => strike(unsynced, random);
+    return () => discardUnsynced(unsynced, random);
   };
 }
 

@@ -40,7 +40,7 @@ export class FolderDisk implements NodeDisk {
     this.#linesBefore = await countLines(this.#logFile);
     if (typeof this.#mounted === 'string') return;
     await this.#mounted.powerOn();
-    // Whatever is there before the first start was installed, not written by the program.
+    // Files that exist before the first start belong to the installation, so make them durable.
     if (!this.#hasStarted) await this.settle();
     this.#hasStarted = true;
     this.#failedBefore = (await this.#mounted.status()).effects.failed;
@@ -87,7 +87,7 @@ export class FolderDisk implements NodeDisk {
     return this.#onBackingFiles((files) => damageFiles(files, damage, random));
   }
 
-  /** Deletes everything. Only while no process uses it. */
+  /** Deletes all data. The node must be down. */
   async wipe(): Promise<void> {
     await this.#onBackingFiles(emptyFolder);
   }

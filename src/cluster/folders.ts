@@ -13,7 +13,6 @@ import {
 } from '#packages/faulty-folder/faulty-folder';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 
-/** Where a node's data is. */
 export interface DataPlace {
   readonly node: Node;
   /** `nodes/<n>` in the run folder. */
@@ -29,43 +28,43 @@ export interface Folders extends AsyncDisposable {
   readonly reason: string | undefined;
 }
 
-const filesOf = ({ folder }: DataPlace): string => join(folder, 'disk');
+const backingDirOf = ({ folder }: DataPlace): string => join(folder, 'disk');
 
 /**
  * Mounts one file system per node, or none if FUSE is unavailable. Throws HarnessFailure if a server does not start. `onDied` is called
  * if a server exits unexpectedly, after which the run says nothing about the program.
  */
 export async function startFolders(
-  places: readonly DataPlace[],
+  locations: readonly DataPlace[],
   profile: DiskProfile | undefined,
   onDied: (reason: string) => void,
 ): Promise<Folders> {
   await using starting = new AsyncDisposableStack();
   const folders = new Map<Node, FaultyFolder>();
   const starts = await Promise.allSettled(
-    places.map(async (place) => {
+    locations.map(async (location) => {
       // What the adapter has initialized moves behind the mount point.
-      if (existsSync(place.dataDir)) await rename(place.dataDir, filesOf(place));
+      if (existsSync(location.dataDir)) await rename(location.dataDir, backingDirOf(location));
       const folder = await startFaultyFolder({
-        mountPoint: place.dataDir,
-        files: filesOf(place),
+        mountPoint: location.dataDir,
+        files: backingDirOf(location),
         profile,
-        logFile: join(place.folder, 'disk.log'),
+        logFile: join(location.folder, 'disk.log'),
         failure: (message) => new HarnessFailure(message),
       });
-      starting.defer(() => restoreDataDir(place));
+      starting.defer(() => restoreDataDir(location));
       starting.use(folder);
-      folders.set(place.node, folder);
+      folders.set(location.node, folder);
     }),
   );
-  const refused = starts.find((one) => one.status === 'rejected');
-  if (refused !== undefined) {
-    if (!(refused.reason instanceof NoMounts)) throw refused.reason;
+  const failed = starts.find((one) => one.status === 'rejected');
+  if (failed !== undefined) {
+    if (!(failed.reason instanceof NoMounts)) throw failed.reason;
     await starting.disposeAsync();
-    await all(places.map(restoreDataDir));
+    await all(locations.map(restoreDataDir));
     return {
       folder: () => undefined,
-      reason: refused.reason.message,
+      reason: failed.reason.message,
       [Symbol.asyncDispose]: () => Promise.resolve(),
     };
   }
@@ -79,11 +78,11 @@ export async function startFolders(
 }
 
 /** Call after the unmount. */
-async function restoreDataDir(place: DataPlace): Promise<void> {
-  const files = filesOf(place);
+async function restoreDataDir(location: DataPlace): Promise<void> {
+  const files = backingDirOf(location);
   if (!existsSync(files)) return;
-  if (existsSync(place.dataDir)) await rmdir(place.dataDir);
-  await rename(files, place.dataDir);
+  if (existsSync(location.dataDir)) await rmdir(location.dataDir);
+  await rename(files, location.dataDir);
 }
 
 /** Keeps the directory itself, which may be a mount point. */
