@@ -40,6 +40,7 @@ const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
     ...(context.hosts === undefined ? {} : { hosts: context.hosts }),
     toxiproxy: context.toxiproxy,
     network: context.network,
+    diskProfile: context.diskProfile,
     shapedLinks: context.shapedLinks,
     signal: context.signal,
     onHarnessFailure: context.onHarnessFailure,

@@ -10,6 +10,7 @@ import type { History } from '#packages/core/history/operation';
 import type { NodeStatus } from '#packages/core/node-status';
 import type { OptionFlag } from '#packages/core/option-flag';
 import type { Roles } from '#packages/core/roles';
+import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { Results } from '#reports/run/results';
 import type { Marker, NativeWorkload } from '#workloads/native';
 import type { WorkloadKind } from '#workloads/workload';
@@ -35,6 +36,8 @@ export interface StartContext<Options> extends Pick<NetworkOptions, 'network' | 
   /** For each node, its host as ssh knows it. By default all run on this machine. */
   readonly hosts?: readonly string[];
   readonly signal: AbortSignal;
+  /** The crash model's profile. Default: `ext4`. */
+  readonly diskProfile?: DiskProfile | undefined;
   /** Whether the schedule may have disk faults. If not, the system can skip the costly machinery for them. */
   readonly faultyDisks: boolean;
   /** The same for clock faults; true by default. */
