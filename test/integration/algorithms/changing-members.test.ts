@@ -1,4 +1,7 @@
-/** Algorithms while their members change. The number of runs and the seed come from DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED. */
+/**
+ * Random schedules with membership changes. DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED set
+ * the number of runs and the seed.
+ */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -7,24 +10,24 @@ import { changingMembers } from '../../builtin/consensus/support/changing-member
 const numRuns = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 80);
 const seed = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 20262);
 
-/** A set of runs that never reached them is no evidence. */
-const corners = {
+/** Coverage points that the runs must reach, or a pass proves little. */
+const coveragePoints = {
   raft: ['snapshotInstalled', 'snapshotNotNeeded', 'configCutOff', 'transferEnded'],
   paxos: ['restored', 'extended', 'caughtUp'],
   'omni-paxos': ['restored', 'stopSign', 'configured'],
 } as const;
 
 for (const algorithm of ['raft', 'paxos', 'omni-paxos'] as const) {
-  describe(`${algorithm} while its members change @nightly`, function () {
+  describe(`${algorithm} under membership changes @nightly`, function () {
     this.timeout(0);
 
-    it('keeps its promises, and reaches the corners where they could break', () => {
+    it('violates no property, and reaches the required coverage points', () => {
       const totals = new Map<string, number>();
-      // A smaller failing plan takes minutes to find, and the failing one is known by its seed and path.
+      // No shrinking: it takes minutes, and the seed and path identify the failing plan.
       fc.assert(changingMembers(algorithm, totals), { numRuns, seed, endOnFailure: true });
       const offered = algorithm === 'omni-paxos' ? ['changed'] : ['changed', 'transferred'];
-      for (const corner of [...offered, ...corners[algorithm]]) {
-        assert.ok(totals.get(corner), `never reached: ${corner}`);
+      for (const point of [...offered, ...coveragePoints[algorithm]]) {
+        assert.ok(totals.get(point), `never reached: ${point}`);
       }
     });
   });

@@ -115,7 +115,7 @@ describe('a dense test', () => {
     assert.ok(sent.snapshotWanted > sent.snapshot / 3, JSON.stringify(sent));
   });
 
-  it('has only the faults that were asked for, some of them at the chosen events', () => {
+  it('has only the requested faults, some triggered by the chosen events', () => {
     const nemesis = ['kill', 'transfer'];
     const entries = seeds.flatMap(
       (seed) =>

@@ -1,6 +1,7 @@
 /**
- * Algorithms with a log under random faults, weather and clients. The number of runs and the seed come from DISSENT_CONSENSUS_RUNS and
- * DISSENT_CONSENSUS_SEED, so that the same test is a quick check and a long hunt.
+ * Replicated-log algorithms under random faults, network conditions and workloads.
+ * DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED set the number of runs and the seed, so the
+ * test doubles as a long fuzzer.
  */
 
 import assert from 'node:assert/strict';
@@ -18,11 +19,11 @@ const electionTimeouts = (count: number): number => count * testTiming.electionT
 interface Subject {
   readonly algorithm: 'raft' | 'paxos' | 'omni-paxos' | 'disk-paxos' | 'viewstamped';
   readonly clients: number;
-  /** Events that a run set must have reached to be evidence. */
+  /** Coverage points that the runs must reach, or a pass proves little. */
   readonly corners: readonly string[];
-  /** Safe without these too, only less available. */
+  /** Boolean options that affect availability but not safety. */
   readonly switches: readonly string[];
-  /** Part of the runs; left out: all. */
+  /** The fraction of the runs to use. Default: 1. */
   readonly share?: number;
 }
 
@@ -62,7 +63,7 @@ const subjects: readonly Subject[] = [
 
 type Options = Readonly<Record<string, unknown>>;
 
-/** Faults, then peace: safety throughout, and progress once everything works again. */
+/** Injects faults, then heals them. Checks safety throughout, and liveness after healing. */
 function play(subject: Subject, drawn: Plan, options: Options, totals: Map<string, number>) {
   const { fewestNodes = 1 } = algorithmNamed(subject.algorithm);
   const plan = { ...drawn, size: Math.max(drawn.size, fewestNodes) };
@@ -96,7 +97,7 @@ for (const subject of subjects) {
   describe(`${algorithm} under random schedules`, function () {
     this.timeout(0);
 
-    it('keeps its promises, and reaches the corners where they could break', () => {
+    it('is safe and live, and reaches the required coverage points', () => {
       const totals = new Map<string, number>();
       fc.assert(
         fc.property(plans, (plan) => play(subject, plan, {}, totals)),
@@ -105,7 +106,7 @@ for (const subject of subjects) {
       for (const corner of corners) assert.ok(totals.has(corner), `never reached: ${corner}`);
     });
 
-    it('and these checks would see stale reads: they see those of local-leader', () => {
+    it('fails these checks with the stale reads of local-leader', () => {
       const outcome = fc.check(
         fc.property(plans, (plan) => play(subject, plan, { reads: 'local-leader' }, new Map())),
         { numRuns: 200, seed, endOnFailure: true },
@@ -116,7 +117,7 @@ for (const subject of subjects) {
 
     if (switches.length === 0) return;
 
-    it(`keeps them without ${switches.join(' and without ')} too`, () => {
+    it(`stays safe and live without ${switches.join(' and without ')}`, () => {
       const chosen = fc.record(Object.fromEntries(switches.map((name) => [name, fc.boolean()])));
       fc.assert(
         fc.property(plans, chosen, (plan, options) => play(subject, plan, options, new Map())),

@@ -22,7 +22,7 @@ const term = { kind: 'hardState', term: 2, vote: null };
 const entry = { kind: 'entries', from: 1, entries: [{ term: 2 }] };
 const change = { ...entry, entries: [{ term: 2, configuration: { members: ['n1', 'n2'] } }] };
 
-/** What the audit says of a node whose state is that of `has`, and that wrote `written`. */
+/** Audits a node whose in-memory state comes from `has`, and whose log holds `written`. */
 function audit(has, written) {
   const auditor = new RecoveryAudit(setup);
   auditor.persisted(written, 'installed');

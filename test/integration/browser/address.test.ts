@@ -10,11 +10,11 @@ import { drawn, pagesInBrowser } from '../../reports/support/browser.ts';
 import { syntheticReport } from '../../reports/support/synthetic.ts';
 import { syntheticCompare } from '../../reports/support/synthetic-compare.ts';
 
-describe('reports: the address of a page', function () {
+describe('reports: view state in the URL', function () {
   const { complaints, open } = pagesInBrowser(this);
 
-  /** The address, once it has this part, or has it no more. Never so: this times out. */
-  async function written(page: Page, part: string, has = true): Promise<string> {
+  /** Waits until the URL fragment contains `part`, or no longer does, and returns the URL. */
+  async function waitForFragment(page: Page, part: string, has = true): Promise<string> {
     while (new URL(page.url()).hash.includes(part) !== has) await page.waitForTimeout(20);
     return page.url();
   }
@@ -25,26 +25,26 @@ describe('reports: the address of a page', function () {
     await page.waitForSelector('html[data-ready="true"]');
   }
 
-  it('holds zoom, filters and the selected operation of a run', async () => {
+  it('restores the zoom, filters and selected operation of a run', async () => {
     const page = await open(renderHtml(syntheticReport({ verdict: 'violation', seconds: 8 })));
     assert.equal(new URL(page.url()).hash, '');
     await page.getByRole('button', { name: 'Show on the timeline' }).click();
     await page.getByRole('button', { name: 'fail no effect' }).click();
-    await written(page, 'hide=fail');
-    const zoomed = await written(page, 'time=');
+    await waitForFragment(page, 'hide=fail');
+    const zoomed = await waitForFragment(page, 'time=');
     const range = await page.locator('.range').innerText();
-    // Any operation: the reader clicks on one, here its line is written into the address.
+    // Select an arbitrary operation through the URL instead of by a click.
     await reopened(page, `${zoomed}&operation=0`);
     assert.equal(await page.locator('.range').innerText(), range);
     const chip = page.getByRole('button', { name: 'fail no effect' });
     assert.equal(await chip.getAttribute('aria-pressed'), 'false');
     assert.match(await page.locator('#timeline .details').innerText(), /line 0 of the history/);
     await page.getByRole('button', { name: 'Show all' }).click();
-    await written(page, 'time=', false);
+    await waitForFragment(page, 'time=', false);
     assert.deepEqual(complaints, []);
   });
 
-  it('holds zoom and opened sections of a comparison', async () => {
+  it('restores the zoom and expanded sections of a comparison', async () => {
     const data = { ...syntheticCompare(), valid: false };
     const page = await open(renderCompareHtml(data));
     const opened = () =>
@@ -52,13 +52,13 @@ describe('reports: the address of a page', function () {
     const atFirst = await opened();
     assert.equal(atFirst.length, 1);
     await page.locator('summary', { hasText: 'The 10 runs' }).click();
-    const closed = await written(page, 'open=');
+    const closed = await waitForFragment(page, 'open=');
     await page.locator('summary', { hasText: 'Every round' }).click();
     await page.locator('summary', { hasText: 'Round 2' }).click();
-    await written(page, 'round-2');
+    await waitForFragment(page, 'round-2');
     await page.locator('.chart').first().focus();
     await page.keyboard.press('+');
-    const url = await written(page, 'time=');
+    const url = await waitForFragment(page, 'time=');
     const [range, told] = [await page.locator('.range').first().innerText(), await opened()];
     await reopened(page, url);
     assert.deepEqual(await opened(), told);
@@ -67,12 +67,12 @@ describe('reports: the address of a page', function () {
     await reopened(page, closed);
     assert.deepEqual(await opened(), []);
     await page.locator('summary', { hasText: 'The 10 runs' }).click();
-    await written(page, 'open=', false);
+    await waitForFragment(page, 'open=', false);
     assert.deepEqual(await opened(), atFirst);
     assert.deepEqual(complaints, []);
   });
 
-  it('holds the step of a scenario, also of one that is embedded in another page', async () => {
+  it('restores the step of a scenario, also inside an iframe', async () => {
     const text = readFileSync('examples/scenarios/happy-path.yaml', 'utf8');
     const html = renderScenario(playScenario(parseScenario('x.yaml', text)));
     const inner = html.replaceAll('&', '&amp;').replaceAll('"', '&quot;');
@@ -84,7 +84,7 @@ describe('reports: the address of a page', function () {
     assert.deepEqual(complaints, []);
   });
 
-  it('follows the links to the space-time diagrams of earlier versions, and survives nonsense', async () => {
+  it('accepts the space-time links of earlier versions, and ignores malformed fragments', async () => {
     const page = await open(renderHtml(syntheticReport({ verdict: 'violation', seconds: 8 })));
     const url = page.url();
     for (const name of ['nodes', 'nodes-3120']) {

@@ -13,22 +13,22 @@ import { syntheticCompare } from '../../reports/support/synthetic-compare.ts';
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">\u001b[2J\u2028\u202e';
 
-let made: CompareReportData | undefined;
+let cached: CompareReportData | undefined;
 
-/** Made once: it takes a moment. */
+/** Cached, because it is slow to generate. */
 function sample(): CompareReportData {
-  made ??= syntheticCompare();
-  return made;
+  cached ??= syntheticCompare();
+  return cached;
 }
 
-/** One run of each round: the time lost in all, and when the leader was killed. */
+/** One run per round, with its total downtime and its downtime after a leader kill. */
 const runs = (lostMs: readonly number[], killedMs: readonly number[]): Episode[][] =>
   lostMs.map((lost, i) => [
     { fault: wholeRun, role: 'all', figures: { lostMs: lost }, atLeast: {} },
     { fault: 'kill', role: 'leader', figures: { lostMs: killedMs[i] ?? 0 }, atLeast: {} },
   ]);
 
-function said(raft: readonly Episode[][], paxos: readonly Episode[][]): readonly string[] {
+function headlinesFor(raft: readonly Episode[][], paxos: readonly Episode[][]): readonly string[] {
   const table = compareEpisodes(
     raft.map((episodes, i) => ({ raft: episodes, paxos: paxos[i] ?? [] })),
   );
@@ -42,9 +42,9 @@ function said(raft: readonly Episode[][], paxos: readonly Episode[][]): readonly
 
 const about = (value: number): number[] => [0, 10, 20, 10, 0].map((more) => value + more);
 
-describe('reports: a comparison in words', () => {
-  it('says first who lost less time, by how much, and how sure that is; then the same of each fault', () => {
-    const [answer, killed] = said(
+describe('reports: comparison headlines', () => {
+  it('state the difference in downtime with its confidence interval, overall and then per fault', () => {
+    const [answer, killed] = headlinesFor(
       runs(about(1000), about(300)),
       runs(about(2000), about(300).toReversed()),
     );
@@ -58,20 +58,20 @@ describe('reports: a comparison in words', () => {
     );
   });
 
-  it('says which difference would have been seen where there is none', () => {
-    const [answer] = said(runs(about(1000), about(3)), runs(about(1010), about(3)));
+  it('state the margin when the difference is not significant', () => {
+    const [answer] = headlinesFor(runs(about(1000), about(3)), runs(about(1010), about(3)));
     assert.match(answer ?? '', /^No significant difference in downtime: .* \(margin \d+ ms\)\.$/);
   });
 
-  it('does not judge by too few rounds, and says how many it takes', () => {
-    const [answer] = said(runs([1000], [300]), runs([9000], [300]));
+  it('skip the significance test with too few rounds, and state how many it needs', () => {
+    const [answer] = headlinesFor(runs([1000], [300]), runs([9000], [300]));
     assert.match(
       answer ?? '',
       /^Downtime: raft 1 s, paxos 9 s per 20 s run\. A significance test needs 3 rounds\.$/,
     );
   });
 
-  it('has words for every role and leaves unknown ones as they are', () => {
+  it('describe every target role, and pass unknown ones through', () => {
     const words = {
       'pause n2,n3': 'n2 and n3 are paused',
       'clock all': 'the clocks of all nodes are skewed',
@@ -87,7 +87,7 @@ describe('reports: a comparison in words', () => {
     assert.equal(roleInWords({ fault: wholeRun, role: 'all' }), 'the whole run');
   });
 
-  it('says of every fault in English what it does to whom', () => {
+  it('describe every fault and its target as a clause', () => {
     for (const { kind, worlds } of faults.values()) {
       if (worlds?.length === 0) continue;
       for (const role of ['leader', 'followers', 'majority with the leader']) {
@@ -102,7 +102,7 @@ describe('reports: a comparison in words', () => {
     }
   });
 
-  it('prints plain text on a terminal, whatever is in it', () => {
+  it('contain no control characters in terminal output', () => {
     const data = sample();
     const text = compareSummary({
       ...data,
@@ -117,7 +117,7 @@ describe('reports: a comparison in words', () => {
   });
 });
 
-/** A comparison in which every string from outside is an attack. */
+/** A comparison with an injection payload in every untrusted string. */
 function hostile(): CompareReportData {
   const data = sample();
   const systems = [attack, `2${attack}`];
@@ -172,8 +172,8 @@ function hostile(): CompareReportData {
   };
 }
 
-describe('reports: page of a comparison', () => {
-  it('is one file that asks for nothing, with no string from outside as markup', () => {
+describe('reports: comparison HTML', () => {
+  it('is self-contained, and escapes untrusted strings', () => {
     for (const data of [sample(), hostile()]) {
       const html = renderCompareHtml(data);
       assert.match(html, /default-src 'none'; script-src 'sha256-[^']+'; style-src 'sha256-[^']+'/);
@@ -186,7 +186,7 @@ describe('reports: page of a comparison', () => {
   });
 });
 
-describe('reports: page of a comparison in a browser', function () {
+describe('reports: comparison report in a browser', function () {
   const { complaints, open: openPage } = pagesInBrowser(this);
 
   async function open(data: CompareReportData, options: BrowserContextOptions = {}): Promise<Page> {
@@ -198,7 +198,7 @@ describe('reports: page of a comparison in a browser', function () {
   const openAll = (page: Page): Promise<unknown> =>
     page.evaluate("for (const one of document.querySelectorAll('details')) one.open = true");
 
-  it('fits on one screen: the answer, the systems on the same axes, a row for each fault', async () => {
+  it('fits the headline, charts on shared axes and a row per fault on one screen', async () => {
     const data = sample();
     const page = await open(data, { viewport: { width: 1280, height: 900 } });
     const answer = await page.locator('.finding').first().innerText();
@@ -242,7 +242,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.close();
   });
 
-  it('links every run, and has a row and a drawing for every figure, behind a click', async () => {
+  it('links every run, and has a row and a plot per metric in collapsed sections', async () => {
     const data = sample();
     const page = await open(data);
     await openAll(page);
@@ -265,7 +265,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.close();
   });
 
-  it('explains a figure when its name is focused, and hides that on Escape', async () => {
+  it('shows the tooltip of a metric on focus, and hides it on Escape', async () => {
     const page = await open(sample());
     await openAll(page);
     const tooltip = page.locator('.tooltip');
@@ -282,7 +282,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.close();
   });
 
-  it('draws all over one time axis that zooms together, the rounds when they are opened', async () => {
+  it('zooms all charts on a shared time axis, and renders rounds when they are expanded', async () => {
     const page = await open(sample());
     const charts = page.locator('.chart');
     assert.equal(await charts.count(), 4);
@@ -295,7 +295,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.locator('summary', { hasText: 'Every round' }).press('Enter');
     await page.locator('details.round summary').nth(1).press('Enter');
     await page.locator('.chart canvas').nth(19).waitFor();
-    // A canvas that is there gets its width with one of the next frames. Never drawn: this times out.
+    // A new canvas is sized in a later frame. The test times out if that never happens.
     const wide = (): Promise<number> =>
       page.evaluate<number>(
         "[...document.querySelectorAll('.chart canvas')].filter((one) => one.width > 300).length",
@@ -306,7 +306,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.close();
   });
 
-  it('does not say of stored runs with different faults that these were the same', async () => {
+  it('does not claim identical faults for stored runs with different schedules', async () => {
     const page = await open({ ...sample(), isSameSchedule: false });
     await openAll(page);
     const text = await page.locator('main').innerText();
@@ -316,7 +316,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.close();
   });
 
-  it('warns before all else when a run is not valid', async () => {
+  it('leads with a warning when a run is invalid', async () => {
     const data = sample();
     const rounds = data.rounds.map((round) => ({
       ...round,
@@ -335,7 +335,7 @@ describe('reports: page of a comparison in a browser', function () {
     await page.close();
   });
 
-  it('follows the colours of the system, and fits narrow and wide windows', async () => {
+  it('follows the preferred colour scheme, and fits narrow and wide windows', async () => {
     for (const [colorScheme, width, color] of [
       ['light', 390, 'rgb(247, 247, 245)'],
       ['light', 900, 'rgb(247, 247, 245)'],
@@ -350,7 +350,7 @@ describe('reports: page of a comparison in a browser', function () {
         color,
       );
       const overflow = await page.evaluate<number>(
-        // On a phone the tables of all figures scroll sideways by themselves.
+        // On a phone, the full metric tables have their own horizontal scrollbars.
         `Math.max(...[document.documentElement, ...document.querySelectorAll('${width < 800 ? '#main-figures ' : ''}.scroll')].map((e) => e.scrollWidth - e.clientWidth))`,
       );
       assert.ok(overflow <= 0, `${overflow} px too wide at ${width}`);

@@ -44,17 +44,17 @@ const result: FailoverResult = {
   report: 'store/report.html',
 };
 
-describe('reports: lost leaders', function () {
+describe('reports: failover', function () {
   const { complaints, open } = pagesInBrowser(this);
 
-  it('say how long it took, and what was never over', () => {
+  it('shows failover times, and a lower bound where there was no recovery', () => {
     const text = failoverSummary(result);
     assert.match(text, /kill +raft +40 +319 ms \(314–325 ms\) +335 ms \(332–339 ms\) +– +339 ms/);
     assert.match(text, /pause +raft +40 +over 10 s/);
     assert.doesNotMatch(failoverMarkdown(result), /<img/);
   });
 
-  it('are drawn in wide and narrow windows, with text as text', async () => {
+  it('renders in wide and narrow windows, and escapes untrusted strings', async () => {
     for (const width of [1400, 390]) {
       const page = await open(renderFailoverHtml(result), { viewport: { width, height: 900 } });
       assert.equal(await page.locator('figure').count(), 2);

@@ -6,7 +6,10 @@ import { pagesInBrowser } from '../../reports/support/browser.ts';
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">\u001b[2J';
 
-/** A read of what nobody wrote, every text of it made hostile; `step`: ns from one line to the next, 1 for none. */
+/**
+ * A read of a value that was never written, with an injection payload in every string. `step` is
+ * the time between events in ns; 1 means no timestamps.
+ */
 function checked(step: number, result: Partial<CheckResult> = {}): CheckedHistory {
   const op = (index: number, fields: Omit<Operation, 'index' | 'time'>): Operation => ({
     index,
@@ -24,10 +27,10 @@ function checked(step: number, result: Partial<CheckResult> = {}): CheckedHistor
   return { title: `x${attack}`, model: 'set-full', history, result: { ...found, ...result } };
 }
 
-describe('reports: page of a history that was checked, in a browser', function () {
+describe('reports: report of a checked history in a browser', function () {
   const pages = pagesInBrowser(this);
 
-  it('says what is wrong, draws it, shows operations over time, and runs nothing of the history', async () => {
+  it('names and draws the anomaly, shows the timeline, and escapes strings from the history', async () => {
     const page = await pages.open(renderHistoryHtml(checked(1e6)));
     const heading = await page.locator('h1').innerText();
     assert.match(heading, /^Violation:\s+unexpected element \(set-full checker\)$/);
@@ -48,7 +51,7 @@ describe('reports: page of a history that was checked, in a browser', function (
     await page.close();
   });
 
-  it('has no times where the history has none', async () => {
+  it('omits time axes for a history without timestamps', async () => {
     const page = await pages.open(renderHistoryHtml(checked(1)));
     assert.equal(await page.locator('#timeline').count(), 0);
     assert.equal(await page.locator('#anomalies .intervals').count(), 1);
@@ -59,7 +62,7 @@ describe('reports: page of a history that was checked, in a browser', function (
     await page.close();
   });
 
-  it('draws a circle of transactions that fits a phone and a desk', async () => {
+  it('draws a dependency cycle that fits phone and desktop widths', async () => {
     const names = ['T1', 'T2', 'T3'];
     const cycle = {
       transactions: names.map((name, operation) => ({ name, operation, text: attack })),
@@ -85,7 +88,7 @@ describe('reports: page of a history that was checked, in a browser', function (
     assert.deepEqual(pages.complaints, []);
   });
 
-  it('is neither a pass nor a violation where nothing was decided', async () => {
+  it('reports an unknown result as inconclusive', async () => {
     const result = { valid: 'unknown', reason: 'out of time', anomalies: [] } as const;
     const page = await pages.open(renderHistoryHtml(checked(1e6, result)));
     assert.match(

@@ -9,10 +9,10 @@ import { syntheticReport, syntheticRun } from '../../reports/support/synthetic.t
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">\u001b[2J\u2028\u202e';
 
-/** A report in which every string from outside is an attack. */
+/** A report with an injection payload in every untrusted string. */
 function hostileReport(): ReportData {
   const run = syntheticRun({ verdict: 'violation', seconds: 5 });
-  const spoiled = run.history.map(
+  const hostileHistory = run.history.map(
     (op): Operation => ({
       ...op,
       f: `${op.f}${attack}`,
@@ -22,11 +22,11 @@ function hostileReport(): ReportData {
       node: attack,
     }),
   );
-  const anomaly = { name: attack, explanation: attack, operations: spoiled.slice(0, 12) };
+  const anomaly = { name: attack, explanation: attack, operations: hostileHistory.slice(0, 12) };
   const { results } = run;
   return reportData({
     ...run,
-    history: spoiled,
+    history: hostileHistory,
     leaderships: run.leaderships.map((one) => ({ ...one, node: attack })),
     controls: { [attack]: attack },
     test: {
@@ -55,7 +55,7 @@ function hostileReport(): ReportData {
 }
 
 describe('reports: html', () => {
-  it('is one file that names its only script and style by hash, and asks for nothing else', () => {
+  it('is self-contained, with a CSP that allows its script and style by hash', () => {
     const html = renderHtml(syntheticReport({ seconds: 3 }));
     assert.match(html, /default-src 'none'; script-src 'sha256-[^']+'; style-src 'sha256-[^']+'/);
     assert.equal(html.match(/<script/g)?.length, 1);
@@ -65,19 +65,19 @@ describe('reports: html', () => {
     );
     const outside = html
       .replace(/<script>[\s\S]*<\/script>/, '')
-      // Patterns of a drawing, in the page itself.
+      // References to inline SVG patterns.
       .replace(/url\("?#\w+"?\)/g, '');
     assert.doesNotMatch(outside, /\b(src|href)=|url\(|@import|https?:/);
   });
 
-  it('holds no string from outside as markup', () => {
+  it('escapes untrusted strings', () => {
     const html = renderHtml(hostileReport());
     assert.doesNotMatch(html, /<img|onerror="|[^\P{Cc}\n\t]|\p{Cf}/u);
     assert.equal(html.match(/<\/script>/g)?.length, 1);
     assert.equal(html.match(/<\/template>/g)?.length, 1);
   });
 
-  it('is the same for the same data', () => {
+  it('is deterministic', () => {
     const data = syntheticReport({ seconds: 2 });
     assert.equal(renderHtml(data), renderHtml(data));
   });
@@ -86,11 +86,11 @@ describe('reports: html', () => {
 describe('reports: html in a browser', function () {
   const { complaints, open: openPage } = pagesInBrowser(this);
 
-  /** One page with a valid run, for the tests that leave it as it was. */
+  /** The report of a valid run, shared by the tests that do not change its state. */
   let shared: Promise<Page> | undefined;
   const valid = (): Promise<Page> => (shared ??= open(syntheticReport()));
 
-  /** Opens a report from disk, drawn. */
+  /** Opens a report from disk and waits until it is rendered. */
   async function open(data: ReportData, options: BrowserContextOptions = {}): Promise<Page> {
     const page = await openPage(renderHtml(data), options);
     await page.locator('.chart canvas').nth(7).waitFor();
@@ -103,20 +103,20 @@ describe('reports: html in a browser', function () {
   const pixels = (page: Page, chart: number, color: string): Promise<number> =>
     pixelsOf(page, chart * 2, color);
 
-  /** Waits until the line above the charts begins like this. */
+  /** Waits until the range label above the charts begins with `start`. */
   const rangeSays = (page: Page, start: string) =>
     page.locator('.range', { hasText: new RegExp(`^${start}`) }).waitFor();
 
-  it('says why nothing is to be seen when its data are damaged, and where else to look', async () => {
+  it('shows an error that points to results.json when its data is corrupt', async () => {
     const html = renderHtml(syntheticReport({ seconds: 3 }));
     const damaged = html.replace(/(<template id="report-data">)[^<]{40}/, '$1');
     assert.notEqual(damaged, html);
     const page = await openPage(damaged);
-    const told = await page.getByRole('alert').textContent();
-    assert.match(told ?? '', /^This page cannot be shown: .+ results\.json .* beside it\.$/);
+    const alertText = await page.getByRole('alert').textContent();
+    assert.match(alertText ?? '', /^This page cannot be shown: .+ results\.json .* beside it\.$/);
   });
 
-  it('shows a valid run: points, throughput, leaders, faults, and no complaint', async () => {
+  it('shows the latencies, throughput, leaders and faults of a valid run without console errors', async () => {
     const page = await valid();
     assert.match(
       await page.locator('h1').innerText(),
@@ -134,7 +134,7 @@ describe('reports: html in a browser', function () {
     assert.deepEqual(complaints, []);
   });
 
-  it('tells what is under the pointer, zooms by dragging, and shows all again', async () => {
+  it('shows tooltips on hover, zooms by dragging, and resets the zoom', async () => {
     const page = await valid();
     const chart = operations(page);
     await chart.scrollIntoViewIfNeeded();
@@ -142,7 +142,7 @@ describe('reports: html in a browser', function () {
     assert.ok(box);
     const tooltip = page.locator('.tooltip');
     const range = page.locator('.range');
-    // Somewhere in the crowd between 1 and 10 ms there is a point under the pointer.
+    // Points are dense between 1 and 10 ms, so the pointer will hit one.
     for (let y = box.height * 0.5; y < box.height * 0.8; y += 6) {
       await page.mouse.move(box.x + box.width * 0.6, box.y + y);
       await drawn(page);
@@ -172,7 +172,7 @@ describe('reports: html in a browser', function () {
     assert.deepEqual(complaints, []);
   });
 
-  it('shows latency , corrected as well, and the first of many faults until asked for all', async () => {
+  it('shows raw and corrected latency, and truncates a long fault table until it is expanded', async () => {
     const report = syntheticReport();
     const { results } = report;
     const [first] = results.faults;
@@ -196,7 +196,7 @@ describe('reports: html in a browser', function () {
     await page.close();
   });
 
-  it('hides what is switched off', async () => {
+  it('hides a series that is toggled off', async () => {
     const page = await valid();
     const before = await pixels(page, 1, 'fail');
     const chip = page.getByRole('button', { name: 'fail no effect' });
@@ -206,7 +206,7 @@ describe('reports: html in a browser', function () {
     assert.equal(await pixels(page, 1, 'fail'), 0);
   });
 
-  it('explains a violation with its operations, and leads to them in the charts', async () => {
+  it('explains a violation with its operations, and locates them in the charts', async () => {
     const page = await open(syntheticReport({ verdict: 'violation' }));
     assert.match(await page.locator('h1').innerText(), /Not linearizable/);
     assert.equal(await page.locator('.intervals .bar').count(), 10);
@@ -223,7 +223,7 @@ describe('reports: html in a browser', function () {
     await page.close();
   });
 
-  it('follows the colours of the system, and paper is light', async () => {
+  it('follows the preferred colour scheme, but prints in light colours', async () => {
     const page = await open(syntheticReport(), { colorScheme: 'dark' });
     const background = () =>
       page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
@@ -231,14 +231,14 @@ describe('reports: html in a browser', function () {
     assert.ok((await pixels(page, 1, 'ok')) > 2000);
     await page.emulateMedia({ colorScheme: 'light' });
     assert.equal(await background(), 'rgb(247, 247, 245)');
-    // The canvases follow with the next frame.
+    // The canvases are repainted in the next frame.
     for (let frames = 0; frames < 100 && (await pixels(page, 1, 'ok')) < 2000; frames += 1) {
       await page.waitForTimeout(20);
     }
     assert.ok((await pixels(page, 1, 'ok')) > 2000);
     await page.emulateMedia({ colorScheme: 'dark' });
     assert.ok((await page.pdf()).length > 10_000);
-    // On paper it would be white, with nothing to be seen below it.
+    // In print, the overlay would be opaque white and hide the chart.
     await page.emulateMedia({ media: 'print' });
     assert.equal(await page.locator('.chart .over').first().isVisible(), false);
     await page.emulateMedia({ media: 'screen' });
@@ -275,7 +275,7 @@ describe('reports: html in a browser', function () {
     await page.close();
   });
 
-  it('has something to show for a run in which nothing happened', async () => {
+  it('renders a run with an empty history', async () => {
     const run = syntheticRun({ verdict: 'unknown', seconds: 1 });
     const results = {
       ...run.results,

@@ -1,4 +1,7 @@
-/** The playground, opened from disk: a real algorithm runs in the page, and does what a reader asks. */
+/**
+ * The playground, opened from disk: it runs the real algorithms in the page and responds to user
+ * input.
+ */
 
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
@@ -12,7 +15,7 @@ const html = (): string => renderPlayground({ title: 'Playground', endMs: 0, atM
 describe('reports: the playground @nightly', function () {
   const { complaints, open } = pagesInBrowser(this);
 
-  /** The page at an address, once it is ready. */
+  /** Loads the page with this URL fragment and waits until it is ready. */
   async function at(page: Page, hash: string): Promise<void> {
     await page.goto(`about:blank`);
     await page.goto(`${address}#${hash}`);
@@ -22,7 +25,7 @@ describe('reports: the playground @nightly', function () {
 
   const leaders = (page: Page) => page.locator('.node.leader.up .name').allTextContents();
 
-  it('elects a leader, and another one when that is isolated; the address brings all of it back', async () => {
+  it('elects a leader, replaces it when it is isolated, and restores that state from the URL', async () => {
     const page = await open(html());
     address = page.url().replace(/#.*/, '');
     await at(page, 'nodes=3&seed=1&at=1500');
@@ -42,7 +45,7 @@ describe('reports: the playground @nightly', function () {
     assert.deepEqual(complaints, []);
   });
 
-  it('runs every algorithm: a value that is written is read again', async () => {
+  it('reads back a written value with every algorithm', async () => {
     const page = await open(html());
     address = page.url().replace(/#.*/, '');
     const names = await page.locator('label:has-text("algorithm") option').allInnerTexts();
@@ -54,7 +57,7 @@ describe('reports: the playground @nightly', function () {
     assert.deepEqual(complaints, []);
   });
 
-  it('says what is wrong with nothing in its address, however odd', async () => {
+  it('falls back to defaults for a malformed URL fragment', async () => {
     const page = await open(html());
     address = page.url().replace(/#.*/, '');
     await at(page, 'algorithm=<b>&nodes=99&seed=x&at=-5&do=1.cut.n1n1_x_9.kill.n77');

@@ -33,9 +33,9 @@ function testOf(system: string, systemOptions: object): TestSpec {
   });
 }
 
-describe('run: messages out of traces', () => {
+describe('run: messages inferred from traces', () => {
   for (const system of ['raft', 'paxos']) {
-    it(`were really sent and really arrived then (${system})`, async () => {
+    it(`match the simulator's send and delivery times (${system})`, async () => {
       const events: SimEvent[] = [];
       const traced: Traced[] = [];
       await runSimulated(testOf(system, {}), {
@@ -62,7 +62,7 @@ describe('run: messages out of traces', () => {
         arrived += 1;
         const times = real.get(`${one.from} ${one.to} ${one.timeNs}`);
         assert.ok(times, `nothing arrived at ${one.to} from ${one.from} at ${one.timeNs}`);
-        // Said to be sent when it was, or before: what waited for the network is sent later.
+        // The inferred send time may be early, because a queued message leaves later.
         assert.ok(times.some((ns) => ns >= (begun.get(one.id) ?? Infinity)));
       }
       assert.ok(arrived > 100, `${arrived} messages`);
@@ -70,16 +70,16 @@ describe('run: messages out of traces', () => {
   }
 });
 
-describe('run: the page of a failed run', function () {
+describe('run: the report of a failed run', function () {
   const pages = pagesInBrowser(this);
   const out = mkdtempSync(join(tmpdir(), 'dissent-recording-'));
   after(() => rmSync(out, { recursive: true }));
 
-  it('begins with the cause, and draws what the nodes did', async () => {
+  it("leads with the cause, and shows the nodes' events and messages", async () => {
     const spec = testOf('raft', { reads: 'local-leader', checkQuorum: false });
     const { folder, results } = await runTest(spec, { store: out });
     assert.equal(results.valid, false);
-    // By which it is recognised in other runs.
+    // These fields identify the same failure across runs.
     assert.equal(results.subject, 'raft:reads=local-leader,checkQuorum=false');
     assert.match(results.failure?.by ?? '', /^(invariant|checker)$/);
     const page = await pages.open(readFileSync(join(folder, 'report.html'), 'utf8'));

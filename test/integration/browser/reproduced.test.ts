@@ -1,4 +1,4 @@
-/** The page of published measurements that were repeated. */
+/** The report that compares reproduced experiments with their published results. */
 
 import assert from 'node:assert/strict';
 import { renderReproduced } from '#reports/reproduced/html';
@@ -29,7 +29,7 @@ const experiment: ReproducedExperiment = {
 describe('reports: published measurements, in a browser', function () {
   const { complaints, open } = pagesInBrowser(this);
 
-  it('shows what was published beside what came out, and why it differs', async () => {
+  it('shows published and measured results side by side, and explains differences', async () => {
     const page = await open(renderReproduced([experiment]));
     assert.match(await page.locator('h1').innerText(), /^1 of 2 published results/);
     const text = await page.locator('section').innerText();

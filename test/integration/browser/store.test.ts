@@ -13,7 +13,7 @@ import { chromiumPath, launch } from '../../reports/support/browser.ts';
 
 const attack = '</script></template><img src=x onerror="window.hacked=1">';
 
-describe('reports: page of a store in a browser', function () {
+describe('reports: store index in a browser', function () {
   this.timeout(240_000);
   const complaints: string[] = [];
   let store = '';
@@ -52,7 +52,7 @@ describe('reports: page of a store in a browser', function () {
     return page;
   }
 
-  it('finds runs by words and choices, opens their reports, and compares two', async () => {
+  it('searches and filters runs, opens their reports, and compares two', async () => {
     const page = await open('#kind=run&search=paxos', 1400);
     const lines = page.locator('#entries tbody tr');
     assert.equal(await lines.count(), 1);

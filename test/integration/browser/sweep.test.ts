@@ -27,16 +27,16 @@ const result: SweepResult = {
   report: 'store/report.html',
 };
 
-describe('reports: how much is too much', function () {
+describe('reports: sweep', function () {
   const { complaints, open } = pagesInBrowser(this);
 
-  it('say which way a fault grows worse', () => {
+  it('states the threshold in the direction of increasing severity', () => {
     assert.match(thresholdInWords(result), /tolerates slow-cpu on all nodes down to 13 %/);
     const beyond = { ...result, threshold: { value: 1, from: 0.9, to: 1.1 } };
     assert.match(thresholdInWords(beyond), /, even 2 %, the end of the range/);
   });
 
-  it('show every run once, and how to repeat them', async () => {
+  it('shows every run once, and the command that repeats the sweep', async () => {
     const text = sweepSummary(result);
     assert.equal(text.match(/% throughput/g)?.length, 2);
     const again =

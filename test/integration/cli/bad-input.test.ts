@@ -1,4 +1,4 @@
-/** What cannot be used is refused with exit code 254, one message that helps, and nothing left running. */
+/** Invalid input gives exit code 254 and one helpful message, and leaks no process. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -135,7 +135,7 @@ describe('bad input', function () {
 
   refuses(refused, store.path);
 
-  it('prints one JSON document on stdout with --json, whatever is wrong', async () => {
+  it('prints one JSON document on stdout with --json, for every kind of error', async () => {
     for (const args of [
       ['test', 'zab', '--json'],
       ['test', 'raft', '--json', '--frobnicate'],
@@ -150,7 +150,7 @@ describe('bad input', function () {
     }
   });
 
-  it('says that the harness failed when the ports are taken', async () => {
+  it('reports a harness failure when the ports are in use', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
     const address = server.address();

@@ -13,7 +13,7 @@ import * as workloads from '#workloads/all';
 
 const stale = { mayBeStale: true };
 
-/** Where the model does not have the name of the workload. */
+/** Workloads whose model has a different name. */
 const models: Readonly<Record<string, readonly [model: string, options?: ModelOptions]>> = {
   register: ['cas-register'],
   consensus: ['agreement'],

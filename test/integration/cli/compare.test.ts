@@ -1,4 +1,4 @@
-/** A whole comparison through the command line: fair, complete, and nothing left behind. */
+/** `dissent compare` end to end: identical faults, complete metrics, and no leaked processes. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
@@ -38,7 +38,7 @@ const schedule = [
   },
 ];
 
-/** What means nothing for a whole run. */
+/** Metrics that are defined per fault, not for a whole run. */
 const perFault =
   /^(timeToFirstOk|recovery|detection|degraded|catchUp|success|latencyP|latencyBefore|latencyAfter)/;
 
@@ -47,7 +47,7 @@ describe('dissent compare', function () {
   const store = temporaryStore();
   after(() => store.remove());
 
-  it('of stored runs is not replayed, and says which command compares them again', async () => {
+  it('refuses to replay a comparison of stored runs, and prints the command that repeats it', async () => {
     const out = join(store.path, 'stored');
     const small = ['--world', 'sim', '--time', '2', '--nodes', '3', '--out', out];
     const runs: string[] = [];
@@ -61,13 +61,13 @@ describe('dissent compare', function () {
     assert.ok(String(stderr).includes(`npx dissent compare ${runs.join(' ')}\``), String(stderr));
   });
 
-  it('runs the same faults on both systems in turn, and has every figure for both', async () => {
+  it('runs the same faults on both systems in turn, and reports every metric for both', async () => {
     const file = join(store.path, 'faults.json');
     writeFileSync(file, JSON.stringify(schedule));
     const out = join(store.path, 'runs');
-    // Little work, so that a slow machine gets it done between two faults.
-    const little = ['--nodes', '3', '--clients', '6', '--rate', '60'];
-    const flags = ['--rounds', '2', '--time', '7', '--seed', '5', '--schedule', file, ...little];
+    // A light load, so that a slow machine clears the backlog between faults.
+    const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '60'];
+    const flags = ['--rounds', '2', '--time', '7', '--seed', '5', '--schedule', file, ...lightLoad];
     const { exitCode, stdout, stderr } = await dissent([
       'compare',
       'raft',
@@ -86,18 +86,21 @@ describe('dissent compare', function () {
     const folder = latest(out);
     const rounds = readJson(folder, 'schedules.json') as PlayedRound[];
     const hadQuiet = hadQuietBetween(rounds);
-    hasEveryFigure(comparison.table, wholeRun, undefined);
-    hasEveryFigure(comparison.table, 'kill', hadQuiet ? undefined : /After/);
-    hasEveryFigure(comparison.table, 'partition', hadQuiet ? undefined : /Before/);
+    assertAllMetrics(comparison.table, wholeRun, undefined);
+    assertAllMetrics(comparison.table, 'kill', hadQuiet ? undefined : /After/);
+    assertAllMetrics(comparison.table, 'partition', hadQuiet ? undefined : /Before/);
 
     assert.ok(existsSync(comparison.report));
     assert.ok(existsSync(join(folder, 'report.html')));
     assert.deepEqual(readJson(folder, 'results.json'), comparison);
     assert.equal(readdirSync(join(folder, 'runs')).filter((name) => name !== 'latest').length, 4);
-    sameFaults(rounds);
+    assertSameFaults(rounds);
   });
 
-  /** Whether some operations had time between the first fault and the second: a killed node may take long to start on a loaded machine. */
+  /**
+   * Whether there was a fault-free interval between the two faults. A killed node may restart
+   * slowly on a loaded machine.
+   */
   const hadQuietBetween = (rounds: readonly PlayedRound[]): boolean =>
     rounds.some(({ systems }) =>
       Object.values(systems).some(
@@ -106,10 +109,10 @@ describe('dissent compare', function () {
     );
 
   /**
-   * A loaded machine may keep a system from recovering before the next fault; that is counted, not hidden. `mayLack`: figures for which
-   * there may have been no time.
+   * On a loaded machine a system may not recover before the next fault, which the report counts.
+   * `mayLack` matches the metrics that may then be missing.
    */
-  function hasEveryFigure(
+  function assertAllMetrics(
     table: readonly ComparedMetric[],
     fault: string,
     mayLack: RegExp | undefined,
@@ -117,9 +120,9 @@ describe('dissent compare', function () {
     const rows = table.filter((row) => row.fault === fault);
     const expected = episodeMetrics.filter((m) => fault !== wholeRun || !perFault.test(m));
     const before = rows.find(({ metric }) => metric === 'successBefore')?.values ?? {};
-    // Whether latency is as before takes some operations before that were served.
+    // `degradedMs` needs a latency baseline from successful operations before the fault.
     const wasServed = Object.values(before).some((spread) => (spread?.max ?? 0) > 0.9);
-    // So few operations tell no p99.
+    // There are too few operations for a p99.
     const isCertain = (metric: string): boolean =>
       mayLack?.test(metric) !== true &&
       !metric.endsWith('P99Ms') &&
@@ -139,7 +142,7 @@ describe('dissent compare', function () {
     }
   }
 
-  function sameFaults(rounds: readonly PlayedRound[]): void {
+  function assertSameFaults(rounds: readonly PlayedRound[]): void {
     assert.equal(rounds.length, 2);
     for (const round of rounds) {
       assert.equal(round.identical, true);
@@ -160,13 +163,13 @@ describe('dissent compare', function () {
             ['partition', 'installed', ['leader']],
           ],
         );
-        // Not before their time; how much later depends on the machine.
+        // Faults never start early. How late they start depends on the machine.
         assert.ok(played.every(({ startMs }, i) => startMs >= (i === 0 ? 1200 : 4200)));
       }
     }
   }
 
-  it('stops early on Ctrl-C with what there is', async () => {
+  it('stops on Ctrl-C and reports partial results', async () => {
     const out = join(store.path, 'stopped');
     const flags = ['--rounds', '9', '--time', '3', '--seed', '1', '--out', out];
     const run = dissent(['compare', 'raft', 'paxos', ...flags]);

@@ -1,4 +1,4 @@
-/** `hunt`, `merge` and `replay` as a user calls them: what they print, what they write, how they end. */
+/** `hunt`, `merge` and `replay` end to end: output, files and exit codes. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -13,12 +13,12 @@ import { until } from '../../safety/support/counting-cluster.ts';
 import { type Refusal, refuses } from '../../safety/support/refused.ts';
 import { dissent, processesWith, temporaryStore } from '../../safety/support.ts';
 
-/** A leader answers reads without asking: a bug that shows as soon as a leader is cut off. */
-const planted = ['--system-options', '{"reads":"local-leader","checkQuorum":false}'];
+/** The leader serves reads without a quorum, so they go stale as soon as it is isolated. */
+const staleReads = ['--system-options', '{"reads":"local-leader","checkQuorum":false}'];
 
 const short = ['--nodes', '3', '--rate', '50', '--workers', '1'];
 
-describe('the command line of a hunt', function () {
+describe('dissent hunt', function () {
   this.timeout(360_000);
   const store = temporaryStore();
   after(() => store.remove());
@@ -30,7 +30,7 @@ describe('the command line of a hunt', function () {
     return { code: exitCode ?? -1, result: huntResultSchema.parse(JSON.parse(stdout)) };
   };
 
-  it('finds nothing where there is nothing, says what it reached, and ends with 0', async () => {
+  it('passes a correct system, reports coverage, and exits with 0', async () => {
     const { code, result } = await hunted('--runs', '12', '--workers', '2', '--out', at('none'));
     assert.equal(code, 0);
     assert.equal(result.valid, true);
@@ -41,7 +41,7 @@ describe('the command line of a hunt', function () {
     assert.ok(!readdirSync(at('none')).some((name) => name.endsWith('.repro.json')));
   });
 
-  it('goes on after it was killed, and comes to the same result', async () => {
+  it('resumes after a kill, with the same result', async () => {
     const args = ['--runs', '24', ...short, '--out'];
     const { result: whole } = await hunted(...args, at('whole'));
     const killed = dissent(['hunt', 'raft', ...args, at('killed')]);
@@ -61,9 +61,9 @@ describe('the command line of a hunt', function () {
     assert.equal(merged.exitCode, 0, String(merged.stderr));
   });
 
-  it('finds what is there, shrinks it, ends with 1, and replays it event by event', async () => {
+  it('finds and shrinks a bug, exits with 1, and replays it deterministically', async () => {
     const args = ['--runs', '400', '--shrink-budget', '5', '--workers', '1', '--out', at('some')];
-    const { code, result } = await hunted(...args, '--workload', 'register', ...planted);
+    const { code, result } = await hunted(...args, '--workload', 'register', ...staleReads);
     assert.equal(code, 1);
     const [failure] = result.failures;
     assert.ok(failure);
@@ -82,7 +82,7 @@ describe('the command line of a hunt', function () {
     assert.match(String(told.stdout), /Same outcome, different events/);
   });
 
-  it('replays the run that a replay recorded, with the same nodes stopped at the end', async () => {
+  it('replays a recorded run with the same surviving quorum', async () => {
     const spec = buildSpec({ system: 'raft', nodes: 5, clients: 5, time: 3, world: 'sim' }, 7);
     const whole = await runTest(spec, { store: at('whole') });
     const some = await runTest(spec, { store: at('whole'), core: 'some' });
@@ -94,7 +94,7 @@ describe('the command line of a hunt', function () {
     }
   });
 
-  it('shards try the seeds of the whole hunt, and are merged again @nightly', async () => {
+  it('splits the seeds among shards, and merges their results @nightly', async () => {
     const six = ['--runs', '6', ...short];
     for (const shard of ['1/2', '2/2']) {
       const { result } = await hunted(...six, '--shard', shard, '--out', at('shared'));
@@ -149,12 +149,12 @@ describe('a hunt on real processes', function () {
   const store = temporaryStore();
   after(() => store.remove());
 
-  it('finds a planted bug, makes it smaller, and says how often it comes again', async () => {
+  it('finds and shrinks a known bug, and reports its reproduction rate', async () => {
     const out = join(store.path, 'found');
     const args = ['hunt', 'raft', '--world', 'real', '--runs', '8', '--out', out, '--json'];
     const only = ['--workload', 'register', '--nemesis', 'partition'];
     const little = ['--runs-per-candidate', '1', '--shrink-budget', '8'];
-    const hunt = await dissent([...args, ...only, ...little, ...planted]);
+    const hunt = await dissent([...args, ...only, ...little, ...staleReads]);
     assert.equal(hunt.exitCode, 1, String(hunt.stderr));
     const result = huntResultSchema.parse(JSON.parse(String(hunt.stdout)));
     assert.equal(result.world, 'real');
@@ -164,11 +164,12 @@ describe('a hunt on real processes', function () {
     const repro = readRepro(failure.repro);
     assert.equal(repro.spec.world, 'real');
     assert.equal(repro.again?.runs, 1);
-    // How many final operations a run needs is another matter: they are tried until they succeed.
+    // Final operations are not compared: they are retried until they succeed, so their number
+    // varies.
     assert.ok((repro.spec.operations?.length ?? 0) <= repro.origin.operations);
     assert.ok(repro.spec.schedule.length <= repro.origin.faults);
     assert.ok(repro.origin.tried >= 1);
-    // Of all runs only the last one that failed is kept.
+    // Only the last failing run is kept.
     assert.equal(readdirSync(join(out, 'runs', 'hunt-raft')).length, 1);
     const replay = await dissent([
       'replay',
@@ -182,10 +183,9 @@ describe('a hunt on real processes', function () {
     assert.deepEqual(processesWith(store.path), []);
   });
 
-  it('is ended by Ctrl-C with what there is, and leaves nothing behind', async () => {
+  it('stops on Ctrl-C with partial results, and leaks no process', async () => {
     const out = join(store.path, 'ended');
     const hunt = dissent(['hunt', 'raft', '--world', 'real', '--runs', '50', '--out', out]);
-    // Nodes are up and at work.
     await until('nodes', async () => processesWith(out).length >= 4);
     await sleep(1500);
     hunt.kill('SIGINT');

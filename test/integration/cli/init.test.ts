@@ -1,4 +1,4 @@
-/** `dissent init` writes descriptions that are right, and replaces nothing. */
+/** `dissent init` writes valid adapters, and overwrites nothing. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ describe('dissent init', () => {
   const init = (...args: readonly string[]) =>
     execa(process.execPath, [bin, 'init', ...args], { cwd, reject: false, stdin: 'ignore' });
 
-  it('writes the example, once', async () => {
+  it('writes the example, and refuses to overwrite it', async () => {
     assert.equal((await init()).exitCode, 0);
     const shipped = (name: string) => readFileSync(`examples/systems/${name}`, 'utf8');
     for (const name of ['kv.yaml', 'kv-server.js']) {
@@ -25,7 +25,7 @@ describe('dissent init', () => {
     assert.deepEqual([again.exitCode, /is there already/.test(again.stderr)], [254, true]);
   });
 
-  it('writes a store that starts where npm has set the type commonjs', async () => {
+  it('writes a server that starts in a CommonJS package', async () => {
     const folder = join(cwd, 'common');
     mkdirSync(folder);
     writeFileSync(join(folder, 'package.json'), '{"type": "commonjs"}');
@@ -45,7 +45,7 @@ describe('dissent init', () => {
     await execa(process.execPath, ['--check', join(folder, 'kv-server.mjs')]);
   });
 
-  it('writes what the flags say', async () => {
+  it('generates an adapter from --command and --protocol', async () => {
     for (const protocol of ['http', 'redis']) {
       const command = './store --port {client.port} {peers}';
       const { exitCode, stderr } = await init(

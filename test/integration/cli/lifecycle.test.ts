@@ -1,4 +1,4 @@
-/** Whatever happens to the harness, nothing stays behind and nothing that was recorded is lost. */
+/** However the harness terminates, it leaks no process and loses no recorded history. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -9,20 +9,20 @@ import { until } from '../../safety/support/counting-cluster.ts';
 import { known } from '../../safety/support/processes.ts';
 import { dissent, latest, processesWith, readJson, temporaryStore } from '../../safety/support.ts';
 
-/** Resolves when so many operations have succeeded in the run in this store. */
-const underWay = (store: string, count: number): Promise<true> =>
+/** Resolves once `count` operations of the latest run have succeeded. */
+const waitForOperations = (store: string, count: number): Promise<true> =>
   until(`${count} operations in ${store}`, async () => {
     const file = join(latest(store), 'history.jsonl');
     return existsSync(file) && readFileSync(file, 'utf8').split('"type":"ok"').length > count;
   });
 
-const noneLeft = (store: string): Promise<void> =>
+const assertNoProcesses = (store: string): Promise<void> =>
   until('the end of all processes', async () => processesWith(store).length === 0).then(
     () => undefined,
     () => assert.deepEqual(processesWith(store), []),
   );
 
-describe('the life of a run', function () {
+describe('the lifecycle of a run', function () {
   this.timeout(240_000);
   const stores: ReturnType<typeof temporaryStore>[] = [];
   const newStore = (): string => {
@@ -33,7 +33,7 @@ describe('the life of a run', function () {
   after(() => {
     for (const store of stores) store.remove();
   });
-  // A paused node cannot notice by itself that its parent is gone.
+  // A paused node cannot detect that its parent has exited.
   const pausedThroughout = (store: string): string[] => [
     'test',
     'raft',
@@ -47,15 +47,15 @@ describe('the life of a run', function () {
     store,
   ];
 
-  it('leaves no process behind when the harness is killed, and the rest can be analyzed', async () => {
+  it('leaks no process when the harness is killed, and the partial run can be analyzed', async () => {
     const store = newStore();
     const run = dissent(pausedThroughout(store));
-    await underWay(store, 150);
+    await waitForOperations(store, 150);
     await delay(2500);
     assert.ok(processesWith(store).length >= 5, 'nodes are running');
     run.kill('SIGKILL');
     await run;
-    await noneLeft(store);
+    await assertNoProcesses(store);
     const { exitCode, stdout, stderr } = await dissent(['analyze', latest(store), '--json']);
     assert.equal(exitCode, 2, String(stderr));
     const results = JSON.parse(String(stdout)) as Results;
@@ -65,27 +65,27 @@ describe('the life of a run', function () {
     assert.equal(results.checkers['linearizable']?.valid, true);
   });
 
-  it('stops everything on Ctrl-C and writes what there is', async () => {
+  it('stops all processes on Ctrl-C and writes partial results', async () => {
     const store = newStore();
     const run = dissent(pausedThroughout(store), { detached: true });
-    await underWay(store, 150);
-    // As a terminal does it: to the whole process group.
+    await waitForOperations(store, 150);
+    // Signal the whole process group, as a terminal does.
     process.kill(-known(run.pid), 'SIGINT');
     const { exitCode } = await run;
     assert.equal(exitCode, 130);
-    await noneLeft(store);
+    await assertNoProcesses(store);
     const results = readJson(latest(store), 'results.json') as Results;
     assert.equal(results.valid, 'unknown');
     assert.ok(existsSync(join(latest(store), 'report.html')));
   });
 
-  it('stops what it had started when it is interrupted while the cluster comes up', async () => {
+  it('stops all processes when it is interrupted during cluster start-up', async () => {
     const store = newStore();
     const run = dissent(['test', 'raft', '--time', '30', '--out', store]);
     await until('some processes', async () => processesWith(store).length >= 3);
     run.kill('SIGINT');
     const { exitCode } = await run;
     assert.equal(exitCode, 130);
-    await noneLeft(store);
+    await assertNoProcesses(store);
   });
 });

@@ -1,4 +1,4 @@
-/** A machine of the user's own on real processes, with a log that is compacted all the time. */
+/** A custom state machine on real processes, with frequent log compaction. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -9,10 +9,10 @@ import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadMachineFile } from '#src/run/spec/system-files';
 
-describe('a machine on real processes', function () {
+describe('a custom state machine on real processes', function () {
   this.timeout(120_000);
 
-  it('keeps its promise under kills, and begins again from its snapshots', async () => {
+  it('stays consistent under kills, and recovers from its snapshots', async () => {
     const store = mkdtempSync(join(tmpdir(), 'dissent-machine-'));
     try {
       const spec = buildSpec(

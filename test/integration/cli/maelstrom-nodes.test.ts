@@ -1,4 +1,4 @@
-/** The examples pass, broken nodes fail, and programs that do not speak the protocol are told so. */
+/** The examples pass, buggy nodes fail, and protocol errors are explained. */
 
 import assert from 'node:assert/strict';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -75,7 +75,7 @@ describe('Maelstrom nodes', function () {
       assert.deepEqual(right.reasons, []);
     }
     const bin = broken('stale-counter');
-    // The more nodes, the older is what each of them has seen last.
+    // With more nodes, each node's last observed value is staler.
     const many = { ...options, nodes: 10, clients: 10, rate: 200 };
     const wrong = await runUntilInvalid({ ...many, workload: 'g-counter', bin });
     assert.ok(anomaliesIn(wrong).includes('wrong-sum'));
@@ -88,7 +88,7 @@ describe('Maelstrom nodes', function () {
     assert.ok(anomaliesIn(wrong).includes('nonlinearizable'), String(wrong.reasons));
   });
 
-  it('our own algorithms', async () => {
+  it('the built-in algorithms', async () => {
     const node = { bin: 'bin/dissent.js', nodes: 3, clients: 6, rate: 50 };
     for (const algorithm of ['raft', 'paxos']) {
       const args = ['maelstrom', 'node', '--algorithm', algorithm];
@@ -102,7 +102,7 @@ describe('Maelstrom nodes', function () {
     const bin = example('list-append');
     const options = { workload: 'txn-list-append', nodes: 3, rate: 50, bin };
     assert.deepEqual((await runNodes(options)).reasons, []);
-    // Only read-only transactions are stale: have many.
+    // Only read-only transactions can be stale, so generate many.
     const workloadOptions = { stepsMax: 1, activeKeys: 1 };
     const wrong = await runUntilInvalid({
       ...options,
@@ -152,7 +152,7 @@ describe('Maelstrom nodes in scripts', function () {
     return bin;
   };
 
-  it('leave no child behind', async function () {
+  it('leak no child process', async function () {
     if (process.platform !== 'linux') skip(this, 'needs Linux');
     const file = join(folder, 'pid');
     const bin = program(
@@ -164,7 +164,7 @@ describe('Maelstrom nodes in scripts', function () {
     assert.ok(await eventually(() => startTimeOf(pid) === undefined, 2000));
   });
 
-  it('that end in the middle of a run end it', async () => {
+  it('abort the run if they are killed from outside', async () => {
     const killer = join(folder, 'killer.mjs');
     writeFileSync(
       killer,
@@ -184,10 +184,11 @@ describe('Maelstrom nodes in scripts', function () {
     await assert.rejects(run, (error) => error instanceof BadInput && message.test(error.message));
   };
 
-  it('log to stdout', () =>
+  it('are rejected if they log to stdout', () =>
     refused('echo "starting up"; cat >&2', /node n1 .*not JSON:\s+starting up\s.*for stderr\?/s));
-  it('end at once', () => refused('echo oops >&2; exit 3', /n1 .*exit code 3\s+oops/));
-  it('name an interpreter that is missing', async () => {
+  it('are rejected if they exit at start-up', () =>
+    refused('echo oops >&2; exit 3', /n1 .*exit code 3\s+oops/));
+  it('are rejected if their interpreter is missing', async () => {
     const bin = program('');
     writeFileSync(bin, '#!/no/such/ruby -w\n');
     await assert.rejects(runNodes({ bin, workload: 'echo' }), {
@@ -195,7 +196,7 @@ describe('Maelstrom nodes in scripts', function () {
       message: /names \/no\/such\/ruby, which does not exist/,
     });
   });
-  it('write to nobody', () =>
+  it('are rejected if they send to an unknown node', () =>
     refused(
       `echo '{"src": "n1", "dest": "n7", "body": {"type": "hello"}}'; cat >&2`,
       /is to "n7", which does not exist/,

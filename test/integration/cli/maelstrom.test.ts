@@ -1,4 +1,4 @@
-/** `dissent maelstrom`: the commands that learners paste, shorter. */
+/** `dissent maelstrom` with shortened versions of published Maelstrom commands. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ describe('dissent maelstrom', function () {
   const testOf = (run: string): TestSpec =>
     JSON.parse(readFileSync(join(store, run, 'test.json'), 'utf8')) as TestSpec;
 
-  it('takes the published command of challenge 6c, with its dash', async () => {
+  it('accepts the published command of challenge 6c, including its typographic dash', async () => {
     const { exitCode, stdout, stderr } = await maelstrom(
       `test -w txn-rw-register --bin examples/maelstrom/transactions.js --node-count 2 --concurrency 2n --time-limit 4 --rate 100 --consistency-models read-committed --availability total –-nemesis partition --out ${store}`,
     );
@@ -42,7 +42,7 @@ describe('dissent maelstrom', function () {
     assert.equal(workloadOptions['availability'], 1);
   });
 
-  it('ends with 1 for a violation, and prints one document with --json', async () => {
+  it('exits with 1 for a violation, and prints one document with --json', async () => {
     const bin = 'test/maelstrom/nodes/duplicate-ids.js';
     const { exitCode, stdout, stderr } = await maelstrom(
       `test -w unique-ids --bin ${bin} --time-limit 2 --rate 50 --json --out ${store}`,
@@ -52,7 +52,7 @@ describe('dissent maelstrom', function () {
     assert.match(stderr, /Analysis invalid!/);
   });
 
-  it('with --rate 0 sends no request, and takes the options of Jepsen', async () => {
+  it("sends no request with --rate 0, and accepts Jepsen's options", async () => {
     const { exitCode, stdout, stderr } = await maelstrom(
       `test -w lin-kv --bin examples/maelstrom/lin-kv.js --rate 0 --time-limit 1 -n n1 --node n2 --no-ssh --leave-db-running --logging-json --log-stderr --out ${store}`,
     );
@@ -61,7 +61,7 @@ describe('dissent maelstrom', function () {
     assert.equal(testOf('latest').nodes, 2);
   });
 
-  it('tells 64-bit ids apart, and leaves the files that users of Maelstrom look for', async () => {
+  it("distinguishes 64-bit ids, and writes Maelstrom's result files", async () => {
     const { exitCode, stdout } = await maelstrom(
       `test -w unique-ids --bin test/maelstrom/nodes/snowflake-ids.py --nodes n1,n2 --node-count 3 --time-limit 1 --rate 50 --out ${store}`,
     );
@@ -87,7 +87,7 @@ describe('dissent maelstrom', function () {
     }
   });
 
-  it('ends with 254 for what cannot be run, and says why', async () => {
+  it('exits with 254 and a reason for invalid arguments', async () => {
     const refused = async (command: string, message: RegExp): Promise<void> => {
       const { exitCode, stderr } = await maelstrom(command);
       assert.equal(exitCode, 254);

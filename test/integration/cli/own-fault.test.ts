@@ -1,4 +1,6 @@
-/** docs/write-a-fault.md, followed: its file is taken out of the page, loaded by `--fault`, and takes effect. */
+/**
+ * Extracts the example from docs/write-a-fault.md, loads it with `--fault`, and checks its effect.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,15 +9,15 @@ import { faults, removeFault } from '#nemesis/index';
 import { loadFaultFiles } from '#src/run/spec/fault-files';
 import { dissent, latest, readJson, temporaryStore } from '../../safety/support.ts';
 
-/** The first block of the page. */
+/** The page's first code block. */
 function fileFromPage(): string {
   const page = readFileSync('docs/write-a-fault.md', 'utf8');
   return /```ts\n([\s\S]*?)```/.exec(page)?.[1] ?? '';
 }
 
-describe('a fault of a user', function () {
+describe('a custom fault', function () {
   this.timeout(240_000);
-  // Below the package, so that `dissent/nemesis` means this one; a user has it as a dependency.
+  // Inside the package, so that `dissent/nemesis` resolves by self-reference.
   let folder = '';
   let file = '';
   const store = temporaryStore();
@@ -31,7 +33,7 @@ describe('a fault of a user', function () {
     removeFault('hang-up');
   });
 
-  it('as the page shows it takes effect, is kept up, is healed and is in the results', async () => {
+  it('from the manual is injected, sustained, healed and reported', async () => {
     const args = ['--nodes', '3', '--time', '4', '--seed', '1', '--clients', '3', '--rate', '60'];
     const run = await dissent(
       ['test', 'raft', '--fault', file, '--nemesis', 'hang-up', '--out', store.path, ...args],
@@ -44,12 +46,12 @@ describe('a fault of a user', function () {
     const history = readFileSync(join(folderOfRun, 'history.jsonl'), 'utf8');
     assert.match(history, /"hungUpOn":\["n\d"/);
     assert.match(history, /"f":"heal-hang-up".*"times":[1-9]/);
-    // As read back from the proxy that clients take.
+    // The state that was read back from the client proxy.
     assert.match(history, /"seen":\{"n\d":"disabled"/);
     assert.match(JSON.stringify(readJson(folderOfRun, 'test.json')), /hang-up\.ts/);
   });
 
-  it('is in a plan, on whom the page says', async () => {
+  it('is scheduled on the documented targets', async () => {
     const args = [
       '--nemesis',
       'hang-up,kill',
@@ -69,7 +71,7 @@ describe('a fault of a user', function () {
     assert.match(String(run.stderr), /█.*hang-up \(everyMs \d+\)/);
   });
 
-  it('that is none is bad input, with everything that is wrong', async () => {
+  it('is rejected with all validation errors if it is malformed', async () => {
     const wrong = join(folder, 'wrong.ts');
     writeFileSync(wrong, `export default { kind: 'Heal me', plans: [], inject() {} };\n`);
     const run = await dissent(['test', 'raft', '--fault', wrong, '--dry-run']);
@@ -81,7 +83,7 @@ describe('a fault of a user', function () {
     await assert.rejects(loadFaultFiles([join(folder, 'absent.ts')]), /cannot load the fault/);
   });
 
-  it('is known once it was loaded, and can be loaded again', async () => {
+  it('is registered by loading, and can be reloaded and removed', async () => {
     assert.deepEqual(await loadFaultFiles([file, file]), ['hang-up', 'hang-up']);
     assert.equal(
       faults.get('hang-up')?.summary,

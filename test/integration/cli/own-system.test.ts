@@ -1,4 +1,4 @@
-/** A system of a user's own, brought in a file: examples/systems, with real processes. */
+/** The adapter files in examples/systems, on real processes. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,12 +7,12 @@ import { sideBySide } from '#test/support/side-by-side';
 import { dissent, latest, processesWith, readJson, temporaryStore } from '../../safety/support.ts';
 
 const kv = 'examples/systems/kv.ts';
-const described = 'examples/systems/kv.yaml';
+const kvYaml = 'examples/systems/kv.yaml';
 
-describe('a system of a user', function () {
+describe('an adapter file', function () {
   this.timeout(240_000);
   const store = temporaryStore();
-  // Below the package, so that `dissent/system` means this one; a user has it as a dependency.
+  // Inside the package, so that `dissent/system` resolves by self-reference.
   const folder = mkdtempSync(join('test', 'safety', '.own-system-'));
   after(() => {
     rmSync(folder, { recursive: true, force: true });
@@ -27,18 +27,18 @@ describe('a system of a user', function () {
 
   const it = sideBySide();
 
-  it('is the one that the page shows', async () => {
+  it('matches its listing in the manual', async () => {
     const page = readFileSync('docs/write-a-system.md', 'utf8');
-    for (const file of [kv, described]) assert.ok(page.includes(readFileSync(file, 'utf8')), file);
+    for (const file of [kv, kvYaml]) assert.ok(page.includes(readFileSync(file, 'utf8')), file);
   });
 
-  it('is asked whether its adapter is right, in YAML too', async () => {
-    const { exitCode, stdout, stderr } = await dissent(['adapter', described, '--json']);
+  it('is validated by `dissent adapter`, also in YAML', async () => {
+    const { exitCode, stdout, stderr } = await dissent(['adapter', kvYaml, '--json']);
     assert.equal(exitCode, 0, String(stderr));
     const { checks, workloads } = JSON.parse(String(stdout)) as Record<string, readonly unknown[]>;
     assert.equal(checks?.length, 7);
     assert.ok(workloads?.includes('queue') && !workloads.includes('list-append'));
-    const text = readFileSync(described, 'utf8')
+    const text = readFileSync(kvYaml, 'utf8')
       .replace(/^files: .*\n/m, '')
       .replaceAll('kv-server.js', `${process.cwd()}/examples/systems/kv-server.js`);
     const wrong = join(folder, 'wrong.yaml');
@@ -67,7 +67,7 @@ describe('a system of a user', function () {
     assert.deepEqual(processesWith(out), []);
   });
 
-  it('whose nodes find each other past the proxies does not pass', async () => {
+  it('gives an inconclusive run if its nodes bypass the proxies', async () => {
     const text = readFileSync(kv, 'utf8')
       .replace("'kv-server.js'", `'${process.cwd()}/examples/systems/kv-server.js'`)
       .replace("name: 'kv',", "name: 'kv', setup: (at, all) => { everybody = all; },")
@@ -87,12 +87,12 @@ const system`,
       words,
       /inconclusive: .*around\.ts: n\d is connected directly to port \d+ of n\d, which bypasses the proxies.*--network namespaces/,
     );
-    // Where no link is touched it does not matter.
-    const unhurt = await run(file, '--time', '3');
-    assert.equal(unhurt.exitCode, 0, unhurt.words);
+    // Bypassing the proxies is harmless without network faults.
+    const withoutFaults = await run(file, '--time', '3');
+    assert.equal(withoutFaults.exitCode, 0, withoutFaults.words);
   });
 
-  it('whose adapter is wrong is not blamed', async () => {
+  it('has its own errors reported as bad input, not as violations', async () => {
     const text = readFileSync(kv, 'utf8').replace(
       "'kv-server.js'",
       `'${process.cwd()}/examples/systems/kv-server.js'`,

@@ -1,4 +1,7 @@
-/** Every command that goes on for long ends on SIGTERM and SIGHUP, with all processes that it started, and keeps what it has. */
+/**
+ * On SIGTERM and SIGHUP, every long-running command stops with all its children and keeps its
+ * partial results.
+ */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -10,7 +13,7 @@ import { sideBySide } from '#test/support/side-by-side';
 import { descendantsOf, isStillThere, type Seen } from '../../safety/support/processes.ts';
 import { dissent, latest, temporaryStore } from '../../safety/support.ts';
 
-describe('a signal to stop', function () {
+describe('a termination signal', function () {
   this.timeout(240_000);
   const store = temporaryStore();
   after(() => store.remove());
@@ -37,7 +40,7 @@ describe('a signal to stop', function () {
   const it = sideBySide();
   for (const [name, { args, processes }] of Object.entries(commands)) {
     const signal = name === 'compare' ? 'SIGHUP' : 'SIGTERM';
-    it(`ends ${name} and all that it started (${signal})`, async () => {
+    it(`stops ${name} and all its children (${signal})`, async () => {
       const out = join(store.path, name.replaceAll(' ', '-'));
       const run = dissent([...args, '--out', out], { all: true });
       const pid = run.pid ?? 0;
@@ -54,11 +57,11 @@ describe('a signal to stop', function () {
     });
   }
 
-  /** Gives the command a file that never ends, and a signal once it reads. */
+  /** Gives the command a FIFO as input, and signals it while it blocks on the read. */
   async function stopWhileReading(file: string, args: readonly string[]): Promise<void> {
     execFileSync('mkfifo', [file]);
     const run = dissent(args, { all: true });
-    // Opens when somebody reads.
+    // Blocks until the command opens the FIFO.
     const writer = await open(file, 'w');
     const seen = descendantsOf(run.pid ?? 0);
     run.kill('SIGTERM');
@@ -68,12 +71,12 @@ describe('a signal to stop', function () {
     assert.deepEqual(seen.filter(isStillThere), []);
   }
 
-  it('ends check', async () => {
+  it('stops check', async () => {
     const file = join(store.path, 'history.jsonl');
     await stopWhileReading(file, ['check', file, '--model', 'register']);
   });
 
-  it('ends replay, and analyze, which leaves the results as they were', async () => {
+  it('stops replay and analyze, and leaves stored results unchanged', async () => {
     const out = join(store.path, 'recorded');
     const test = ['test', 'raft', '--world', 'sim', '--time', '20', '--seed', '1', ...short];
     assert.equal((await dissent([...test, '--out', out])).exitCode, 0);

@@ -1,4 +1,4 @@
-/** Clusters come up, go down, and leave nothing behind, whatever happens to them, to their nodes or to the harness. */
+/** Clusters start and stop without leaks, also when a node, the proxy or the harness fails. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -26,35 +26,38 @@ import {
 } from '../../safety/support/counting-cluster.ts';
 import { descendantsOf, isStillThere, known } from '../../safety/support/processes.ts';
 
-/** Only what stays takes this long. */
+/** Reached only if a process leaks. */
 const goneWithinMs = patienceMs;
 
 /** Other suites may keep servers of their own between their tests. */
-let foreign: ReadonlySet<number> = new Set();
+let preexisting: ReadonlySet<number> = new Set();
 
-const noteWhatRuns = () => {
-  foreign = new Set(descendantsOf(process.pid).map(({ pid }) => pid));
+const recordPreexisting = () => {
+  preexisting = new Set(descendantsOf(process.pid).map(({ pid }) => pid));
 };
 
 const assertNothingRuns = async () => {
   const left = () =>
     descendantsOf(process.pid)
       .map(({ pid }) => pid)
-      .filter((pid) => !foreign.has(pid));
+      .filter((pid) => !preexisting.has(pid));
   assert.ok(
     await eventually(() => left().length === 0, goneWithinMs),
     `left running: ${left().join()}`,
   );
 };
 
-/** All nodes, once they answer: on a busy machine one of them may not do so at once. */
-const answering = (cluster: CountingCluster) =>
+/** Waits until every node responds, which may take a while on a busy machine. */
+const respondingNodes = (cluster: CountingCluster) =>
   until('an answer of every node', async () => {
     const all = await cluster.statuses();
     return all.size === 3 && [...all.keys()];
   });
 
-/** A program whose n3 is another one. The others count as up at once, so that it is the one that is late on a busy machine too. */
+/**
+ * Runs `bad` as n3. The other nodes count as ready immediately, so that only n3 can time out, even
+ * on a busy machine.
+ */
 const withBadNode = (bad: NodeCommand) => ({
   ...countingProgram,
   isUp: async (...asked: Parameters<typeof countingProgram.probe>) =>
@@ -67,15 +70,15 @@ const withBadNode = (bad: NodeCommand) => ({
 
 describe('a real cluster', function () {
   this.timeout(180_000);
-  beforeEach(noteWhatRuns);
+  beforeEach(recordPreexisting);
   afterEach(assertNothingRuns);
 
-  it('is up when it is given out, and gone with its ports when it is disposed of', async () => {
+  it('is ready once started, and releases its processes and ports on disposal', async () => {
     await using folder = await temporaryFolder();
     let ports: readonly number[];
     {
       await using cluster = await startCounting(folder.path);
-      assert.deepEqual(await answering(cluster), ['n1', 'n2', 'n3']);
+      assert.deepEqual(await respondingNodes(cluster), ['n1', 'n2', 'n3']);
       const leaders = await until('a leader', async () => {
         const all = await cluster.leaders();
         return all.length > 0 && all;
@@ -96,7 +99,7 @@ describe('a real cluster', function () {
     assert.match(await readFile(join(folder.path, 'nodes/n1/log'), 'utf8'), /counting as n1/);
   });
 
-  it('without enough ports is a failure of the harness, and nothing is left running', async () => {
+  it('reports a harness failure if too few ports are free', async () => {
     await using folder = await temporaryFolder();
     await assert.rejects(startCounting(folder.path, { ports: { from: 21_000, to: 21_004 } }), {
       name: 'HarnessFailure',
@@ -104,7 +107,7 @@ describe('a real cluster', function () {
     });
   });
 
-  it('with a node that ends at once does not start, says its last words, and leaves nothing running', async () => {
+  it('fails to start if a node exits, and quotes its last output', async () => {
     await using folder = await temporaryFolder();
     const script = 'console.error("no disk today"); process.exit(7)';
     const program = withBadNode({ file: process.execPath, args: ['-e', script] });
@@ -115,9 +118,9 @@ describe('a real cluster', function () {
     });
   });
 
-  it('with a node that never answers does not start, and leaves nothing running', async () => {
+  it('fails to start if a node never becomes ready', async () => {
     await using folder = await temporaryFolder();
-    // It ignores SIGTERM and the end of its stdin too.
+    // It also ignores SIGTERM and EOF on stdin.
     const script = 'process.on("SIGTERM", () => {}); setInterval(() => {}, 1000)';
     const program = withBadNode({ file: process.execPath, args: ['-e', script] });
     await assert.rejects(startCounting(folder.path, { program, readyTimeoutMs: 1_000 }), {
@@ -126,7 +129,7 @@ describe('a real cluster', function () {
     });
   });
 
-  it('with a program that is not there does not start, and leaves nothing running', async () => {
+  it('fails to start if a program is missing', async () => {
     await using folder = await temporaryFolder();
     const program = withBadNode({ file: '/no/such/program', args: [] });
     await assert.rejects(startCounting(folder.path, { program }), {
@@ -135,7 +138,7 @@ describe('a real cluster', function () {
     });
   });
 
-  it('whose start is aborted stops starting, and leaves nothing running', async () => {
+  it('can be aborted during start-up', async () => {
     await using folder = await temporaryFolder();
     const program = withBadNode({
       file: process.execPath,
@@ -148,7 +151,7 @@ describe('a real cluster', function () {
     await assert.rejects(starting, /enough/);
   });
 
-  it('notices a node that ends by itself, and revives it', async () => {
+  it('detects an unexpected exit, and restarts the node', async () => {
     await using folder = await temporaryFolder();
     const noticed: string[] = [];
     await using cluster = await startCounting(folder.path, {
@@ -165,11 +168,11 @@ describe('a real cluster', function () {
     await assert.rejects(cluster.processes.pause('test', 'n2'), /n2 is down, it ended by itself/);
     await assert.rejects(cluster.processes.release('test'), /n2 is down, it ended by itself/);
     await cluster.revive();
-    assert.equal((await answering(cluster)).length, 3);
+    assert.equal((await respondingNodes(cluster)).length, 3);
     assert.equal(cluster.exits.length, 1);
   });
 
-  it('says that the harness failed when its proxy server is gone, and still goes down in order', async () => {
+  it('reports a harness failure when its proxy server dies, and still shuts down cleanly', async () => {
     await using folder = await temporaryFolder();
     const failures: string[] = [];
     await using cluster = await startCounting(folder.path, {
@@ -177,7 +180,7 @@ describe('a real cluster', function () {
     });
     const server = descendantsOf(process.pid).find(
       ({ pid }) =>
-        !foreign.has(pid) &&
+        !preexisting.has(pid) &&
         readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('toxiproxy-server/main'),
     );
     process.kill(known(server?.pid), 'SIGKILL');
@@ -187,7 +190,7 @@ describe('a real cluster', function () {
     assert.deepEqual(cluster.exits, []);
   });
 
-  it('leaves nothing on a Toxiproxy that somebody else runs', async () => {
+  it('removes its proxies from an external Toxiproxy', async () => {
     await using folder = await temporaryFolder();
     await using server = await startToxiproxy({ prefer: 'embedded' });
     const proxies = connectProxies(server.url);
@@ -199,23 +202,23 @@ describe('a real cluster', function () {
     assert.deepEqual(await proxies.list(), []);
   });
 
-  it('wipes the disk of a node that is down, and of no other', async () => {
+  it('wipes the disk of a node only while it is down', async () => {
     await using folder = await temporaryFolder();
     await using cluster = await startCounting(folder.path);
     await assert.rejects(cluster.wipe('n1'), /cannot wipe n1 while it runs/);
     await cluster.processes.kill('test', 'n1');
     await cluster.wipe('n1');
     await cluster.processes.release('test');
-    assert.equal((await answering(cluster)).length, 3);
+    assert.equal((await respondingNodes(cluster)).length, 3);
   });
 });
 
 describe('when the harness is killed', function () {
   this.timeout(180_000);
-  beforeEach(noteWhatRuns);
+  beforeEach(recordPreexisting);
   afterEach(assertNothingRuns);
 
-  it('nodes, paused ones too, proxies and the guardian are gone soon after', async () => {
+  it('the proxy, the guardian and all nodes exit, even paused ones', async () => {
     await using folder = await temporaryFolder();
     const script = fileURLToPath(import.meta.resolve('#test/safety/fixtures/cluster-owner'));
     const owner = execa(process.execPath, [script, folder.path], { reject: false, buffer: false });
@@ -230,7 +233,7 @@ describe('when the harness is killed', function () {
     assert.ok(await eventually(() => left().length === 0, goneWithinMs), JSON.stringify(left()));
   });
 
-  it('the guardian kills whole process groups, and nobody whom it was told to let go', async () => {
+  it('the guardian kills whole process groups, except those that were released', async () => {
     const sleeper = () =>
       execa('sh', ['-c', 'sleep 60 & sleep 60'], {
         detached: true,
@@ -259,12 +262,12 @@ describe('when the harness is killed', function () {
   });
 });
 
-describe('a real cluster of our own nodes', function () {
+describe('a real cluster of built-in nodes', function () {
   this.timeout(180_000);
-  beforeEach(noteWhatRuns);
+  beforeEach(recordPreexisting);
   afterEach(assertNothingRuns);
 
-  it('elects a leader, another one when that is cut off or killed, and takes it back', async () => {
+  it('replaces an isolated or killed leader, which then rejoins', async () => {
     await using folder = await temporaryFolder();
     await using cluster = await createRealCluster({
       nodes: ['n1', 'n2', 'n3'],

@@ -1,4 +1,7 @@
-/** A node that lies, on real processes: keys, signatures, clients that ask all nodes, and the way of the fault into the node. */
+/**
+ * A Byzantine node on real processes. Covers keys, signatures, clients that multicast, and delivery
+ * of the fault to the node.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,7 +13,7 @@ import { buildSpec } from '#src/run/spec/build-spec';
 describe('pbft on real processes', function () {
   this.timeout(120_000);
 
-  it('gives right answers while its primary gives wrong ones', async () => {
+  it('returns correct results while its primary sends wrong replies', async () => {
     const store = mkdtempSync(join(tmpdir(), 'dissent-liars-'));
     const lying = { kind: 'byzantine', lies: 'wrong-answers' };
     try {

@@ -1,4 +1,7 @@
-/** Mutants in processes: nodes of a real cluster and worker threads run them, and each directed scenario catches its own. */
+/**
+ * Mutants are loaded by real nodes and worker threads, and each directed scenario catches its
+ * mutants.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -12,7 +15,7 @@ import { directed } from '#test/mutants/directed';
 import { filesOf } from '#test/mutants/mutant';
 import { dissent, latest, temporaryStore } from '../../safety/support.ts';
 
-/** The lines that processes left, by process. */
+/** The lines of the marker file, by pid. */
 function marksIn(file: string): ReadonlyMap<string, readonly string[]> {
   const lines = readFileSync(file, 'utf8').trim().split('\n');
   return Map.groupBy(lines, (line) => line.split(' ')[1] ?? '');
@@ -34,7 +37,7 @@ describe('mutants in processes @nightly', function () {
       const run = await dissent([...args, '--out', store.path], {
         env: mutantEnvironment('C13', marks),
       });
-      // Found or not: it ran.
+      // Any verdict will do, as long as the test ran.
       assert.ok([0, 1, 2, 3].includes(run.exitCode ?? -1), String(run.stderr));
       const marked = marksIn(marks);
       const [changed] = filesOf(mutantNamed('C13'));
@@ -49,7 +52,7 @@ describe('mutants in processes @nightly', function () {
     }
   });
 
-  it('so do worker threads', async () => {
+  it('worker threads run the mutant', async () => {
     const marks = join(folder, 'marks');
     const program = fileURLToPath(import.meta.resolve('#test/safety/fixtures/same-ballot'));
     const ask = async (id: string): Promise<string> =>
@@ -63,7 +66,7 @@ describe('mutants in processes @nightly', function () {
     );
   });
 
-  it('an unknown mutant ends the process with those there are', async () => {
+  it('an unknown mutant fails the process, which lists the known ones', async () => {
     const ended = await execa(process.execPath, ['-e', ''], {
       env: mutantEnvironment('R99'),
       reject: false,
@@ -76,7 +79,7 @@ describe('mutants in processes @nightly', function () {
 describe('directed scenarios @nightly', function () {
   this.timeout(240_000);
 
-  it('hold without a mutant', async () => {
+  it('pass without a mutant', async () => {
     for (const { file, passed, found } of await played(
       '',
       directed.map((d) => d.scenario),
@@ -95,7 +98,7 @@ describe('directed scenarios @nightly', function () {
     });
   }
 
-  it('name mutants that there are', () => {
+  it('refer only to existing mutants', () => {
     const known = new Set(mutants.map(({ id }) => id));
     assert.deepEqual(
       directed.flatMap(({ catches }) => catches).filter((id) => !known.has(id)),

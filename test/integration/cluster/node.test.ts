@@ -1,4 +1,6 @@
-/** Real node processes: what they promise survives kill -9, and they do not outlive whoever started them. */
+/**
+ * Real node processes: acknowledged writes survive kill -9, and nodes do not outlive their parent.
+ */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -28,7 +30,7 @@ const isAlive = (pid: number): boolean => {
   } catch {
     return false;
   }
-  // Whoever inherited it may take its time to collect it; until then it can still be signalled.
+  // A zombie can still be signalled until its new parent reaps it.
   const proc = `/proc/${pid}/status`;
   return !(existsSync(proc) && /^State:\s+Z/m.test(readFileSync(proc, 'utf8')));
 };
@@ -36,7 +38,7 @@ const isAlive = (pid: number): boolean => {
 describe('a node process', function () {
   this.timeout(180_000);
 
-  it('elects, writes and reads with two others, through every node', async () => {
+  it('forms a three-node cluster that serves reads and writes through every node', async () => {
     await using cluster = await Cluster.start({ nodes: 3, trace: true });
     const leader = await cluster.leader();
     for (const node of cluster.nodes.keys()) {
@@ -60,7 +62,7 @@ describe('a node process', function () {
     assert.match(JSON.stringify(events), /"ev":"becomeLeader"/);
   });
 
-  it('keeps everything that was acknowledged when all are killed at once', async () => {
+  it('keeps all acknowledged writes when all nodes are killed at once', async () => {
     await using cluster = await Cluster.start({ nodes: 3 });
     const { node } = await cluster.leader();
     const connections = Array.from({ length: 8 }, () => client(cluster, node));
@@ -87,7 +89,7 @@ describe('a node process', function () {
     const reader = client(cluster, 'n1');
     for (const [key, value] of acknowledged) {
       const read = await expectOk(reader, { f: 'read', key });
-      // The write after the last acknowledged one may have happened too.
+      // The write after the last acknowledged one is indeterminate.
       assert(
         read === value || read === value + 1,
         `${key}: read ${JSON.stringify(read)}, acknowledged ${value}`,
@@ -98,7 +100,7 @@ describe('a node process', function () {
       assert.match(cluster.log(name), /recovered \d{2,} rec/);
   });
 
-  it('goes on without its leader, and takes it back', async () => {
+  it('fails over when the leader is killed, and lets it rejoin', async () => {
     await using cluster = await Cluster.start({ nodes: 3 });
     const { node: first } = await cluster.leader();
     const other = [...cluster.nodes.keys()].find((name) => name !== first) ?? '';
@@ -112,11 +114,11 @@ describe('a node process', function () {
     for (const c of [connection, back]) c.close();
   });
 
-  it('exits when its parent is gone, however the parent ended', async () => {
+  it('exits when its parent is killed', async () => {
     await using cluster = await Cluster.start({ nodes: 1 });
     await cluster.leader();
     await cluster.kill('n1');
-    // A parent of its own, which starts the node and is then killed.
+    // An intermediate parent that starts the node and is then killed.
     const main = new URL('../../../src/builtin/node/main.ts', import.meta.url).pathname;
     const script = `
       const { spawn } = require('node:child_process');
@@ -136,7 +138,7 @@ describe('a node process', function () {
   });
 });
 
-describe('a node that was stopped', function () {
+describe('a restarted node', function () {
   this.timeout(180_000);
 
   /** A single node with some data, killed. */
@@ -150,7 +152,7 @@ describe('a node that was stopped', function () {
     return cluster;
   }
 
-  it('refuses to start from a log with damage in the middle', async () => {
+  it('refuses to start from a log that is corrupt in the middle', async () => {
     await using cluster = await stopped();
     const path = cluster.walPath('n1');
     const bytes = readFileSync(path);
@@ -167,7 +169,7 @@ describe('a node that was stopped', function () {
     );
   });
 
-  it('refuses to start when its log is gone', async () => {
+  it('refuses to start when its log is missing', async () => {
     await using cluster = await stopped();
     unlinkSync(cluster.walPath('n1'));
     const { exited, output } = cluster.restart('n1');
@@ -176,7 +178,7 @@ describe('a node that was stopped', function () {
     assert(!existsSync(cluster.walPath('n1')));
   });
 
-  it('starts from a torn tail without it', async () => {
+  it('truncates a torn tail and starts', async () => {
     await using cluster = await stopped();
     const path = cluster.walPath('n1');
     const whole = decodeLog(readFileSync(path));
@@ -190,7 +192,7 @@ describe('a node that was stopped', function () {
     connection.close();
   });
 
-  it('says what is wrong with its configuration, and which port is taken', async () => {
+  it('reports an invalid configuration, and a port that is in use', async () => {
     await using cluster = await stopped();
     const file = cluster.configFile('n1');
     const config = readFileSync(file, 'utf8');
@@ -215,7 +217,7 @@ describe('a node that was stopped', function () {
     const { config } = cluster.node('n1');
     const { pid } = cluster.restart('n1').child;
     await cluster.leader();
-    // The kernel refuses to write behind what is there: the write fails as on a full disk.
+    // With this file size limit, the next append fails as on a full disk.
     const { end } = decodeLog(readFileSync(join(config.dataDir, 'wal')));
     const limit = spawn('prlimit', ['--pid', String(pid), `--fsize=${end}`], { stdio: 'ignore' });
     const limited = await new Promise<number | null>((resolve) => {
@@ -230,7 +232,7 @@ describe('a node that was stopped', function () {
     const exited = cluster.node('n1').exited.finally(() => {
       isOver = true;
     });
-    // One that has not got as far as the disk in time is tried again.
+    // Retry, in case a write times out before it reaches the disk.
     while (!isOver) {
       const outcome = await connection.call(write('k', 'lost'), 1000);
       assert.notEqual(outcome.kind, 'ok');

@@ -1,4 +1,4 @@
-/** What a cluster does on request, on real processes: each of these fails when the fault does nothing. */
+/** Administrative operations on real processes. Each test fails if its fault has no effect. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ async function playOne(cluster: OwnCluster, fault: object, target: string): Prom
   return record;
 }
 
-/** What this node says of the members. */
+/** The membership that this node reports. */
 async function membersAt(cluster: OwnCluster, node: string): Promise<string> {
   const status = (await cluster.statuses()).get(node);
   return status?.configuration?.members.toSorted().join() ?? '';
@@ -37,7 +37,7 @@ async function membersAt(cluster: OwnCluster, node: string): Promise<string> {
 describe('a real cluster', function () {
   this.timeout(120_000);
 
-  it('replaces its leader by a new node, hands over the lead, and removes a node', async () => {
+  it('replaces its leader with a new node, transfers leadership, and removes a node', async () => {
     await using folder = await temporaryFolder();
     await using cluster = await startOwn(folder.path, { spares: ['n4', 'n5'] });
     const first = await leaderOf(cluster);
@@ -58,9 +58,9 @@ describe('a real cluster', function () {
     // The new node may have been elected already.
     const [now] = await cluster.leaders();
     const next = now === 'n4' ? (others[1] ?? '') : 'n4';
-    const handed = await playOne(cluster, { kind: 'transfer' }, next);
+    const transferred = await playOne(cluster, { kind: 'transfer' }, next);
     const [leader] = await cluster.leaders();
-    assert.deepEqual([handed.outcome, leader], [{ kind: 'installed' }, next]);
+    assert.deepEqual([transferred.outcome, leader], [{ kind: 'installed' }, next]);
 
     const removed = await playOne(
       cluster,
@@ -78,7 +78,7 @@ describe('a real cluster', function () {
     const imports = { '#src/*': './*.js' };
     const manifest = { name: 'dissent', version: '0.0.7', type: 'module', imports };
     writeFileSync(join(other, 'package.json'), JSON.stringify(manifest));
-    // As strict as a release that knows only what there was at first.
+    // Rejects newer configuration fields, as the first release does.
     writeFileSync(
       join(other, 'node', 'main.js'),
       `import { readFileSync } from 'node:fs';
@@ -109,7 +109,7 @@ describe('a real cluster', function () {
     assert.equal(await register.read('x'), 'kept');
   });
 
-  it('refuses a node that comes back under its old name with an empty disk', async () => {
+  it('refuses to restart a node under its old name with an empty disk', async () => {
     await using folder = await temporaryFolder();
     await using cluster = await startOwn(folder.path);
     await leaderOf(cluster);

@@ -1,4 +1,7 @@
-/** What needs processes of its own: a planted bug is reported, shrunk, written and replayed; and runs are the same elsewhere. */
+/**
+ * Self-checks that need separate processes: a mutant is found, shrunk, saved and replayed, and runs
+ * are deterministic across processes.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +16,7 @@ import { mutantEnvironment } from '#test/mutants/children';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Runs a program of this project with a mutant in it; the empty name is none. */
+/** Runs one of this project's programs with a mutant, or with none if the name is empty. */
 const run = (mutant: string, program: string, args: readonly string[], cwd = root) =>
   execa(process.execPath, [join(root, program), ...args], {
     cwd,
@@ -22,8 +25,8 @@ const run = (mutant: string, program: string, args: readonly string[], cwd = roo
     timeout: 300_000,
   });
 
-/** Bugs that do nothing until a node restarts. */
-const forgetful = { raft: 'R05r', paxos: 'P38p' } as const;
+/** Mutants that show only after a restart. */
+const durabilityMutants = { raft: 'R05r', paxos: 'P38p' } as const;
 
 describe('self-checks in processes @nightly', function () {
   this.timeout(600_000);
@@ -52,16 +55,21 @@ describe('self-checks in processes @nightly', function () {
 
     const replayed = await run('R26', 'bin/dissent.js', ['replay', path], folder);
     assert.equal(replayed.exitCode, 1, replayed.stderr);
-    const said = replayed.stdout + replayed.stderr;
-    assert.match(said, /Same outcome, same events/);
-    assert.ok(said.includes(repro.traceHash ?? 'a trace hash'));
-    // Without the bug it is another outcome, so it was the bug that was found.
-    const sound = await run('', 'bin/dissent.js', ['replay', path, '--variations', '12'], folder);
-    assert.match(sound.stdout + sound.stderr, /Different outcome: .* now nothing fails/);
+    const output = replayed.stdout + replayed.stderr;
+    assert.match(output, /Same outcome, same events/);
+    assert.ok(output.includes(repro.traceHash ?? 'a trace hash'));
+    // The replay passes without the mutant, so the mutant caused the failure.
+    const unmutated = await run(
+      '',
+      'bin/dissent.js',
+      ['replay', path, '--variations', '12'],
+      folder,
+    );
+    assert.match(unmutated.stdout + unmutated.stderr, /Different outcome: .* now nothing fails/);
   });
 
-  for (const [system, mutant] of Object.entries(forgetful)) {
-    it(`crashes at every few moments show what ${mutant} forgets, and nothing else does`, async () => {
+  for (const [system, mutant] of Object.entries(durabilityMutants)) {
+    it(`${mutant} is caught by a sweep of crash points, and passes without crashes`, async () => {
       const { stdout, stderr } = await run(mutant, 'test/sim/crash-points-main.ts', [system, '5']);
       const { quiet, findings } = JSON.parse(stdout || JSON.stringify({ stderr }));
       assert.deepEqual(quiet, { kind: 'passed' });
@@ -69,7 +77,7 @@ describe('self-checks in processes @nightly', function () {
     });
   }
 
-  it('the same seed is the same run in another process', async () => {
+  it('a seed gives the same trace hash in another process', async () => {
     const subject = { systemOptions: undefined, workload: undefined, nemesis: undefined };
     for (const [system, seed] of [
       ['raft', 3],

@@ -8,8 +8,8 @@ import { temporaryFolder } from '../../safety/support/counting-cluster.ts';
 
 describe('another build for an upgrade', () => {
   const refusals = [
-    ['is looked for before anything starts', 'real', /^there is no dissent in /],
-    ['runs on real machines only', 'sim', /on the local host only, not in simulation$/],
+    ['must exist before the run starts', 'real', /^there is no dissent in /],
+    ['is refused in simulation', 'sim', /on the local host only, not in simulation$/],
   ] as const;
   for (const [title, world, why] of refusals) {
     it(title, async () => {

@@ -6,12 +6,12 @@ import { BadInput } from '#packages/core/errors';
 import { checkFile } from '#src/check/check-file';
 import { corpusFolder, filesBelow } from '#test/support/corpus';
 
-/** Many times what any file takes that is not listed as hard, so that a busy machine changes nothing. */
+/** Far more than any file outside `hard` needs, so that machine load does not matter. */
 const timeLimitMs = 60_000;
 
 /**
- * Files that may end unknown: very many operations overlap on one key. They would need seconds to hours of search, so each
- * gets little time; where that is enough after all, the verdict must still be right.
+ * Files with so much concurrency on one key that the search takes seconds to hours. They get a
+ * short limit and may be `unknown`, but any other verdict must be correct.
  */
 const hardLimitMs = 200;
 const hard: ReadonlySet<string> = new Set(
@@ -34,38 +34,38 @@ interface Expected {
 
 const readJson = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'));
 
-/** Verdicts by the words of the expected.json files. */
+/** Maps `valid` to the verdict names in expected.json. */
 const verdicts = new Map<unknown, string>([
   [true, 'ok'],
   [false, 'illegal'],
   ['unknown', 'unknown'],
 ]);
 
-describe('check of a file', () => {
-  describe('gives the verdicts that are known', function () {
+describe('checkFile', () => {
+  describe('gives the expected verdicts on the corpus', function () {
     this.timeout(600_000);
     let folder = '';
     before(function () {
       folder = corpusFolder(this);
     });
 
-    async function judge(files: readonly Expected[]): Promise<void> {
+    async function assertVerdicts(files: readonly Expected[]): Promise<void> {
       assert.notEqual(files.length, 0);
       const wrong: string[] = [];
-      const undecided: string[] = [];
+      const inconclusive: string[] = [];
       for (const { file, expected, ...how } of files) {
         const limit = hard.has(file) ? hardLimitMs : timeLimitMs;
         const result = await checkFile({ ...how, file: join(folder, file), timeLimitMs: limit });
-        // Such a history is linearizable, and no proof of anything.
+        // Such a history is vacuously linearizable.
         const verdict = result.provesNothing === true ? 'ok' : verdicts.get(result.valid);
-        if (verdict === 'unknown') undecided.push(file);
+        if (verdict === 'unknown') inconclusive.push(file);
         else if (verdict !== expected) wrong.push(`${file} is ${expected}, said ${verdict}`);
         if (result.valid === false) assert.notEqual(result.anomalies.length, 0, file);
       }
       assert.deepEqual(wrong, []);
-      if (undecided.length > 0) console.log(`      undecided: ${undecided.join(', ')}`);
+      if (inconclusive.length > 0) console.log(`      undecided: ${inconclusive.join(', ')}`);
       assert.deepEqual(
-        undecided.filter((file) => !hard.has(file)),
+        inconclusive.filter((file) => !hard.has(file)),
         [],
       );
     }
@@ -84,16 +84,16 @@ describe('check of a file', () => {
     };
 
     it('etcd logs, a cas register from nil', async () => {
-      await judge(porcupine('jepsen/', 'cas-register'));
+      await assertVerdicts(porcupine('jepsen/', 'cas-register'));
     });
 
     it('key-value histories', async () => {
-      await judge(porcupine('kv/', 'kv'));
+      await assertVerdicts(porcupine('kv/', 'kv'));
     });
 
     it('knossos, registers from the listed values', async () => {
       type Entry = { model: string; init: unknown; expected: string };
-      await judge(
+      await assertVerdicts(
         listed<Entry>('knossos').map(([name, entry]) => ({
           file: join('knossos', name),
           ...entry,
@@ -103,7 +103,7 @@ describe('check of a file', () => {
 
     it('synthetic, a cas register from null', async () => {
       const stored = new Set(filesBelow(join(folder, 'synthetic'), '.jsonl'));
-      await judge(
+      await assertVerdicts(
         listed<{ expected: string }>('synthetic')
           .map(([name, { expected }]) => ({
             file: join('synthetic', name),
@@ -115,7 +115,7 @@ describe('check of a file', () => {
     });
   });
 
-  describe('of our own', () => {
+  describe('on small histories', () => {
     let folder = '';
     before(() => {
       folder = mkdtempSync(join(tmpdir(), 'dissent-check-'));
@@ -159,7 +159,7 @@ describe('check of a file', () => {
       read('ok', 1),
     ];
 
-    it('finds a stale read and shows it', async () => {
+    it('reports a stale read with its operations', async () => {
       const result = await check(file('stale.jsonl', lines(...stale)));
       assert.deepEqual(
         [result.valid, result.model, result.format, result.operations],
@@ -169,14 +169,14 @@ describe('check of a file', () => {
       assert.deepEqual(JSON.parse(JSON.stringify(result)).valid, false);
     });
 
-    it('names the models that have the operations where the chosen one has not', async () => {
+    it('suggests other models when the chosen one lacks an operation', async () => {
       const swap = { process: 0, f: 'cas', value: [1, 2] };
       const swaps = lines(...stale, { ...swap, type: 'invoke' }, { ...swap, type: 'ok' });
       const path = file('swaps.jsonl', swaps);
       await refuses(check(path, { model: 'register' }), /\nnext: .*: cas-register\b(?!.*refusals)/);
     });
 
-    it('says which history of a folder it has read', async () => {
+    it('reports which history file it read from a directory', async () => {
       mkdirSync(join(folder, 'run'));
       const path = file('run/history.jsonl', lines(...stale));
       assert.equal((await check(join(folder, 'run'))).historyFile, path);
@@ -190,7 +190,7 @@ describe('check of a file', () => {
       assert.equal((await check(path, { init: 5 })).valid, true);
     });
 
-    it('names a missing initial value, but not where one was given', async () => {
+    it('suggests --init only if no initial value was given', async () => {
       const path = file('missing.jsonl', lines(read('invoke', null), read('ok', 7)));
       const explained = async (more: object): Promise<string> => {
         const { valid, anomalies } = await check(path, more);
@@ -201,7 +201,7 @@ describe('check of a file', () => {
       assert.doesNotMatch(await explained({ init: 5 }), /--init/);
     });
 
-    it('says that it could not use reads without a value', async () => {
+    it('warns that reads without a value were not checked', async () => {
       const path = file('nil.jsonl', lines(read('invoke', null), read('ok', null)));
       assert.deepEqual((await check(path)).warnings, []);
       const result = await check(path, { init: 5 });
@@ -212,7 +212,7 @@ describe('check of a file', () => {
       assert.match(result.warnings.join(), /1 successful reads .* were not checked/);
     });
 
-    it('passes on the warnings of the reader', async () => {
+    it('forwards parser warnings', async () => {
       const path = file(
         'torn.jsonl',
         `${lines(...stale.slice(0, 4), read('invoke', null), read('ok', 2))}{"type":"inv`,
@@ -239,7 +239,7 @@ describe('check of a file', () => {
       assert.equal(bad.valid, false);
     });
 
-    it('refuses what cannot be checked', async () => {
+    it('rejects missing, empty and malformed input', async () => {
       const good = file('good.jsonl', lines(...stale));
       await refuses(check(join(folder, 'none.jsonl')), /there is no such file/);
       await refuses(check(folder), /is a directory/);

@@ -24,7 +24,7 @@ const names = (result: TransactionsResult): readonly string[] =>
   Object.keys(result.anomalyCounts).toSorted();
 
 describe('list-append', () => {
-  it('a history in which nothing was read is not called valid, one without any dependency is', () => {
+  it('is inconclusive without reads, but valid without dependencies', () => {
     for (const history of [[], concurrent(['ax1', 'ay1']), concurrent(['ax1!', 'rx?'])]) {
       assert.equal(lists(history).valid, 'unknown');
       assert.match(lists(history).reason ?? '', /nothing was read/);
@@ -32,7 +32,7 @@ describe('list-append', () => {
     assert.equal(lists(concurrent(['ax1', 'ry'])).valid, true);
   });
 
-  it('judges by the model that is asked about, and tells what it found besides', () => {
+  it('checks the requested model, and also reports the anomalies that it allows', () => {
     const skew = concurrent(['rxay1', 'ryax1']);
     assert.equal(lists(skew).valid, false);
     const weak = lists(skew, 'snapshot-isolation');
@@ -43,15 +43,15 @@ describe('list-append', () => {
     assert.equal(lists(skew, 'PL-SI', 'PL-2.99').valid, false);
   });
 
-  it('does not call a history one of a model that forbids more than is searched for', () => {
+  it('is inconclusive for a model that forbids anomalies which it cannot detect', () => {
     const skew = concurrent(['rxay1', 'ryax1']);
-    // Both update, so no order of the updates explains it.
+    // Both transactions update, so the updates have no serial order.
     const { valid, reason } = lists(skew, 'update-serializable');
     assert.equal(valid, 'unknown');
     assert.match(reason ?? '', /found G2-item: whether a history of update-serializable can show/);
-    // It is of snapshot isolation, which is stronger.
+    // The history satisfies snapshot isolation, which implies these models.
     assert.equal(lists(skew, 'read-atomic', 'prefix', 'cursor-stability').valid, true);
-    // Sees one half of a transaction.
+    // A fractured read.
     const fractured = concurrent(['ax1ay1', 'rx1ry']);
     assert.equal(lists(fractured, 'cursor-stability').valid, 'unknown');
     for (const name of ['read-atomic', 'causal', 'monotonic-atomic-view']) {
@@ -64,14 +64,14 @@ describe('list-append', () => {
     assert.equal(lists(concurrent(['ax1', 'rx1']), 'causal', 'update-serializable').valid, true);
   });
 
-  it('a search for cycles that was ended by its budget changes no verdict', () => {
+  it('keeps its verdict when the cycle search runs out of time', () => {
     const history = concurrent(['ax1ry1', 'ax2ay1', 'rx12', 'rzaw1', 'rwaz1']);
     const verdict = (model: string): unknown => {
-      let looks = 0;
+      let clockReads = 0;
       // The time is up when the search begins.
       const nowMs = (): number => {
-        looks += 1;
-        return looks <= 2 ? 0 : 1e9;
+        clockReads += 1;
+        return clockReads <= 2 ? 0 : 1e9;
       };
       const options = { kind: listTransactions(), timeLimitMs: 1000, memoryLimitBytes: 1e9, nowMs };
       return judge(history, { ...options, models: [consistencyModel(model)] }).valid;
@@ -81,7 +81,7 @@ describe('list-append', () => {
     assert.equal(verdict('strict-serializable'), false);
   });
 
-  it('knows processes and clocks only when the model does', () => {
+  it('uses process and real-time edges only if the model requires them', () => {
     const stale = sequential(['ax1', 'ax2', 'rx1', 'rx12']);
     assert.equal(lists(stale, 'serializable').valid, true);
     assert.deepEqual(names(lists(stale)), ['G-single-realtime']);
@@ -89,13 +89,13 @@ describe('list-append', () => {
     assert.deepEqual(names(lists(own, 'strong-session-serializable')), ['G-single-process']);
   });
 
-  it('what was not answered happened when somebody saw it, and else nothing follows from it', () => {
+  it('treats an indeterminate transaction as committed only if it was observed', () => {
     assert.equal(lists(concurrent(['ax1?', 'rx'])).valid, true);
     assert.equal(lists(concurrent(['ax1ay1?', 'rx1', 'ry'])).valid, true);
     assert.deepEqual(names(lists(concurrent(['ax1ay1?', 'rx1ry']))), ['G-single']);
   });
 
-  it('explains a cycle in words, by the steps that make it, and as data for a drawing', () => {
+  it('explains a cycle edge by edge, as text and as structured data', () => {
     const [anomaly] = lists(concurrent(['ax1ry1', 'ax2ay1', 'rx12'])).anomalies ?? [];
     assert.equal(anomaly?.name, 'G1c');
     assert.match(
@@ -116,15 +116,15 @@ describe('list-append', () => {
     );
   });
 
-  it('lists that hold something at first: as said, or as the first read shows', () => {
+  it('takes initial lists from the options or from the first read', () => {
     const texts = ['rx01', 'ax1', 'rx012', 'ax2'];
-    const judged = (options: Parameters<typeof listAppend>[0], history = concurrent(texts)) =>
+    const checkWith = (options: Parameters<typeof listAppend>[0], history = concurrent(texts)) =>
       listAppend(options).check({ history, timeLimitMs: 60_000 }) as TransactionsResult;
-    assert.deepEqual(names(judged({})), ['garbage-read']);
-    assert.equal(judged({ init: [0] }).valid, true);
-    assert.equal(judged({ init: { x: [0] } }).valid, true);
-    assert.equal(judged({ initFromFirstRead: true }).valid, true);
-    const lost = judged({ init: [0] }, concurrent(['ax1', 'rx1']));
+    assert.deepEqual(names(checkWith({})), ['garbage-read']);
+    assert.equal(checkWith({ init: [0] }).valid, true);
+    assert.equal(checkWith({ init: { x: [0] } }).valid, true);
+    assert.equal(checkWith({ initFromFirstRead: true }).valid, true);
+    const lost = checkWith({ init: [0] }, concurrent(['ax1', 'rx1']));
     assert.deepEqual(names(lost), ['incompatible-order']);
     assert.match(
       lost.anomalies?.[0]?.explanation ?? '',
@@ -132,24 +132,24 @@ describe('list-append', () => {
     );
   });
 
-  it('every list by itself linearizable or sequential, where the model does not ask for it', () => {
-    const judged = (history: History, options: Parameters<typeof listAppend>[0]) =>
+  it('can assume per-key linearizability or sequential consistency under a weaker model', () => {
+    const checkWith = (history: History, options: Parameters<typeof listAppend>[0]) =>
       listAppend({ consistencyModels: ['serializable'], ...options }).check({
         history,
         timeLimitMs: 60_000,
       }) as TransactionsResult;
     const stale = sequential(['ax1', 'rx', 'rx1']);
-    assert.equal(judged(stale, {}).valid, true);
-    assert.equal(judged(stale, { sequentialKeys: true }).valid, true);
-    assert.deepEqual(names(judged(stale, { linearizableKeys: true })), ['cyclic-versions']);
+    assert.equal(checkWith(stale, {}).valid, true);
+    assert.equal(checkWith(stale, { sequentialKeys: true }).valid, true);
+    assert.deepEqual(names(checkWith(stale, { linearizableKeys: true })), ['cyclic-versions']);
     const own = sequential(['0:ax1', '0:rx', '1:rx1']);
-    assert.deepEqual(names(judged(own, { sequentialKeys: true })), ['cyclic-versions']);
-    // Nobody reads the order of the appends, but the clock tells it: 1 before 2 in x, 2 before 1 in y.
+    assert.deepEqual(names(checkWith(own, { sequentialKeys: true })), ['cyclic-versions']);
+    // No read reveals the version order, but real time does: 1 before 2 in x, 2 before 1 in y.
     const unread = sequential(['ax1', 'ax2ay2', 'ay1', 'rz']);
-    assert.equal(judged(unread, { linearizableKeys: true }).valid, true);
+    assert.equal(checkWith(unread, { linearizableKeys: true }).valid, true);
   });
 
-  it('refuses what it cannot judge, and says what it wants', () => {
+  it('rejects duplicate appends, register writes and unknown models', () => {
     const twice = concurrent(['ax1', 'ax1']);
     assert.throws(
       () => lists(twice),
@@ -160,7 +160,7 @@ describe('list-append', () => {
     assert.equal(lists(concurrent(['ax1!', 'ax1', 'rx1'])).valid, true);
   });
 
-  it('with too little time or memory it says how far it got', () => {
+  it('reports its progress when it reaches the time or memory limit', () => {
     const history = simulate(stream(1, 'budget'), { ...simulation, transactions: 60_000 });
     const late = listAppend().check({ history, timeLimitMs: 0.001 }) as TransactionsResult;
     assert.equal(late.valid, 'unknown');
@@ -210,7 +210,7 @@ describe('rw-register', () => {
       timeLimitMs: 60_000,
     }) as TransactionsResult;
 
-  it('takes the order of versions from keys only when told to, or when the model implies it', () => {
+  it('infers per-key version orders only on request, or when the model implies them', () => {
     const texts = ['0:wx1wy2', '1:wx2wy1', '0:rx2', '1:ry2'];
     const serializable = { consistencyModels: ['serializable'] };
     assert.equal(check(texts, serializable).valid, true);
@@ -227,7 +227,7 @@ describe('rw-register', () => {
     assert.equal(found.valid, false);
   });
 
-  it('registers that hold something at first: as said, or as the first read shows', () => {
+  it('takes initial values from the options or from the first read', () => {
     const texts = ['rx0', 'wx5', 'rx5', 'ry0'];
     assert.deepEqual(names(check(texts)), ['garbage-read']);
     assert.equal(check(texts, { init: 0 }).valid, true);

@@ -9,12 +9,12 @@ import * as workloads from 'dissent/workloads';
 import { z } from 'zod';
 import * as sim from '#src/sim-api';
 import { slowestWriteMs } from '../../../examples/library/own-checker.ts';
-// The suites are tests themselves: importing them runs them here.
+// Importing the example suites runs them here.
 import '../../../examples/library/simulated-program.test.ts';
 import '../../../examples/library/simulated-suite.test.ts';
 
-describe('what a program can import', () => {
-  it('a test, written with nothing but the names of the package, is run and judged', async () => {
+describe('the public API', () => {
+  it('is enough to build, run and check a test', async () => {
     const spec: dissent.TestSpec = dissent.buildSpec(
       { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 50, time: 2 },
       3,
@@ -32,7 +32,7 @@ describe('what a program can import', () => {
     assert.equal(typeof generator.stagger, 'function');
   });
 
-  it('every door of the package leads somewhere', () => {
+  it('has a file for every entry point', () => {
     const { exports } = z
       .object({ exports: z.record(z.string(), z.string()) })
       .parse(JSON.parse(readFileSync('package.json', 'utf8')));

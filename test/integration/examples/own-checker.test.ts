@@ -1,4 +1,4 @@
-/** docs/write-a-checker.md, followed: its files are taken out of the page and its commands are run. */
+/** Extracts the files from docs/write-a-checker.md and runs its commands. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

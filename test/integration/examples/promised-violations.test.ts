@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
-/** As the page has it, without `npx dissent` and the comment. */
+/** The arguments of the page's command, without `npx dissent` and the comment. */
 function commandIn(page: string, flag: string): readonly string[] {
   const lines = readFileSync(page, 'utf8').split('\n');
   const found = lines.filter((line) => line.startsWith('npx dissent ') && line.includes(flag));

@@ -1,4 +1,4 @@
-/** The introductory pages as a reader types them: every command is run, and prints what the page shows. */
+/** Runs every command of the introductory pages, and compares its output with the page. */
 
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -19,7 +19,7 @@ const blocksOf = (page: string) =>
     ([, language = '', text = '']): Block => ({ language, text }),
   );
 
-/** Numbers are others in every run, and `…` stands for anything. */
+/** Numbers vary between runs, and `…` matches anything. */
 function patternOf(shown: string): RegExp {
   const parts = shown.trim().split(/(\d+|…)/);
   const pattern = (part: string): string =>
@@ -27,8 +27,8 @@ function patternOf(shown: string): RegExp {
   return new RegExp(parts.map(pattern).join(''));
 }
 
-/** Puts a change into the file that has its lines. */
-function change(folder: string, diff: string): void {
+/** Applies a diff from the page to notes.mjs. */
+function applyDiff(folder: string, diff: string): void {
   const file = join(folder, 'notes.mjs');
   const lines = diff.split('\n').slice(0, -1);
   const side = (sign: string) =>
@@ -45,7 +45,7 @@ function change(folder: string, diff: string): void {
   );
 }
 
-/** A folder in which the package is installed, as it is here. */
+/** Creates a project in which this checkout is installed. */
 function installed(): string {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-tutorial-'));
   mkdirSync(join(folder, 'node_modules', '.bin'), { recursive: true });
@@ -60,7 +60,7 @@ function follow(page: string, server?: string): void {
   let stop = () => {};
   after(() => stop());
 
-  it('does what it says', async function () {
+  it('prints the documented output for every command', async function () {
     this.timeout(600_000);
     if (server !== undefined && spawnSync(server, ['--version']).error)
       return skip(this, `no ${server}`);
@@ -80,7 +80,7 @@ function follow(page: string, server?: string): void {
 
     const [client = 0, peer = 0] = await freePorts(2);
     for (const [i, { language, text }] of blocks.entries()) {
-      if (language === 'diff') change(folder, text);
+      if (language === 'diff') applyDiff(folder, text);
       if (language !== 'sh' || /^(npm|apt-get) install/.test(text)) continue;
       [printed, errors] = ['', ''];
       const commands = text.replaceAll('8001', `${client}`).replaceAll('9001', `${peer}`);

@@ -1,4 +1,4 @@
-/** Which way a clock is set, and what is said where there is none. */
+/** How the mechanism for clock faults is chosen, and what is reported if none works. */
 
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
@@ -12,14 +12,14 @@ import { planHere } from '../../cluster/support.ts';
 const here = fileURLToPath(import.meta.url);
 const refused = { kind: 'none', reason: 'memory is out of reach' } as const;
 
-describe('the way in which a clock is set', () => {
-  it('is through memory wherever that can be written to', () => {
+describe('the mechanism for clock faults', () => {
+  it('is the vDSO patch if process memory is writable', () => {
     for (const kind of ['process', 'libc'] as const) {
       assert.deepEqual(choose(kind, { kind: 'vdso' }, [here]), { kind: 'vdso' });
     }
   });
 
-  it('is libfaketime elsewhere, for a program that obeys it', function () {
+  it('falls back to libfaketime for a program that uses libc', function () {
     if (process.platform !== 'linux') {
       return skip(this, 'libfaketime needs Linux');
     }
@@ -27,7 +27,7 @@ describe('the way in which a clock is set', () => {
     assert.deepEqual(choose('libc', refused, paths), { kind: 'faketime', library: here });
   });
 
-  it('is none where neither works, for reasons that are both told', () => {
+  it('is none if neither works, with both reasons', () => {
     const without = choose('libc', refused, ['/nowhere/libfaketime.so']);
     assert.equal(without.kind, 'none');
     assert.match(
@@ -43,7 +43,7 @@ describe('the way in which a clock is set', () => {
   });
 });
 
-describe('clocks that cannot be set', () => {
+describe('unsupported clock faults', () => {
   it('are skipped with the reason, and healing them does nothing', async () => {
     const names = ['n1', 'n2'];
     const never = () => Promise.reject(new Error('nothing is started here'));

@@ -1,4 +1,4 @@
-/** Disks of real nodes: each of these fails when the fault does nothing. */
+/** Disk faults on real built-in nodes. Each test fails if its fault has no effect. */
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -32,10 +32,10 @@ async function withCluster(
 const logOf = (folder: string, node: string): string =>
   readFileSync(join(folder, 'nodes', node, 'log'), 'utf8');
 
-/** What is read of a write that was acknowledged while no disk had synced it, after all nodes went down in this way. */
+/** Gets a write acknowledged before any disk syncs it, crashes all nodes, and reads it back. */
 async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: readonly unknown[] }> {
   let outcome = { read: undefined as unknown, seen: [] as readonly unknown[] };
-  // D06: what is written counts as durable before it is synced.
+  // Mutant D06 treats writes as durable before the fsync.
   await withCluster({ mutant: 'D06' }, async (cluster, folder) => {
     const leader = await leaderOf(cluster);
     using before = registerAt(cluster, leader);
@@ -59,21 +59,24 @@ async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: rea
   return outcome;
 }
 
-describe('disks of real nodes', function () {
+describe('disk faults on built-in nodes', function () {
   this.timeout(240_000);
   const it = sideBySide();
 
-  it('a loss of power takes what was not synced, and a killed process keeps it', async () => {
+  it('a power loss discards unsynced writes, and a kill keeps them', async () => {
     const lost = await readAfter('lost');
-    const told = /pid \d+ is gone; \d+ unsynced writes of \d+ bytes .* lost/;
-    // A majority had it.
-    assert.ok(lost.seen.filter((said) => told.test(String(said))).length >= 2, lost.seen.join());
+    const expectedEvidence = /pid \d+ is gone; \d+ unsynced writes of \d+ bytes .* lost/;
+    // A majority had the write.
+    assert.ok(
+      lost.seen.filter((evidence) => expectedEvidence.test(String(evidence))).length >= 2,
+      lost.seen.join(),
+    );
     assert.equal(lost.read, null, 'an unsynced write has survived the loss of power');
     const kept = await readAfter('kept');
     assert.equal(kept.read, 'acknowledged', 'a kill has taken an unsynced write');
   });
 
-  it('a loss of power takes nothing that was acknowledged by nodes that wait for their disks', async () => {
+  it('a power loss keeps all acknowledged writes if nodes fsync first', async () => {
     await withCluster({}, async (cluster) => {
       for (const [round, unsynced] of (['lost', 'torn', 'torn'] as const).entries()) {
         const leader = await leaderOf(cluster);
@@ -102,7 +105,7 @@ describe('disks of real nodes', function () {
     });
   });
 
-  it('a loss of power reaches a paused node too', async () => {
+  it('a power loss also affects a paused node', async () => {
     await withCluster({}, async (cluster) => {
       await cluster.processes.pause('pause', 'n1');
       assert.match(String(await cluster.processes.kill('power', 'n1', 'lost')), /pid \d+ is gone;/);
@@ -119,19 +122,19 @@ describe('disks of real nodes', function () {
     { code: 'EIO', once: false },
     { code: 'ENOSPC', once: false },
   ] as const) {
-    it(`${code} ${once ? 'once' : 'until healed'} stops the node, which is back when it is healed`, async () => {
+    it(`${code} ${once ? 'once' : 'until healed'} crashes the node, which restarts on heal`, async () => {
       await withCluster({}, async (cluster, folder) => {
         const leader = await leaderOf(cluster);
         await cluster.disks.trouble('disk', leader, { kind: 'error', code, once });
         using register = registerAt(cluster, leader);
         await until('the end of the node', async () => {
-          // One that has not got as far as the disk in time is tried again.
+          // Retry, in case a write times out before it reaches the disk.
           await register.tryWrite('key', 1, 500);
           return cluster.pid(leader) === undefined;
         });
         assert.match(logOf(folder, leader), new RegExp(`^FATAL disk: .*${code}.*injected`, 'm'));
         if (!once && code === 'EIO') {
-          // It cannot start from such a disk either.
+          // A restart also fails while the error persists.
           await cluster.processes.kill('kill', leader);
           await cluster.processes.release('kill');
           assert.equal(cluster.pid(leader), undefined);
@@ -146,7 +149,7 @@ describe('disks of real nodes', function () {
     });
   }
 
-  it('a slow disk makes writes wait', async () => {
+  it('a slow disk delays writes', async () => {
     await withCluster({}, async (cluster) => {
       using register = registerAt(cluster, await leaderOf(cluster));
       await register.write('key', 1);
@@ -173,7 +176,7 @@ describe('disks of real nodes', function () {
     { kind: 'truncated', bytes: 10_000_000 },
     { kind: 'wiped' },
   ] as const) {
-    it(`a node whose log is damaged (${damage.kind}) refuses to start, and only a minority is`, async () => {
+    it(`a node with a corrupt log (${damage.kind}) refuses to start, and only a minority can be corrupted`, async () => {
       await withCluster({}, async (cluster, folder) => {
         using register = registerAt(cluster, 'n1');
         for (let value = 0; value < 20; value += 1) await register.write('key', value);
@@ -193,11 +196,11 @@ describe('disks of real nodes', function () {
     });
   }
 
-  it('damage that no node could notice is refused', async () => {
+  it('undetectable corruption is refused', async () => {
     await withCluster({}, async (cluster, folder) => {
       using register = registerAt(cluster, 'n1');
       await register.write('key', 1);
-      // A majority has it; n2 need not be one of them.
+      // The majority that has the write need not include n2.
       const log = join(folder, 'nodes', 'n2', 'data', walFileName);
       await until('the write in the log of n2', async () => readFileSync(log).includes('"write"'));
       await cluster.processes.kill('damage', 'n2');

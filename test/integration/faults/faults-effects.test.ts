@@ -1,4 +1,7 @@
-/** Faults that make a cluster worse without cutting it, seen from outside: each of these fails when the fault does nothing. */
+/**
+ * Faults that degrade a cluster, observed through the sequence numbers that its nodes exchange.
+ * Each test fails if its fault has no effect.
+ */
 
 import assert from 'node:assert/strict';
 import { createConnection } from 'node:net';
@@ -36,7 +39,7 @@ const notOutOf = (node: string) => pairs.filter(({ from }) => from !== node);
 
 for (const server of ['embedded', 'real'] as const) describeWith(server);
 
-/** Whether a client is answered where clients ask. */
+/** Whether the node responds on its client address. */
 async function isServed(cluster: CountingCluster, node: string, withinMs: number) {
   const socket = createConnection({ ...cluster.clientAddress(node) });
   const timer = setTimeout(() => socket.destroy(new Error('no answer')), withinMs);
@@ -50,25 +53,25 @@ async function isServed(cluster: CountingCluster, node: string, withinMs: number
   }
 }
 
-/** Numbers given out after `since`, with how long they were on their way, as far as they arrived. */
-async function journeys(cluster: CountingCluster, pair: Pair, since: number) {
+/** The delivered sequence numbers after `since`, with their latencies. */
+async function deliveries(cluster: CountingCluster, pair: Pair, since: number) {
   const all = await views(cluster);
   const numbers = arrived(all, pair);
   const delays = all.get(pair.to)?.delays[pair.from] ?? [];
   return numbers.flatMap((number, i) => (number > since ? [{ number, ms: delays[i] ?? 0 }] : []));
 }
 
-/** The last number given out on each link. */
-async function marks(cluster: CountingCluster): Promise<ReadonlyMap<string, number>> {
+/** The last sequence number sent on each link. */
+async function lastSentByLink(cluster: CountingCluster): Promise<ReadonlyMap<string, number>> {
   const all = await views(cluster);
   return new Map(pairs.map((pair) => [nameOf(pair), lastSent(all, pair)]));
 }
 
-/** `over`: aborting it ends the fault before its time. */
+/** Aborting `healEarly` heals the fault early. */
 function playOne(
   cluster: CountingCluster,
   entry: object,
-  over = new AbortController(),
+  healEarly = new AbortController(),
 ): Promise<readonly FaultRecord[]> {
   const origin = cluster.nowNs();
   return play({
@@ -76,7 +79,7 @@ function playOne(
     world: cluster,
     clock: wallClock(() => cluster.nowNs() - origin),
     seed: 1,
-    signal: over.signal,
+    signal: healEarly.signal,
     report: () => undefined,
   });
 }
@@ -100,7 +103,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       await folder?.[Symbol.asyncDispose]();
     });
 
-    /** Waits until so many numbers that were given out since then have arrived on each of these links. */
+    /** Waits until each link has delivered `count` messages that were sent after `since`. */
     const arrivedSince = (
       since: ReadonlyMap<string, number>,
       links: readonly Pair[],
@@ -108,12 +111,12 @@ function describeWith(server: 'embedded' | 'real'): void {
     ) =>
       until(`${count} numbers on ${links.map(nameOf).join()}`, async () => {
         const all = await Promise.all(
-          links.map((pair) => journeys(cluster, pair, since.get(nameOf(pair)) ?? 0)),
+          links.map((pair) => deliveries(cluster, pair, since.get(nameOf(pair)) ?? 0)),
         );
         return all.every(({ length }) => length >= count) && all;
       });
 
-    it('slow-link: what is sent takes that much longer, on those links only', async () => {
+    it('slow-link: adds latency on the targeted links only', async () => {
       const fault = firing(cluster, 'slow-link', ['n1'], {
         direction: 'out',
         latencyMs: 150,
@@ -121,25 +124,25 @@ function describeWith(server: 'embedded' | 'real'): void {
       });
       const injected = await fault.inject();
       assert.match(JSON.stringify(injected), /n1->n2":"latency upstream latencyMs 200 jitterMs 50/);
-      const since = await marks(cluster);
+      const since = await lastSentByLink(cluster);
       const slow = await arrivedSince(since, outOf('n1'), manyNumbers);
       const least = Math.min(...slow.flat().map(({ ms }) => ms));
       assert.ok(least >= 149, `it took ${least} ms`);
       const quick = await arrivedSince(since, notOutOf('n1'), manyNumbers);
       assert.ok(quick.every((link) => Math.min(...link.map(({ ms }) => ms)) < 100));
       await fault.heal();
-      const healedAt = await marks(cluster);
+      const healedAt = await lastSentByLink(cluster);
       const healed = await arrivedSince(healedAt, outOf('n1'), manyNumbers);
       assert.ok(healed.every((link) => Math.min(...link.map(({ ms }) => ms)) < 100));
     });
 
-    it('two slow links on each other add up', async () => {
+    it('overlapping slow-link faults add their latencies', async () => {
       await cluster.links.degrade('a', outOf('n1'), { latencyMs: 60 });
       await cluster.links.degrade('b', outOf('n1'), { latencyMs: 90 });
-      const both = await arrivedSince(await marks(cluster), outOf('n1'), manyNumbers);
+      const both = await arrivedSince(await lastSentByLink(cluster), outOf('n1'), manyNumbers);
       assert.ok(both.flat().every(({ ms }) => ms >= 149));
       await cluster.links.heal('b');
-      const since = await marks(cluster);
+      const since = await lastSentByLink(cluster);
       const one = await arrivedSince(since, outOf('n1'), manyNumbers);
       assert.ok(one.flat().every(({ ms }) => ms >= 59));
       assert.ok(one.flat().some(({ ms }) => ms < 149));
@@ -147,20 +150,20 @@ function describeWith(server: 'embedded' | 'real'): void {
       await whole(cluster);
     });
 
-    it('loss: the line stands still now and then, and nothing is missing in the end', async () => {
+    it('loss: stalls the connection at times, but delivers everything eventually', async () => {
       await whole(cluster);
       const fault = firing(cluster, 'loss', ['n1'], { direction: 'out', loss: 0.5 });
       await fault.inject();
-      const since = await marks(cluster);
+      const since = await lastSentByLink(cluster);
       const first = since.get('n1->n2') ?? 0;
       await until('a number that is late', async () => {
-        const seen = await journeys(cluster, { from: 'n1', to: 'n2' }, first);
+        const seen = await deliveries(cluster, { from: 'n1', to: 'n2' }, first);
         return seen.some(({ ms }) => ms >= 150);
       });
       await fault.heal();
-      const end = (await marks(cluster)).get('n1->n2') ?? 0;
+      const end = (await lastSentByLink(cluster)).get('n1->n2') ?? 0;
       const all = await until('all numbers', async () => {
-        const numbers = (await journeys(cluster, { from: 'n1', to: 'n2' }, 0)).map(
+        const numbers = (await deliveries(cluster, { from: 'n1', to: 'n2' }, 0)).map(
           ({ number }) => number,
         );
         return numbers.includes(end) && numbers;
@@ -171,16 +174,16 @@ function describeWith(server: 'embedded' | 'real'): void {
       assert.deepEqual(missing, []);
     });
 
-    it('bandwidth: what does not fit through waits longer and longer', async () => {
+    it('bandwidth: excess traffic queues up with growing delay', async () => {
       const fault = firing(cluster, 'bandwidth', ['n1'], {
         direction: 'out',
         bytesPerSecond: 1000,
       });
       await fault.inject();
-      const marked = await marks(cluster);
+      const marked = await lastSentByLink(cluster);
       const since = marked.get('n1->n3') ?? 0;
       await until('a long wait', async () => {
-        const seen = await journeys(cluster, { from: 'n1', to: 'n3' }, since);
+        const seen = await deliveries(cluster, { from: 'n1', to: 'n3' }, since);
         return seen.some(({ ms }) => ms > 400);
       });
       const [others = []] = await arrivedSince(marked, [{ from: 'n2', to: 'n3' }], manyNumbers);
@@ -189,7 +192,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       await whole(cluster);
     });
 
-    it('slicer: lines arrive in pieces', async () => {
+    it('slicer: messages arrive fragmented', async () => {
       const before = await views(cluster);
       const fault = firing(cluster, 'slicer', ['n1'], { direction: 'out', sliceBytes: 5 });
       await fault.inject();
@@ -204,7 +207,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       await whole(cluster);
     });
 
-    it('reset: connections break again and again, on those links only', async () => {
+    it('reset: repeatedly breaks connections on the targeted links only', async () => {
       const before = await views(cluster);
       const entry = { at: 0, for: 2500, fault: { kind: 'reset', everyMs: 200 }, target: 'n1' };
       const [record] = await playOne(cluster, {
@@ -220,20 +223,20 @@ function describeWith(server: 'embedded' | 'real'): void {
       for (const pair of notOutOf('n1')) assert.equal(dials(pair), 0, nameOf(pair));
     });
 
-    it('flapping: what is sent is lost, arrives, and is lost again', async () => {
-      const since = (await marks(cluster)).get('n1->n2') ?? 0;
+    it('flapping: alternates between dropping and delivering', async () => {
+      const since = (await lastSentByLink(cluster)).get('n1->n2') ?? 0;
       const fault = { kind: 'flapping', style: 'refuse', downMs: 150, upMs: 250 };
       const [record] = await playOne(cluster, { at: 0, for: 3000, fault, target: 'n1' });
       assert.deepEqual([record?.outcome.kind, record?.healError], ['installed', undefined]);
       await whole(cluster);
-      const numbers = (await journeys(cluster, { from: 'n1', to: 'n2' }, since)).map(
+      const numbers = (await deliveries(cluster, { from: 'n1', to: 'n2' }, since)).map(
         ({ number }) => number,
       );
       const gaps = numbers.filter((number, i) => i > 0 && number - (numbers[i - 1] ?? 0) > 5);
       assert.ok(gaps.length >= 2, `${gaps.length} gaps`);
     });
 
-    it('a partition of given pairs cuts exactly those', async () => {
+    it('a graph partition blocks exactly the given pairs', async () => {
       const fault = firing(cluster, 'partition', nodes, {
         shape: 'graph',
         cuts: [['n1', 'n3']],
@@ -247,7 +250,7 @@ function describeWith(server: 'embedded' | 'real'): void {
     });
 
     for (const style of ['hold', 'drop', 'refuse'] as const satisfies readonly CutStyle[]) {
-      it(`client-cut ${style}: no client is served, and its peers and other clients are`, async () => {
+      it(`client-cut ${style}: blocks the node's clients, but not its peers or other nodes' clients`, async () => {
         assert.ok(await isServed(cluster, 'n1', patienceMs));
         const fault = firing(cluster, 'client-cut', ['n1'], { style });
         await fault.inject();
@@ -264,31 +267,31 @@ function describeWith(server: 'embedded' | 'real'): void {
   });
 }
 
-/** Longer than any test waits: faults that are ended as soon as their effect was seen. */
+/** Longer than any test waits. Such faults are healed as soon as their effect is observed. */
 const longMs = 120_000;
 
-/** These have nothing to do with the proxy. */
+/** Process faults do not depend on the proxy. */
 function processFaults(at: () => CountingCluster): void {
-  it('kill in a loop: the node is another process again and again', async () => {
+  it('kill loop: restarts the node repeatedly', async () => {
     const cluster = at();
     const before = cluster.pid('n2');
     const pids = new Set<number | undefined>();
     const fault = { kind: 'kill', pattern: 'loop', downMs: 50, upMs: 50 };
-    const over = new AbortController();
-    const playing = playOne(cluster, { at: 0, for: longMs, fault, target: 'n2' }, over);
+    const healEarly = new AbortController();
+    const playing = playOne(cluster, { at: 0, for: longMs, fault, target: 'n2' }, healEarly);
     await until('two restarts', async () => {
       const pid = cluster.pid('n2');
       if (pid !== undefined && pid !== before) pids.add(pid);
       return pids.size >= 2;
     });
-    over.abort();
+    healEarly.abort();
     const [record] = await playing;
     assert.deepEqual([record?.outcome.kind, record?.healError], ['installed', undefined]);
     await whole(cluster);
     assert.deepEqual(cluster.exits, []);
   });
 
-  it('kill rolling: every target is another process afterwards, and never two are down', async () => {
+  it('rolling kill: restarts every target, one at a time', async () => {
     const cluster = at();
     const before = nodes.map((node) => cluster.pid(node));
     let down = 0;
@@ -296,25 +299,25 @@ function processFaults(at: () => CountingCluster): void {
       down = Math.max(down, nodes.filter((node) => cluster.pid(node) === undefined).length);
     }, 2);
     const fault = { kind: 'kill', pattern: 'rolling', downMs: 20, upMs: 20 };
-    const over = new AbortController();
-    const playing = playOne(cluster, { at: 0, for: longMs, fault, target: 'all' }, over);
+    const healEarly = new AbortController();
+    const playing = playOne(cluster, { at: 0, for: longMs, fault, target: 'all' }, healEarly);
     await until('others in the place of all', async () =>
       nodes.every((node, i) => ![undefined, before[i]].includes(cluster.pid(node))),
     );
-    over.abort();
+    healEarly.abort();
     await playing;
     clearInterval(watch);
     assert.equal(down, 1);
     await whole(cluster);
   });
 
-  it('slow-cpu: the node gets less done than the others, and as much again when it heals', async () => {
+  it("slow-cpu: reduces the node's throughput until it is healed", async () => {
     const cluster = at();
     const sent = async (node: string) => {
       const all = await cluster.statuses();
       return all.get(node)?.sent['n3'];
     };
-    /** What n1 gave out for each number of n2. */
+    /** The send rate of n1 relative to n2. */
     const share = async () => {
       const [one, two] = [await until('n1', () => sent('n1')), await until('n2', () => sent('n2'))];
       return until('numbers', async () => {
@@ -324,14 +327,14 @@ function processFaults(at: () => CountingCluster): void {
       });
     };
     const fault = { kind: 'slow-cpu', share: 0.1, periodMs: 200 };
-    const over = new AbortController();
-    const playing = playOne(cluster, { at: 0, for: longMs, fault, target: 'n1' }, over);
+    const healEarly = new AbortController();
+    const playing = playOne(cluster, { at: 0, for: longMs, fault, target: 'n1' }, healEarly);
     const slow = await share();
-    over.abort();
+    healEarly.abort();
     const [record] = await playing;
     assert.deepEqual([record?.outcome.kind, record?.healError], ['installed', undefined]);
     assert.ok(slow < 0.6, `it still did ${slow} of the work`);
-    // A busy machine may be unfair to one of them for a while.
+    // A busy machine may starve one node for a while.
     await until('as much as others do', async () => (await share()) > 0.7);
   });
 }

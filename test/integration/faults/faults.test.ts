@@ -1,4 +1,6 @@
-/** Every fault against real processes and a real proxy: each of these fails when the fault does nothing. */
+/**
+ * Every fault against real processes and a real proxy. Each test fails if its fault has no effect.
+ */
 
 import assert from 'node:assert/strict';
 import { wallClock } from '#nemesis/schedule/clock';
@@ -53,7 +55,7 @@ function describeWith(server: 'embedded' | 'real'): void {
     const cuts = { ...around, both: [...around.in, ...around.out] };
     for (const style of ['hold', 'drop', 'refuse'] as const satisfies readonly CutStyle[]) {
       for (const direction of ['in', 'out', 'both'] as const) {
-        it(`partition ${style} ${direction}: stops exactly those bytes, and heals`, async () => {
+        it(`partition ${style} ${direction}: blocks exactly those links, and heals`, async () => {
           const fault = firing(cluster, 'partition', ['n1'], { style, direction });
           const injected = await fault.inject();
           assert.equal(injected.kind, 'installed');
@@ -68,14 +70,14 @@ function describeWith(server: 'embedded' | 'real'): void {
             const lost = Array.from({ length: 20 }, (_, i) => lastSent(cutAt, pair) - i).filter(
               (number) => !arrived(healed, pair).includes(number),
             );
-            // What was held arrives late; what was dropped or refused never does.
+            // Held messages arrive late. Dropped and refused ones never do.
             assert.equal(lost.length, style === 'hold' ? 0 : 20, `${nameOf(pair)}: ${lost.join()}`);
           }
         });
       }
     }
 
-    it('two partitions over the same link: it opens when both are healed', async () => {
+    it('a link in two partitions stays blocked until both are healed', async () => {
       const link = { from: 'n1', to: 'n2' };
       const others = pairs.map(nameOf).filter((name) => name !== 'n1->n2');
       await cluster.links.cut('a', [link], 'hold');
@@ -86,7 +88,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       await whole(cluster);
     });
 
-    it('kill: the process is gone, and another one is ready when it heals', async () => {
+    it('kill: terminates the process, and starts a new one on heal', async () => {
       const before = await views(cluster);
       const pid = cluster.pid('n2');
       const fault = firing(cluster, 'kill', ['n2'], {});
@@ -107,7 +109,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       await whole(cluster);
     });
 
-    it('pause: the process stands still, and goes on where it was when it heals', async () => {
+    it('pause: suspends the process, and resumes it on heal', async () => {
       const fault = firing(cluster, 'pause', ['n1'], {});
       const pid = cluster.pid('n1') ?? 0;
       await fault.inject();
@@ -120,7 +122,7 @@ function describeWith(server: 'embedded' | 'real'): void {
           its: all.get('n3')?.received['n1'],
         };
       };
-      // What n1 had written already may still arrive; let it.
+      // Let the messages in flight from n1 drain.
       const first = await numberAt();
       const second = await until('many numbers of others', async () => {
         const now = await numberAt();
@@ -141,7 +143,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       assert.deepEqual(leaders, ['n1']);
     });
 
-    it('a killed node that somebody else paused comes back paused', async () => {
+    it('a killed node restarts paused while a pause is active', async () => {
       await cluster.processes.kill('a', 'n3');
       const pausing = cluster.processes.pause('b', 'n3');
       await cluster.processes.release('a');
@@ -151,7 +153,7 @@ function describeWith(server: 'embedded' | 'real'): void {
       await whole(cluster);
     });
 
-    it('a schedule of all of them is installed entry by entry, and leaves the cluster whole', async () => {
+    it('a mixed schedule injects every fault, and leaves the cluster fully connected', async () => {
       const schedule = validateSchedule(
         [
           { at: 0, for: 200, fault: { kind: 'partition', style: 'refuse' }, target: 'leader' },

@@ -1,4 +1,7 @@
-/** Disks of programs that know nothing of faults. Here those are our own nodes without their hooks: what they promise is known. */
+/**
+ * Disk faults on uninstrumented programs. The tests use built-in nodes without their hooks, because
+ * their guarantees are known.
+ */
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -18,7 +21,7 @@ import {
   startOwn,
 } from '../../safety/support/own-cluster.ts';
 
-/** Long enough for all nodes to lose their power before a sync that has begun is over. */
+/** Long enough for all nodes to lose power before a pending fsync completes. */
 const slowMs = 10_000;
 
 async function withCluster(
@@ -31,10 +34,10 @@ async function withCluster(
   await use(cluster, folder.path);
 }
 
-/** What is read of a write that was acknowledged while no disk had synced it, after all nodes went down in this way. */
+/** Gets a write acknowledged before any disk syncs it, crashes all nodes, and reads it back. */
 async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: readonly unknown[] }> {
   let outcome = { read: undefined as unknown, seen: [] as readonly unknown[] };
-  // D06: what is written counts as durable before it is synced.
+  // Mutant D06 treats writes as durable before the fsync.
   await withCluster({ mutant: 'D06' }, async (cluster, folder) => {
     using before = registerAt(cluster, await leaderOf(cluster));
     await before.write('warm', 'up');
@@ -42,7 +45,7 @@ async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: rea
     for (const node of cluster.nodes) {
       await cluster.disks.trouble('slow', node, { kind: 'slow', fsyncMs: slowMs });
     }
-    // What was being synced when the disks became slow keeps back what comes next, until its sync is over.
+    // An fsync that was in progress when the disks slowed down blocks the next write.
     await until(
       'an acknowledged write',
       async () => (await before.tryWrite('key', 'acknowledged', slowMs)).kind === 'ok',
@@ -60,23 +63,27 @@ async function readAfter(unsynced: Unsynced): Promise<{ read: unknown; seen: rea
   return outcome;
 }
 
-describe('disks of programs that know nothing of faults', function () {
+describe('disk faults on uninstrumented programs', function () {
   this.timeout(240_000);
   before(function () {
     needsMounts(this);
   });
 
-  it('a loss of power takes what was not synced, and a killed process keeps it', async () => {
+  it('a power loss discards unsynced writes, and a kill keeps them', async () => {
     const lost = await readAfter('lost');
-    const told = /pid \d+ is gone; not synced and discarded: \d+ writes? to \S+ \(\d+ bytes\)/;
-    // A majority had it.
-    assert.ok(lost.seen.filter((said) => told.test(String(said))).length >= 2, lost.seen.join());
+    const expectedEvidence =
+      /pid \d+ is gone; not synced and discarded: \d+ writes? to \S+ \(\d+ bytes\)/;
+    // A majority had the write.
+    assert.ok(
+      lost.seen.filter((evidence) => expectedEvidence.test(String(evidence))).length >= 2,
+      lost.seen.join(),
+    );
     assert.equal(lost.read, null, 'an unsynced write has survived the loss of power');
     const kept = await readAfter('kept');
     assert.equal(kept.read, 'acknowledged', 'a kill has taken an unsynced write');
   });
 
-  it('a loss of power takes nothing that was acknowledged by nodes that wait for their disks', async () => {
+  it('a power loss keeps all acknowledged writes if nodes fsync first', async () => {
     await withCluster({}, async (cluster, folder) => {
       for (const [round, unsynced] of (['lost', 'torn', 'torn'] as const).entries()) {
         using register = registerAt(cluster, await leaderOf(cluster));
@@ -110,7 +117,7 @@ describe('disks of programs that know nothing of faults', function () {
     });
   });
 
-  it('a loss of power reaches a paused node too', async () => {
+  it('a power loss also affects a paused node', async () => {
     await withCluster({}, async (cluster) => {
       await cluster.processes.pause('pause', 'n1');
       assert.match(String(await cluster.processes.kill('power', 'n1', 'lost')), /pid \d+ is gone;/);
@@ -127,13 +134,13 @@ describe('disks of programs that know nothing of faults', function () {
     { code: 'EIO', once: false },
     { code: 'ENOSPC', once: false },
   ] as const) {
-    it(`${code} ${once ? 'once' : 'until healed'} may end the node, which is back when it is healed`, async () => {
+    it(`${code} ${once ? 'once' : 'until healed'} may crash the node, which restarts on heal`, async () => {
       await withCluster({}, async (cluster, folder) => {
         const leader = await leaderOf(cluster);
         await cluster.disks.trouble('disk', leader, { kind: 'error', code, once });
         using register = registerAt(cluster, leader);
         await until('the end of the node', async () => {
-          // One that has not got as far as the disk in time is tried again.
+          // Retry, in case a write times out before it reaches the disk.
           await register.tryWrite('key', 1, 500);
           return cluster.pid(leader) === undefined;
         });
@@ -164,7 +171,7 @@ describe('disks of programs that know nothing of faults', function () {
     });
   });
 
-  it('the end of a node to whose disk nothing happened is a finding, whatever is asked of the disk', async () => {
+  it('an exit during a disk fault is unexpected if no I/O error was injected', async () => {
     await withCluster({}, async (cluster) => {
       await cluster.disks.trouble('slow', 'n2', { kind: 'slow', fsyncMs: 1 });
       const pid = cluster.pid('n2');
@@ -175,7 +182,7 @@ describe('disks of programs that know nothing of faults', function () {
     });
   });
 
-  it('a slow disk makes writes wait, and counts them', async () => {
+  it('a slow disk delays writes, and counts them', async () => {
     await withCluster({}, async (cluster) => {
       using register = registerAt(cluster, await leaderOf(cluster));
       await register.write('key', 1);
@@ -202,7 +209,7 @@ describe('disks of programs that know nothing of faults', function () {
   });
 
   for (const damage of [{ kind: 'bit-rot', sectors: 100, seed: 4 }, { kind: 'wiped' }] as const) {
-    it(`files of a node that is down are damaged (${damage.kind}), and only of a minority`, async () => {
+    it(`corruption (${damage.kind}) applies only to stopped nodes, and only to a minority`, async () => {
       await withCluster({}, async (cluster) => {
         using register = registerAt(cluster, 'n1');
         for (let value = 0; value < 20; value += 1) await register.write('key', value);

@@ -1,4 +1,7 @@
-/** Clocks of processes that know nothing of faults. The programs themselves are asked: each test fails when the patch does nothing. */
+/**
+ * Clock faults on uninstrumented processes. The programs report their own time, so each test fails
+ * if the patch has no effect.
+ */
 
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
@@ -26,13 +29,16 @@ const nodeProgram = (mode?: 'fork') =>
     args: [fixture('clock-node.ts'), String(port), ...(mode === undefined ? [] : [mode])],
   }));
 
-async function runsAt(cluster: RealCluster<ClockView>, rate: number): Promise<void> {
+async function assertRate(cluster: RealCluster<ClockView>, rate: number): Promise<void> {
   const seen = await rates(cluster);
   assert.ok(seen.near(rate), `not at ${rate}: ${JSON.stringify(seen)}`);
 }
 
-/** What holds of every program whose clock is set. */
-function obeys(name: string, programOf: (folder: string) => Program<ClockView> | string): void {
+/** The tests that every kind of program must pass. */
+function describeClockFaults(
+  name: string,
+  programOf: (folder: string) => Program<ClockView> | string,
+): void {
   describe(name, function () {
     this.timeout(240_000);
     let folder: Awaited<ReturnType<typeof temporaryFolder>>;
@@ -56,29 +62,29 @@ function obeys(name: string, programOf: (folder: string) => Program<ClockView> |
       assert.equal((await look(cluster)).seen.backwards, 0, 'a monotonic clock went back');
     });
 
-    const isAhead = async (ms: number) => {
+    const assertOffset = async (ms: number) => {
       const { aheadMs, widthMs } = await look(cluster);
       assert.ok(Math.abs(aheadMs - ms) <= widthMs, `${aheadMs} ms ahead, not ${ms} +- ${widthMs}`);
     };
 
-    it('its wall clock jumps forth and back, and its monotonic clock does not', async () => {
-      await isAhead(0);
+    it('a jump in either direction moves the wall clock, but not the monotonic clock', async () => {
+      await assertOffset(0);
       const before = await look(cluster);
       const reading = await cluster.clocks.adjust('jump', 'n1', { offsetMs: 3_600_000 });
       assert.deepEqual(reading, { offsetMs: 3_600_000, rate: 1 });
-      await isAhead(3_600_000);
+      await assertOffset(3_600_000);
       const after = await look(cluster);
       const passed = after.seen.monotonicMs - before.seen.monotonicMs;
       assert.ok(Math.abs(passed - (after.atMs - before.atMs)) <= before.widthMs + after.widthMs);
       await cluster.clocks.adjust('jump', 'n1', { offsetMs: -3_605_000 });
-      await isAhead(-5_000);
+      await assertOffset(-5_000);
       await cluster.clocks.release('jump');
-      await isAhead(-5_000);
+      await assertOffset(-5_000);
       await cluster.clocks.adjust('jump', 'n1', { offsetMs: 5_000 });
-      await isAhead(0);
+      await assertOffset(0);
     });
 
-    it('both its clocks run at the rate that is asked for, and right again once released', async () => {
+    it('both clocks drift at the requested rate until the fault is healed', async () => {
       for (const rate of [3, 0.2]) {
         const reading = await cluster.clocks.adjust('drift', 'n1', { rate });
         assert.equal(reading.rate, rate);
@@ -91,17 +97,17 @@ function obeys(name: string, programOf: (folder: string) => Program<ClockView> |
       }
     });
 
-    it('two faults on one clock multiply, and each heals its own', async () => {
+    it('overlapping drifts multiply, and heal independently', async () => {
       await cluster.clocks.adjust('a', 'n1', { rate: 8 });
       await cluster.clocks.adjust('b', 'n1', { rate: 0.5 });
-      await runsAt(cluster, 4);
+      await assertRate(cluster, 4);
       await cluster.clocks.release('a');
-      await runsAt(cluster, 0.5);
+      await assertRate(cluster, 0.5);
       await cluster.clocks.release('b');
-      await runsAt(cluster, 1);
+      await assertRate(cluster, 1);
     });
 
-    it('a process that is paused has its new clock when it goes on', async () => {
+    it('a clock that is set during a pause applies when the process resumes', async () => {
       const before = await look(cluster);
       await cluster.processes.pause('pause', 'n1');
       await cluster.clocks.adjust('c', 'n1', { offsetMs: 60_000, rate: 4 });
@@ -109,11 +115,11 @@ function obeys(name: string, programOf: (folder: string) => Program<ClockView> |
       assert.equal((await cluster.statuses()).size, 0, 'setting its clock has let it go on');
       await cluster.processes.release('pause');
       assert.ok((await look(cluster)).aheadMs > before.aheadMs + 60_000);
-      await runsAt(cluster, 4);
+      await assertRate(cluster, 4);
       await cluster.clocks.release('c');
     });
 
-    it('after a restart it has the clock that it had, from before it serves', async () => {
+    it('the skew survives a restart, and applies before the process serves', async () => {
       await cluster.clocks.adjust('d', 'n1', { offsetMs: 100_000, rate: 3 });
       const { aheadMs } = await look(cluster);
       const { pid } = { pid: cluster.pid('n1') };
@@ -124,22 +130,22 @@ function obeys(name: string, programOf: (folder: string) => Program<ClockView> |
         (await look(cluster)).aheadMs > aheadMs,
         'its wall clock has lost what it had gained',
       );
-      await runsAt(cluster, 3);
+      await assertRate(cluster, 3);
       await cluster.processes.kill('kill', 'n1');
       const down = await cluster.clocks.adjust('d', 'n1', { offsetMs: -1_000_000 });
       assert.match(down.unmeasured ?? '', /n1 is down/);
       await cluster.clocks.release('d');
       await cluster.processes.release('kill');
       assert.ok((await look(cluster)).aheadMs < -500_000);
-      await runsAt(cluster, 1);
+      await assertRate(cluster, 1);
     });
   });
 }
 
 describe('clocks of processes', () => {
-  obeys('a Node program', () => nodeProgram());
-  obeys('a Node program behind another one that started it', () => nodeProgram('fork'));
-  obeys('a Go program', (folder) => {
+  describeClockFaults('a Node program', () => nodeProgram());
+  describeClockFaults('a Node program in a forked child', () => nodeProgram('fork'));
+  describeClockFaults('a Go program', (folder) => {
     if (!has('go', 'version')) return 'a Go program needs go';
     const file = buildGo(folder);
     return printing((port) => ({ file, args: [String(port)] }));
@@ -149,7 +155,7 @@ describe('clocks of processes', () => {
 describe('clocks of processes', function () {
   this.timeout(240_000);
 
-  it('can be set in the first moments of a process, again and again, while many threads look at them', async function () {
+  it('can be set repeatedly during start-up, while many threads read them', async function () {
     const support = await processClockSupport('process');
     if (support.kind === 'none' || !has('go', 'version')) {
       return skip(this, support.kind === 'none' ? support.reason : 'many threads needs go');
@@ -170,11 +176,11 @@ describe('clocks of processes', function () {
       }
       assert.equal((await look(cluster)).seen.backwards, 0);
     }
-    await runsAt(cluster, 1.5);
+    await assertRate(cluster, 1.5);
     assert.deepEqual(cluster.exits, []);
   });
 
-  it('can be set while faults pause the process and let it go on: it stays as they want it', async function () {
+  it('can be set concurrently with pause and resume, without undoing either', async function () {
     const support = await processClockSupport('process');
     if (support.kind === 'none') {
       return skip(this, support.reason);
@@ -194,7 +200,7 @@ describe('clocks of processes', function () {
       );
       await cluster.clocks.release('drift');
     }
-    await runsAt(cluster, 1);
+    await assertRate(cluster, 1);
     assert.equal((await look(cluster)).seen.backwards, 0);
     await Promise.all([
       cluster.clocks.adjust('drift', 'n1', { rate: 2 }),
@@ -203,7 +209,7 @@ describe('clocks of processes', function () {
     assert.equal(cluster.pid('n1'), undefined);
   });
 
-  it('of a program that does not say that they are its process’s are not set', async () => {
+  it('are not set for a program that declares no `clock`', async () => {
     await using folder = await temporaryFolder();
     const { clock: _, ...program } = nodeProgram();
     await using cluster = await startForeign(folder.path, program);
@@ -214,7 +220,7 @@ describe('clocks of processes', function () {
     await cluster.clocks.release('a');
   });
 
-  it('rule when redis-server lets keys expire', async function () {
+  it('control key expiry in redis-server', async function () {
     const support = await processClockSupport('process');
     if (support.kind === 'none' || !has('redis-server', '--version')) {
       return skip(this, support.kind === 'none' ? support.reason : 'redis needs redis-server');
@@ -250,7 +256,7 @@ describe('clocks of processes', function () {
     await cluster.clocks.release('jump');
   });
 
-  it('rule when etcd lets leases expire: the monotonic clock does, the wall clock does not', async function () {
+  it('control lease expiry in etcd, through the monotonic clock only', async function () {
     const support = await processClockSupport('process');
     if (support.kind === 'none' || !has('etcd', '--version')) {
       return skip(this, support.kind === 'none' ? support.reason : 'etcd needs etcd-server');
@@ -295,7 +301,7 @@ describe('clocks of processes', function () {
       clock: 'process',
     });
     const { port } = cluster.directAddress('n1');
-    // Far more than goes by at that rate while a busy machine lets this test wait.
+    // Long enough not to expire at the drift rate, even on a busy machine.
     const ttl = 60_000;
     const { ID } = await until('a lease', async () => {
       const granted = await ask(port, '/v3/lease/grant', { TTL: ttl });
@@ -315,10 +321,10 @@ describe('clocks of processes', function () {
   });
 });
 
-describe('the wall clock by libfaketime', function () {
+describe('the wall clock under libfaketime', function () {
   this.timeout(240_000);
 
-  it('jumps forth and back, over a restart too; nothing of it is left in shared memory', async function () {
+  it('jumps in both directions, survives a restart, and leaks no shared memory', async function () {
     const support = await processClockSupport('preloaded');
     if (support.kind === 'none') {
       return skip(this, support.reason);
@@ -339,24 +345,24 @@ describe('the wall clock by libfaketime', function () {
           'preloaded',
         ),
       );
-      const isAhead = async (ms: number) => {
+      const assertOffset = async (ms: number) => {
         pids.add(cluster.pid('n1') ?? 0);
         const { aheadMs, widthMs, seen } = await look(cluster);
         assert.ok(Math.abs(aheadMs - ms) <= widthMs, `${aheadMs} ms ahead, not ${ms}`);
         assert.equal(seen.backwards, 0);
       };
-      await isAhead(0);
+      await assertOffset(0);
       const reading = await cluster.clocks.adjust('a', 'n1', { offsetMs: 70_500 });
       assert.equal(reading.offsetMs, 70_500);
       assert.match(reading.unmeasured ?? '', /libfaketime is loaded in process \d+/);
-      await isAhead(70_500);
+      await assertOffset(70_500);
       await cluster.clocks.adjust('a', 'n1', { offsetMs: -80_500.25 });
-      await isAhead(-10_000.25);
+      await assertOffset(-10_000.25);
       await cluster.processes.kill('kill', 'n1');
       assert.equal(isLeft().length, 2, 'there is nothing to be removed, and nothing is tested');
       await cluster.processes.release('kill');
       assert.deepEqual(isLeft(), []);
-      await isAhead(-10_000.25);
+      await assertOffset(-10_000.25);
       await assert.rejects(cluster.clocks.adjust('a', 'n1', { rate: 2 }), { name: 'Unavailable' });
       await cluster.clocks.release('a');
       await cluster.processes.kill('kill', 'n1');

@@ -1,4 +1,4 @@
-/** Reading a vDSO, one made by hand and this process's own; and the machine code that goes into it. */
+/** Parsing and patching a synthetic vDSO and this process's own, and the injected machine code. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -24,7 +24,10 @@ const usual: readonly Function[] = [
   { name: '__vdso_time', offset: 0x680, bytes: 16 },
 ];
 
-/** A file of a kind that the kernel's linker makes: header, segments, symbols, names, code up to `end`, nothing up to `size`. */
+/**
+ * A minimal vDSO ELF image: header, segments, symbols, strings, code up to `end`, and padding up to
+ * `size`.
+ */
 function image(functions = usual, { size = 4096, end = 0x800 } = {}): Buffer {
   const bytes = Buffer.alloc(size);
   const names = Buffer.from(`\0${functions.map(({ name }) => `${name}\0`).join('')}`);
@@ -79,7 +82,7 @@ describe('the vDSO', () => {
     assert.equal(findVdso(''), undefined);
   });
 
-  it('has functions, whose aliases are the same place, and an end', () => {
+  it('is parsed into its functions, with aliases merged, and its end offset', () => {
     const { functions, endOffset } = parseVdso(image());
     assert.deepEqual(
       [...functions],
@@ -92,7 +95,7 @@ describe('the vDSO', () => {
     assert.equal(endOffset, 0x800);
   });
 
-  it('of another kind is refused, with what it is not', () => {
+  it('is rejected with a reason unless it is x86-64 ELF with a symbol table', () => {
     const changed = (at: number, byte: number): Buffer => {
       const bytes = image();
       bytes.writeUInt8(byte, at);
@@ -105,7 +108,7 @@ describe('the vDSO', () => {
     assert.throws(() => parseVdso(changed(64, 9)), /no table of symbols/);
   });
 
-  it('is patched at the start of each function, at its unused end', () => {
+  it("gets a jump from each function's entry to code in its padding", () => {
     const { code, jumps } = siteIn(image(), start);
     assert.equal(code % 16, 0);
     assert.ok(code >= start + 0x800 && code + blob.code.length <= start + 4096);
@@ -120,7 +123,7 @@ describe('the vDSO', () => {
     ]);
   });
 
-  it('is patched behind the mark for calls that arrive, where there is one', () => {
+  it('is patched after the endbr64 instruction, if there is one', () => {
     const marked = image();
     marked.write('f30f1efa', 0x640, 'hex');
     assert.deepEqual(
@@ -160,13 +163,13 @@ describe('the vDSO', () => {
 describe('the machine code', function () {
   this.timeout(120_000);
 
-  it('ends with a state that says nothing yet', () => {
+  it('ends with a zeroed, aligned state block', () => {
     assert.equal(blob.code.length, blob.state + stateBytes);
     assert.equal(blob.state % 8, 0);
     assert.ok(blob.code.subarray(blob.state).every((byte) => byte === 0));
   });
 
-  it('is what its source makes', function () {
+  it('matches a fresh build of its source', function () {
     let compiler: string;
     try {
       compiler = compilerHere();

@@ -1,4 +1,4 @@
-/** Nodes on hosts of their own, over ssh. */
+/** Nodes on remote hosts, over ssh. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { type Hosts, startHosts, whyNoHosts } from '../../safety/support/hosts.t
 import { latest, temporaryStore } from '../../safety/support.ts';
 
 const kv = 'examples/systems/kv.yaml';
-const around = 'test/safety/fixtures/around.ts';
+const bypassing = 'test/safety/fixtures/around.ts';
 
 const schedule = [
   { at: 500, for: 1000, fault: { kind: 'partition', shape: 'isolate' }, target: 'leader' },
@@ -33,13 +33,13 @@ describe('hosts over ssh', function () {
     store.remove();
   });
 
-  it('run a node each, through a partition and a delay, and keep nothing', async () => {
+  it('run one node each through a partition and a delay, and are cleaned up', async () => {
     const file = join(store.path, 'schedule.json');
     writeFileSync(file, JSON.stringify(schedule));
-    const little = ['--time', '4', '--clients', '3', '--rate', '50', '--seed', '1'];
+    const lightLoad = ['--time', '4', '--clients', '3', '--rate', '50', '--seed', '1'];
     const where = ['--hosts', hosts.names.join(), '--out', store.path, '--json'];
-    const run = await hosts.dissent('test', 'raft', '--schedule', file, ...little, ...where);
-    // A busy machine may answer too few requests for a verdict.
+    const run = await hosts.dissent('test', 'raft', '--schedule', file, ...lightLoad, ...where);
+    // A busy machine may complete too few requests for a verdict.
     assert.ok(run.exitCode === 0 || run.exitCode === 2, run.stderr);
     const results = JSON.parse(run.stdout) as Results;
     assert.deepEqual(
@@ -54,13 +54,13 @@ describe('hosts over ssh', function () {
     }
   });
 
-  /** A system of a user through a partition; nothing of it stays on the hosts. */
-  async function runCut(system: string): Promise<Results> {
+  /** Runs an adapter through a partition, and checks that the hosts are cleaned up. */
+  async function runPartition(system: string): Promise<Results> {
     const file = join(store.path, 'cut.json');
     writeFileSync(file, JSON.stringify(schedule.slice(0, 1)));
-    const little = ['--time', '2', '--clients', '3', '--rate', '30', '--seed', '1'];
+    const lightLoad = ['--time', '2', '--clients', '3', '--rate', '30', '--seed', '1'];
     const where = ['--hosts', hosts.names.join(), '--out', store.path, '--json'];
-    const run = await hosts.dissent('test', system, '--schedule', file, ...little, ...where);
+    const run = await hosts.dissent('test', system, '--schedule', file, ...lightLoad, ...where);
     assert.ok(run.exitCode === 0 || run.exitCode === 2, run.stderr);
     for (const [i, name] of hosts.names.entries()) {
       assert.deepEqual([...hosts.processes(name), ...hosts.files(name)], []);
@@ -77,25 +77,25 @@ describe('hosts over ssh', function () {
   }
   const history = (): string => readFileSync(join(latest(store.path), 'history.jsonl'), 'utf8');
 
-  it('run a system of a user, whose files they are given, through a partition', async () => {
-    await runCut(kv);
+  it("receive an adapter's files and run it through a partition", async () => {
+    await runPartition(kv);
     assert.doesNotMatch(history(), /all packets are dropped/);
   });
 
-  it('cut the packets of nodes that reach each other past the proxies', async function () {
+  it('partition by packet filtering when nodes bypass the proxies', async function () {
     try {
       hosts.run('h1', 'nft', 'list', 'tables');
     } catch {
       skip(this, 'needs nftables (Debian: apt-get install nftables)');
     }
-    await runCut(around);
+    await runPartition(bypassing);
     assert.match(history(), /all packets are dropped/);
     for (const name of hosts.names) assert.equal(hosts.run(name, 'nft', 'list', 'tables'), '');
   });
 
-  it('run no test of such nodes where their packets cannot be told apart', async () => {
+  it('give an inconclusive run when nodes bypass the proxies and share a host', async () => {
     const where = ['--hosts', 'h1,h1,h2', '--out', join(store.path, 'around')];
-    const run = await hosts.dissent('test', around, '--nemesis', 'partition', ...where);
+    const run = await hosts.dissent('test', bypassing, '--nemesis', 'partition', ...where);
     assert.equal(run.exitCode, 2, run.stderr);
     assert.match(
       run.stderr,
@@ -104,7 +104,7 @@ describe('hosts over ssh', function () {
     assert.match(run.stderr, /Packets cannot be filtered: h1 has more than one node/);
   });
 
-  it('are refused by name, each with its reason, before anything starts', async () => {
+  it('are validated before the run, with a reason for each unusable host', async () => {
     const where = ['--hosts', 'h1,h2,127.0.0.1', '--out', join(store.path, 'none')];
     const run = await hosts.dissent('test', 'raft', ...where);
     assert.equal(run.exitCode, 255);

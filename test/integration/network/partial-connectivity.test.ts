@@ -56,20 +56,20 @@ describe('partial connectivity', function () {
   this.timeout(240_000);
 
   for (const [name, outcomes] of Object.entries(expected)) {
-    it(`${name}: ends as the documentation says`, async () => {
+    it(`${name}: has the documented outcomes`, async () => {
       const seen: [string, OutcomeKind][] = [];
       for (const subject of subjects) {
         const run = await measure(graphOf(name), subject, 1);
         seen.push([subject.name, run.outcome]);
         if (run.outcome === 'deadlocked') assert.equal(run.served, 0);
-        // Clients of a node that reaches nobody get no answer.
+        // Clients of a fully isolated node get no response.
         else assert.ok(run.served > 0.85 * run.asked, `${subject.name} served ${run.served}`);
       }
       assert.deepEqual(Object.fromEntries(seen), outcomes);
     });
   }
 
-  it('is the same every time, and told in one line', async () => {
+  it('is deterministic, and printed as one table row', async () => {
     const [raft] = subjects;
     assert.ok(raft);
     const cell = await measureCell(graphOf('quorum-loss'), raft, [7]);
@@ -79,7 +79,7 @@ describe('partial connectivity', function () {
     assert.equal(row(cell).indexOf('recovered'), heading('quorum-loss').indexOf('outcome'));
   });
 
-  it('says so when seeds differ, and when the paper says otherwise', () => {
+  it('flags outcomes that vary by seed or differ from the paper', () => {
     const run = { seed: 1, leaderChanges: 0, elections: 3, outageMs: 10, served: 1, asked: 2 };
     const leaders = ['n3', 'n1'] as const;
     const runs = [

@@ -13,7 +13,7 @@ import { missingPrerequisite } from '#src/cluster/network/namespaces/spaces';
 import { startCluster } from '#src/cluster/real-world';
 import { skip } from '#test/support/skip';
 
-/** Only what never comes takes this long. */
+/** Reached only if the awaited event never happens. */
 export const patienceMs = 20_000;
 
 export function needsNamespaces(test) {

@@ -16,7 +16,7 @@ import { mustRun } from '#checkers/porcupine-ts/test/support/installed';
 
 const root = process.cwd();
 
-/** A repository with one commit that has all files as they are here, changed and new ones included. */
+/** Creates a repository whose only commit is the working tree, including uncommitted files. */
 export function cloneSources(folder: string): string {
   const clone = join(folder, 'repository');
   const list = mustRun(root, 'git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard');
@@ -32,7 +32,10 @@ export function cloneSources(folder: string): string {
   return clone;
 }
 
-/** What packing needs is installed here already. The clone's own packages are those of the clone. */
+/**
+ * Links this checkout's dependencies into the clone. Workspace packages resolve to the clone's
+ * copies.
+ */
 function linkDependencies(clone: string): void {
   const modules = join(clone, 'node_modules');
   mkdirSync(modules);
@@ -43,7 +46,7 @@ function linkDependencies(clone: string): void {
   }
 }
 
-/** Packs the clone as a release does, in a dry run. Gives the path of the tarball. */
+/** Packs the clone with a dry run of the release script, and returns the tarball's path. */
 export function pack(clone: string): string {
   linkDependencies(clone);
   const out = join(clone, '..', 'packed');
@@ -55,7 +58,7 @@ export function pack(clone: string): string {
 
 export const gitUrl = (clone: string): string => `git+${pathToFileURL(clone).href}`;
 
-/** Installs `what` in a new folder of that name, with nothing else there. Gives the folder. */
+/** Installs `what` in a new, empty project at `app`, and returns that path. */
 export function install(app: string, what: string, ...flags: string[]): string {
   mkdirSync(app);
   writeFileSync(join(app, 'package.json'), '{"name": "app", "private": true, "type": "module"}\n');

@@ -1,4 +1,4 @@
-/** Packing rewrites package.json for a moment. Whoever interrupts it finds the file as it was. */
+/** Packing temporarily rewrites package.json. An interrupted pack must restore it. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -13,17 +13,17 @@ interface Manifest {
 }
 
 /** The last step of `prepack`, after the build. */
-function publishing(folder: string): string {
+function manifestStep(folder: string): string {
   const { scripts }: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   const step = scripts['prepack']?.split('&&').at(-1) ?? '';
   return step.replace(/\S+manifest\.ts/, (tool) => resolve(folder, tool));
 }
 
 /**
- * npm would be done too soon to be interrupted. The program itself says that it runs: a signal that comes while npm or a shell starts a program
- * does not reach that.
+ * Keeps npm running long enough to be interrupted. The script writes a marker once it runs, because
+ * it would miss a signal sent while it is being spawned.
  */
-const staying = `node -e "fs.writeFileSync('packed', ''); setTimeout(() => {}, 60_000)"`;
+const blockingScript = `node -e "fs.writeFileSync('packed', ''); setTimeout(() => {}, 60_000)"`;
 
 async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await setTimeout(10);
@@ -42,16 +42,16 @@ describe('npm pack, interrupted', function () {
 
   for (const source of ['.', 'checkers/porcupine-ts']) {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-      it(`leaves package.json of ${source} as it was after ${signal}`, async () => {
+      it(`restores package.json of ${source} after ${signal}`, async () => {
         const file = join(folder, 'package.json');
-        const scripts = { prepack: publishing(source), postpack: staying };
+        const scripts = { prepack: manifestStep(source), postpack: blockingScript };
         const manifest = { name: 'a', version: '1.0.0', exports: { '.': './src/a.ts' }, scripts };
         const text = JSON.stringify(manifest);
         writeFileSync(file, text);
         const npm = spawn('npm', ['pack'], { cwd: folder, stdio: 'ignore', detached: true });
         await until(() => existsSync(join(folder, 'packed')));
         assert.notEqual(readFileSync(file, 'utf8'), text);
-        // To the whole group, as a terminal does.
+        // Signal the whole process group, as a terminal does.
         process.kill(-(npm.pid ?? Number.NaN), signal);
         await once(npm, 'exit');
         await until(() => !existsSync(join(folder, 'package.source.json')));

@@ -1,4 +1,7 @@
-/** The package in an empty folder, where only npm brought it: every command, every export, and files of the user's own. */
+/**
+ * The package, installed by npm in an empty project: its commands, its exports, and loading of user
+ * files.
+ */
 
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
@@ -19,11 +22,11 @@ interface Manifest {
 const manifestOf = (folder: string): Manifest =>
   JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
-const doors = Object.keys(manifestOf('.').exports)
-  .filter((door) => !door.endsWith('.json'))
-  .map((door) => `dissent${door.slice(1)}`);
+const entryPoints = Object.keys(manifestOf('.').exports)
+  .filter((entryPoint) => !entryPoint.endsWith('.json'))
+  .map((entryPoint) => `dissent${entryPoint.slice(1)}`);
 
-/** The example of a page of the manual, as the file that the page tells its reader to write. */
+/** The first TypeScript example on a page of the manual. */
 const example = (page: string): string =>
   /```ts\n([\s\S]*?)```/.exec(readFileSync(`docs/${page}.md`, 'utf8'))?.[1] ?? '';
 
@@ -48,9 +51,11 @@ describe('raft', function () {
 });
 `;
 
-const imports = doors.map((door, i) => `import * as door${i} from '${door}';`).join('\n');
+const imports = entryPoints
+  .map((entryPoint, i) => `import * as door${i} from '${entryPoint}';`)
+  .join('\n');
 const everyDoor = `${imports}
-const doors: readonly object[] = [${doors.map((_, i) => `door${i}`).join(', ')}];
+const doors: readonly object[] = [${entryPoints.map((_, i) => `door${i}`).join(', ')}];
 console.log(doors.map((door) => Object.keys(door).length > 0).join());
 `;
 
@@ -77,10 +82,10 @@ const filesOf = (folder: string): ReadonlyMap<string, number> =>
       .map((file) => [file.slice(folder.length + 1), statSync(file).size]),
   );
 
-/** Every file that npm installed, with a hash of what is in it. */
+/** Every installed file, with its content hash. */
 function installedIn(app: string): ReadonlyMap<string, string> {
   const modules = join(app, 'node_modules');
-  // npm's own list names the source of each package.
+  // npm's hidden lock file records where each package came from, so it differs.
   const files = [...filesOf(modules).keys()].filter((file) => file !== '.package-lock.json');
   return new Map(files.map((file) => [file, hash('sha1', readFileSync(join(modules, file)))]));
 }
@@ -102,8 +107,8 @@ describe('the package', function () {
     rmSync(folder, { recursive: true });
   });
 
-  // So whatever works in one of them works in the other.
-  it('is the same from a git URL and from a tarball, with all that it needs', () => {
+  // The other tests therefore need to cover only one installation.
+  it('installs identically from a git URL and from a tarball', () => {
     const installed = installedIn(app);
     assert.ok(installed.size > 400);
     assert.deepEqual(installedIn(appFromGit), installed);
@@ -114,15 +119,15 @@ describe('the package', function () {
     const files = filesOf(join(app, 'node_modules', 'dissent'));
     const bytes = [...files.values()].reduce((sum, size) => sum + size, 0);
     assert.ok(files.size > 100 && bytes < 7_000_000, `${files.size} files, ${bytes} bytes`);
-    const strange = /(^|\/)(test|tests|bench|node_modules|tools)\/|\.test\.|(?<!\.d)\.ts$/;
+    const unwanted = /(^|\/)(test|tests|bench|node_modules|tools)\/|\.test\.|(?<!\.d)\.ts$/;
     // The manual links to the page of measurements.
     assert.deepEqual(
-      [...files.keys()].filter((file) => strange.test(file)),
+      [...files.keys()].filter((file) => unwanted.test(file)),
       ['bench/README.md'],
     );
   });
 
-  it('needs no install script, nor does anything that it needs', () => {
+  it('needs no install script, nor do its dependencies', () => {
     const modules = join(app, 'node_modules');
     const manifests = globSync('{*,@*/*}/package.json', { cwd: modules });
     assert.ok(manifests.length > 10);
@@ -145,7 +150,7 @@ describe('the package', function () {
     assert.deepEqual([results.valid, results.world], [true, 'sim']);
   });
 
-  it('says on an older Node which one to install', function () {
+  it('names the required version on an older Node', function () {
     const node = olderNode();
     if (node === undefined) {
       return skip(this, 'no Node 20 to 23 on PATH');
@@ -153,9 +158,13 @@ describe('the package', function () {
     const { status, stderr } = run(app, node, 'node_modules/dissent/bin/dissent.js', '--version');
     assert.match(stderr, /^dissent needs Node 24 or newer, and this is v2\d[^\n]*\n$/);
     assert.equal(status, 255);
-    for (const door of doors) {
-      const program = run(app, node, '--input-type=module', '--eval', `import '${door}'`);
-      assert.match(program.stderr, /^Error: dissent needs Node 24 or newer, and this is v2/m, door);
+    for (const entryPoint of entryPoints) {
+      const program = run(app, node, '--input-type=module', '--eval', `import '${entryPoint}'`);
+      assert.match(
+        program.stderr,
+        /^Error: dissent needs Node 24 or newer, and this is v2/m,
+        entryPoint,
+      );
     }
   });
 
@@ -166,14 +175,14 @@ describe('the package', function () {
     return stdout;
   };
 
-  it('tests and compares real clusters, and plays a run again', () => {
+  it('tests and compares real clusters, and replays a run', () => {
     dissent(0, 'compare raft paxos --nemesis kill --nodes 3 --rounds 1 --time 3 --seed 1');
     const results = JSON.parse(dissent(0, 'test paxos --nodes 3 --time 2 --seed 2 --json'));
     assert.equal(results.valid, true);
     assert.match(dissent(0, 'replay store/latest --world sim'), /Same outcome/);
   });
 
-  it('tests a system of the user, in YAML, TypeScript and JavaScript', () => {
+  it('tests adapters in YAML, TypeScript and JavaScript', () => {
     assert.match(dissent(0, 'init'), /next: npx dissent adapter .\/kv.yaml/);
     const text = readFileSync(join(app, 'kv.ts'), 'utf8');
     writeFileSync(join(app, 'plain.js'), stripTypeScriptTypes(text));
@@ -190,33 +199,33 @@ describe('the package', function () {
     assert.match(readFileSync(page, 'utf8'), /^<!doctype html>/);
   });
 
-  it('checks a history and draws it', () => {
+  it('checks and visualizes a history', () => {
     const words = 'check history.jsonl --model register --visualize out.html';
     assert.match(dissent(1, words), /VIOLATION/);
     assert.ok(statSync(join(app, 'out.html')).size > 10_000);
   });
 
-  it('hunts for a planted bug and plays it again', () => {
+  it('finds a known bug in a hunt and replays it', () => {
     const bug = '{"reads":"local-leader","checkQuorum":false}';
     dissent(1, `hunt raft --runs 1000 --shrink-budget 1 --system-options ${bug}`);
     const [repro = ''] = globSync('store/hunt/*.repro.json', { cwd: app });
     assert.match(dissent(1, `replay ${repro}`), /trace hash/);
   });
 
-  it('plays the scenarios and the schedules that come with it', () => {
+  it('runs the bundled scenarios and schedules', () => {
     const scenario = 'examples/scenarios/apple-and-mango.yaml';
     assert.match(dissent(0, `scenario ${scenario} --html out.html`), /expectations hold/);
     const schedule = 'examples/schedules/leader-cut-off.json';
     dissent(0, `test raft --world sim --schedule ${schedule} --time 8 --seed 4`);
   });
 
-  it('loads a workload and a fault of the user', () => {
+  it('loads a custom workload and a custom fault', () => {
     const own = '--workload ./tickets.ts --fault ./hang-up.ts --nemesis hang-up';
     dissent(0, `test raft --world sim ${own} --time 5 --seed 5`);
   });
 
-  it('has every export, with types, and runs in a suite of the user', () => {
-    const all = doors.map(() => 'true').join();
+  it("has types for every entry point, and runs in a user's test suite", () => {
+    const all = entryPoints.map(() => 'true').join();
     assert.equal(mustRun(app, process.execPath, 'every-door.ts'), `${all}\n`);
     const files = ['every-door.ts', 'tickets.ts', 'hang-up.ts', 'kv.ts'];
     const options = '--noEmit --strict --skipLibCheck false --target es2024 --lib esnext';

@@ -1,4 +1,4 @@
-/** What has to fit together before anything is published. */
+/** The consistency checks before publishing. */
 
 import assert from 'node:assert/strict';
 import { mismatches } from '../../../tools/release.ts';
@@ -16,7 +16,7 @@ describe('a release', () => {
     assert.match(mismatches('v0.2.0', manifests, stale, true).join(), /CHANGELOG.md begins/);
   });
 
-  it('needs a tag and a released heading, a dry run neither', () => {
+  it('needs a tag and a version heading, except in a dry run', () => {
     const unreleased = changelog.replace('0.2.0', 'Unreleased');
     assert.equal(mismatches(undefined, manifests, unreleased, false).length, 2);
     assert.deepEqual(mismatches(undefined, manifests, unreleased, true), []);

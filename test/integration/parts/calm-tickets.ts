@@ -1,4 +1,4 @@
-/** A checker of the test: what it forbids happens whenever the fault of the test does. */
+/** A fixture checker that fails on any ticket drawn after a `stutter` fault. */
 
 import type { Checker } from '#checkers/checker';
 import type { CheckerKind } from '#checkers/kind';

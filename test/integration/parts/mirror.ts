@@ -1,4 +1,4 @@
-/** A system of the test: nodes that run Raft, under another name and with a switch of its own. */
+/** A fixture system: Raft under another name, with a custom flag. */
 
 import { raft } from '#src/builtin/consensus/raft/index';
 import { ownSystem } from '#src/builtin/own';

@@ -1,6 +1,6 @@
 /**
- * A fault, a workload with its checker, and a system, each from one file and one line: whatever knows the parts that ship by name would not
- * know these.
+ * Registers a fault, a workload, a checker and a system with one export line each. Code that
+ * hard-codes the shipped names fails these tests.
  */
 
 import assert from 'node:assert/strict';
@@ -12,13 +12,13 @@ import { execa } from 'execa';
 
 const register = new URL('./register.ts', import.meta.url).href;
 
-/** Data of a page, which is packed in it. */
+/** Unpacks the data embedded in an HTML report. */
 function dataIn(page: string): string {
   const packed = /<template id="[a-z-]+">([^<]+)/.exec(readFileSync(page, 'utf8'))?.[1] ?? '';
   return gunzipSync(Buffer.from(packed, 'base64')).toString();
 }
 
-describe('parts that were added by one line', function () {
+describe('components registered by one export line', function () {
   this.timeout(120_000);
   let folder = '';
 
@@ -36,7 +36,7 @@ describe('parts that were added by one line', function () {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('are in `dissent list`, with their own words', async () => {
+  it('appear in `dissent list` with their summaries', async () => {
     const { stdout } = await dissent('list');
     for (const line of [
       'mirror           looks like Raft',
@@ -48,7 +48,7 @@ describe('parts that were added by one line', function () {
     }
   });
 
-  it('judge recorded histories with `check --model`', async () => {
+  it('check recorded histories with `check --model`', async () => {
     const lines = [
       { process: 0, type: 'invoke', f: 'draw', key: 'm0' },
       { process: 0, type: 'ok', f: 'draw', key: 'm0', value: 3 },
@@ -67,7 +67,7 @@ describe('parts that were added by one line', function () {
     assert.match(help.stdout, /calm-tickets\s+tickets: none is drawn after a stutter/);
   });
 
-  it('are in schedules, and in their schema', async () => {
+  it('appear in generated schedules and in the schedule schema', async () => {
     const args = ['--nemesis', 'all', '--world', 'sim', '--time', '300', '--dry-run', '--json'];
     const { stdout, stderr } = await dissent('test', 'mirror', '--dim', ...args);
     const plan = JSON.parse(stdout) as readonly { readonly fault: { readonly kind: string } }[];
@@ -78,7 +78,7 @@ describe('parts that were added by one line', function () {
     assert.match((await dissent('schema', 'schedule')).stdout, /"stutter"/);
   });
 
-  it('are drawn by hunts, which explain what they find', async () => {
+  it('are used by hunts, and described in their failure reports', async () => {
     const out = join(folder, 'hunt');
     const args = [
       '--nemesis',
@@ -106,7 +106,7 @@ describe('parts that were added by one line', function () {
     assert.match(text, /loses its words/);
   });
 
-  it('are in the report of a run, which its own algorithm is judged by', async () => {
+  it('appear in the results and the report of a run', async () => {
     const of = ['--workload', 'tickets', '--nemesis', 'stutter', '--world', 'sim'];
     const when = ['--time', '20', '--seed', '1', '--out', join(folder, 'store')];
     const { exitCode, stderr } = await dissent('test', 'mirror', ...of, ...when);

@@ -1,4 +1,4 @@
-/** A fault of the test: nodes are stopped for a moment. */
+/** A fixture fault that briefly pauses nodes. */
 
 import { z } from 'zod';
 import type { Fault } from '#nemesis/fault';

@@ -1,4 +1,4 @@
-/** A workload of the test: clients draw numbers from a machine. */
+/** A fixture workload: clients draw numbers from a ticket dispenser. */
 
 import { z } from 'zod';
 import { numbered } from '#packages/core/generator/index';

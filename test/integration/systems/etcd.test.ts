@@ -1,4 +1,7 @@
-/** etcd for real: what one member cannot say to another, it does not hear; it keeps its promise under faults, and stale reads are found. */
+/**
+ * Real etcd: partitions block the right direction, it stays linearizable under faults, and stale
+ * reads are detected.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,8 +21,8 @@ import { dissent, latest, processesWith, temporaryStore } from '../../safety/sup
 
 const nodes = ['n1', 'n2', 'n3'];
 
-/** As much work as a slow machine gets done between two faults. */
-const little = ['--nodes', '3', '--clients', '6', '--rate', '100'];
+/** A load that a slow machine can clear between faults. */
+const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '100'];
 
 async function start(folder: string, options: object = {}): Promise<RunningSystem> {
   const etcd = systems.get('etcd');
@@ -39,7 +42,7 @@ async function start(folder: string, options: object = {}): Promise<RunningSyste
   });
 }
 
-/** Polls the nodes' statuses until this holds of them; fails with what they were when it never does. */
+/** Polls the node statuses until `holds` is true. On timeout, fails with the last statuses. */
 async function until(
   system: RunningSystem,
   what: string,
@@ -61,7 +64,7 @@ async function leaderOf(system: RunningSystem): Promise<string> {
   return leader;
 }
 
-/** Writes through this node until one succeeded. */
+/** Retries a write through this node until it succeeds. */
 async function write(system: RunningSystem, node: string, value: number): Promise<void> {
   const connection = system.connect(node);
   const deadline = performance.now() + patienceMs;
@@ -77,7 +80,7 @@ async function write(system: RunningSystem, node: string, value: number): Promis
   }
 }
 
-/** On a busy machine a node may not answer at once. */
+/** The node's commit index. Polls, because a busy machine may delay the response. */
 async function indexOf(system: RunningSystem, node: string): Promise<number> {
   let index: number | undefined;
   await until(system, `${node} does not answer`, (of) => {
@@ -109,38 +112,50 @@ describe('etcd', function () {
     });
 
     for (const style of ['hold', 'drop', 'refuse'] satisfies readonly CutStyle[]) {
-      it(`${style}: a cut from the leader to a follower keeps from it what the leader says`, async () => {
+      it(`${style}: a one-way partition from the leader to a follower stops replication to it`, async () => {
         const leader = await leaderOf(system);
-        const [deaf = '', other = ''] = nodes.filter((node) => node !== leader);
-        await system.world.links.cut('test', [{ from: leader, to: deaf }], style);
-        await until(system, `${deaf} still hears the leader`, (of) => of(deaf)?.leader !== leader);
-        const before = await indexOf(system, deaf);
+        const [unreachable = '', other = ''] = nodes.filter((node) => node !== leader);
+        await system.world.links.cut('test', [{ from: leader, to: unreachable }], style);
+        await until(
+          system,
+          `${unreachable} still hears the leader`,
+          (of) => of(unreachable)?.leader !== leader,
+        );
+        const before = await indexOf(system, unreachable);
         await write(system, other, 1);
         await write(system, other, 2);
-        assert.equal(await indexOf(system, deaf), before);
+        assert.equal(await indexOf(system, unreachable), before);
         await system.world.links.heal('test');
-        await until(system, `${deaf} stays behind`, (of) => (of(deaf)?.commitIndex ?? 0) > before);
+        await until(
+          system,
+          `${unreachable} stays behind`,
+          (of) => (of(unreachable)?.commitIndex ?? 0) > before,
+        );
       });
     }
 
-    it('a cut from a follower to the leader does not keep from it what the leader says', async () => {
+    it('a one-way partition from a follower to the leader does not stop replication to it', async () => {
       const leader = await leaderOf(system);
-      const [mute = '', other = ''] = nodes.filter((node) => node !== leader);
-      await write(system, mute, 3);
-      await system.world.links.cut('test', [{ from: mute, to: leader }], 'hold');
-      const before = await indexOf(system, mute);
+      const [follower = '', other = ''] = nodes.filter((node) => node !== leader);
+      await write(system, follower, 3);
+      await system.world.links.cut('test', [{ from: follower, to: leader }], 'hold');
+      const before = await indexOf(system, follower);
       await write(system, other, 4);
-      await until(system, `${mute} hears nothing`, (of) => (of(mute)?.commitIndex ?? 0) > before);
-      // And the other direction is cut: whoever is mute gets no answer to what it asks of the leader.
-      const connection = system.connect(mute);
+      await until(
+        system,
+        `${follower} hears nothing`,
+        (of) => (of(follower)?.commitIndex ?? 0) > before,
+      );
+      // The other direction is blocked, so the follower cannot forward a write.
+      const connection = system.connect(follower);
       const outcome = await connection.call({ f: 'write', key: 'k', value: 5 }, 700);
       connection.close();
       assert.notEqual(outcome.kind, 'ok');
       await system.world.links.heal('test');
-      await write(system, mute, 6);
+      await write(system, follower, 6);
     });
 
-    it('a leader that is cut off from all is replaced, and knows of no leader then', async () => {
+    it('an isolated leader is replaced, and reports no leader', async () => {
       const leader = await leaderOf(system);
       const others = nodes.filter((node) => node !== leader);
       const around = others.flatMap((node) => [
@@ -156,7 +171,7 @@ describe('etcd', function () {
       await until(system, `${leader} stays alone`, (of) => of(leader)?.leader !== undefined);
     });
 
-    it('a member that was killed comes back, also while it is cut off', async () => {
+    it('a killed member restarts even while it is isolated', async () => {
       const links = nodes.slice(1).flatMap((node) => [
         { from: 'n1', to: node },
         { from: node, to: 'n1' },
@@ -169,7 +184,7 @@ describe('etcd', function () {
       await write(system, 'n1', 7);
     });
 
-    it('says in the traces who led', () => {
+    it('leader changes appear in the traces', () => {
       const events = nodes
         .flatMap((node) =>
           readFileSync(join(folder, 'nodes', node, 'trace.jsonl'), 'utf8')
@@ -198,16 +213,16 @@ describe('etcd', function () {
       return file;
     };
 
-    // Three clusters of etcd are too much for two cores: nobody leads for seconds.
+    // Three concurrent etcd clusters overload two cores, and go leaderless for seconds.
     const it = sideBySide(1);
-    it('stays linearizable while its leader is cut off, killed and paused, and recovers', async () => {
+    it('stays linearizable while its leader is isolated, killed and paused, and recovers', async () => {
       const file = schedule('trouble.json', [
         { at: 1500, for: 2000, fault: { kind: 'partition' }, target: 'leader' },
         { at: 5500, for: 2000, fault: { kind: 'kill' }, target: 'leader' },
         { at: 9500, for: 2000, fault: { kind: 'pause' }, target: 'leader' },
       ]);
       const out = join(store.path, 'trouble');
-      const args = [...little, '--schedule', file, '--time', '13', '--seed', '5'];
+      const args = [...lightLoad, '--schedule', file, '--time', '13', '--seed', '5'];
       const results = await test(out, args);
       assert.equal(results.valid, true, results.reasons.join('; '));
       assert.deepEqual(
@@ -222,14 +237,14 @@ describe('etcd', function () {
       assert.deepEqual(processesWith(out), []);
     });
 
-    it('keeps its promise while a member is replaced, the lead handed over, and nodes upgraded', async () => {
+    it('stays linearizable through a membership change, a leadership transfer and an upgrade', async () => {
       const file = schedule('operations.json', [
         { at: 1500, for: 500, fault: { kind: 'transfer' }, target: 'leader' },
         { at: 2500, for: 500, fault: { kind: 'upgrade' }, target: 'leader' },
         { at: 5000, for: 500, fault: { kind: 'membership', change: 'replace' }, target: 'leader' },
       ]);
       const out = join(store.path, 'operations');
-      const args = [...little, '--schedule', file, '--time', '8', '--seed', '7'];
+      const args = [...lightLoad, '--schedule', file, '--time', '8', '--seed', '7'];
       const results = await test(out, args);
       assert.equal(results.valid, true, results.reasons.join('; '));
       for (const { kind, outcome } of results.faults) assert.equal(outcome.kind, 'installed', kind);
@@ -255,7 +270,7 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
       assert.match(JSON.stringify(JSON.parse(String(run.stdout)).faults), /did not confirm/);
     });
 
-    it('keeps its promise when its clock runs fast, its disk fails and its power is lost', async function () {
+    it('stays linearizable under clock drift, disk errors and power loss', async function () {
       if (process.getuid?.() !== 0 || process.platform !== 'linux')
         skip(this, 'needs root on Linux');
       const file = schedule('machine.json', [
@@ -263,13 +278,13 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
         { at: 4500, for: 1500, fault: { kind: 'disk', mode: 'error' }, target: 'follower' },
         { at: 7500, for: 1500, fault: { kind: 'power-loss' }, target: 'leader' },
       ]);
-      const args = [...little, '--schedule', file, '--time', '10', '--seed', '6'];
+      const args = [...lightLoad, '--schedule', file, '--time', '10', '--seed', '6'];
       const results = await test(join(store.path, 'machine'), args);
       assert.equal(results.valid, true, results.reasons.join('; '));
       for (const { kind, outcome } of results.faults) assert.equal(outcome.kind, 'installed', kind);
     });
 
-    it('is found out within five runs when nodes answer reads from what they have', async () => {
+    it('shows a stale read within five runs with serializable reads', async () => {
       const file = schedule('cut.json', [
         { at: 1500, for: 4000, fault: { kind: 'partition', shape: 'isolate' }, target: 'leader' },
       ]);
@@ -286,10 +301,10 @@ export default { ...adapter, name: 'unnamed', flags: [], async add(at, members) 
   });
 });
 
-describe('etcd where there is none', function () {
+describe('etcd set-up errors', function () {
   this.timeout(240_000);
 
-  it('ends with 255, and says how to install it', async () => {
+  it('exit with 255 and an install command if etcd is missing', async () => {
     const store = temporaryStore();
     const env = { ...process.env, PATH: '/nonexistent' };
     const run = await dissent(['test', 'etcd', '--time', '3', '--out', store.path], {
@@ -301,7 +316,7 @@ describe('etcd where there is none', function () {
     assert.match(String(run.stderr), /etcd is not installed.*\n.*apt-get install etcd-server/);
   });
 
-  it('ends with 254 for a program that is not there, a malformed version, and a flag of another system', async () => {
+  it("exit with 254 for a wrong binary path, a malformed version, or another system's flag", async () => {
     const bad: readonly (readonly [readonly string[], RegExp])[] = [
       [
         ['test', 'etcd', '--etcd', '/nonexistent/etcd'],

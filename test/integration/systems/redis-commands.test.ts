@@ -1,4 +1,4 @@
-/** One Redis with its Sentinel: started, asked, killed, and started again. */
+/** Adapter validation against one Redis with its Sentinel, including a restart. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { skip } from '#test/support/skip';
 describe('redis', function () {
   this.timeout(60_000);
 
-  it('answers as its adapter says', async function () {
+  it('passes adapter validation', async function () {
     const { failed } = await execa('redis-server', ['--version'], { reject: false });
     if (failed || process.platform !== 'linux') {
       return skip(this, 'no redis-server, or not Linux');

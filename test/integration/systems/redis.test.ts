@@ -1,4 +1,6 @@
-/** Redis for real: a primary that is cut off acknowledges writes, which are gone when it comes back as a replica of the next one. */
+/**
+ * Real Redis: an isolated primary acknowledges writes, and loses them when it rejoins as a replica.
+ */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -29,7 +31,7 @@ describe('Redis with Sentinel', function () {
     assert.equal(run.exitCode, 0, String(run.stderr));
   });
 
-  it('can lose only a Sentinel', async () => {
+  it('can have a Sentinel killed while the servers keep running', async () => {
     const file = join(store.path, 'sentinel.json');
     writeFileSync(file, '[{"at": 300, "for": 1200, "fault": "kill", "target": "sentinel:one"}]');
     const size = ['--nodes', '5', '--sentinels', '3', '--rate', '30', '--time', '2'];
@@ -77,10 +79,10 @@ describe('Redis with Sentinel', function () {
     );
   });
 
-  it('loses acknowledged writes when its primary is cut off and another is promoted', async () => {
+  it('loses acknowledged writes when its primary is isolated and a replica is promoted', async () => {
     const schedule = ['--schedule', 'examples/schedules/leader-cut-off.json', '--time', '9'];
-    const little = ['--nodes', '3', '--clients', '6', '--rate', '60', '--seed', '1'];
-    const args = ['--workload', 'set-full', ...schedule, ...little];
+    const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '60', '--seed', '1'];
+    const args = ['--workload', 'set-full', ...schedule, ...lightLoad];
     const run = await dissent(['test', 'redis', ...args, '--out', store.path, '--json']);
     assert.equal(run.exitCode, 1, String(run.stderr));
     const results = JSON.parse(String(run.stdout)) as Results;

@@ -1,4 +1,7 @@
-/** The simulated world runs where there is no Node: bundled for a browser, in a context that has only what pages have, with the same result. */
+/**
+ * The simulator does not depend on Node: bundled for a browser and given only web globals, it
+ * produces the same result.
+ */
 
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
@@ -8,14 +11,14 @@ import { nodeParts } from '#src/builtin/sim/node-parts';
 import type { runInPage } from './page.ts';
 import { run } from './run.ts';
 
-/** Of all that pages have, what the simulated world takes. */
+/** The web globals that the simulator uses. */
 const page = { AbortController, MessageChannel, queueMicrotask, TextDecoder, TextEncoder };
 
 describe('sim: in a browser', () => {
   let inPage: typeof runInPage;
 
   before(async () => {
-    // Fails for an import that a browser does not have.
+    // Fails on a Node-only import.
     const { outputFiles } = await build({
       entryPoints: [fileURLToPath(new URL('./page.ts', import.meta.url))],
       bundle: true,
@@ -31,7 +34,7 @@ describe('sim: in a browser', () => {
   });
 
   for (const algorithm of ['raft', 'paxos']) {
-    it(`${algorithm} does the same as in Node, event by event`, async () => {
+    it(`${algorithm} has the same trace hash as in Node`, async () => {
       const here = await run(algorithm, nodeParts);
       assert.ok(here.ok > 500, `${here.ok} operations succeeded`);
       assert.deepEqual({ ...(await inPage(algorithm)) }, here);

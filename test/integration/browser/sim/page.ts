@@ -1,4 +1,7 @@
-/** What a page brings along for the simulated world: disks in memory, and the queue of its own events. */
+/**
+ * The browser's platform parts for the simulator: in-memory disks, and scheduling through a
+ * MessageChannel.
+ */
 
 import { MemoryDisk } from '#src/builtin/sim/memory-disk';
 import { type Ran, run } from './run.ts';

@@ -1,4 +1,7 @@
-/** One test in the simulated world, with parts from outside: clients write and read while nodes lose power and links are cut. */
+/**
+ * One simulated test on injected platform parts: clients read and write during power losses and
+ * partitions.
+ */
 
 import { PortableCluster } from '#src/builtin/sim/cluster';
 import type { SimParts } from '#src/builtin/sim/parts';
