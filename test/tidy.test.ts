@@ -45,7 +45,7 @@ const plainlyWorded = [
   'reports/{campaign,compare,failover,run,sweep,trace}/types.ts',
   'reports/run/results.ts',
   'src/*.ts',
-  'src/{check,cli,maelstrom,store}/**/*.ts',
+  'src/{check,cli,cluster,maelstrom,store}/**/*.ts',
   'src/adapter/*.ts',
   'src/adapter/{kv,running,simulated}/*.ts',
   'src/builtin/consensus/*.ts',

@@ -235,10 +235,7 @@ export function proxiedLines(
         (action) => serialize(name, action),
       ),
     );
-  const collectStates = async (
-    names: readonly string[],
-    act: (name: string) => Promise<string>,
-  ) => {
+  const statesOf = async (names: readonly string[], act: (name: string) => Promise<string>) => {
     const seen: Record<string, string> = {};
     await all(
       names.map(async (name) => {
@@ -253,7 +250,7 @@ export function proxiedLines(
         if (want.kind === 'quality') claims.drop(owner, name, (other) => other.kind === want.kind);
         claims.add(owner, name, want);
       }
-      return collectStates(names, settle);
+      return statesOf(names, settle);
     },
     async heal(owner) {
       await all(
@@ -264,7 +261,7 @@ export function proxiedLines(
       );
     },
     reset: (names) =>
-      collectStates(names, (name) => serialize(name, () => lineOf(name).reset(claims.on(name)))),
+      statesOf(names, (name) => serialize(name, () => lineOf(name).reset(claims.on(name)))),
     stop() {
       for (const line of lines.values()) line.stop();
     },

@@ -165,6 +165,6 @@ export function decideBuffer<State, Input, Output>(
   const actions = actionsOf(p, t, shape, values);
   if (actions === undefined) return { kind: 'unsuited' };
   const initial = shape.initial.length;
-  const common = { t, actions: actions, initial, values: values.size };
+  const common = { t, actions, initial, values: values.size };
   return new BufferCheck(shape.kind, { ...common, required: t.required, until: Infinity }).decide();
 }
