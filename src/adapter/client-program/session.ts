@@ -4,10 +4,11 @@ import { dirname, join, resolve } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import type { NativeWorkload } from '#workloads/native';
 import { startGuardian } from '../../cluster/guardian.ts';
+import type { NodeCommand } from '../../cluster/machine.ts';
 import type { StartContext } from '../../system-kind/system.ts';
 import { messageOf, wrongAdapter } from '../mistakes.ts';
 import { type AdapterSession, runOf, setUpData, type Target } from '../session.ts';
-import type { Address, At, ClientProgram, System } from '../system.ts';
+import type { Address, At, ClientProgram, NativeClient, Run, System } from '../system.ts';
 import { keyValueClient, nativeClient } from './clients.ts';
 import { ProcessPool } from './pool.ts';
 import { stderrLog } from './stderr-log.ts';
@@ -15,6 +16,26 @@ import { warmUp } from './warm-up.ts';
 
 /** The stderr of all the processes, in the run folder. */
 const clientLog = 'clients.log';
+
+function commandOf(target: Target, program: ClientProgram, node: string, run: Run): NodeCommand {
+  const [file = '', ...args] = program.command(target.address(node), target.at(node), run);
+  const env = { DISSENT_RUN: JSON.stringify(run), PYTHONUNBUFFERED: '1' };
+  return { file, args, env, cwd: dirname(resolve(target.file)) };
+}
+
+/** The same system, with the program as its key-value client and as its native one. */
+function withClients(
+  system: System,
+  program: ClientProgram,
+  { workload }: Run,
+  open: (node: string) => Promise<NativeClient>,
+): System {
+  const clients: Partial<System> = {
+    connect: async (_, { node }) => keyValueClient(program, await open(node)),
+    clients: { [workload]: (_: Address, { node }: At) => open(node) },
+  };
+  return Object.setPrototypeOf(clients, system);
+}
 
 /** `open` is the session of the workload's native client, or without a workload that of the key-value client. */
 export async function programSession<Request>(
@@ -32,15 +53,7 @@ export async function programSession<Request>(
     new ProcessPool({
       guardian: starting.use(await startGuardian()),
       isStateful: workload !== undefined,
-      command(node) {
-        const [executable = '', ...args] = program.command(
-          target.address(node),
-          target.at(node),
-          run,
-        );
-        const env = { DISSENT_RUN: JSON.stringify(run), PYTHONUNBUFFERED: '1' };
-        return { file: executable, args, env, cwd: dirname(resolve(file)) };
-      },
+      command: (node) => commandOf(target, program, node, run),
       onStderr: log.add,
       onMistake(message) {
         const error = new BadInput(`${file}: ${message}`);
@@ -56,14 +69,10 @@ export async function programSession<Request>(
     throw failure(messageOf(error), "run its command by hand, in the adapter's folder");
   });
   const native = (node: string) => nativeClient(program, pool, node, run);
-  const clients: Partial<System> = {
-    connect: async (_, { node }) => keyValueClient(program, await native(node)),
-    clients: { [run.workload]: (_: Address, { node }: At) => native(node) },
-  };
   const pooled: Target = {
     ...target,
     run,
-    system: Object.setPrototypeOf(clients, system),
+    system: withClients(system, program, run, native),
     needsStart: (node) => !pool.hasIdle(node),
   };
   // A native session runs `setup` itself.
