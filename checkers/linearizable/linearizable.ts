@@ -298,7 +298,10 @@ class Judge {
       limitMs,
     );
     const [first, ...others] = anomalies;
-    const mayBeEventual = first?.pattern === 'stale-read' && !ruledOut.includes('eventual');
+    // The witness may blame the write that a read missed. If a weaker model holds, that read is stale too.
+    const hasRead = first?.operations.some(({ f }) => f === 'read' || f === 'get') === true;
+    const isStale = first?.pattern === 'stale-read' || (hasRead && stillHolds.length > 0);
+    const mayBeEventual = isStale && !ruledOut.includes('eventual');
     const advice = `If the system allows stale reads, use ${this.#isSingle ? '--model' : '--consistency-model'} eventual, which checks for lost writes and divergent replicas.`;
     const sentence = [
       mayBeEventual ? advice : '',
@@ -309,7 +312,13 @@ class Judge {
     if (first === undefined || sentence === '')
       return { anomalies, stillHolds, ruledOut, undecided };
     const explained = { ...first, explanation: `${first.explanation}\n${sentence}` };
-    return { anomalies: [explained, ...others], stillHolds, ruledOut, undecided };
+    return {
+      anomalies: [explained, ...others],
+      stillHolds,
+      ruledOut,
+      undecided,
+      ...(mayBeEventual && { advice }),
+    };
   }
 }
 

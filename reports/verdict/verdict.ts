@@ -105,6 +105,13 @@ const reasonsOf = (results: Results): string[] =>
     return found === undefined ? reason : reasonWithCulprit(found, results);
   });
 
+/** The model to try after a stale read. Built-in algorithms promise linearizability. */
+function adviceOf({ checkers, evidence: found }: Results): string[] {
+  const advice = checkers['linearizable']?.['advice'];
+  const applies = found?.harm.kind === 'stale-read' && !checkers['invariants']?.['checked'];
+  return applies && typeof advice === 'string' ? [advice] : [];
+}
+
 /** By the name of the liveness property. */
 const stalls: ReadonlyMap<string, string> = new Map([
   ['healed-cluster-serves', 'did not recover after all faults were healed'],
@@ -158,6 +165,7 @@ export function verdictOf(results: Results): Verdict {
   const why = [
     ...(kind === 'valid' ? evidence(results) : reasonsOf(results)),
     ...(kind === 'valid' ? caveats(results) : missed(results)),
+    ...adviceOf(results),
   ];
   return { kind, ...headlineOf(kind, results), why };
 }

@@ -175,10 +175,12 @@ function skeleton(random: Random, shape: Shape): readonly Operation[] {
   return events.map(({ operation }) => operation);
 }
 
-function reported({ type, value }: Operation, results, { reports }: Shape): unknown {
+function reported({ type, value }: Operation, results: unknown[], { reports }: Shape): unknown {
   if (type !== 'ok' && reports !== 'all') return value;
-  return results.map((step) =>
-    step[0] === 'send' && reports === 'no offsets' ? step.with(2, [null, step[2][1]]) : step,
+  return (results as unknown[][]).map((step) =>
+    step[0] === 'send' && reports === 'no offsets'
+      ? step.with(2, [null, (step[2] as LogMessage)[1]])
+      : step,
   );
 }
 
