@@ -72,9 +72,12 @@ export class FolderDisk implements NodeDisk {
     const folder = this.#folder();
     await folder.powerOff();
     return async (unsynced, random) => {
-      const loss = await folder.lose(unsynced, random.onBackingFiles(2 ** 31));
-      await folder.powerOn();
-      return describeLoss(loss, unsynced);
+      try {
+        return describeLoss(await folder.lose(unsynced, random.below(2 ** 31)), unsynced);
+      } finally {
+        // Otherwise the harness's own next access to the directory would block forever.
+        await folder.powerOn();
+      }
     };
   }
 
