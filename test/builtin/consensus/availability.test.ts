@@ -1,4 +1,7 @@
-/** How fast both algorithms are back, and what they cost, in election timeouts and messages: deterministic, since time is virtual. */
+/**
+ * Failover time in election timeouts, and message cost, of Raft and Multi-Paxos. Virtual time makes
+ * both deterministic.
+ */
 
 import assert from 'node:assert/strict';
 import type { ClientRequest } from '#packages/core/kv/command';
@@ -14,7 +17,7 @@ function started(algorithm: string, seed: number, setup: Partial<ClusterSetup> =
   return { cluster, leader };
 }
 
-/** Until a client that asks everybody in turn is served, in election timeouts. */
+/** The time until one of these nodes serves a request, in election timeouts. */
 function timeoutsUntilServed(cluster: Cluster, among: readonly string[]): number {
   const startMs = cluster.time.nowMs;
   let served = false;
@@ -39,11 +42,11 @@ for (const algorithm of ['raft', 'paxos']) {
   describe(`${algorithm} availability`, () => {
     const losses: readonly (readonly [string, (cluster: Cluster, leader: string) => void])[] = [
       ['crashes', (cluster, leader) => cluster.crash(leader)],
-      ['is cut off', (cluster, leader) => cluster.partition([leader])],
+      ['is isolated', (cluster, leader) => cluster.partition([leader])],
       ['is paused', (cluster, leader) => cluster.pause(leader)],
     ];
     for (const [what, lose] of losses) {
-      it(`is back within 4 election timeouts when the leader ${what}`, () => {
+      it(`recovers within 4 election timeouts when the leader ${what}`, () => {
         const times = seeds.map((seed) => {
           const { cluster, leader } = started(algorithm, seed);
           lose(cluster, leader);
@@ -58,11 +61,11 @@ for (const algorithm of ['raft', 'paxos']) {
       });
     }
 
-    it('a node that comes back does not depose the leader (pre-vote, canvass)', () => {
+    it('a rejoining node does not depose the leader (pre-vote, canvass)', () => {
       for (const seed of seeds) {
         const { cluster, leader } = started(algorithm, seed);
-        const away = cluster.ids.find((id) => id !== leader) ?? '';
-        cluster.partition([away]);
+        const follower = cluster.ids.find((id) => id !== leader) ?? '';
+        cluster.partition([follower]);
         cluster.run(2000);
         const { term } = cluster.status(leader) ?? { term: -1 };
         cluster.heal();
@@ -72,7 +75,7 @@ for (const algorithm of ['raft', 'paxos']) {
       }
     });
 
-    it('a leader that is heard and hears nothing gives way (check-quorum)', () => {
+    it('a leader that can send but not receive steps down (check-quorum)', () => {
       for (const seed of seeds.slice(0, 10)) {
         const { cluster, leader } = started(algorithm, seed);
         const others = cluster.ids.filter((id) => id !== leader);
@@ -81,33 +84,33 @@ for (const algorithm of ['raft', 'paxos']) {
       }
     });
 
-    it('a node whose link to the leader alone is cut leaves the others in peace', () => {
+    it('a node that is partitioned only from the leader does not depose it', () => {
       for (const seed of seeds.slice(0, 10)) {
         const { cluster, leader } = started(algorithm, seed, { size: 3 });
-        const away = cluster.ids.find((id) => id !== leader) ?? '';
-        cluster.cut(leader, away);
-        cluster.cut(away, leader);
+        const follower = cluster.ids.find((id) => id !== leader) ?? '';
+        cluster.cut(leader, follower);
+        cluster.cut(follower, leader);
         cluster.run(3000);
         assert.deepEqual([...cluster.leaders()], [leader]);
       }
     });
 
-    it('a follower that was away catches up, entry by entry or slot by slot', () => {
+    it('a lagging follower catches up despite message loss', () => {
       const { cluster, leader } = started(algorithm, 1, { weather: { ...calm, lossPercent: 10 } });
-      const away = cluster.ids.find((id) => id !== leader) ?? '';
-      cluster.crash(away);
+      const follower = cluster.ids.find((id) => id !== leader) ?? '';
+      cluster.crash(follower);
       for (let i = 0; i < 300; i += 1) {
         cluster.request(leader, openSession, () => {});
         cluster.run(1);
       }
-      cluster.restart(away);
+      cluster.restart(follower);
       const caughtUp = () =>
-        cluster.status(away)?.commitIndex === cluster.status(leader)?.commitIndex &&
-        (cluster.status(away)?.commitIndex ?? 0) >= 300;
+        cluster.status(follower)?.commitIndex === cluster.status(leader)?.commitIndex &&
+        (cluster.status(follower)?.commitIndex ?? 0) >= 300;
       cluster.runUntil('the follower catches up', caughtUp, 2000);
     });
 
-    it('is back within 4 election timeouts for every size that survives it', () => {
+    it('recovers within a median of 4 election timeouts with 3, 4 and 7 nodes', () => {
       for (const size of [3, 4, 7]) {
         const times = seeds.slice(0, 8).map((seed) => {
           const { cluster, leader } = started(algorithm, seed, { size });
@@ -121,7 +124,7 @@ for (const algorithm of ['raft', 'paxos']) {
       }
     });
 
-    it('a cluster of one, or of two of which one comes back, serves', () => {
+    it('clusters of one and two nodes recover after a restart', () => {
       const { cluster: one } = started(algorithm, 1, { size: 1 });
       one.crash('n1');
       one.restart('n1');
@@ -133,7 +136,7 @@ for (const algorithm of ['raft', 'paxos']) {
       assert.ok(timeoutsUntilServed(two, two.ids) <= 4);
     });
 
-    it('a write costs 2(n-1) messages at low load, and heartbeats', () => {
+    it('a write costs 2(n-1) messages at low load, excluding heartbeats', () => {
       for (const size of [2, 3, 5, 7]) {
         const { cluster, leader } = started(algorithm, size, { size });
         cluster.ask(leader, openSession);

@@ -1,4 +1,4 @@
-/** Quorums of other sizes than more than half, against their definition: all sets of nodes are tried. */
+/** Flexible quorums, checked against their definition by enumerating all subsets of nodes. */
 
 import assert from 'node:assert/strict';
 import { meetInOneStep, misfitOf, quorumsOf, sizesOf } from '#packages/core/quorum';
@@ -12,12 +12,12 @@ const named = (count: number): string[] => Array.from({ length: count }, (_, i) 
 
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, i) => i + 1);
 
-/** Those of these nodes whose bit is set. */
-const chosen = (nodes: readonly string[], bits: number): ReadonlySet<string> =>
+/** The subset of `nodes` that a bit mask selects. */
+const subset = (nodes: readonly string[], bits: number): ReadonlySet<string> =>
   new Set(nodes.filter((_, i) => (bits & (1 << i)) !== 0));
 
-/** Whether two sets of these sizes exist that share no node. */
-function canMiss(a: number, b: number, members: number): boolean {
+/** Whether two disjoint sets of these sizes exist. */
+function canBeDisjoint(a: number, b: number, members: number): boolean {
   const all = Array.from({ length: 1 << members }, (_, bits) => bits);
   const firsts = all.filter((bits) => size(bits) === a);
   return firsts.some((one) => all.some((other) => size(other) === b && (one & other) === 0));
@@ -28,9 +28,10 @@ const allSizes = upTo(6).flatMap((members) =>
 );
 
 describe('flexible quorums', () => {
-  it('are allowed where those that elect meet each other and all that decide', () => {
+  it('are allowed only if election quorums intersect each other and every replication quorum', () => {
     for (const { members, elect, commit } of allSizes) {
-      const isUnsafe = canMiss(elect, commit, members) || canMiss(elect, elect, members);
+      const isUnsafe =
+        canBeDisjoint(elect, commit, members) || canBeDisjoint(elect, elect, members);
       assert.equal(misfitOf({ elect, commit }, members) !== undefined, isUnsafe);
     }
     for (const members of upTo(6)) {
@@ -38,7 +39,7 @@ describe('flexible quorums', () => {
     }
   });
 
-  it('are reached by as many nodes as they say, and by more than half where they are not safe', () => {
+  it('have the configured sizes, and fall back to majorities where those are unsafe', () => {
     const wanted = { elect: 4, commit: 2 };
     for (const members of upTo(6)) {
       const nodes = named(members);
@@ -46,24 +47,24 @@ describe('flexible quorums', () => {
       const needed = members === 4 || members === 5 ? wanted : { elect: half, commit: half };
       const quorums = quorumsOf({ members: nodes }, wanted);
       for (let bits = 0; bits < 1 << members; bits += 1) {
-        const some = chosen(nodes, bits);
+        const some = subset(nodes, bits);
         assert.equal(quorums.elect.isReachedBy(some), some.size >= needed.elect);
         assert.equal(quorums.commit.isReachedBy(some), some.size >= needed.commit);
       }
     }
   });
 
-  it('are needed of both halves of a joint configuration', () => {
+  it('are required in both the old and the new configuration during joint consensus', () => {
     const joint = { members: named(5), next: ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'] };
     const { elect, commit } = quorumsOf(joint, { elect: 4, commit: 2 });
-    // Of six nodes more than half are four.
+    // Six nodes fall back to a majority of four.
     assert.ok(!commit.isReachedBy(new Set(['n1', 'n2', 'n6'])));
     assert.ok(commit.isReachedBy(new Set(['n1', 'n2', 'n5', 'n6'])));
     assert.ok(!elect.isReachedBy(new Set(['n1', 'n2', 'n3', 'n6'])));
     assert.ok(elect.isReachedBy(new Set(['n1', 'n2', 'n3', 'n4'])));
   });
 
-  it('of neighbouring members meet, or need a joint configuration in between', () => {
+  it('allow a single-server change only if old and new quorums intersect', () => {
     for (const { members, elect, commit } of allSizes) {
       const wanted = { elect, commit };
       if (misfitOf(wanted, members) !== undefined) continue;
@@ -76,27 +77,27 @@ describe('flexible quorums', () => {
           [a.elect, b.commit],
           [a.commit, b.elect],
         ] as const;
-        const meet = pairs.every(([one, other]) => !canMiss(one, other, larger));
+        const meet = pairs.every(([one, other]) => !canBeDisjoint(one, other, larger));
         assert.equal(meetInOneStep(members, next, wanted), meet);
       }
     }
     assert.ok(!meetInOneStep(5, 6, { elect: 4, commit: 2 }));
   });
 
-  it('have invariants with an arithmetic of their own, which asks for just enough', () => {
+  it('are checked by invariants with independent, minimal intersection sizes', () => {
     for (const { members, elect, commit } of allSizes) {
       if (misfitOf({ elect, commit }, members) !== undefined) continue;
-      const judged = new Members(named(members), undefined, `${elect}/${commit}`);
-      const needed = (purpose: Purpose): number => judged.needed(members, purpose);
+      const reference = new Members(named(members), undefined, `${elect}/${commit}`);
+      const needed = (purpose: Purpose): number => reference.needed(members, purpose);
       assert.deepEqual([needed('elect'), needed('commit')], [elect, commit]);
-      assert.ok(!canMiss(needed('confirm'), elect, members));
-      assert.ok(!canMiss(needed('find'), commit, members));
-      assert.ok(canMiss(needed('confirm') - 1, elect, members));
-      assert.ok(canMiss(needed('find') - 1, commit, members));
+      assert.ok(!canBeDisjoint(needed('confirm'), elect, members));
+      assert.ok(!canBeDisjoint(needed('find'), commit, members));
+      assert.ok(canBeDisjoint(needed('confirm') - 1, elect, members));
+      assert.ok(canBeDisjoint(needed('find') - 1, commit, members));
     }
   });
 
-  it('say how many nodes may be lost', () => {
+  it('determine how many node failures are tolerated', () => {
     const nodes = named(5);
     const roles = raft.roles?.(nodes, { quorums: '4/2' });
     assert.ok(roles);
@@ -104,7 +105,7 @@ describe('flexible quorums', () => {
     assert.ok(canGoOn(nodes.slice(1), roles) && !canGoOn(nodes.slice(2), roles));
   });
 
-  it('that are not safe are refused with those that are', () => {
+  it('are rejected if unsafe, with a list of safe sizes', () => {
     const build = (quorums: string, nodes: number) => () =>
       buildSpec({ system: 'omni-paxos', systemOptions: { quorums }, nodes }, 1);
     assert.throws(build('3/2', 5), /3 could elect a leader that lacks .* 5\/1, 4\/2, 3\/3/);

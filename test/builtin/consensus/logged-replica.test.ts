@@ -1,4 +1,4 @@
-/** The way of a request through a cluster: to the leader, and back to exactly one reply. */
+/** Request handling in a replica: forwarding to the leader, and exactly one response. */
 
 import assert from 'node:assert/strict';
 import type { ClientRequest } from '#packages/core/kv/command';
@@ -22,8 +22,12 @@ function calmCluster(size: number) {
   return { cluster, leader, follower };
 }
 
-/** A replica on the bench: n1 of three. */
-function lone({ options = {}, gathersCommands = false, members = ['n1', 'n2', 'n3'] } = {}) {
+/** Replica n1 of three, driven directly by the test. */
+function singleReplica({
+  options = {},
+  gathersCommands = false,
+  members = ['n1', 'n2', 'n3'],
+} = {}) {
   const replica = createReplica({
     algorithm: 'raft',
     config: {
@@ -66,7 +70,7 @@ describe('replica', () => {
     assert.deepEqual(cluster.ask(leader, read), { kind: 'ok', result: 'a' });
   });
 
-  it('a cluster of one serves too, and remembers over a crash', () => {
+  it('serves as a single-node cluster, and keeps its data across a crash', () => {
     const { cluster } = calmCluster(1);
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(1, 1, 'kept'));
@@ -76,7 +80,7 @@ describe('replica', () => {
     assert.deepEqual(cluster.ask('n1', read), { kind: 'ok', result: 'kept' });
   });
 
-  it('costs 2(n-1) messages an operation at a quiet leader', () => {
+  it('costs 2(n-1) messages per operation at low load', () => {
     for (const size of [3, 5]) {
       const { cluster, leader } = calmCluster(size);
       cluster.ask(leader, openSession);
@@ -92,15 +96,15 @@ describe('replica', () => {
     }
   });
 
-  it('says no-leader when it knows none', () => {
-    const { client } = lone();
+  it('responds with no-leader when it knows no leader', () => {
+    const { client } = singleReplica();
     const error = { kind: 'error', code: 'no-leader' };
     assert.deepEqual(client(0, 1, read), [{ kind: 'reply', request: 1, response: error }]);
     assert.deepEqual(client(0, 2, openSession), [{ kind: 'reply', request: 2, response: error }]);
   });
 
-  it('hands a request to the leader, and its answer back, once', () => {
-    const { client, followN2, peer } = lone();
+  it('forwards a request to the leader, and relays the response once', () => {
+    const { client, followN2, peer } = singleReplica();
     followN2();
     const forward = { kind: 'forward', request: 7, incarnation: 3, body: read } as const;
     assert.deepEqual(client(0, 7, read), [
@@ -113,8 +117,8 @@ describe('replica', () => {
     assert.deepEqual(peer(2, answer), [], 'duplicated on the way');
   });
 
-  it('gives up on a forwarded request after two election timeouts', () => {
-    const { client, followN2, tick, peer } = lone();
+  it('times out a forwarded request after two election timeouts', () => {
+    const { client, followN2, tick, peer } = singleReplica();
     followN2();
     client(0, 7, read);
     const limitMs = 2 * testTiming.electionTimeoutMs;
@@ -127,9 +131,9 @@ describe('replica', () => {
     assert.deepEqual(peer(limitMs, late), []);
   });
 
-  it('gives up at once on what was handed to a leader that was replaced', () => {
+  it('abandons forwarded requests as soon as the leader changes', () => {
     for (const reads of ['leader', 'follower'] as const) {
-      const { client, followN2, replica } = lone({
+      const { client, followN2, replica } = singleReplica({
         options: reads === 'follower' ? { reads } : {},
       });
       followN2();
@@ -144,8 +148,8 @@ describe('replica', () => {
           message: { kind: 'algorithm', message },
         });
       const response = { kind: 'error', code: 'forward-timeout' } as const;
-      const told = replies(hear()).toSorted((a, b) => a.request - b.request);
-      assert.deepEqual(told, [
+      const responses = replies(hear()).toSorted((a, b) => a.request - b.request);
+      assert.deepEqual(responses, [
         { kind: 'reply', request: 7, response },
         { kind: 'reply', request: 8, response },
       ]);
@@ -153,8 +157,8 @@ describe('replica', () => {
     }
   });
 
-  it('answers reads where they were asked, from a state as new as the leader says', () => {
-    const { client, followN2, peer, tick } = lone({
+  it("serves follower reads once it has applied the leader's read index", () => {
+    const { client, followN2, peer, tick } = singleReplica({
       options: { reads: 'follower' },
       gathersCommands: true,
     });
@@ -168,9 +172,9 @@ describe('replica', () => {
     } as const;
     assert.deepEqual(tick(1), [{ kind: 'send', to: 'n2', message, afterDurable: 0 }]);
     client(1, 9, read);
-    const told = { kind: 'forwarded', incarnation: 3, by: 4 } as const;
+    const responses = { kind: 'forwarded', incarnation: 3, by: 4 } as const;
     const asOf = (request: number, index: number) =>
-      peer(2, { ...told, request, response: { kind: 'ok', result: index } });
+      peer(2, { ...responses, request, response: { kind: 'ok', result: index } });
     assert.deepEqual(asOf(7, 2), []);
     const log = {
       kind: 'append',
@@ -193,8 +197,8 @@ describe('replica', () => {
     assert.deepEqual(asOf(9, 1), [answer(9)]);
   });
 
-  it('refuses reads that it would answer itself when the leader refuses, or says nothing', () => {
-    const { client, followN2, peer, tick } = lone({ options: { reads: 'follower' } });
+  it('fails follower reads when the read-index request is rejected or times out', () => {
+    const { client, followN2, peer, tick } = singleReplica({ options: { reads: 'follower' } });
     followN2();
     client(0, 7, read);
     client(0, 8, read);
@@ -208,8 +212,8 @@ describe('replica', () => {
     assert.deepEqual(replies(tick(limitMs)), [{ kind: 'reply', request: 8, response: late }]);
   });
 
-  it('does not hand on what was handed to it: no circles while nobody leads', () => {
-    const { followN2, peer } = lone();
+  it('does not forward a forwarded request, which could loop without a leader', () => {
+    const { followN2, peer } = singleReplica();
     followN2();
     for (const [request, body] of [read, openSession].entries()) {
       const answers = peer(1, { kind: 'forward', request, incarnation: 9, body });
@@ -219,8 +223,8 @@ describe('replica', () => {
     }
   });
 
-  it('answers what was handed to it once, however often it arrives: a copy that is refused says nothing of the first', () => {
-    const bench = lone();
+  it('ignores duplicates of a forwarded request, whose rejection would misreport the original', () => {
+    const bench = singleReplica();
     const forward = (request: number, incarnation = 7) =>
       replies(bench.peer(1, { kind: 'forward', request, incarnation, body: read })).length;
     const sends = (request: number, incarnation = 7) =>
@@ -229,7 +233,7 @@ describe('replica', () => {
         .filter(({ kind }) => kind === 'send').length;
     assert.equal(sends(1), 1);
     assert.equal(sends(1), 0);
-    // Out of order is not repeated, and a peer that has started again counts from the beginning.
+    // Reordered requests are not duplicates, and a restarted peer restarts its numbering.
     assert.equal(sends(3), 1);
     assert.equal(sends(2), 1);
     assert.equal(sends(2), 0);
@@ -240,8 +244,8 @@ describe('replica', () => {
     assert.equal(sends(15_000, 8) + sends(19_999, 8), 0);
   });
 
-  it('is sure of a refusal only if no earlier life of it can have been handed the command', () => {
-    const { peer } = lone();
+  it('reports a definite failure only if no earlier incarnation can have received the command', () => {
+    const { peer } = singleReplica();
     const body = write(1, 1, 'x');
     const answerTo = (request: number, to: number | undefined) => {
       const known = to === undefined ? {} : { to };
@@ -249,14 +253,14 @@ describe('replica', () => {
       assert.ok(sent?.kind === 'send' && sent.message.kind === 'forwarded');
       return sent.message.response;
     };
-    const unsure = { kind: 'error', code: 'refused-later', detail: 'no-leader' };
-    assert.deepEqual(answerTo(1, undefined), unsure);
-    assert.deepEqual(answerTo(2, 2), unsure);
+    const indeterminate = { kind: 'error', code: 'refused-later', detail: 'no-leader' };
+    assert.deepEqual(answerTo(1, undefined), indeterminate);
+    assert.deepEqual(answerTo(2, 2), indeterminate);
     assert.deepEqual(answerTo(3, 3), { kind: 'error', code: 'no-leader' });
   });
 
-  it('carries out no command that was meant for an earlier life, which may have refused it for good', () => {
-    const { replica, tick, peer } = lone({ members: ['n1'] });
+  it('does not execute a command addressed to an earlier incarnation, which may have rejected it', () => {
+    const { replica, tick, peer } = singleReplica({ members: ['n1'] });
     tick(2 * testTiming.electionTimeoutMs);
     replica.step({ kind: 'durable', nowMs: 400, sequence: 1 });
     assert.equal(replica.status().role, 'leader');
@@ -269,8 +273,8 @@ describe('replica', () => {
     assert.equal(written(2, 3), true);
   });
 
-  it('does not change the members when they are others by now than when it was asked to', () => {
-    const { replica, tick, peer } = lone({ members: ['n1'] });
+  it('rejects a membership change if the configuration has changed since the request', () => {
+    const { replica, tick, peer } = singleReplica({ members: ['n1'] });
     tick(2 * testTiming.electionTimeoutMs);
     replica.step({ kind: 'durable', nowMs: 400, sequence: 1 });
     const body: ClientRequest = { kind: 'change-members', members: ['n1', 'n2'] };
@@ -281,29 +285,29 @@ describe('replica', () => {
           : [],
       );
     assert.deepEqual(answersTo(1, ['n1', 'n3']), [{ kind: 'error', code: 'members-changed' }]);
-    // It is looked at, and refused for another reason.
+    // This passes the configuration check, and is rejected for another reason.
     assert.deepEqual(answersTo(2, ['n1']), [{ kind: 'error', code: 'change-under-way' }]);
   });
 
-  it('tells the leader which life of it was heard of last', () => {
-    const { client, followN2, peer } = lone();
+  it("addresses forwarded requests to the leader's latest known incarnation", () => {
+    const { client, followN2, peer } = singleReplica();
     followN2();
-    const meant = (request: number) => {
+    const addressedIncarnation = (request: number) => {
       const [sent] = client(0, request, read);
       assert.ok(sent?.kind === 'send' && sent.message.kind === 'forward');
       return sent.message.to;
     };
     const response = { kind: 'ok', result: 5 } as const;
-    assert.equal(meant(1), undefined);
+    assert.equal(addressedIncarnation(1), undefined);
     peer(1, { kind: 'forwarded', request: 1, incarnation: 3, by: 6, response });
-    assert.equal(meant(2), 6);
+    assert.equal(addressedIncarnation(2), 6);
     peer(1, { kind: 'forward', request: 1, incarnation: 5, body: read });
-    assert.equal(meant(3), 6, 'a message from the past');
+    assert.equal(addressedIncarnation(3), 6, 'a message from the past');
     peer(1, { kind: 'forward', request: 1, incarnation: 7, body: read });
-    assert.equal(meant(4), 7);
+    assert.equal(addressedIncarnation(4), 7);
   });
 
-  it('answers what was proposed when the lead is lost, and not again when it commits', () => {
+  it('responds to pending proposals on losing leadership, and never a second time', () => {
     const { cluster, leader } = calmCluster(3);
     cluster.ask(leader, openSession);
     cluster.partition([leader]);
@@ -317,13 +321,13 @@ describe('replica', () => {
     assert.equal(cluster.unanswered(), 0);
   });
 
-  it('a read that nobody confirms is abandoned', () => {
+  it('abandons a read that no quorum confirms', () => {
     const { cluster, leader } = calmCluster(5);
     cluster.partition([leader]);
     assert.deepEqual(cluster.ask(leader, read), { kind: 'error', code: 'read-abandoned' });
   });
 
-  it('does a command once, however often and wherever it is asked for', () => {
+  it('executes a command once, although it is retried at several nodes', () => {
     const { cluster, leader, follower } = calmCluster(3);
     cluster.ask(leader, openSession);
     const command = { f: 'add', key: 'n', delta: 5 } as const;
@@ -338,7 +342,7 @@ describe('replica', () => {
   });
 
   it('refuses malformed requests before they reach the log', () => {
-    const { client } = lone();
+    const { client } = singleReplica();
     const command = { f: 'add', key: 'n', delta: 5 };
     const bad: unknown[] = [
       { kind: 'drop' },
@@ -353,7 +357,7 @@ describe('replica', () => {
     }
   });
 
-  it('an unknown algorithm is refused with the known ones', () => {
+  it('rejects an unknown algorithm, and lists the known ones', () => {
     const cluster = () => new Cluster({ algorithm: 'rafft', size: 3, seed: 1 });
     assert.throws(cluster, /unknown algorithm rafft; allowed are .*raft/);
   });

@@ -1,4 +1,4 @@
-/** Nodes whose limits differ, as during an upgrade: who lacks much of the log gets it all the same. */
+/** A lagging node catches up even if its limits differ from its peers', as during an upgrade. */
 
 import assert from 'node:assert/strict';
 import { defaultLimits, type Limits } from '#src/builtin/consensus/algorithm';
@@ -6,7 +6,7 @@ import { Cluster } from './support/cluster.ts';
 
 const entries = 400;
 
-/** Entries that the late node and the others send at once. */
+/** `maxBatchEntries` of the lagging node and of its peers. */
 const mixes = [
   [8, 8],
   [32, 8],
@@ -41,16 +41,16 @@ function write(cluster: Cluster, leader: string): void {
 }
 
 function assertCatchesUp(cluster: Cluster, late: string): void {
-  const isWhole = (): boolean =>
+  const isCaughtUp = (): boolean =>
     new Set(cluster.members().map((id) => cluster.status(id)?.commitIndex)).size === 1;
-  cluster.runUntil(`${late} knows all that is decided`, isWhole, 5000);
+  cluster.runUntil(`${late} knows all that is decided`, isCaughtUp, 5000);
   assert.ok((cluster.status(late)?.commitIndex ?? 0) > entries);
 }
 
-describe('a node that sends more, or less, at once than the others', () => {
+describe("a node whose batch or chunk size differs from its peers'", () => {
   for (const algorithm of ['raft', 'paxos', 'omni-paxos', 'viewstamped']) {
     for (const [own, others] of mixes) {
-      it(`${algorithm}: catches up after it was down, ${own} beside ${others}`, () => {
+      it(`${algorithm}: catches up after a restart (batches of ${own}, peers ${others})`, () => {
         const cluster = clusterOf(
           algorithm,
           4,
@@ -70,7 +70,7 @@ describe('a node that sends more, or less, at once than the others', () => {
       [60, 65_536],
       [65_536, 60],
     ] as const) {
-      it(`${algorithm}: takes a snapshot in pieces of ${others}, and would send ${own}`, () => {
+      it(`${algorithm}: installs a snapshot (chunks of ${own}, peers ${others})`, () => {
         const keptEntries = 0;
         const cluster = clusterOf(
           algorithm,
@@ -92,7 +92,7 @@ describe('a node that sends more, or less, at once than the others', () => {
 
   for (const algorithm of ['raft', 'paxos', 'omni-paxos']) {
     for (const [own, others] of mixes) {
-      it(`${algorithm}: joins, ${own} beside ${others}`, () => {
+      it(`${algorithm}: joins (batches of ${own}, peers ${others})`, () => {
         const cluster = clusterOf(
           algorithm,
           3,

@@ -1,4 +1,4 @@
-/** Large values in small pieces: nothing is lost, no piece is large. */
+/** Splitting large values into bounded chunks, and reassembling them. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -17,8 +17,8 @@ function joined(pieces: Iterable<Piece>): unknown {
   return joiner.take();
 }
 
-describe('pieces of a large value', () => {
-  it('give the same value, whatever it is and however small they are', () => {
+describe('chunks of a large value', () => {
+  it('round-trip any JSON value at any chunk size', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.integer({ min: 0, max: 200 }), (value, size) => {
         const expected = JSON.stringify(value);
@@ -34,7 +34,7 @@ describe('pieces of a large value', () => {
       assert.equal(JSON.stringify(joined(piecesOf(JSON.parse(text), size))), text);
   });
 
-  it('are all small, and are made one at a time', () => {
+  it('are bounded in size, and produced lazily', () => {
     const value = Array.from({ length: 5000 }, (_, n) => [`k${n}`, { list: [n, 'x'.repeat(90)] }]);
     const sizes = [...piecesOf(value, 1000)].map((piece) => JSON.stringify(piece).length);
     assert.ok(Math.max(...sizes) < 1300, `${Math.max(...sizes)}`);
@@ -50,7 +50,7 @@ describe('pieces of a large value', () => {
     assert.ok(read < 50, `${read} elements were read for the first piece`);
   });
 
-  it('that do not fit are refused', () => {
+  it('are rejected if their sequence is malformed', () => {
     const wrong: readonly (readonly Piece[])[] = [
       [{ kind: 'close' }],
       [{ kind: 'items', items: [1] }],

@@ -11,7 +11,7 @@ const isMajority = (some: readonly string[], of: readonly string[]): boolean =>
   2 * of.filter((node) => some.includes(node)).length > of.length;
 
 describe('quorums', () => {
-  it('are more than half, in joint consensus of both halves', () => {
+  it('are majorities, of both configurations during joint consensus', () => {
     fc.assert(
       fc.property(nodes, fc.option(nodes, { nil: undefined }), nodes, (members, next, some) => {
         const quorum = new Quorum(next === undefined ? { members } : { members, next });
@@ -22,7 +22,7 @@ describe('quorums', () => {
     );
   });
 
-  it('of two sets that differ by one node always meet', () => {
+  it('intersect if their configurations differ by one node', () => {
     fc.assert(
       fc.property(nodes, nodes, nodes, nodes, (a, b, some, others) => {
         fc.pre(differByOne(a, b) && isMajority(some, a) && isMajority(others, b));
@@ -31,7 +31,7 @@ describe('quorums', () => {
     );
   });
 
-  it('know everybody who votes or listens, each once', () => {
+  it('list each voter and learner once', () => {
     const configuration = { members: ['a', 'b'], next: ['b', 'c'], learners: ['c', 'd'] };
     assert.deepEqual(votersOf(configuration), ['a', 'b', 'c']);
     assert.deepEqual(nodesOf(configuration), ['a', 'b', 'c', 'd']);

@@ -8,15 +8,15 @@ const nested = (levels: number): string => `${'['.repeat(levels)}${']'.repeat(le
 const write = (value: string): string =>
   `{"kind":"command","session":1,"sequence":1,"command":{"f":"write","key":"x","value":${value}}}`;
 
-describe('a request from outside', () => {
-  it('is refused when its numbers are none, whatever they are', () => {
+describe('a client request', () => {
+  it('is rejected unless its session is a positive integer', () => {
     for (const session of ['{"toString":null}', '"1"', '0', 'null', '[[1]]']) {
       const text = `{"kind":"command","session":${session},"sequence":1,"command":{}}`;
       assert.match(String(problemOf(text)), /^session must be an integer from 1/);
     }
   });
 
-  it('is refused when it is nested too deep to be written down', () => {
+  it('is rejected if it is nested too deeply to serialize', () => {
     assert.equal(problemOf(write(nested(900))), undefined);
     for (const levels of [1000, 100_000]) {
       assert.match(String(problemOf(write(nested(levels)))), /1000 deep at most/);

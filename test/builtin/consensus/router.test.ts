@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { Router } from '#src/builtin/consensus/router';
 
-/** A request so far from the newest one; a few of them far behind it, and a few far ahead. */
+/**
+ * Offsets from the highest request number: mostly small, some large, and some at the edge of the
+ * window.
+ */
 const steps = fc.array(
   fc.oneof(
     { weight: 8, arbitrary: fc.integer({ min: -3, max: 2 }) },
@@ -13,7 +16,7 @@ const steps = fc.array(
 );
 
 describe('router', () => {
-  it('knows every request of a peer again, and takes those far behind the newest for repeated', () => {
+  it('detects duplicate requests, and treats those below its window as duplicates', () => {
     fc.assert(
       fc.property(steps, (distances) => {
         const router = new Router(1000);
@@ -30,7 +33,7 @@ describe('router', () => {
     );
   });
 
-  it('a peer that has started again counts anew, and what it sent before is repeated', () => {
+  it("resets its window when a peer restarts, and treats the old incarnation's requests as duplicates", () => {
     const router = new Router(1000);
     assert.ok(!router.isRepeated('n2', 1, 1));
     assert.ok(!router.isRepeated('n2', 2, 1));

@@ -12,13 +12,13 @@ import {
 
 const pieceSize = 20;
 
-/** Through JSON, as over a wire. */
+/** A JSON round trip, as on the wire. */
 const sent = (chunk: SnapshotChunk | undefined): SnapshotChunk => {
   assert.ok(chunk);
   return JSON.parse(JSON.stringify(chunk));
 };
 
-/** Every chunk in order, from the one wanted. */
+/** Sends each requested chunk until the snapshot is complete. */
 function transfer(sender: SnapshotSender, gatherer: SnapshotGatherer, from = 'n1'): unknown {
   let gathered: Gathered = { wanted: 0 };
   while ('wanted' in gathered) gathered = gatherer.take(from, sent(sender.chunk(gathered.wanted)));
@@ -28,7 +28,7 @@ function transfer(sender: SnapshotSender, gatherer: SnapshotGatherer, from = 'n1
 const large = { list: Array.from({ length: 50 }, (_, i) => `item ${i}`), end: { a: 1 } };
 
 describe('a snapshot in chunks', () => {
-  it('arrives as it was, also when chunks come twice or answers are lost', () => {
+  it('arrives intact despite duplicate chunks and lost acknowledgements', () => {
     const faults = fc.array(fc.constantFrom('ok', 'twice', 'answer lost'), { maxLength: 40 });
     fc.assert(
       fc.property(fc.jsonValue(), faults, (state, schedule) => {
@@ -60,7 +60,7 @@ describe('a snapshot in chunks', () => {
     assert.ok(chunks < 2 * parts, `${chunks} chunks`);
   });
 
-  it('is never mixed with another one, nor with the same one of another node', () => {
+  it('is never mixed with chunks of another snapshot or sender', () => {
     const gatherer = new SnapshotGatherer();
     const older = new SnapshotSender(7, { old: large }, pieceSize);
     gatherer.take('n1', sent(older.chunk(0)));
@@ -85,20 +85,20 @@ describe('a snapshot in chunks', () => {
     assert.deepEqual(transfer(sender, gatherer), large);
   });
 
-  it('goes on when the sender has forgotten how far it was, and does not when its chunks have another size', () => {
+  it('resumes after a sender restart, unless the chunk size changed', () => {
     const gatherer = new SnapshotGatherer();
     const sender = new SnapshotSender(7, large, pieceSize);
     for (const number of [0, 1, 2]) gatherer.take('n1', sent(sender.chunk(number)));
     const restarted = new SnapshotSender(7, large, pieceSize);
     assert.deepEqual(gatherer.take('n1', sent(restarted.chunk(3))), { wanted: 4 });
-    // A late copy changes nothing.
+    // A delayed duplicate is ignored.
     assert.deepEqual(gatherer.take('n1', sent(restarted.chunk(0))), { wanted: 4 });
     const other = new SnapshotSender(7, large, 2 * pieceSize);
     assert.deepEqual(gatherer.take('n1', sent(other.chunk(4))), { wanted: 0 });
     assert.deepEqual(transfer(other, gatherer), large);
   });
 
-  it('starts over when the receiver has lost what it had, and ends', () => {
+  it('starts over and completes after a receiver restart', () => {
     const sender = new SnapshotSender(7, large, pieceSize);
     for (const number of [0, 1, 2]) sender.chunk(number);
     assert.equal(sender.chunk(1)?.number, 1);
@@ -108,7 +108,7 @@ describe('a snapshot in chunks', () => {
   });
 });
 
-describe('snapshots on their way', () => {
+describe('snapshot transfers at the sender', () => {
   const newest = { index: 7, value: large };
   const begin = (): SnapshotSendings => {
     const limits = { ...defaultLimits, pieceSize };
@@ -125,26 +125,26 @@ describe('snapshots on their way', () => {
     return sendings;
   };
 
-  it('an old question is not answered as long as the receiver goes on', () => {
+  it('ignore a stale chunk request while the transfer progresses', () => {
     const sendings = begin();
-    const question = { known: 3, wanted: { index: 7, number: 1 } };
-    assert.equal(sendings.answer('n2', question, newest, 1), undefined);
+    const request = { known: 3, wanted: { index: 7, number: 1 } };
+    assert.equal(sendings.answer('n2', request, newest, 1), undefined);
     assert.equal(
-      sendings.answer('n2', question, newest, defaultTiming.electionTimeoutMs)?.number,
+      sendings.answer('n2', request, newest, defaultTiming.electionTimeoutMs)?.number,
       1,
     );
   });
 
-  it('whoever is told of one again and again, and takes it from somebody else, is told of the newest', () => {
+  it('offer the newest snapshot to a receiver that has not started on the older one', () => {
     const limits = { ...defaultLimits, pieceSize };
     const about = { self: 'n1', members: ['n1'], timing: defaultTiming, limits };
     const sendings = new SnapshotSendings(about);
-    const question = { known: 3, wanted: undefined };
-    assert.equal(sendings.answer('n2', question, newest, 0)?.index, 7);
-    assert.equal(sendings.answer('n2', question, { index: 9, value: large }, 1)?.index, 9);
+    const request = { known: 3, wanted: undefined };
+    assert.equal(sendings.answer('n2', request, newest, 0)?.index, 7);
+    assert.equal(sendings.answer('n2', request, { index: 9, value: large }, 1)?.index, 9);
   });
 
-  it('a receiver that has all that one covers gets the next at once', () => {
+  it('switch to the next snapshot once the receiver has all that the current one covers', () => {
     const later = { index: 9, value: large };
     const chunk = begin().answer('n2', { known: 7, wanted: undefined }, later, 1);
     assert.deepEqual([chunk?.index, chunk?.number], [9, 0]);

@@ -42,7 +42,7 @@ async function start(onRequest: OnRequest) {
   return { port, lines, address, [Symbol.asyncDispose]: stop };
 }
 
-/** Sends the bytes, and gives the first `count` responses. */
+/** Sends the bytes, and returns the first `count` responses. */
 function exchange(
   address: { host: string; port: number },
   bytes: Buffer,
@@ -65,7 +65,7 @@ function exchange(
 }
 
 describe('client port', () => {
-  it('answers by id, in whatever order answers come', async () => {
+  it('matches out-of-order responses to requests by id', async () => {
     const waiting: number[] = [];
     await using p = await start((port, request) => {
       waiting.unshift(request);
@@ -83,12 +83,12 @@ describe('client port', () => {
     assert.equal(p.port.waiting, 0);
   });
 
-  it('answers for its status from memory', async () => {
+  it('serves status requests without the replica', async () => {
     await using p = await start(() => assert.fail('a status is no request'));
     assert.deepEqual(await status(p.address, 20_000), nodeStatus);
   });
 
-  it('refuses a request that is too long for a batch of them to fit a frame', async () => {
+  it('rejects a request so large that a batch would exceed a frame', async () => {
     await using p = await start(() => assert.fail('too long'));
     const connection = connectClient(p.address);
     const outcome = await connection.call({ f: 'read', key: 'k'.repeat(2000) }, 20_000);
@@ -97,7 +97,7 @@ describe('client port', () => {
     connection.close();
   });
 
-  it('says that the result is gone when the answer does not fit a frame', async () => {
+  it('reports the result as lost if the response exceeds a frame', async () => {
     const huge = 'x'.repeat(64 * 1024 * 1024);
     await using p = await start((port, request) =>
       port.reply(request, { kind: 'ok', result: huge }),
@@ -112,14 +112,14 @@ describe('client port', () => {
     ['a frame that is not JSON', Buffer.from([0, 0, 0, 1, 0x7b])],
     ['another protocol', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
   ] as const) {
-    it(`hangs up on ${name}`, async () => {
+    it(`closes the connection on ${name}`, async () => {
       await using p = await start(() => assert.fail('not a request'));
       await assert.rejects(exchange(p.address, bytes, 1), /closed after 0/);
       assert.match(p.lines.join(), /^ERROR closed a connection to the client port/);
     });
   }
 
-  it('forgets an answer whose client is gone', async () => {
+  it('drops a response whose client has disconnected', async () => {
     const arrived = Promise.withResolvers<number>();
     await using p = await start((_, request) => arrived.resolve(request));
     const socket = connect(p.address);

@@ -10,12 +10,12 @@ const read: Call = { f: 'read', key: 'k' };
 const ok = (result: unknown): ClientResponse => ({ kind: 'ok', result });
 const refused = (code: ErrorCode): ClientResponse => ({ kind: 'error', code });
 
-/** A fake node with this script, and a quick client on it. */
+/** A fake node with this script, and a client with short retry pauses. */
 async function rig(...script: Reaction[]) {
   const fake = await FakeNode.start(...script);
   const connection: Connection = connect({
     ...fake.address,
-    // Short only where no answer is to come, so that a slow machine does not turn an answer into none.
+    // Short only if the script stays silent, so that a slow machine causes no spurious timeout.
     attemptTimeoutMs: script.includes('silent') ? 300 : 5000,
     retryPauseMs: 1,
     shortestAttemptMs: script.includes('silent') ? 300 : 600,
@@ -27,12 +27,12 @@ async function rig(...script: Reaction[]) {
   return { fake, connection, [Symbol.asyncDispose]: dispose };
 }
 
-/** How often an attempt is made depends on the speed of the machine; in which order they are made does not. */
+/** Collapses retries, whose number depends on the machine's speed. */
 const withoutRepeats = (asked: readonly string[]): string[] =>
   asked.filter((one, i) => one !== asked[i - 1]);
 
 describe('client', () => {
-  it('opens one session, before its first command, and counts its commands', async () => {
+  it('opens one session before its first command, and numbers its commands', async () => {
     await using r = await rig(ok('done'));
     assert.deepEqual(await r.connection.call(read, 20_000), ok('done'));
     assert.deepEqual(await r.connection.call(write, 20_000), ok('done'));
@@ -41,7 +41,7 @@ describe('client', () => {
     assert.equal(r.fake.connections, 1);
   });
 
-  /** What a command says at its end, after these reactions. */
+  /** The expected outcome of a command for each script. */
   const commands: readonly {
     readonly name: string;
     readonly script: readonly Reaction[];
@@ -124,7 +124,7 @@ describe('client', () => {
     },
   ];
 
-  /** All at once, since most of them only wait. */
+  /** Run the cases concurrently, since they mostly wait. */
   const ended: (() => Promise<{ readonly outcome: Outcome; readonly seen: readonly string[] }>)[] =
     [];
   before(() => {
@@ -148,7 +148,7 @@ describe('client', () => {
     });
   }
 
-  it('never uses the sequence of a command again that is unknown', async () => {
+  it('never reuses the sequence number of an indeterminate command', async () => {
     await using r = await rig(ok(null), 'silent', ok(null));
     assert.equal((await r.connection.call(write, 20_000)).kind, 'ok');
     const second = await r.connection.call(write, 50);
@@ -158,7 +158,7 @@ describe('client', () => {
     assert.deepEqual(withoutRepeats(r.fake.asked), asked);
   });
 
-  it('queries without an answer fail, and are tried again until there is no time left', async () => {
+  it('retries a query until its deadline, and then fails it', async () => {
     await using r = await rig('hangup', 'silent', refused('read-abandoned'), refused('no-leader'));
     assert.deepEqual(await r.connection.call(read, 1200), { kind: 'fail', error: 'no-leader' });
     assert(r.fake.received.length > 4);
@@ -166,7 +166,7 @@ describe('client', () => {
     assert.deepEqual(await s.connection.call(read, 20_000), ok(5));
   });
 
-  it('a command fails when nobody listens', async () => {
+  it('a command fails if the connection is refused', async () => {
     const fake = await FakeNode.start('silent');
     const { address } = fake;
     await fake[Symbol.asyncDispose]();
@@ -177,13 +177,13 @@ describe('client', () => {
     connection.close();
   });
 
-  it('settles when its time is up, whatever becomes of the answer', async () => {
+  it('settles at its deadline without a response', async () => {
     await using r = await rig('silent');
     const call = r.connection.call(write, 100).then(() => 'settled');
     assert.equal(await Promise.race([call, sleep(10_000, 'late', { ref: false })]), 'settled');
   });
 
-  it('closing ends a call in progress as unknown, is idempotent, and nothing is sent after it', async () => {
+  it('close makes a pending call indeterminate, is idempotent, and stops further requests', async () => {
     await using r = await rig('silent');
     const call = r.connection.call(write, 60_000);
     while (r.fake.asked.length < 2) await sleep(1);
@@ -195,7 +195,7 @@ describe('client', () => {
     assert.equal(r.fake.asked.length, 2);
   });
 
-  it('refuses a second call at the same time without sending it', async () => {
+  it('fails a concurrent call without sending it', async () => {
     await using r = await rig(ok(1));
     const first = r.connection.call(read, 20_000);
     assert.equal((await r.connection.call(read, 20_000)).kind, 'fail');
@@ -203,7 +203,7 @@ describe('client', () => {
     assert.equal(r.fake.received.length, 1);
   });
 
-  it('asking for the status says which address did not answer', async () => {
+  it('a status timeout names the address', async () => {
     await using fake = await FakeNode.start('silent');
     const { port } = fake.address;
     await assert.rejects(status(fake.address, 50), new RegExp(`no status from 127.0.0.1:${port}`));

@@ -16,7 +16,7 @@ const status: Status = {
   lastIndex: 0,
 };
 
-/** A replica that does what the test says, one list of effects per input. */
+/** A replica whose effects for each input come from `script`. */
 function scripted(script: (input: ReplicaInput) => readonly ReplicaEffect[]): Replica {
   return { step: script, status: () => status, quietUntilMs: () => 0 };
 }
@@ -59,7 +59,7 @@ function rig(replica: Replica, onSend?: (text: string) => void): Rig {
 }
 
 describe('driver', () => {
-  it('never sends before what the message depends on would survive a power loss', () => {
+  it('never sends a message before the write it depends on is durable', () => {
     const effect = fc.record({ persist: fc.boolean(), send: fc.boolean(), back: fc.nat(2) });
     const turns = fc.array(fc.oneof(fc.array(effect, { maxLength: 3 }), fc.constant('disk')), {
       maxLength: 40,
@@ -101,7 +101,7 @@ describe('driver', () => {
     );
   });
 
-  it('lets messages pass that wait for nothing, and tells the replica what is durable', () => {
+  it('sends independent messages immediately, and reports write completions to the replica', () => {
     const inputs: ReplicaInput[] = [];
     const { driver, disk, events } = rig(
       scripted((input) => {
@@ -117,7 +117,7 @@ describe('driver', () => {
     assert.deepEqual(inputs.at(-1), { kind: 'durable', nowMs: 0, sequence: 1 });
   });
 
-  it('makes an input wait that arrives while another is performed', () => {
+  it("queues an input that arrives during another's effects", () => {
     const trace = (ev: string): ReplicaEffect => ({ kind: 'trace', event: { ev } });
     const { driver, events } = rig(
       scripted((input) =>
@@ -130,7 +130,7 @@ describe('driver', () => {
     assert.deepEqual(events, ['trace first', sent, 'trace last', 'trace second']);
   });
 
-  it('performs nothing more once the replica has thrown', () => {
+  it('performs no further effects once the replica has thrown', () => {
     const { driver, events, disk } = rig(
       scripted((input) => {
         if (input.kind === 'tick') return [persist(1), send(1, 1)];

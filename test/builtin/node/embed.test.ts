@@ -1,4 +1,4 @@
-/** Nodes within a program of one's own. */
+/** Nodes embedded in a user's program. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { connectTo, type EmbeddedNode, type NodeOptions, startNode } from 'disse
 import { freePorts } from '#src/cluster/ports';
 import { createChat } from '../../../examples/machines/chat.ts';
 
-describe('nodes in a program of its own', () => {
+describe('embedded nodes', () => {
   let folder: string;
   const running = new Map<string, EmbeddedNode>();
   beforeEach(() => {
@@ -21,7 +21,7 @@ describe('nodes in a program of its own', () => {
   });
 
   for (const algorithm of ['raft', 'paxos']) {
-    it(`${algorithm} replicates a machine, and finds it again after a restart`, async () => {
+    it(`${algorithm} replicates a state machine, and recovers it after a restart`, async () => {
       const ports = await freePorts(6);
       const names = ['a', 'b', 'c'];
       const at = (port = 0) => ({ host: '127.0.0.1', port });

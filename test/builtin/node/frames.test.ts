@@ -19,7 +19,7 @@ function decodeInPieces(bytes: Buffer, cuts: readonly number[]): unknown[] {
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe('frames', () => {
-  it('come out as they went in, however the stream is cut', () => {
+  it('round-trip however the stream is split', () => {
     const cuts = fc.array(fc.nat(2000), { maxLength: 20 });
     fc.assert(
       fc.property(fc.array(fc.jsonValue()), cuts, (values, at) => {
@@ -29,20 +29,20 @@ describe('frames', () => {
     );
   });
 
-  it('survive a cut at every byte', () => {
+  it('round-trip one byte at a time', () => {
     const values = ['zwölf', { a: [1, 2, 3] }, '', null, '🙂'];
     const bytes = encodeFrames(values.map((value) => JSON.stringify(value)));
     const every = Array.from(bytes, (_, i) => i);
     assert.deepEqual(decodeInPieces(bytes, every), values);
   });
 
-  it('tell the length of their JSON', () => {
+  it('report their payload size in bytes', () => {
     const lengths: number[] = [];
     new FrameDecoder().push(encodeFrame('ü'), (_, bytes) => lengths.push(bytes));
     assert.deepEqual(lengths, [4]);
   });
 
-  it('take foreign bytes as a FrameError or as an unfinished frame, and throw nothing else', () => {
+  it('throw only FrameError on arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 64 }), (bytes) => {
         try {

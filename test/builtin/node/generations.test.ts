@@ -1,6 +1,6 @@
 /**
- * Generations of the log: a crash after any single operation on the disk leaves the old file or the new one, whole, and with it everything
- * that was promised.
+ * Log compaction by file replacement. A crash after any disk operation leaves an intact old or new
+ * file, with every acknowledged record.
  */
 
 import assert from 'node:assert/strict';
@@ -14,7 +14,7 @@ import { recoverWal } from '#src/builtin/node/wal-files';
 import { decodeLog } from '#src/builtin/node/wal-format';
 import { type MemoryWal, memoryWal } from './support/memory-wal.ts';
 
-/** Says the same as all records up to this sequence, at some length. */
+/** A padded snapshot of all records up to this sequence number. */
 interface State {
   readonly upTo: number;
   readonly padding: readonly string[];
@@ -25,18 +25,18 @@ const stateUpTo = (upTo: number): State => ({
   padding: Array.from({ length: 12 }, (_, n) => `line ${n}`),
 });
 
-/** A log of numbered records, and what it has to be after a crash. */
+/** A log of numbered records, with a model of what must survive a crash. */
 class Model {
   readonly #wal: MemoryWal;
-  promised = 0;
+  acknowledged = 0;
   #sequence = 0;
-  /** Sequences of compactions: the old file goes on without a record of them. */
+  /** The sequence numbers of compactions, which have no record in the old file. */
   readonly #compacted = new Set<number>();
 
   constructor() {
     const onDurable = (sequence: number): void => {
-      assert.ok(sequence > this.promised);
-      this.promised = sequence;
+      assert.ok(sequence > this.acknowledged);
+      this.acknowledged = sequence;
     };
     this.#wal = memoryWal({ onDurable }, { pieceSize: 20 });
   }
@@ -60,16 +60,20 @@ class Model {
     return this.#wal.disk.step(which);
   }
 
-  /** Whatever of names and bytes had reached the disk by itself, the log is whole. Returns the last sequence found with everything there. */
+  /**
+   * Checks every crash image: with and without the unsynced rename and data. Returns the last
+   * sequence number when nothing is lost.
+   */
   check(): number {
     const { named, durablyNamed } = this.#wal.folder;
     const images = [named, durablyNamed].flatMap(({ bytes, durable }) => [bytes, durable]);
     const found = [...new Set(images)].map((image) => this.#lastOf(decodeLog(image).records));
-    for (const last of found) assert.ok(last >= this.promised, `${last} < ${this.promised}`);
+    for (const last of found)
+      assert.ok(last >= this.acknowledged, `${last} < ${this.acknowledged}`);
     return found[0] as number;
   }
 
-  /** The sequence up to which the records say everything, without a gap. */
+  /** The last sequence number that the records cover without a gap. */
   #lastOf(records: readonly unknown[]): number {
     let last = 0;
     const skip = (): void => {
@@ -108,7 +112,7 @@ function play(actions: readonly Action[]): Model {
 
 describe('generations of the log', () => {
   for (const supersedes of ['compacted', 'installed'] as const) {
-    it(`${supersedes}: a crash after every single operation finds the old file or the new one`, () => {
+    it(`${supersedes}: a crash after any disk operation recovers the old file or the new one`, () => {
       const model = play(['append', 'append', 'flush', 'step', 'step', 'append', 'flush']);
       model.supersede(supersedes);
       model.append();
@@ -120,11 +124,11 @@ describe('generations of the log', () => {
         model.flush();
       }
       assert.ok(operations > 12, `only ${operations} operations`);
-      assert.deepEqual([model.promised, model.check()], [6, 6]);
+      assert.deepEqual([model.acknowledged, model.check()], [6, 6]);
     });
   }
 
-  it('never get a record again that was still queued for the old file', () => {
+  it('do not duplicate a record that was still queued for the old file', () => {
     // The syncs of the old file stall, so the last records wait while the new file is written.
     const stalled = Array.from({ length: 8 }, (): Action[] => [
       'append',
@@ -133,10 +137,10 @@ describe('generations of the log', () => {
     ]).flat();
     const model = play([...stalled, 'compacted', 'append', 'flush']);
     while (model.step('newest')) model.check();
-    assert.deepEqual([model.promised, model.check()], [10, 10]);
+    assert.deepEqual([model.acknowledged, model.check()], [10, 10]);
   });
 
-  it('keep every promise whatever comes between: appends, other generations, crashes', () => {
+  it('keep acknowledged records under any interleaving of appends, compactions and crashes', () => {
     const action = fc.oneof(
       { weight: 6, arbitrary: fc.constant<Action>('step') },
       { weight: 2, arbitrary: fc.constant<Action>('overtake') },
@@ -150,23 +154,23 @@ describe('generations of the log', () => {
         model.append();
         model.flush();
         while (model.step()) model.check();
-        assert.equal(model.promised, model.check());
+        assert.equal(model.acknowledged, model.check());
       }),
       { numRuns: 60 },
     );
   });
 
-  it('a compaction holds no promise up', () => {
+  it('a compaction does not delay acknowledgements', () => {
     const model = play(['append', 'flush', 'step', 'step', 'compacted', 'append', 'flush']);
     model.step();
     model.step();
     model.step();
     model.step();
-    assert.equal(model.promised, 3);
+    assert.equal(model.acknowledged, 3);
   });
 
-  /** A compaction whose next write or sync fails after so many calls to the disk; after that another one. */
-  function refusedAfter(calls: number, kind: 'write' | 'sync'): string {
+  /** Fails a compaction's next write or sync after `calls` disk operations, then compacts again. */
+  function failCompactionAfter(calls: number, kind: 'write' | 'sync'): string {
     let outcome = 'compacted';
     const { wal, disk, folder } = memoryWal(
       {
@@ -196,15 +200,15 @@ describe('generations of the log', () => {
     return outcome;
   }
 
-  it('a compaction that the disk refuses leaves the log as it is, until the next one', () => {
+  it('a disk error during compaction leaves the old log intact until the next attempt', () => {
     for (const kind of ['write', 'sync'] as const) {
-      const outcomes = Array.from({ length: 30 }, (_, calls) => refusedAfter(calls, kind));
-      // Once the new file is to have the name, nobody knows which one has it.
+      const outcomes = Array.from({ length: 30 }, (_, calls) => failCompactionAfter(calls, kind));
+      // Once the rename is issued, an error is fatal, because either file may be the log.
       assert.match(outcomes.join(), /^(put off,){5,}(fatal,)+compacted/);
     }
   });
 
-  it('a log is too long when it is longer than the bound, and than so many times what compaction left', () => {
+  it('compaction is due above both compactBytes and compactRatio times the last compacted size', () => {
     const bounds = { compactBytes: 100, compactRatio: 4, pieceSize: 1 };
     const isLong = (bytes: number, compactedBytes: number, askedBytes = 0): boolean =>
       isTooLong({ bytes, compactedBytes, askedBytes }, bounds);
@@ -229,7 +233,7 @@ describe('generations of the log on disk', () => {
       const onDurable = (sequence: number): void => {
         if (sequence === appends.length) setTimeout(closeWhenAlone, 5);
       };
-      /** A generation that is complete takes the place of the log soon after. */
+      /** Wait until the new generation has replaced the log. */
       const closeWhenAlone = (): void => {
         if (readdirSync(directory).length > 1) {
           setTimeout(closeWhenAlone, 5);
@@ -250,7 +254,7 @@ describe('generations of the log on disk', () => {
       wal.flush();
     });
 
-  it('replace the file and are read back by the next start, which goes on behind them', async () => {
+  it('replace the log file, and are recovered and extended after a restart', async () => {
     const state = Array.from({ length: 40 }, (_, n) => ({ n, text: 'ü€𝄞' }));
     await append([['a'], [state, 'compacted'], ['b']]);
     await append([['c']]);
@@ -260,7 +264,7 @@ describe('generations of the log on disk', () => {
     assert.deepEqual(readdirSync(directory), ['wal']);
   });
 
-  it('are asked for when the log is too long', async () => {
+  it('are requested when the log is too long', async () => {
     let asked = 0;
     const count = (): void => {
       asked += 1;
@@ -271,14 +275,14 @@ describe('generations of the log on disk', () => {
     assert.equal(asked, 1);
   });
 
-  it('that were never finished are removed at the next start', async () => {
+  it('are deleted at start-up if incomplete', async () => {
     await append([['a']]);
     writeFileSync(join(directory, 'wal.next7'), 'half a file');
     assert.deepEqual(recoverWal(directory).records, ['a']);
     assert.deepEqual(readdirSync(directory), ['wal']);
   });
 
-  it('with damage to the state are refused at once', async () => {
+  it('are rejected if their snapshot is corrupt', async () => {
     const state = Array.from({ length: 40 }, (_, n) => ({ n }));
     await append([[state, 'installed']]);
     const { path, compactedBytes } = recoverWal(directory);

@@ -1,4 +1,4 @@
-/** What nodes sign. */
+/** Node keys and signatures. */
 
 import assert from 'node:assert/strict';
 import { createKeys, signaturesWith } from '#src/builtin/node/keys';
@@ -11,7 +11,7 @@ describe('keys', () => {
     return signaturesWith(own);
   };
 
-  it('a signature is that of one signer, and of one text', () => {
+  it('a signature verifies only for its signer and message', () => {
     const signature = signerOf('n1').sign('x');
     const other = signerOf('n2');
     assert.equal(other.isBy('n1', 'x', signature), true);
@@ -22,14 +22,14 @@ describe('keys', () => {
     assert.equal(other.isBy('n1', 'x', 'no signature'), false);
   });
 
-  it('is written in one way', () => {
+  it('a signature has one canonical encoding', () => {
     const signature = signerOf('n1').sign('x');
     const other = signerOf('n2');
     assert.equal(other.isBy('n1', 'x', `${signature} `), false);
     assert.equal(other.isBy('n1', 'x', signature.replaceAll('=', '')), false);
   });
 
-  it('holds for long texts, and for no other of the same length', () => {
+  it('a signature distinguishes long messages of equal length', () => {
     const [text, another] = ['a'.repeat(5000), 'b'.repeat(5000)];
     const signature = signerOf('n1').sign(text);
     const other = signerOf('n2');
@@ -37,7 +37,7 @@ describe('keys', () => {
     assert.equal(other.isBy('n1', another, signature), false);
   });
 
-  it('another seed gives other keys, the same one the same', () => {
+  it('keys are determined by the seed', () => {
     const signature = signerOf('n1').sign('x');
     assert.equal(signerOf('n1', createKeys(1, ['n1', 'n2'])).sign('x'), signature);
     assert.notEqual(signerOf('n1', createKeys(2, ['n1', 'n2'])).sign('x'), signature);

@@ -17,7 +17,7 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await sleep(2);
 }
 
-/** n2's peer port, and what came in through it. */
+/** Starts n2's peer port, and records the messages that it receives. */
 async function startPort(port = 0) {
   const got: unknown[] = [];
   const lines: string[] = [];
@@ -53,7 +53,7 @@ function startLink(address: { host: string; port: number }) {
 }
 
 /** Sends until something arrives: before the link is up, messages are dropped. */
-async function sendUntilThere(link: PeerLink, got: unknown[], n: unknown): Promise<void> {
+async function sendUntilDelivered(link: PeerLink, got: unknown[], n: unknown): Promise<void> {
   while (got.length === 0) {
     link.send(message(n));
     link.flush();
@@ -62,7 +62,7 @@ async function sendUntilThere(link: PeerLink, got: unknown[], n: unknown): Promi
 }
 
 describe('peer link and port', () => {
-  it('where nodes do not believe each other, believe who signs that he is the peer', () => {
+  it("require the peer's own signature on the hello if authentication is on", () => {
     const heard = (by?: string) =>
       readHello(
         hello('n1', 'n2', 5, 1, by === undefined ? undefined : plainSignatures(by)),
@@ -77,7 +77,7 @@ describe('peer link and port', () => {
   it('deliver in order what is sent while connected, several messages in one write', async () => {
     await using port = await startPort();
     using l = startLink(port.address);
-    await sendUntilThere(l.link, port.got, 'first');
+    await sendUntilDelivered(l.link, port.got, 'first');
     port.got.length = 0;
     const before = l.counters.messagesSent;
     for (let n = 0; n < 100; n += 1) l.link.send(message(n));
@@ -93,7 +93,7 @@ describe('peer link and port', () => {
   it('deliver a message that exceeds a frame, in order', async () => {
     await using port = await startPort();
     using l = startLink(port.address);
-    await sendUntilThere(l.link, port.got, 'first');
+    await sendUntilDelivered(l.link, port.got, 'first');
     const large = `"€😀${'x'.repeat(maxFrameBytes)}`;
     for (const n of [large, 'last']) l.link.send(message(n));
     l.link.flush();
@@ -101,10 +101,10 @@ describe('peer link and port', () => {
     assert.ok(port.got.at(-2)[1] === large, 'the large message is lost');
   });
 
-  it('drop what is sent while not connected, and connect again when the peer is back', async () => {
+  it('drop messages while disconnected, and reconnect', async () => {
     const first = await startPort();
     using l = startLink(first.address);
-    await sendUntilThere(l.link, first.got, 'a');
+    await sendUntilDelivered(l.link, first.got, 'a');
     await first.stop();
     await until(() => {
       const { dropped } = l.link;
@@ -112,11 +112,11 @@ describe('peer link and port', () => {
       return l.link.dropped > dropped;
     });
     await using second = await startPort(first.address.port);
-    await sendUntilThere(l.link, second.got, 'b');
+    await sendUntilDelivered(l.link, second.got, 'b');
     assert.deepEqual(second.got[0], ['n1', 'b']);
   });
 
-  it('hold a bounded number of bytes for a peer that does not read, and drop the rest', async () => {
+  it('buffer a bounded number of bytes for a peer that does not read, and drop the rest', async () => {
     const server = await listen({ host: '127.0.0.1', port: 0 }, (socket) => {
       socket.pause();
       socket.on('error', () => {});
@@ -142,7 +142,7 @@ describe('peer link and port', () => {
     server.close();
   });
 
-  const say = (address: { host: string; port: number }, ...frames: unknown[]): Socket => {
+  const dialAndSend = (address: { host: string; port: number }, ...frames: unknown[]): Socket => {
     const socket = connect(address);
     socket.on('error', () => {});
     for (const frame of frames) socket.write(encodeFrame(frame));
@@ -158,28 +158,28 @@ describe('peer link and port', () => {
     ['looks for somebody else', hello('n1', 'n3', 1, 1), /n1 meant to reach "n3"/],
     ['speaks another version', { ...hello('n1', 'n2', 1, 1), protocol: 99 }, /protocol 99/],
   ] as const) {
-    it(`hang up on a caller that ${name}`, async () => {
+    it(`disconnect a caller that ${name}`, async () => {
       await using port = await startPort();
-      const socket = say(port.address, first, message('evil'));
+      const socket = dialAndSend(port.address, first, message('evil'));
       await closed(socket);
       assert.match(port.lines.join('\n'), why);
       assert.deepEqual(port.got, []);
     });
   }
 
-  it('listen to the latest connection of a peer only', async () => {
+  it('keep only the latest connection from a peer', async () => {
     await using port = await startPort();
-    const newer = say(port.address, hello('n1', 'n2', 1000, 2), message('new'));
+    const newer = dialAndSend(port.address, hello('n1', 'n2', 1000, 2), message('new'));
     await until(() => port.got.length === 1);
-    const older = say(port.address, hello('n1', 'n2', 1000, 1), message('old'));
+    const older = dialAndSend(port.address, hello('n1', 'n2', 1000, 1), message('old'));
     await closed(older);
-    const reborn = say(port.address, hello('n1', 'n2', 1001, 1), message('reborn'));
+    const restarted = dialAndSend(port.address, hello('n1', 'n2', 1001, 1), message('reborn'));
     await closed(newer);
     await until(() => port.got.length === 2);
     assert.deepEqual(port.got, [
       ['n1', 'new'],
       ['n1', 'reborn'],
     ]);
-    reborn.destroy();
+    restarted.destroy();
   });
 });

@@ -1,4 +1,4 @@
-/** A client that believes no single node. */
+/** The BFT client, which waits for f + 1 matching replies. */
 
 import assert from 'node:assert/strict';
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
@@ -7,7 +7,7 @@ import { clientsKey, isRequest, plainSignatures } from '#src/builtin/consensus/s
 import type { Answer, Line } from '#src/builtin/node/line';
 import { QuorumLine } from '#src/builtin/node/quorum-line';
 
-/** A node that answers when it is told to. */
+/** A connection whose replies the test controls. */
 class FakeLine implements Line {
   asked: ClientRequest | undefined;
   #settle: ((answer: Answer) => void) | undefined;
@@ -51,7 +51,7 @@ function connected() {
   return { lines, answers, ask };
 }
 
-describe('the line to all nodes', () => {
+describe('the quorum client', () => {
   it('signs a request again above the floor that two nodes report, whatever one of them claims', () => {
     const { lines, answers } = connected();
     lines[0].answer(belowFloor(2 ** 52));
@@ -67,7 +67,7 @@ describe('the line to all nodes', () => {
     assert.deepEqual(answers, [{ kind: 'answered', response: ok(7) }]);
   });
 
-  it('settles on what two of four have said alike', () => {
+  it('accepts a result once two of four replies match', () => {
     const { lines, answers } = connected();
     lines[0].answer(ok('a lie'));
     lines[1].answer(ok(7));
@@ -76,7 +76,7 @@ describe('the line to all nodes', () => {
     assert.deepEqual(answers, [{ kind: 'answered', response: ok(7) }]);
   });
 
-  it('asks all of them, signed, and counts its requests', () => {
+  it('multicasts signed requests with increasing numbers', () => {
     const { lines, ask } = connected();
     for (const { asked } of lines) assert.ok(asked && isRequest(plainSignatures('n1'), asked));
     for (const line of lines) line.answer(ok(1));
@@ -87,13 +87,13 @@ describe('the line to all nodes', () => {
     );
   });
 
-  it('a refusal is no answer: another node may have taken the request', () => {
+  it('treats rejections as indeterminate, since another node may have accepted the request', () => {
     const { lines, answers } = connected();
     for (const line of lines) line.answer(refused);
     assert.deepEqual(answers, [{ kind: 'no-answer', error: 'overloaded' }]);
   });
 
-  it('nothing was sent only when no node can have got it', () => {
+  it('reports not-sent only if no node can have received the request', () => {
     const { lines, answers, ask } = connected();
     for (const line of lines) line.say({ kind: 'not-sent', error: 'nobody listens' });
     ask();
@@ -105,7 +105,7 @@ describe('the line to all nodes', () => {
     );
   });
 
-  it('a request that nodes may have is no unsent one, when time is up before they say anything', () => {
+  it('reports a timeout as indeterminate if any node may have the request', () => {
     const lines = [new FakeLine(), new FakeLine()];
     const answers: Answer[] = [];
     const wake: (() => void)[] = [];
@@ -120,7 +120,7 @@ describe('the line to all nodes', () => {
       line.ask({ kind: 'open-session' }, ms, (answer) => answers.push(answer));
     ask(1000);
     lines[0]?.answer(ok(1));
-    // The other node is still at the first one.
+    // The other node is still busy with the first request.
     ask(100);
     for (const up of wake) up();
     return new Promise((resolve) => setImmediate(resolve)).then(() =>
@@ -131,7 +131,7 @@ describe('the line to all nodes', () => {
     );
   });
 
-  it('a node that is late gets the next request when it is done, and its old answer counts for nothing', () => {
+  it("ignores a slow node's stale reply, and then sends it the current request", () => {
     const { lines, answers, ask } = connected();
     lines[0].answer(ok(1));
     lines[1].answer(ok(1));

@@ -10,7 +10,7 @@ import { nextIncarnation } from '#src/builtin/node/incarnation';
 import { readConfig } from '#src/builtin/node/read-config';
 import { realFiles } from '#src/builtin/node/real-files';
 
-describe('what a node starts from', () => {
+describe('node start-up', () => {
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'dissent-start-'));
@@ -36,12 +36,12 @@ describe('what a node starts from', () => {
     return readConfig(file);
   };
 
-  it('is its configuration', () => {
+  it('reads the configuration', () => {
     assert.deepEqual(read(config), config);
     assert.deepEqual(read({ ...config, traceFile: 't' }), { ...config, traceFile: 't' });
   });
 
-  it('a wrong configuration is refused with everything that is wrong', () => {
+  it('rejects an invalid configuration with all its errors', () => {
     const wrong = {
       ...config,
       self: 'n9',
@@ -65,7 +65,7 @@ describe('what a node starts from', () => {
     assert.throws(() => readConfig(join(directory, 'none.json')), /cannot read/);
   });
 
-  it('is a new incarnation each time, also when the wall clock goes back or the directory is new', () => {
+  it('increases the incarnation, also if the wall clock goes back or the directory is new', () => {
     assert.equal(nextIncarnation(directory, 5000.7, realFiles), 5000);
     assert.equal(nextIncarnation(directory, 4000, realFiles), 5001);
     assert.equal(nextIncarnation(directory, 6000, realFiles), 6000);
@@ -74,7 +74,7 @@ describe('what a node starts from', () => {
     assert.throws(() => nextIncarnation(directory, 7000, realFiles), /does not hold/);
   });
 
-  it('traces every event in order, with one clock and a number without gaps', () => {
+  it('traces events with monotonic timestamps and consecutive sequence numbers', () => {
     const file = join(directory, 'deep', 'trace.jsonl');
     for (const incarnation of [1, 2]) {
       const trace = openTrace(file, 'n1', incarnation);

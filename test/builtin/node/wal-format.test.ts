@@ -10,7 +10,7 @@ import {
 
 type Batches = readonly (readonly unknown[])[];
 
-/** As the log writes them: each batch knows that the ones before it are on disk. */
+/** Encodes a log in which each batch records that all earlier ones are durable. */
 function logOf(batches: Batches): Buffer {
   const encoded = batches.map((records, i) =>
     encodeBatch(
@@ -39,7 +39,7 @@ const sample: Batches = [
 ];
 
 describe('write-ahead log format', () => {
-  it('gives back what was written', () => {
+  it('round-trips any batches', () => {
     fc.assert(
       fc.property(anyBatches, (batches) => {
         const log = logOf(batches);
@@ -54,31 +54,31 @@ describe('write-ahead log format', () => {
     );
   });
 
-  it('takes zeros behind the last batch for unused room, and nothing else', () => {
+  it('treats only zeros after the last batch as preallocated space', () => {
     const log = logOf(sample);
-    const roomy = Buffer.concat([log], log.length + 1000);
-    assert.deepEqual(decodeLog(roomy), decodeLog(log));
-    roomy.writeUInt8(1, log.length + 999);
-    const torn = decodeLog(roomy);
+    const preallocated = Buffer.concat([log], log.length + 1000);
+    assert.deepEqual(decodeLog(preallocated), decodeLog(log));
+    preallocated.writeUInt8(1, log.length + 999);
+    const torn = decodeLog(preallocated);
     assert.deepEqual([torn.records, torn.end], [flat(sample), log.length]);
     assert.equal(torn.torn?.bytes, 1000);
   });
 
-  it('recovers the whole batches when any part of the last write is still zero', () => {
+  it('recovers the complete batches when any range of the last write is zeroed', () => {
     const log = logOf(sample);
     const lastStart = ends(sample).at(-2) ?? 0;
     for (let from = lastStart; from < log.length; from += 1) {
       for (let to = from + 1; to <= log.length; to += 1) {
         const damaged = Buffer.concat([log], log.length + 100).fill(0, from, to);
         const { records } = decodeLog(damaged);
-        // What was zero before may happen to read the same.
+        // Zeroing bytes that were already zero changes nothing.
         const whole = damaged.subarray(0, log.length).equals(log);
         assert.deepEqual(records, flat(whole ? sample : sample.slice(0, -1)));
       }
     }
   });
 
-  it('recovers the whole batches before every possible end of the file', () => {
+  it('recovers the complete batches after truncation at any offset', () => {
     fc.assert(
       fc.property(anyBatches, (batches) => {
         const log = logOf(batches);
@@ -101,7 +101,7 @@ describe('write-ahead log format', () => {
     }
   });
 
-  it('meets every flipped bit by a refusal, or in the last batch by cutting that batch off', () => {
+  it('rejects any bit flip, except in the last batch, which it truncates', () => {
     const log = logOf(sample);
     const lastStart = ends(sample).at(-2) ?? 0;
     for (let at = 0; at < log.length; at += 1) {
@@ -119,7 +119,7 @@ describe('write-ahead log format', () => {
     }
   });
 
-  it('never gives back a record that was not written, whatever is overwritten', () => {
+  it('never returns an unwritten record after random corruption', () => {
     const overwrite = fc.record({ at: fc.nat(400), bytes: fc.uint8Array({ maxLength: 40 }) });
     fc.assert(
       fc.property(anyBatches, fc.array(overwrite, { maxLength: 3 }), (batches, damage) => {
@@ -135,14 +135,14 @@ describe('write-ahead log format', () => {
     );
   });
 
-  it('protects a sealed batch: damage to it is a refusal', () => {
+  it('rejects corruption in a sealed batch', () => {
     const sealed = logOf([[{ vote: 'n1' }], []]);
     sealed.writeUInt8(0, fileHeaderBytes + 40);
     assert.throws(() => decodeLog(sealed), /shows that it had been on disk/);
   });
 
-  it('takes a batch that was written after an unsynced seal for part of the torn tail', () => {
-    // Power failed: the seal (2) never reached the disk, the batch behind it (3) did, and neither was ever synced.
+  it('treats a batch after an unsynced seal as part of the torn tail', () => {
+    // A power loss dropped the seal (2) but kept the next batch (3). Neither was synced.
     const whole = [
       encodeFileHeader(),
       encodeBatch(1, 0, ['1']),
@@ -172,7 +172,7 @@ describe('write-ahead log format', () => {
     }
   });
 
-  it('names the offset, and the version it cannot read', () => {
+  it('reports the offset of corruption', () => {
     const log = logOf(sample);
     log.writeUInt8(log.readUInt8(fileHeaderBytes + 36) ^ 1, fileHeaderBytes + 36);
     assert.throws(

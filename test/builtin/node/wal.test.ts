@@ -25,7 +25,7 @@ function fixture(bounds: Partial<LogBounds> = {}): Fixture {
 }
 
 describe('write-ahead log', () => {
-  it('has one write and two syncs in flight; all that comes meanwhile shares the next', () => {
+  it('group-commits, with at most one write and two syncs in flight', () => {
     const { disk, wal, durable, counters } = fixture();
     wal.append(1, ['a']);
     wal.flush();
@@ -49,7 +49,7 @@ describe('write-ahead log', () => {
     assert.deepEqual(counters, { fsyncs: 3, bytesPersisted: end - fileHeaderBytes });
   });
 
-  it('says durable only what would survive a power loss at that moment', () => {
+  it('acknowledges only records that would survive a power loss', () => {
     const action = fc.constantFrom('append', 'flush', 'step', 'overtake');
     fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
@@ -60,11 +60,11 @@ describe('write-ahead log', () => {
           else if (doing === 'step') disk.step();
           else if (doing === 'overtake') disk.step('newest');
           else wal.append(++sequence, [sequence]);
-          const promised = durable.at(-1) ?? 0;
+          const acknowledged = durable.at(-1) ?? 0;
           const survives = decodeLog(disk.durable).records;
           const expected = Array.from({ length: survives.length }, (_, i) => i + 1);
           assert.deepEqual(survives, expected);
-          assert(survives.length >= promised);
+          assert(survives.length >= acknowledged);
         }
         wal.flush();
         disk.drain();
@@ -74,7 +74,7 @@ describe('write-ahead log', () => {
   });
 
   for (const kind of ['write', 'sync'] as const) {
-    it(`after a failed ${kind} promises nothing, and asks the disk nothing more`, () => {
+    it(`acknowledges nothing and issues no I/O after a failed ${kind}`, () => {
       const { disk, wal, durable, failures } = fixture();
       disk.failNext(kind, new Error('EIO'));
       wal.append(1, ['a']);
@@ -92,7 +92,7 @@ describe('write-ahead log', () => {
     });
   }
 
-  it('after a failed sync believes no other that was under way', () => {
+  it('distrusts a concurrent sync after a failed one', () => {
     const { disk, wal, durable, failures } = fixture();
     wal.append(1, ['a']);
     wal.flush();
@@ -115,19 +115,19 @@ describe('write-ahead log', () => {
       wal.close();
       wal.flush();
       disk.drain();
-      // Longer than it takes to seal.
+      // Longer than the idle time before a seal.
       await sleep(40);
       assert.deepEqual([durable, disk.writes, disk.closed], [steps === 2 ? [1] : [], 1, true]);
     }
   });
 
-  it('seals the last batch when it has been idle, and goes on after the seal', async () => {
+  it('seals the last batch when idle, and appends after the seal', async () => {
     const { disk, wal, durable } = fixture();
     wal.append(1, ['a']);
     wal.flush();
     disk.drain();
     while (disk.inFlight === 0) await sleep(5);
-    // A batch asked for while the seal is being written follows it.
+    // A batch appended while the seal is being written follows it.
     wal.append(2, ['b']);
     wal.flush();
     disk.drain();
@@ -161,14 +161,14 @@ describe('write-ahead log on disk', () => {
       wal.flush();
     });
 
-  it('starts empty and gives everything back at the next starts', async () => {
+  it('starts empty, and recovers all records across restarts', async () => {
     assert.deepEqual(recoverWal(directory).records, []);
     await write([{ term: 1 }]);
     await write([{ term: 2 }, { term: 3 }]);
     assert.deepEqual(recoverWal(directory).records, [{ term: 1 }, { term: 2 }, { term: 3 }]);
   });
 
-  it('cuts off a torn tail and writes on from there', async () => {
+  it('truncates a torn tail, and appends from there', async () => {
     await write(['kept']);
     await write(['torn']);
     const { path, end } = recoverWal(directory);

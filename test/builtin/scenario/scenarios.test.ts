@@ -1,4 +1,7 @@
-/** Every shipped scenario plays, and everything it expects holds; what is wrong in a scenario is told with its line. */
+/**
+ * Every shipped scenario meets its expectations, and errors in a scenario are reported with their
+ * line.
+ */
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -20,7 +23,7 @@ const play = (text: string) => playScenario(parseScenario('test.yaml', text));
 
 const head = 'title: t\nsystem: single-decree\nnodes: [A, B, C]\nvalues: {A: Apple}\n';
 
-const wrong = (text: string, message: RegExp): void => {
+const assertRejected = (text: string, message: RegExp): void => {
   assert.throws(
     () => play(text),
     (error) => error instanceof BadInput && message.test(error.message),
@@ -44,7 +47,7 @@ describe('shipped scenarios', () => {
       assert.ok(played.passed && checks.length > 3);
     });
 
-    it(`${basename(file, '.yaml')} gives the same story every time`, () => {
+    it(`${basename(file, '.yaml')} has a deterministic narration`, () => {
       const tell = (): string =>
         narrate(playScenario(parseScenario(file, readFileSync(`${root}/${file}`, 'utf8')))).join();
       assert.equal(tell(), tell());
@@ -52,7 +55,7 @@ describe('shipped scenarios', () => {
   }
 });
 
-describe('who agrees', () => {
+describe('quorums in the narration', () => {
   const shipped = (name: string): string =>
     narrate(
       playScenario(
@@ -60,29 +63,29 @@ describe('who agrees', () => {
       ),
     ).join('\n');
 
-  it('promises are a quorum when so many elect, acceptances when so many decide', () => {
+  it('promises count against the election quorum, and acceptances against the replication quorum', () => {
     const steps =
       '  - do: A times out\n  - do: deliver all canvass\n  - do: deliver all canvassReply\n  - do: deliver A -> B p1a\n';
     const text = `title: t\nsystem: paxos\nnodes: [A, B, C, D, E]\noptions: {quorums: 4/2}\nsteps:\n${steps}`;
-    const told = narrate(play(text)).join('\n');
+    const narration = narrate(play(text)).join('\n');
     assert.match(
-      told,
+      narration,
       /paxos, nodes A, B, C, D, E; the election quorum is 4 of 5 nodes, and the replication quorum 2\./,
     );
-    assert.match(told, /highest promised at A, B \(2 of 5: 4 needed\)/);
+    assert.match(narration, /highest promised at A, B \(2 of 5: 4 needed\)/);
     assert.match(shipped('raft-figure-8'), /a quorum\); not committed by counting, since/);
   });
 
-  it('nodes that are no members are in no quorum', () => {
-    const told = shipped('omni-paxos-stop-sign');
-    assert.match(told, /; a quorum is 2 of A, B, C\./);
-    assert.match(told, /highest promised at A, B, D$/m);
-    assert.doesNotMatch(told, /of 4/);
+  it('non-members count towards no quorum', () => {
+    const narration = shipped('omni-paxos-stop-sign');
+    assert.match(narration, /; a quorum is 2 of A, B, C\./);
+    assert.match(narration, /highest promised at A, B, D$/m);
+    assert.doesNotMatch(narration, /of 4/);
   });
 });
 
 describe('scenario expectations', () => {
-  it('one that does not hold fails the scenario and says what was found', () => {
+  it('an unmet expectation fails the scenario, and reports the actual value', () => {
     const played = play(
       `${head}steps:\n  - do: A proposes Apple\n  - do: deliver all\n    expect: Mango is chosen\n`,
     );
@@ -96,14 +99,14 @@ describe('scenario expectations', () => {
     );
   });
 
-  it('broken agreement that nobody expected fails it too', () => {
+  it('an unexpected agreement violation fails the scenario', () => {
     const text = readFileSync(`${root}/examples/scenarios/forgetful-acceptor.yaml`, 'utf8');
     const silent = text.replace(/^\s+- agreement is broken\n/m, '');
     assert.notEqual(silent, text);
     assert.equal(play(silent).passed, false);
   });
 
-  it('every form has an example that it reads', () => {
+  it('every form parses its own example', () => {
     for (const { example, regex, needs, form } of expectForms) {
       assert.match(example, regex, form);
       for (const system of scenarioSystems) {
@@ -123,7 +126,7 @@ describe('scenario steps', () => {
     return { system, nodes: ['A', 'B', 'C'] };
   };
 
-  it('every form has an example that it reads', () => {
+  it('every form parses its own example', () => {
     for (const { example, regex, needs, form } of stepForms) {
       assert.match(example, regex, form);
       parseStep(example, words(systemsWith(needs ?? ['value'])[0] ?? ''));
@@ -148,7 +151,7 @@ describe('scenario steps', () => {
     }
   });
 
-  it('messages are held, doubled, dropped and delivered as the steps say', () => {
+  it('steps hold, duplicate, drop and deliver messages', () => {
     const played = play(
       `${head}steps:\n  - A prepares 1 to B\n  - hold A -> B\n  - deliver all\n  - do: say nothing\n`.replace(
         '  - do: say nothing\n',
@@ -159,7 +162,7 @@ describe('scenario steps', () => {
     assert.equal(played.frames[1]?.events.filter(({ kind }) => kind === 'lost').length, 1);
   });
 
-  it('a wiped node is a new node: what was chosen does not bind it', () => {
+  it('a wiped node loses its accepted value', () => {
     const played = play(
       `${head}steps:\n  - A proposes Apple\n  - deliver all\n  - crash B\n  - wipe B\n  - do: restart B\n    expect: B accepted nothing\n`,
     );
@@ -169,76 +172,82 @@ describe('scenario steps', () => {
 
 describe('bad scenarios', () => {
   it('name the line, what was found and what is expected', () => {
-    wrong(
+    assertRejected(
       `${head}steps:\n  - A jumps\n`,
       /^test\.yaml:6: "A jumps" is no step; steps of single-decree are:\n {2}NODE prepares/,
     );
-    wrong(`${head}steps:\n  - crash D\n`, /^test\.yaml:6: D is not a node; the nodes are A, B, C/);
-    wrong(
+    assertRejected(
+      `${head}steps:\n  - crash D\n`,
+      /^test\.yaml:6: D is not a node; the nodes are A, B, C/,
+    );
+    assertRejected(
       `${head}steps:\n  - deliver A -> B p1a\n`,
       /:6: "p1a" is no message of single-decree; its messages are prepare/,
     );
-    wrong(
+    assertRejected(
       `${head}steps:\n  - do: crash B\n    expect: all is well\n`,
       /:7: "all is well" cannot be expected/,
     );
-    wrong(
+    assertRejected(
       `${head}steps:\n  - client A writes x=1\n`,
       /:6: .* is a step of caspaxos and disk-paxos and omni-paxos and paxos and pbft and raft and viewstamped, not of single-decree/,
     );
-    wrong(
+    assertRejected(
       `${head}colour: red\nsteps: []\n`,
       /:5: unknown key colour in the scenario; allowed are title/,
     );
-    wrong(
+    assertRejected(
       'title: t\nsystem: zab\nnodes: [A]\nsteps: []\n',
       /:2: system is zab; allowed are caspaxos, disk-paxos, omni-paxos, paxos, pbft, raft, single-decree, viewstamped/,
     );
-    wrong('title: t\nsystem: raft\nsteps: []\n', /:1: the key nodes is missing/);
-    wrong(
+    assertRejected('title: t\nsystem: raft\nsteps: []\n', /:1: the key nodes is missing/);
+    assertRejected(
       'title: t\nsystem: raft\nnodes: [A, A]\nsteps: []\n',
       /:3: nodes are A, A; expected are 1 to 9 different names/,
     );
-    wrong(
+    assertRejected(
       'title: t\nsystem: raft\nnodes: [A]\nquorum: 2\nsteps: []\n',
       /:4: quorum is 2; of 1 nodes a majority is 1/,
     );
-    wrong(
+    assertRejected(
       'title: t\nsystem: raft\nnodes: [A]\noptions: {speed: high}\nsteps: []\n',
       /:4: unknown option of raft: speed/,
     );
-    wrong(
+    assertRejected(
       'title: t\nsystem: raft\nnodes: [A]\ndisks:\n  A: {log: [x]}\nsteps: []\n',
       /:5: entry 1 of the log is "x"/,
     );
-    wrong('title: [\n', /^test\.yaml:\d+: not YAML/);
-    wrong('', /the scenario is null; expected is a mapping/);
+    assertRejected('title: [\n', /^test\.yaml:\d+: not YAML/);
+    assertRejected('', /the scenario is null; expected is a mapping/);
   });
 
-  it('steps that cannot be done say why, and what is in flight', () => {
-    wrong(
+  it('explain an impossible step, and list the messages in flight', () => {
+    assertRejected(
       `${head}steps:\n  - deliver A -> B\n`,
       /:6: step "deliver A -> B": nothing in flight is "A -> B"; nothing is in flight/,
     );
-    wrong(
+    assertRejected(
       `${head}steps:\n  - A prepares 1\n  - deliver B -> A\n`,
       /:7: .*in flight are:\n {2}A -> B prepare 1\.A/s,
     );
-    wrong(`${head}steps:\n  - restart B\n`, /B is up; crash it first/);
-    wrong(`${head}steps:\n  - crash B\n  - B syncs\n`, /B is down already/);
-    wrong(`${head}steps:\n  - B prepares 1\n`, /B has no value to propose/);
-    wrong(`${head}steps:\n  - A prepares 3\n  - A prepares 4\n`, /A starts no new ballot now/);
-    wrong(
+    assertRejected(`${head}steps:\n  - restart B\n`, /B is up; crash it first/);
+    assertRejected(`${head}steps:\n  - crash B\n  - B syncs\n`, /B is down already/);
+    assertRejected(`${head}steps:\n  - B prepares 1\n`, /B has no value to propose/);
+    assertRejected(
+      `${head}steps:\n  - A prepares 3\n  - A prepares 4\n`,
+      /A starts no new ballot now/,
+    );
+    assertRejected(
       `${head}steps:\n  - A prepares 1\n  - B refuses prepare\n`,
       /B did not answer "prepare 1\.A" with nack/,
     );
-    wrong(`${head}steps:\n  - release B\n`, /"B" is not held; held is nothing/);
-    wrong(`${head}steps:\n  - A times out\n`, /A has nothing to time out for/);
+    assertRejected(`${head}steps:\n  - release B\n`, /"B" is not held; held is nothing/);
+    assertRejected(`${head}steps:\n  - A times out\n`, /A has nothing to time out for/);
   });
 });
 
 describe('the page of a scenario', () => {
-  it('holds everything, loads nothing and lets no text become markup', () => {
+  it('is self-contained, and escapes scenario text', () => {
     const hostile = '</template><script>alert(1)</script>';
     const page = renderScenario(
       play(`${head.replace('title: t', `title: "${hostile}"`)}steps:\n  - say: "${hostile}"\n`),

@@ -1,4 +1,4 @@
-/** PostgreSQL and MariaDB for real. */
+/** PostgreSQL and MariaDB on real servers. */
 
 import assert from 'node:assert/strict';
 import {

@@ -10,7 +10,7 @@ import { type Bench, fieldOf, forBothServers, portIn, probe, type Reply } from '
 
 const upstream = '127.0.0.1:9';
 
-/** The reply's proxy without the real server's leak. */
+/** The proxy in a response, without the `Logger` field that the real server leaks. */
 function proxyOf(json: unknown): unknown {
   assert.ok(typeof json === 'object' && json !== null);
   return Object.fromEntries(Object.entries(json).filter(([key]) => key !== 'Logger'));
@@ -36,7 +36,7 @@ async function create(bench: Bench, rest: object = {}): Promise<{ name: string; 
 }
 
 forBothServers('API, proxies', (bench) => {
-  it('tells its version', async () => {
+  it('reports its version', async () => {
     const reply = await bench.call('GET', '/version');
     assert.equal(reply.status, 200);
     assert.match(reply.text, /^\{"version": ?"[^"]+"\}\n$/);
@@ -68,7 +68,7 @@ forBothServers('API, proxies', (bench) => {
     assert.equal(await probe(portIn(enabled)), 'open');
   });
 
-  it('refuses proxies that cannot be', async () => {
+  it('rejects invalid proxies', async () => {
     const post = (body: unknown) => bench.call('POST', '/proxies', body);
     assertError(await post({ upstream }), 400, 'missing required field: name');
     assertError(await post({ name: 'x' }), 400, 'missing required field: upstream');
@@ -151,7 +151,7 @@ forBothServers('API, proxies', (bench) => {
     assert.equal(again.reply.status, 201);
   });
 
-  it('answers unknown paths, wrong methods and browsers', async () => {
+  it('rejects unknown paths, wrong methods and browser requests', async () => {
     const unknown = await bench.call('GET', '/nope');
     assert.deepEqual([unknown.status, unknown.text], [404, '404 page not found\n']);
     const wrong = await bench.call('PUT', '/proxies');
@@ -220,7 +220,7 @@ forBothServers('API, populate and reset', (bench) => {
     assert.deepEqual(fieldOf(reply.json, 'proxies'), expected(bench.kind, 'emptyPopulate'));
   });
 
-  it('checks all of a populate before it does any of it', async () => {
+  it('validates a whole populate request before applying any of it', async () => {
     const a = bench.name();
     const reply = await bench.call('POST', '/populate', [spec(a), { name: 'x' }]);
     assertError(reply, 400, 'missing required field: upstream at proxy 2');
@@ -233,7 +233,7 @@ forBothServers('API, populate and reset', (bench) => {
     assertError(await bench.call('POST', '/populate', 'x'), 400, /^bad request body: /);
   });
 
-  it('reports a failed populate with what it did before, as JSON', async () => {
+  it('reports a failed populate as JSON, with the proxies already created', async () => {
     const [a, b, c] = [bench.name(), bench.name(), bench.name()];
     const { reply } = await create(bench);
     const listen = `127.0.0.1:${portIn(reply)}`;
@@ -289,7 +289,7 @@ forBothServers('API, toxics', (bench) => {
     assert.deepEqual(fieldOf(proxy.json, 'toxics'), [toxic]);
   });
 
-  it('knows every type and its attributes', async () => {
+  it('supports every toxic type and its attributes', async () => {
     const { name } = await create(bench);
     const types = {
       noop: [],
@@ -326,7 +326,7 @@ forBothServers('API, toxics', (bench) => {
     );
   });
 
-  it('refuses toxics that cannot be', async () => {
+  it('rejects invalid toxics', async () => {
     const { name } = await create(bench);
     const post = (body: unknown) => bench.call('POST', path(name), body);
     assertError(await post({ type: 'nope' }), 400, 'invalid toxic type');
@@ -394,7 +394,7 @@ forBothServers('API, toxics', (bench) => {
 });
 
 forBothServers('through toxiproxy-node-client', (bench) => {
-  it('does all that the client can ask for', async () => {
+  it('supports every operation of the client', async () => {
     const client = new Toxiproxy(bench.url);
     const name = bench.name();
     assert.match(await client.getVersion(), /version/);

@@ -1,6 +1,6 @@
 /**
- * Where the embedded server and the real one (v2.12.0) differ on purpose: what each does, and why ours is not a copy.
- * The suite asserts both columns, so a change of either server shows.
+ * Intentional differences between the embedded server and the real one (v2.12.0), with reasons. The
+ * suite asserts both behaviours, so it detects a change in either server.
  */
 
 export type ServerKind = 'embedded' | 'real';

@@ -1,4 +1,4 @@
-/** Finding a server, starting it, and never leaving one behind. */
+/** Discovering and starting a Toxiproxy server, without leaking it. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -30,8 +30,10 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** By its port, as the pid of an orphan that has ended stays until init looks. */
-async function gone(url: string): Promise<void> {
+/**
+ * Waits until the port closes. The pid is no use: an orphan remains a zombie until init reaps it.
+ */
+async function waitUntilClosed(url: string): Promise<void> {
   while ((await probe(portOf(url))) === 'open') await sleep(20);
 }
 
@@ -51,7 +53,7 @@ describe('finding a toxiproxy', () => {
     return file;
   }
 
-  it('quotes the last words of a server: the end of its log, or its panic, whatever comes after that', () => {
+  it("quotes the panic in a server's log, or else the log's tail", () => {
     assert.equal(lastWords(''), '(none)');
     assert.equal(lastWords(`${'x'.repeat(5000)}\nthe end\n`).slice(-9), 'x\nthe end');
     const trace = `goroutine 1 [running]:\n${'main.run()\n'.repeat(900)}`;
@@ -69,7 +71,7 @@ describe('finding a toxiproxy', () => {
       assert.equal(findRealServer({ HOME: '/nonexistent', ...env }), ours ?? file);
   });
 
-  it('uses a server that runs already, and leaves it alone', async () => {
+  it('uses a running server, and does not stop it', async () => {
     await using running = await startToxiproxy({ prefer: 'embedded' });
     const used = await startToxiproxy({
       prefer: 'auto',
@@ -86,7 +88,7 @@ describe('finding a toxiproxy', () => {
     assert.equal(server.kind, 'embedded');
   });
 
-  it('says what is wrong with a URL', async () => {
+  it('explains a malformed or unreachable URL', async () => {
     const start = (url: string) => startToxiproxy({ prefer: 'auto', url });
     await assert.rejects(start('localhost:8474'), BadInput);
     await assert.rejects(start('nonsense'), /must look like http:\/\/127\.0\.0\.1:8474/);
@@ -102,7 +104,7 @@ describe('finding a toxiproxy', () => {
     });
   });
 
-  it("reports a server that does not come up with its log's last lines", async () => {
+  it('reports a start-up failure with the tail of the log', async () => {
     const broken = program('broken', 'echo out of luck >&2; exit 3');
     await assert.rejects(
       startToxiproxy({ prefer: 'real', url: '', env: { TOXIPROXY_SERVER: broken } }),
@@ -133,7 +135,7 @@ describe('finding a toxiproxy', () => {
 
 for (const kind of kinds) {
   describe(`starting the ${kind} toxiproxy`, () => {
-    it('starts on a free port, logs, says when it dies, and is gone after stop', async function () {
+    it('starts on a free port, logs, reports a crash, and exits on stop', async function () {
       need(kind, this);
       const folder = mkdtempSync(join(tmpdir(), 'dissent-test-'));
       const logFile = join(folder, 'log');
@@ -170,7 +172,7 @@ for (const kind of kinds) {
       });
     });
 
-    it('ends when whoever started it is killed', async function () {
+    it('exits when its parent is killed', async function () {
       need(kind, this);
       const fixture = join(import.meta.dirname, 'orphan.fixture.ts');
       const folder = mkdtempSync(join(tmpdir(), 'dissent-test-'));
@@ -183,7 +185,7 @@ for (const kind of kinds) {
       assert.ok(isAlive(Number(fieldOf(said, 'pid'))));
       assert.equal(await probe(portOf(url)), 'open');
       parent.kill('SIGKILL');
-      await within('the end of the server', gone(url));
+      await within('the end of the server', waitUntilClosed(url));
       rmSync(folder, { recursive: true });
     });
   });
@@ -200,7 +202,7 @@ describe('the embedded toxiproxy as a program', () => {
     return { code, out, err };
   }
 
-  it('says where it listens, ends with its stdin, and refuses what it cannot do', async () => {
+  it('prints its address, exits when stdin closes, and rejects invalid flags', async () => {
     const [plain, host, port, unknown, version] = await Promise.all([
       run('--port', '0'),
       run('--host', '0.0.0.0'),

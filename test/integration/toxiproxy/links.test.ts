@@ -1,4 +1,7 @@
-/** Proxies and links apart from any one toxic: closing, disabling, toxicity, many connections, nothing lost under change. */
+/**
+ * Connection behaviour common to all toxics: closing, disabling, toxicity, concurrency and
+ * reconfiguration.
+ */
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -27,7 +30,7 @@ async function closesBothWays(bench: Bench) {
   assert.equal(String(b.client.data), 'bye');
 }
 
-/** One side says that it is done; what the other still has to say arrives. */
+/** One side half-closes, and the other replies afterwards. */
 async function lateReply(bench: Bench, first: 'client' | 'server') {
   const rig = await bench.rig({ echo: false });
   const ends = await rig.open();
@@ -128,7 +131,9 @@ async function chained(bench: Bench) {
 const openMany = (rig: Rig, count: number): Promise<readonly Peer[]> =>
   Promise.all(Array.from({ length: count }, async () => (await rig.open()).client));
 
-/** Stalled connections tell who is affected; removal then frees them, and nothing is lost. */
+/**
+ * Stalling reveals the affected connections. Removing the toxic releases them without data loss.
+ */
 async function toxicity(bench: Bench) {
   const rig = await bench.rig();
   const peers = await openMany(rig, 40);
@@ -161,7 +166,8 @@ async function backpressure(bench: Bench) {
   const { client, server } = await rig.open();
   server.socket.pause();
   const block = Buffer.alloc(1024 * 1024, 1);
-  // Until every buffer between here and there is full; far less than this when the proxy does not hoard.
+  // Fill every buffer on the path. That takes far less than 64 MB if the proxy applies
+  // backpressure.
   let sent = 0;
   while (client.socket.writableLength < block.length && sent < 64) {
     client.send(block);
@@ -174,7 +180,7 @@ async function backpressure(bench: Bench) {
 }
 
 forBothServers('links', (bench) => {
-  it('pass on the close of either side, with all data before it', () =>
+  it('propagate a close from either side, after all pending data', () =>
     Promise.all([
       closesBothWays(bench),
       lateReply(bench, 'client'),
@@ -182,7 +188,7 @@ forBothServers('links', (bench) => {
       killedPeerIsNoticed(bench),
     ]).then(() => {}));
 
-  it('are cut and refused by a disabled, removed or moved proxy', () =>
+  it('are closed and refused by a disabled, removed or moved proxy', () =>
     Promise.all([
       disabled(bench),
       disabledWhileHeld(bench),
@@ -193,12 +199,12 @@ forBothServers('links', (bench) => {
   it('have independent directions, and delays that add up', () =>
     Promise.all([toxicsOfAnotherDirection(bench), chained(bench)]).then(() => {}));
 
-  it('are affected by a toxicity, each for itself', () => toxicity(bench));
+  it('sample toxicity per connection', () => toxicity(bench));
 
-  it('carry many connections at once, and push back on the sender', () =>
+  it('carry many concurrent connections, and apply backpressure', () =>
     Promise.all([manyConnections(bench), backpressure(bench)]).then(() => {}));
 
-  it('lose and reorder nothing while harmless toxics come, change and go', () =>
+  it('lose and reorder nothing while lossless toxics are added, updated and removed', () =>
     fc.assert(
       fc.asyncProperty(changes(bench.kind), (plan) => losesNothing(bench, plan)),
       { numRuns: 2, endOnFailure: true },
@@ -214,8 +220,8 @@ interface Change {
   readonly pauseMs: number;
 }
 
-/** Toxics that may delay and cut but must not lose a byte. */
-const harmless = fc.oneof(
+/** Toxics that may delay and fragment data, but must not lose any. */
+const lossless = fc.oneof(
   fc.record({ latency: fc.nat(15), jitter: fc.nat(5) }).map((a) => ({ type: 'latency', a })),
   fc
     .record({ rate: fc.integer({ min: 2000, max: 50_000 }) })
@@ -232,8 +238,8 @@ const harmless = fc.oneof(
 );
 
 /**
- * A stalled line is for the embedded server only: the real one hangs for 5 s when a toxic ahead of a stalled one is taken
- * away, and then drops what that held (toxiproxy#412, #558).
+ * Only for the embedded server: the real one hangs for 5 s when a toxic ahead of a stalled one is
+ * removed, and then drops its buffered data (toxiproxy#412, #558).
  */
 const stalled = fc.constant({ type: 'bandwidth', a: { rate: 0 } });
 
@@ -245,8 +251,8 @@ const changes = (kind: ServerKind): fc.Arbitrary<readonly Change[]> =>
         stream: fc.constantFrom('upstream', 'downstream'),
         toxic:
           kind === 'real'
-            ? harmless
-            : fc.oneof({ arbitrary: harmless, weight: 5 }, { arbitrary: stalled, weight: 1 }),
+            ? lossless
+            : fc.oneof({ arbitrary: lossless, weight: 5 }, { arbitrary: stalled, weight: 1 }),
         toxicity: fc.constantFrom(1, 1, 0.5),
         pauseMs: fc.nat(25),
       })
@@ -256,11 +262,14 @@ const changes = (kind: ServerKind): fc.Arbitrary<readonly Change[]> =>
 
 const streamBytes = 400_000;
 
-/** Connections that echo a stream of their own while the plan is carried out: each gets back exactly what it sent. */
+/**
+ * Echoes a distinct stream on each connection while the plan runs, and checks that each returns
+ * intact.
+ */
 async function losesNothing(bench: Bench, plan: readonly Change[]): Promise<void> {
   const rig = await bench.rig();
   const peers = await openMany(rig, 6);
-  const sent = peers.map((peer, i) => pour(peer, i));
+  const sent = peers.map((peer, i) => sendStream(peer, i));
   for (const change of plan) {
     const name = `slot${change.slot}`;
     const path = `/proxies/${rig.name}/toxics`;
@@ -283,8 +292,8 @@ async function losesNothing(bench: Bench, plan: readonly Change[]): Promise<void
 
 const digest = (data: Buffer): string => createHash('sha256').update(data).digest('hex');
 
-/** Sends a stream that no other connection has, in uneven pieces over some time. Resolves with its digest. */
-async function pour(peer: Peer, seed: number): Promise<string> {
+/** Sends a unique stream in uneven, paced chunks. Resolves with its digest. */
+async function sendStream(peer: Peer, seed: number): Promise<string> {
   const data = Buffer.alloc(streamBytes);
   for (let i = 0; i < data.length; i += 4) data.writeUInt32LE((i * 31 + seed) >>> 0, i);
   for (

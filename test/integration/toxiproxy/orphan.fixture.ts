@@ -1,4 +1,7 @@
-/** Starts a Toxiproxy, says where it is, and waits to be killed. argv: which one, the file for its log. */
+/**
+ * Starts a Toxiproxy, prints its pid and URL, and waits to be killed. Arguments: server kind, log
+ * file.
+ */
 
 import { startToxiproxy } from '#src/cluster/toxiproxy/discover';
 

@@ -1,4 +1,7 @@
-/** Faults that overlap on a line, and connections that close meanwhile: what ended a real Toxiproxy 2.12 (`needsNew` in lines.ts). */
+/**
+ * Overlapping faults on a connection that closes meanwhile, which crashed the real Toxiproxy 2.12
+ * (`needsNew` in lines.ts).
+ */
 
 import assert from 'node:assert/strict';
 import { proxiedLines } from '#src/cluster/network/lines';
@@ -7,13 +10,16 @@ import { startToxiproxy } from '#src/cluster/toxiproxy/discover';
 import { connectProxies } from '#src/cluster/toxiproxy/proxies';
 import { Bench, forBothServers, sleep } from './support.ts';
 
-/** Longer than a server takes to see that a connection is closed; on a busy machine the test may see less than it could. */
+/**
+ * Time for the server to notice a close. If a busy machine needs longer, the test is weaker but
+ * still passes.
+ */
 const noticedMs = 100;
 
 forBothServers('under overlapping faults', ({ kind }) => {
-  it('outlives faults that heal in any order after the connection that they held back has closed', async () => {
+  it('survives faults that heal in any order after their stalled connection has closed', async () => {
     for (const order of ['ab', 'ba']) {
-      // The one that all suites share would take them with it.
+      // A dedicated server, because a crash of the shared one would fail other tests.
       await using server = await startToxiproxy({ prefer: kind, url: '' });
       const died: string[] = [];
       void server.died.then((why) => died.push(why));

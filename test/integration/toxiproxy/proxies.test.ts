@@ -1,4 +1,7 @@
-/** The harness's own view of a Toxiproxy: typed, idempotent, with deadlines and the server's words in its errors. */
+/**
+ * The harness's Toxiproxy client: typed, idempotent, with timeouts and the server's messages in its
+ * errors.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -21,10 +24,10 @@ const everyToxic: readonly Toxic[] = [
   { kind: 'limit_data', bytes: 1000 },
 ];
 
-forBothServers('seen by the harness', (bench) => {
+forBothServers('client of the harness', (bench) => {
   const open = (): Proxies => connectProxies(bench.url);
 
-  it('creates, lists, disables and removes proxies, each as often as one likes', async () => {
+  it('creates, lists, disables and removes proxies idempotently', async () => {
     const proxies = open();
     const name = `${bench.name()}>n2 x`;
     const made = await proxies.create(name, upstream);
@@ -66,7 +69,7 @@ forBothServers('seen by the harness', (bench) => {
     assert.deepEqual((await proxies.get(name)).toxics, []);
   });
 
-  it("says the server's words when it refuses", async () => {
+  it("includes the server's message in errors", async () => {
     const refused = (status: number, words: RegExp) => (error: unknown) => {
       assert.ok(error instanceof ToxiproxyRefusal && error instanceof HarnessFailure);
       assert.equal(error.status, status);
@@ -91,8 +94,8 @@ forBothServers('seen by the harness', (bench) => {
   });
 });
 
-describe('toxiproxy seen by the harness, when it is not there', () => {
-  it('gives up after the deadline and says on what', async () => {
+describe('the Toxiproxy client without a working server', () => {
+  it('times out and names the request', async () => {
     const silent = createServer(() => {}).listen(0, '127.0.0.1');
     await once(silent, 'listening');
     const address = silent.address();
@@ -109,7 +112,7 @@ describe('toxiproxy seen by the harness, when it is not there', () => {
     await assert.rejects(connectProxies(url).list(), /ECONNREFUSED/);
   });
 
-  it('does not take any web server for a Toxiproxy', async () => {
+  it('rejects a web server that is not Toxiproxy', async () => {
     const other = createServer((_request, response) => response.end('<html>')).listen(
       0,
       '127.0.0.1',

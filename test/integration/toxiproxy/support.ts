@@ -1,4 +1,7 @@
-/** What the Toxiproxy suites share: the servers under test, peers that remember what they saw, proxies that clean up. */
+/**
+ * Fixtures of the Toxiproxy suites: the servers under test, recording TCP peers, and proxies with
+ * clean-up.
+ */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -12,15 +15,14 @@ import type { ServerKind } from './differences.ts';
 export { sleep };
 export const now = (): number => performance.now();
 
-/** How long anything that must happen may take: only what never happens takes this long. */
+/** The timeout for an expected event. Only a failing test reaches it. */
 export const patienceMs = 40_000;
 
-/** For whole tests. */
 export const testTimeoutMs = 120_000;
 
 /**
- * What happens, out of two, where the second is that nothing does. The first is waited for where it is expected; otherwise `ms` long,
- * in which a busy machine can only hide it.
+ * Resolves with `event`, or with `nothing` on timeout. The wait is long if the event is expected,
+ * and only `ms` otherwise, so a busy machine cannot cause a false failure.
  */
 export function orNothing(
   event: Promise<string>,
@@ -33,8 +35,8 @@ export function orNothing(
 }
 
 /**
- * Which of these echo what is sent to them now, and which hold it back. How long to wait for what might still come is learned from what
- * did come: several times as long as the slowest echo took.
+ * Sends a probe from each peer and returns which connections are stalled. The timeout adapts to a
+ * multiple of the slowest echo.
  */
 export async function whichHold(peers: readonly Peer[]): Promise<readonly boolean[]> {
   const before = peers.map((peer) => peer.bytes);
@@ -49,7 +51,7 @@ export async function whichHold(peers: readonly Peer[]): Promise<readonly boolea
   return peers.map((peer, i) => peer.bytes === before[i]);
 }
 
-/** Resolves as `work`, or rejects naming what did not happen. */
+/** Awaits `work`, or rejects with `what` on timeout. */
 export async function within<T>(what: string, work: Promise<T>, ms = patienceMs): Promise<T> {
   const cancel = new AbortController();
   const late = sleep(ms, undefined, { signal: cancel.signal }).then(() => {
@@ -67,7 +69,7 @@ export async function within<T>(what: string, work: Promise<T>, ms = patienceMs)
 export class Peer {
   readonly socket: Socket;
   readonly chunks: { readonly atMs: number; readonly data: Buffer }[] = [];
-  /** Nothing more will come: `fin`, or `reset`. */
+  /** Resolves with how the remote side closed the connection. */
   readonly over: Promise<'fin' | 'reset'>;
   bytes = 0;
   readonly #waiting = new Set<() => void>();
@@ -111,7 +113,7 @@ export class Peer {
     return within('the end of the connection', this.over);
   }
 
-  /** Still open after `ms`. */
+  /** Asserts that the connection is still open after `ms`. */
   async staysOpen(ms: number): Promise<void> {
     assert.equal(await Promise.race([this.over, sleep(ms, 'open')]), 'open');
   }
@@ -140,7 +142,7 @@ export class Target {
     return address.port;
   }
 
-  /** The next connection that was not asked for yet. */
+  /** The next accepted connection. */
   accepted(): Promise<Peer> {
     const peer = this.peers[this.#taken];
     this.#taken += 1;
@@ -157,7 +159,7 @@ export interface Reply {
   readonly json: unknown;
 }
 
-/** A server under test and everything that was made for it, so that it can be undone. */
+/** A server under test, with the resources to release after each test. */
 export class Bench {
   readonly kind: ServerKind;
   #server: Toxiproxy | undefined;
@@ -188,7 +190,7 @@ export class Bench {
     await this.#server?.stop();
   }
 
-  /** Undoes what a test made. */
+  /** Releases a test's sockets, listeners and proxies. */
   async clean(): Promise<void> {
     for (const socket of this.#sockets.splice(0)) socket.destroy();
     for (const server of this.#listeners.splice(0)) server.close();
@@ -230,7 +232,7 @@ export class Bench {
     return target;
   }
 
-  /** A proxy in front of a target of its own. */
+  /** Creates a proxy with a dedicated target. */
   async rig(options: { readonly echo?: boolean } = {}): Promise<Rig> {
     const target = await this.target(options.echo ?? true);
     const name = this.name();
@@ -268,7 +270,7 @@ export class Rig {
     return { client, server: await this.target.accepted() };
   }
 
-  /** Installs a toxic, downstream unless told. */
+  /** Installs a toxic, downstream by default. */
   async add(type: string, attributes: object, rest: object = {}): Promise<void> {
     const body = { name: type, type, attributes, ...rest };
     const reply = await this.bench.call('POST', `/proxies/${this.name}/toxics`, body);
@@ -312,7 +314,6 @@ export function fieldOf(json: unknown, name: string): unknown {
   return Object.entries(json).find(([key]) => key === name)?.[1];
 }
 
-/** Resolves with `refused` or `open`. */
 export async function probe(port: number): Promise<'refused' | 'open'> {
   const socket = connect({ port, host: '127.0.0.1' });
   try {
@@ -325,7 +326,7 @@ export async function probe(port: number): Promise<'refused' | 'open'> {
   }
 }
 
-/** The same suite for both servers; without the real one its half is skipped, and says so. */
+/** Runs a suite against both servers. Skips the real one if it is not installed. */
 export function forBothServers(title: string, suite: (bench: Bench) => void): void {
   for (const kind of ['embedded', 'real'] as const) {
     describe(`toxiproxy ${title} (${kind})`, function () {

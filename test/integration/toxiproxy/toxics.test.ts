@@ -1,4 +1,7 @@
-/** What every toxic does to the bytes, seen through real sockets on both servers. Lower bounds are exact, upper ones patient. */
+/**
+ * The effect of every toxic, observed through real sockets on both servers. Lower time bounds are
+ * tight, and upper ones generous.
+ */
 
 import assert from 'node:assert/strict';
 import { expected } from './differences.ts';
@@ -12,7 +15,7 @@ const elapsed = async (work: () => Promise<unknown>): Promise<number> => {
 
 const numbered = (bytes: number): Buffer => Buffer.from(Array.from({ length: bytes }, (_, i) => i));
 
-/** When the first byte number `at` of the stream had arrived. */
+/** The arrival time of the byte at offset `at`. */
 function arrivalOf(peer: Peer, at: number): number {
   let bytes = 0;
   for (const chunk of peer.chunks) {
@@ -66,7 +69,8 @@ async function keepsSpacing(bench: Bench) {
   }
   await client.received(5);
   for (const [i, at] of sentMs.entries()) assert.ok(arrivalOf(client, i) - at >= latency - slackMs);
-  // All five were under way at once: one after the other, the last would come four delays after the first.
+  // The five delays overlap. If they were serial, the last byte would arrive four delays after the
+  // first.
   const [first, last] = [arrivalOf(client, 0), arrivalOf(client, 4)];
   const spanMs = (sentMs[4] ?? 0) - (sentMs[0] ?? 0);
   assert.ok(last - first < spanMs + 2 * latency, `${last - first} ms, sent within ${spanMs}`);
@@ -113,9 +117,9 @@ async function limitsRate(bench: Bench) {
     assert.deepEqual(await server.received(bytes), data);
   });
   assert.ok(took >= 800 - 30, `${took} ms for 80 KB at 100 KB/s`);
-  // In pieces, not all of it at the end.
+  // The data arrives gradually, not in a final burst.
   assert.ok(arrivalOf(server, bytes - 1) - arrivalOf(server, 0) > 150);
-  // More than a toxic may hold: the sender is stopped, and goes on when there is room again.
+  // Exceed the toxic's buffer: the sender is paused, and resumes when it drains.
   await rig.update('bandwidth', { attributes: { rate: 10_000 } });
   client.send(numbered(1_000_000));
   await server.received(bytes + 1_000_000);
@@ -129,7 +133,7 @@ async function stalls(bench: Bench) {
   client.send(data);
   await sleep(200);
   assert.equal(server.bytes, 0);
-  // The other direction is not touched.
+  // The other direction is unaffected.
   server.send('hi');
   assert.equal(String(await client.received(2)), 'hi');
   await rig.remove('bandwidth');
@@ -271,7 +275,7 @@ async function slices(bench: Bench) {
     client.send(data);
     assert.deepEqual(await client.received(1000), data);
   });
-  // About ten; those that came while nobody looked are seen as one.
+  // About ten slices are sent, but reads may coalesce them.
   assert.ok(client.chunks.length >= 3, `${client.chunks.length} chunks`);
   assert.ok(took >= 240, `${took} ms`);
 }
@@ -297,7 +301,7 @@ async function limitsData(bench: Bench) {
     await client.isOver();
     return client.bytes;
   };
-  // More than the limit, exactly the limit, in parts; each connection has a count of its own.
+  // Above the limit, at the limit, and in several writes. The count is per connection.
   assert.deepEqual(
     [await open([1500]), await open([1000]), await open([400, 400, 400])],
     [1000, 1000, 1000],
@@ -308,7 +312,7 @@ async function limitsData(bench: Bench) {
   await client.staysOpen(100);
 }
 
-/** All up to the limit arrives, though the connection was closed before the client had read it. */
+/** All data up to the limit arrives, even if the connection closes before the client reads it. */
 async function limitsDataOfSlowReader(bench: Bench) {
   const rig = await bench.rig({ echo: false });
   await rig.add('limit_data', { bytes: 12_000_000 });
@@ -360,7 +364,7 @@ forBothServers('toxics', (bench) => {
       noop(bench),
     ]).then(() => {}));
 
-  it('slicer cuts and pauses; limit_data passes so many bytes and closes', () =>
+  it('slicer fragments and delays; limit_data closes after its byte limit', () =>
     Promise.all([
       slices(bench),
       slicesWithoutDelay(bench),

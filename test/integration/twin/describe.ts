@@ -1,4 +1,7 @@
-/** Prints all that the project makes of one algorithm, as JSON: `node --import ./register.ts describe.ts <name>`. */
+/**
+ * Prints an algorithm's options, run results and scenario output as JSON: `node --import
+ * ./register.ts describe.ts <name>`.
+ */
 
 import { readFileSync } from 'node:fs';
 import { explain } from '#src/batch/hunt/repro/explain';

@@ -1,6 +1,7 @@
 /**
- * Registers a copy of Raft under the name `twin`, from one folder and one line: `node --import ./test/integration/twin/register.ts ...`.
- * Nothing else of the project is changed, so whatever works for `raft` alone knows it by name.
+ * Registers a copy of Raft as `twin`, with one folder and one export line: `node --import
+ * ./test/integration/twin/register.ts ...`. Any feature that then works only for `raft` has that
+ * name hard-coded.
  */
 
 import { type LoadFnOutput, registerHooks } from 'node:module';

@@ -1,4 +1,7 @@
-/** A copy of Raft under another name, registered by one line, gets all that Raft gets: nothing asks for an algorithm by its name. */
+/**
+ * A renamed copy of Raft behaves exactly like Raft, which shows that no algorithm name is
+ * hard-coded.
+ */
 
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
@@ -11,7 +14,7 @@ interface Run {
   readonly coverage: Readonly<Record<string, number>>;
 }
 
-/** What the project makes of `system`, with this bug planted. Every text that names it says `raft`. */
+/** The output of describe.ts for `system` with this mutant, with the name normalized to `raft`. */
 async function described(
   system: string,
   mutant: string,
@@ -27,13 +30,13 @@ async function described(
   return JSON.parse(stdout.replaceAll('twin', 'raft')) as { readonly runs: readonly Run[] };
 }
 
-describe('a third algorithm @nightly', () => {
+describe('a renamed copy of Raft @nightly', () => {
   for (const [mutant, caughtBy] of [
     ['', undefined],
     ['R01', 'invariant'],
     ['R24', 'liveness'],
   ] as const) {
-    it(`has options, corners, sentences and scenarios as Raft has them${mutant && `, and ${mutant} is caught`}`, async () => {
+    it(`has the same options, coverage points, explanations and scenarios${mutant && `, and ${mutant} is caught`}`, async () => {
       const [raft, twin] = await Promise.all([
         described('raft', mutant),
         described('twin', mutant),

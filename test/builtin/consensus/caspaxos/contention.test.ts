@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { buildSpec } from '#src/run/spec/build-spec';
 
-describe('CASPaxos, where all nodes want one register', () => {
-  it('serves every node although slow disks rewrite their logs all the time', async () => {
+describe('CASPaxos under contention for one register', () => {
+  it('serves every node although slow disks compact their logs constantly', async () => {
     const draft = {
       system: 'caspaxos',
       world: 'sim',

@@ -21,7 +21,7 @@ const apply = (requests: readonly RegisterRequest[], before = emptyRegister, mos
   change('x', before, requests, most);
 
 describe('the state of a register', () => {
-  it('is changed by all that waits, in order, and reads change nothing', () => {
+  it('applies a batch in order, and is unchanged by reads', () => {
     const { state, responses } = apply([add(1), read, add(2)]);
     assert.deepEqual(
       responses.map((response) => response.kind === 'ok' && response.result),
@@ -31,7 +31,7 @@ describe('the state of a register', () => {
     assert.equal(apply([read], state).state, state);
   });
 
-  it('gives the first answer again to a command that it has seen, and refuses older ones', () => {
+  it('returns the cached response to a duplicate, and rejects stale sequence numbers', () => {
     const { state } = apply([add(1), add(1, 2)]);
     const again = apply([add(1, 2), add(1, 1)], state);
     assert.equal(again.state, state);
@@ -41,7 +41,7 @@ describe('the state of a register', () => {
     ]);
   });
 
-  it('remembers that it refused: the command must not succeed later', () => {
+  it('caches errors too, so that a rejected command cannot succeed on retry', () => {
     const append = by(1, 1, { f: 'append', key: 'x', value: 1 });
     const { state, responses } = apply([by(2, 1, { f: 'write', key: 'x', value: 5 }), append]);
     assert.equal(responses[1]?.kind, 'error');
@@ -49,7 +49,7 @@ describe('the state of a register', () => {
     assert.deepEqual(apply([append], empty).responses, [responses[1]]);
   });
 
-  it('forgets the answer unused for longest, and then refuses what may have been answered', () => {
+  it('evicts the least recently used session, and then rejects its commands', () => {
     const sessions = [1, 2, 3].map((count) => count * nodesMax);
     const { state } = apply(
       sessions.map((session) => add(session)),
@@ -62,7 +62,7 @@ describe('the state of a register', () => {
     );
     const [late] = apply([add(sessions[0] ?? 0)], state, 2).responses;
     assert.deepEqual(late, { kind: 'error', code: 'session-unknown' });
-    // Another node counts its own sessions.
+    // Session numbers are tracked per node.
     assert.deepEqual(apply([add(nodesMax + 1)], state, 2).responses, [{ kind: 'ok', result: 4 }]);
   });
 });

@@ -19,7 +19,7 @@ const replica = (durable: readonly unknown[] = [], members = ['a']): Replica =>
     incarnation: 1,
   });
 
-/** Asks, with a disk that works at once. */
+/** Sends a client request, and completes every write immediately. */
 function ask(node: Replica, body: ClientRequest, disk: unknown[] = []): ClientResponse | undefined {
   let effects: readonly ReplicaEffect[] = node.step({ kind: 'client', nowMs: 1, request: 1, body });
   for (;;) {
@@ -38,7 +38,7 @@ const add = (session: number): ClientRequest => ({
   command: { f: 'add', key: 'x', delta: 1 },
 });
 
-/** One of two nodes, with a disk that works at once; the test speaks for the other. */
+/** Node a of two, whose writes complete immediately. The test acts as node b. */
 function withB() {
   const node = replica([], ['a', 'b']);
   const sent: CasPaxosMessage[] = [];
@@ -71,7 +71,7 @@ function withB() {
 }
 
 describe('the CASPaxos replica', () => {
-  it('numbers sessions by node, and goes on counting after a restart', () => {
+  it('numbers sessions per node, and does not reuse a number after a restart', () => {
     const disk: unknown[] = [];
     const first = ask(replica(disk), { kind: 'open-session' }, disk);
     const second = ask(replica(disk), { kind: 'open-session' }, disk);
@@ -79,7 +79,7 @@ describe('the CASPaxos replica', () => {
     assert.deepEqual(second, { kind: 'ok', result: 2 * nodesMax });
   });
 
-  it('a log that was made short holds the same registers, promises and sessions', () => {
+  it('recovers the same registers, promises and sessions from a compacted log', () => {
     const disk: unknown[] = [];
     const node = replica(disk);
     ask(node, { kind: 'open-session' }, disk);
@@ -96,7 +96,7 @@ describe('the CASPaxos replica', () => {
     assert.deepEqual(restarted[0], restarted[1]);
   });
 
-  it('refuses what is not about one register', () => {
+  it('rejects multi-key requests and membership changes', () => {
     const bodies: readonly ClientRequest[] = [
       { kind: 'query', query: { f: 'read-many', keys: ['x', 'y'] } },
       { kind: 'command', session: 1, sequence: 1, command: { f: 'txn', steps: [] } },
@@ -108,7 +108,7 @@ describe('the CASPaxos replica', () => {
     }
   });
 
-  it('does not call a change refused that may have been chosen before its answer was forgotten', () => {
+  it('reports a change as indeterminate if it may have been chosen before its session was evicted', () => {
     const { replies, last, ask, fromB, tickUntil } = withB();
     ask(add(nodesMax));
     fromB({ kind: 'promise', key: 'x', ballot: last().ballot });
@@ -123,7 +123,7 @@ describe('the CASPaxos replica', () => {
     assert.deepEqual(replies, [{ kind: 'error', code: 'answer-forgotten' }]);
   });
 
-  it('gets to its change although another node reads without end', () => {
+  it("is not starved by another node's continuous reads", () => {
     const { ask, fromB, tickUntil } = withB();
     ask(add(nodesMax));
     let round = 1;
@@ -135,7 +135,7 @@ describe('the CASPaxos replica', () => {
     tickUntil('prepare', read);
   });
 
-  it('is not overtaken by the ballot that it asked for itself', () => {
+  it('is not preempted by its own piggybacked next ballot', () => {
     const { replies, last, ask, fromB } = withB();
     ask(add(nodesMax));
     const { ballot } = last();
@@ -143,7 +143,7 @@ describe('the CASPaxos replica', () => {
     const accept = last();
     const promised = accept.kind === 'accept' ? accept.next : undefined;
     assert.ok(promised !== undefined);
-    // What a late copy of "prepare" is answered.
+    // The response to a delayed duplicate of the prepare.
     fromB({ kind: 'nack', key: 'x', ballot, promised });
     fromB({ kind: 'accepted', key: 'x', ballot });
     assert.deepEqual(replies, [{ kind: 'ok', result: 1 }]);

@@ -1,4 +1,4 @@
-/** The disk: what it keeps, what it drops, and what it sends. */
+/** The disk node of Disk Paxos: storage, replies and recovery. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -39,7 +39,7 @@ const write = (number: number, ballot: number, command: string, life = 1) =>
   }) as const;
 
 describe('a disk of Disk Paxos', () => {
-  it('keeps what comes, whatever the ballot, and drops only what its owner has replaced', () => {
+  it('stores blocks of any ballot, and ignores only writes that their owner has superseded', () => {
     const disk = nodeOf('n3');
     const ask = (from: string, message: DiskPaxosMessage<string>) =>
       messagesIn(
@@ -47,7 +47,8 @@ describe('a disk of Disk Paxos', () => {
       );
     assert.equal(ask('n1', write(2, 10, 'new'))[0]?.kind, 'written');
     assert.deepEqual(ask('n1', write(1, 5, 'old')), []);
-    // Again, since its answer may be lost; and the first request of a later life.
+    // A duplicate is acknowledged again, since the reply may have been lost. A new incarnation
+    // restarts its request numbers.
     assert.equal(ask('n1', write(2, 10, 'new'))[0]?.kind, 'written');
     assert.equal(ask('n2', write(1, 3, 'lower'))[0]?.kind, 'written');
     const [answer] = ask('n2', { kind: 'read', life: 1, number: 2, after: 0, count: 9 });
@@ -59,7 +60,7 @@ describe('a disk of Disk Paxos', () => {
     assert.equal(ask('n1', write(1, 15, 'newest', 2))[0]?.kind, 'written');
   });
 
-  it('answers a write when it is durable, and a read at once', () => {
+  it('acknowledges a write only once it is durable', () => {
     const message = { kind: 'algorithm', message: write(1, 5, 'x') } as const;
     const effects = nodeOf('n3').step({ kind: 'peer', nowMs: 0, from: 'n1', message });
     const persist = effects.find(({ kind }) => kind === 'persist');
@@ -68,14 +69,14 @@ describe('a disk of Disk Paxos', () => {
     assert.equal(send.afterDurable, persist.sequence);
   });
 
-  it('serves no clients, and says who does', () => {
+  it('rejects client requests, and names the processors', () => {
     const body = { kind: 'query', query: { f: 'read', key: 'x' } } as const;
     const [reply] = nodeOf('n4').step({ kind: 'client', nowMs: 0, request: 1, body });
     assert.ok(reply?.kind === 'reply' && reply.response.kind === 'error');
     assert.match(String(reply.response.detail), /n4 is a disk .* ask n1, n2/);
   });
 
-  it('holds the same after a restart from its shortened log', () => {
+  it('recovers the same blocks from a compacted log', () => {
     const record = fc.record({
       owner: fc.constantFrom('n1', 'n2'),
       slots: fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 4 }),
@@ -106,7 +107,7 @@ describe('a disk of Disk Paxos', () => {
     );
   });
 
-  it('keeps a snapshot instead of all blocks up to its slot, and finds it after a restart', () => {
+  it('replaces the blocks that a snapshot covers, and recovers the snapshot', () => {
     const written = (owner: string): DiskPaxosRecord<string> => ({
       owner,
       life: 1,
@@ -126,7 +127,7 @@ describe('a disk of Disk Paxos', () => {
     }
   });
 
-  it('refuses records that are not its own', () => {
+  it('rejects the log records of another algorithm', () => {
     assert.throws(() => nodeOf('n3', [{ kind: 'promise', ballot: 3 }]), /not a record of a disk/);
   });
 });

@@ -1,4 +1,4 @@
-/** Snapshots on their way between disks and a processor, when something else happens meanwhile. */
+/** Snapshot transfer between disks and a processor, with concurrent crashes and compactions. */
 
 import assert from 'node:assert/strict';
 import type { AlgorithmConfig, Input, NodeId } from '#src/builtin/consensus/algorithm';
@@ -24,7 +24,7 @@ const config: AlgorithmConfig = {
   trace: false,
 };
 
-/** What n2 wrote: two slots, which are chosen. */
+/** Two chosen slots, written by n2. */
 const blocks: DiskPaxosRecord<string> = {
   owner: 'n2',
   life: 1,
@@ -35,11 +35,11 @@ const blocks: DiskPaxosRecord<string> = {
 };
 const snapshot: DiskPaxosRecord<string> = { snapshot: { slot: 2, term: 6, state: 'after 2' } };
 
-/** The processor n1, and disks that answer at once. */
+/** Processor n1, and disks that reply immediately. */
 class World {
   nowMs = 0;
   readonly disks = new Map<NodeId, DiskNode>();
-  /** Sees what n1 sends. Whether it arrives. */
+  /** Filters the messages from n1: false drops one. */
   passes: (to: NodeId, message: Message) => boolean = () => true;
   readonly n1 = createProcessor<string>({
     config,
@@ -84,7 +84,7 @@ class World {
 }
 
 describe('a processor of Disk Paxos that needs a snapshot', () => {
-  it('goes on when the disk loses it, which had not written it yet', () => {
+  it('recovers when the disk restarts before the snapshot was durable', () => {
     const world = new World();
     world.start('n3', [snapshot]);
     world.start('n5', [blocks]);
@@ -96,14 +96,14 @@ describe('a processor of Disk Paxos that needs a snapshot', () => {
     assert.equal(world.n1.status().role, 'leader');
   });
 
-  it('does not ask the other disks all the time while one sends it', () => {
+  it('does not flood the other disks with requests during the transfer', () => {
     const world = new World();
     for (const disk of disks) world.start(disk, [snapshot]);
     world.passes = (_, { kind }) => kind !== 'load';
     world.run(100);
   });
 
-  it('gives it to a disk that has too long a log', () => {
+  it('sends it to a disk whose log needs compaction', () => {
     const world = new World();
     world.start('n3', [snapshot]);
     world.start('n4', [blocks]);
@@ -119,7 +119,7 @@ describe('a processor of Disk Paxos that needs a snapshot', () => {
     assert.ok(saves > 0);
   });
 
-  it('goes on with a snapshot for a slow disk when there is a newer one', () => {
+  it('completes a transfer to a slow disk although newer snapshots are taken', () => {
     const world = new World();
     for (const disk of disks) world.start(disk, []);
     world.run(1000);

@@ -1,4 +1,6 @@
-/** What Disk Paxos is for: one processor is enough, as long as a majority of the disks is there. */
+/**
+ * The main property of Disk Paxos: one processor and a majority of the disks suffice for progress.
+ */
 
 import assert from 'node:assert/strict';
 import { algorithmNamed, rolesIn } from '#src/builtin/consensus/algorithms';
@@ -20,7 +22,7 @@ function start(seed: number) {
 }
 
 describe('processors of Disk Paxos', () => {
-  it('one of four goes on with two of three disks, and knows everything', () => {
+  it('one of four makes progress with two of three disks', () => {
     const { cluster, clients } = start(1);
     for (const node of ['n1', 'n2', 'n3', 'n6']) cluster.crash(node);
     const before = clients.completed;
@@ -28,7 +30,7 @@ describe('processors of Disk Paxos', () => {
     cluster.runUntil('it serves', () => clients.completed > before + 10, 100 * t);
   });
 
-  it('without a majority of the disks no command is chosen, however many processors there are', () => {
+  it('choose no command without a majority of the disks', () => {
     const { cluster } = start(2);
     for (const node of ['n5', 'n7']) cluster.crash(node);
     cluster.run(t);
@@ -41,7 +43,7 @@ describe('processors of Disk Paxos', () => {
     assert.deepEqual(cluster.leaders(), []);
   });
 
-  it('a leader that no other processor reaches stays, since it writes on the disks', () => {
+  it('keep a leader that is partitioned from them, since it still reaches the disks', () => {
     const { cluster } = start(3);
     const leader = cluster.awaitLeader();
     for (const other of cluster.servers.filter((node) => node !== leader)) {
@@ -54,7 +56,7 @@ describe('processors of Disk Paxos', () => {
     assert.equal(cluster.status(leader)?.term, term);
   });
 
-  it('give the disks a snapshot when their logs are long, and begin with it after a restart', () => {
+  it('save a snapshot to disks with long logs, and load it after a restart', () => {
     const { cluster, clients } = start(5);
     const count = (kind: string): number => cluster.messages.get(kind) ?? 0;
     for (const disk of ['n5', 'n6', 'n7']) cluster.compact(disk);
@@ -67,7 +69,7 @@ describe('processors of Disk Paxos', () => {
     cluster.runUntil('it serves', () => clients.completed > before + 5, 100 * t);
   });
 
-  it('all restart at once, and nothing is lost', () => {
+  it('recover when all nodes restart at once', () => {
     const { cluster, clients } = start(4);
     for (const node of cluster.ids) cluster.crash(node);
     const before = clients.completed;
@@ -83,7 +85,7 @@ describe('the roles of nodes in Disk Paxos', () => {
       Array.from({ length: count }, (_, i) => `n${i + 1}`),
     );
 
-  it('the last nodes are disks, three or as many as are asked for', () => {
+  it('the last nodes are disks: three by default, or the configured number', () => {
     assert.deepEqual(rolesOf(5), { servers: ['n1', 'n2'], voters: ['n3', 'n4', 'n5'] });
     assert.deepEqual(rolesOf(3), { servers: ['n1', 'n2'], voters: ['n3'] });
     assert.deepEqual(rolesOf(6, 5).servers, ['n1']);

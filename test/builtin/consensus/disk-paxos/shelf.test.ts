@@ -3,8 +3,10 @@ import { createInvariants } from '#src/builtin/consensus/invariants/index';
 
 type Block = readonly [slot: number, ballot: number, hash: number];
 
-/** What is wrong when n1 writes ballot 10 on a disk, restarts, and writes ballot 5. */
-function broken(blocks: readonly Block[]): readonly string[] {
+/**
+ * The invariants violated when n1 writes these blocks in ballot 10, restarts, and writes ballot 5.
+ */
+function violations(blocks: readonly Block[]): readonly string[] {
   const members = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const invariants = createInvariants({ algorithm: 'disk-paxos', members });
   const write = {
@@ -19,9 +21,9 @@ function broken(blocks: readonly Block[]): readonly string[] {
   return invariants.violations.map(({ invariant }) => invariant);
 }
 
-describe('the ballots of a processor of Disk Paxos that restarts', () => {
-  it('are above those in which it proposed; others it may not find', () => {
-    assert.deepEqual(broken([[1, 10, 7]]), ['I43']);
-    assert.deepEqual(broken([]), []);
+describe('the ballot of a restarted Disk Paxos processor', () => {
+  it('must exceed earlier ballots only if it proposed in them', () => {
+    assert.deepEqual(violations([[1, 10, 7]]), ['I43']);
+    assert.deepEqual(violations([]), []);
   });
 });

@@ -1,4 +1,4 @@
-/** Each invariant of CASPaxos on a trace that breaks it, and on one that only looks like it. */
+/** Each CASPaxos invariant on a violating trace, and on a similar but correct one. */
 
 import assert from 'node:assert/strict';
 import { createInvariants, type Traced } from '#src/builtin/consensus/invariants/index';
@@ -9,7 +9,7 @@ const key = 'x';
 const members = ['n1', 'n2', 'n3'];
 const of = (round: number, node: string): Ballot => ({ round, node });
 
-/** What nodes say about one register. A hash stands for a state; 0 is the empty one. */
+/** Builds the trace of one register. States are represented by hashes; 0 is the empty state. */
 class Script {
   readonly events: Traced[] = [];
 
@@ -51,7 +51,7 @@ class Script {
     return this.emit(ballot.node, { ev: 'registerRead', ...said });
   }
 
-  broken(): readonly string[] {
+  violated(): readonly string[] {
     const invariants = createInvariants({ algorithm: 'caspaxos', members });
     for (const event of this.events) invariants.observe(event);
     return invariants.violations.map(({ invariant }) => invariant);
@@ -71,7 +71,7 @@ const chosen = (): Script =>
     .choose(first, ['n1', 'n2'], 1);
 
 describe('invariants of CASPaxos', () => {
-  it('a correct trace breaks none: another node goes on, reads, and a late acceptance comes', () => {
+  it('a correct trace with a second proposer, a read and a late acceptance violates none', () => {
     const script = chosen()
       .promise('n2', second, first)
       .promise('n3', second)
@@ -83,46 +83,48 @@ describe('invariants of CASPaxos', () => {
       .promise('n1', of(4, 'n1'), first)
       .promise('n2', of(4, 'n1'), second)
       .read(of(5, 'n1'), ['n1', 'n2'], second);
-    assert.deepEqual(script.broken(), []);
+    assert.deepEqual(script.violated(), []);
   });
 
-  it('I17: a read from promises that differ', () => {
+  it('I17: a read from promises that report different accepted ballots', () => {
     const script = chosen().promise('n2', third, first).promise('n3', third);
-    assert.deepEqual(script.read(third, ['n2', 'n3'], first).broken(), ['I17']);
+    assert.deepEqual(script.read(third, ['n2', 'n3'], first).violated(), ['I17']);
   });
 
-  it('I23: a change without a majority, and a choice that nobody accepted', () => {
-    assert.deepEqual(new Script().promise('n1', first).propose(first, ['n1'], 1).broken(), ['I23']);
-    assert.deepEqual(new Script().choose(first, ['n1', 'n2'], 1).broken(), ['I23']);
+  it('I23: a proposal without a majority of promises, or a choice without acceptances', () => {
+    assert.deepEqual(new Script().promise('n1', first).propose(first, ['n1'], 1).violated(), [
+      'I23',
+    ]);
+    assert.deepEqual(new Script().choose(first, ['n1', 'n2'], 1).violated(), ['I23']);
   });
 
   it('I24: two states with the same version', () => {
     const script = chosen().accept('n2', second, 2).accept('n3', second, 2);
-    assert.ok(script.choose(second, ['n2', 'n3'], 2, 1).broken().includes('I24'));
+    assert.ok(script.choose(second, ['n2', 'n3'], 2, 1).violated().includes('I24'));
   });
 
-  it('I25: a change of another state than the newest one told', () => {
+  it('I25: a proposal that ignores the highest-ballot state in its promises', () => {
     const script = chosen().promise('n2', second, first).promise('n3', second);
-    assert.ok(script.propose(second, ['n2', 'n3'], 2).broken().includes('I25'));
+    assert.ok(script.propose(second, ['n2', 'n3'], 2).violated().includes('I25'));
   });
 
-  it('I26: an acceptance below a promise that was counted', () => {
+  it('I26: an acceptance below a promised ballot', () => {
     const script = chosen()
       .promise('n2', third, first)
       .promise('n3', third)
       .propose(third, ['n2', 'n3'], 2, [first, 1]);
-    assert.deepEqual(script.accept('n2', second, 5).broken(), ['I26']);
+    assert.deepEqual(script.accept('n2', second, 5).violated(), ['I26']);
   });
 
   it('I27: two states in one ballot', () => {
-    assert.deepEqual(chosen().accept('n3', first, 9).broken(), ['I27']);
+    assert.deepEqual(chosen().accept('n3', first, 9).violated(), ['I27']);
   });
 
-  it('I40: a change that passes over what was chosen, whoever is heard of first', () => {
+  it('I40: a proposal that ignores a chosen state, in either order of events', () => {
     const forgetful = (script: Script): Script =>
       script.promise('n2', second).promise('n3', second).propose(second, ['n2', 'n3'], 2);
-    assert.deepEqual(forgetful(chosen()).broken(), ['I40']);
+    assert.deepEqual(forgetful(chosen()).violated(), ['I40']);
     const early = forgetful(new Script().accept('n1', first, 1).accept('n2', first, 1));
-    assert.deepEqual(early.choose(first, ['n1', 'n2'], 1).broken(), ['I40']);
+    assert.deepEqual(early.choose(first, ['n1', 'n2'], 1).violated(), ['I40']);
   });
 });

@@ -12,7 +12,7 @@ const tests = [...algorithms.values()]
   .map(({ name }) => readFileSync(new URL(`./${name}.test.ts`, import.meta.url), 'utf8'));
 
 describe('the catalogue of invariants', () => {
-  it('has a row in the documentation and a broken trace for each', () => {
+  it('has a row in the documentation and a violating trace for each', () => {
     for (const [id, { name }] of Object.entries(catalogue)) {
       assert.match(page, new RegExp(`^\\| ${id} \\| ${name} \\|`, 'm'));
       assert.ok(
@@ -22,13 +22,13 @@ describe('the catalogue of invariants', () => {
     }
   });
 
-  it('has a row for every corner', () => {
+  it('has a row for every coverage point', () => {
     for (const corner of Object.keys(corners)) assert.ok(page.includes(`| ${corner} |`), corner);
   });
 });
 
 describe('coverage', () => {
-  it('has every counter of the algorithm, 0 where nothing happened', () => {
+  it("has only the algorithm's own counters, initially 0", () => {
     const raft = createCoverage({ algorithm: 'raft', members }).counters();
     assert.equal(raft['log-conflict-truncated'], 0);
     assert.ok(!('hole-filled' in raft));
@@ -36,7 +36,7 @@ describe('coverage', () => {
     assert.deepEqual(new Set(Object.values(raft)), new Set([0]));
   });
 
-  it('counts what a cluster went through', () => {
+  it('counts the coverage points in recorded traces', () => {
     for (const [algorithm, expected] of [
       [
         'raft',
@@ -65,7 +65,7 @@ describe('coverage', () => {
     }
   });
 
-  it('a split vote: two candidates of a term that nobody wins', () => {
+  it('counts a split vote when neither candidate wins the term', () => {
     const script = new RaftScript();
     script.campaign('n1', 1);
     script.campaign('n2', 1);
@@ -79,7 +79,7 @@ describe('coverage', () => {
     assert.deepEqual([split, rivals], [1, 2]);
   });
 
-  it('one command in two ballots is taken up, another is not', () => {
+  it('counts an adopted value only if two ballots propose the same command', () => {
     const script = PaxosScript.running();
     script.propose('n2', 2, 1, 7);
     script.propose('n3', 3, 1, 8);

@@ -1,4 +1,7 @@
-/** A recorded trace is valid; with one event changed in a way that no correct cluster could explain, it must not be. */
+/**
+ * Mutation tests of the invariants: a valid recorded trace must fail once a single event is
+ * corrupted.
+ */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -7,7 +10,7 @@ import { members, recordedTrace } from './support/recorded.ts';
 
 type Algorithm = 'raft' | 'paxos';
 
-/** Changes one event; undefined where this event cannot be changed so. */
+/** Corrupts one event, or returns undefined if it does not apply. */
 type Corruption = (event: Traced) => Traced | 'removed' | undefined;
 
 const corruptions: Readonly<Record<Algorithm, Readonly<Record<string, Corruption>>>> = {
@@ -77,7 +80,10 @@ function violations(algorithm: Algorithm, events: readonly Traced[]) {
   return invariants.violations;
 }
 
-/** Some changes mean nothing at the end of a trace, or where everybody says the same again: then nothing need be seen. */
+/**
+ * These corruptions may go undetected at the end of a trace, or if other events repeat the
+ * information.
+ */
 const mayBeHarmless = new Set([
   'an append is left out',
   'an apply is left out',
@@ -100,7 +106,7 @@ for (const algorithm of ['raft', 'paxos'] as const) {
     });
 
     for (const [what, corrupt] of Object.entries({ ...corruptions[algorithm], ...common })) {
-      it(`${what}: is noticed`, () => {
+      it(`is detected: ${what}`, () => {
         const candidates = traces.flatMap((trace) =>
           trace.flatMap((event, at) => (corrupt(event) === undefined ? [] : [{ trace, at }])),
         );

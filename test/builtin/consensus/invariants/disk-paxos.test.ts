@@ -1,4 +1,4 @@
-/** Each invariant of Disk Paxos on a trace that breaks it, and on one that only looks like it. */
+/** Each Disk Paxos invariant on a violating trace, and on a similar but correct one. */
 
 import assert from 'node:assert/strict';
 import type { Area } from '#src/builtin/consensus/disk-paxos/messages';
@@ -10,7 +10,7 @@ const members = ['n1', 'n2', ...disks];
 
 type Block = readonly [slot: number, ballot: number, hash: number];
 
-/** What two processors and three disks say. A hash stands for a command. */
+/** Builds the trace of two processors and three disks. Commands are represented by hashes. */
 class Script {
   readonly events: Traced[] = [];
   readonly #incarnations = new Map<string, number>();
@@ -33,7 +33,7 @@ class Script {
     return this.emit(node, { ev: 'diskPaxosStarted', term: 0, disks, areas });
   }
 
-  /** The disk is handed the blocks. */
+  /** The disk receives the blocks, which are not yet durable. */
   write(disk: string, owner: string, term: number, blocks: readonly Block[] = []): this {
     this.#number += 1;
     this.#sequence += 1;
@@ -49,7 +49,7 @@ class Script {
     });
   }
 
-  /** The answer to the newest write. */
+  /** Acknowledges the latest write. */
   acknowledge(disk: string, owner: string, term: number, afterDurable = this.#sequence): this {
     const number = this.#number;
     return this.emit(disk, {
@@ -71,7 +71,7 @@ class Script {
     return this.emit(disk, { ev: 'blocksRead', term, by, life: 1, number: this.#number });
   }
 
-  /** Writes, waits, and reads: as it has to be. */
+  /** The correct sequence on one disk: write, sync, then read. */
   pass(disk: string, owner: string, term: number, blocks: readonly Block[] = []): this {
     return this.write(disk, owner, term, blocks).durable(disk).read(disk, owner, term);
   }
@@ -80,14 +80,14 @@ class Script {
     return this.emit(node, { ev: 'prepared', term, quorum });
   }
 
-  /** `counted`: the disks that the leader counts. */
+  /** `counted` is the leader's quorum of disks. */
   choose(node: string, term: number, index: number, counted: readonly string[]): this {
     const matches = Object.fromEntries(disks.map((d) => [d, counted.includes(d) ? index : 0]));
     const about = { term, index, lastIndex: index, role: 'leader', matches } as const;
     return this.emit(node, { ev: 'commit', ...about });
   }
 
-  broken(): readonly string[] {
+  violated(): readonly string[] {
     const invariants = createInvariants({ algorithm: 'disk-paxos', members });
     for (const event of this.events) invariants.observe(event);
     return invariants.violations.map(({ invariant }) => invariant);
@@ -105,7 +105,7 @@ const chosen = (): Script =>
     .choose('n1', 5, 1, ['n3', 'n4']);
 
 describe('invariants of Disk Paxos', () => {
-  it('a correct trace breaks none: another processor takes the command over, and a disk restarts', () => {
+  it('a correct trace with a second processor and a disk restart violates none', () => {
     const script = chosen()
       .pass('n4', 'n2', 6)
       .pass('n5', 'n2', 6)
@@ -117,69 +117,69 @@ describe('invariants of Disk Paxos', () => {
       .pass('n4', 'n2', 6, [[1, 6, 7]])
       .pass('n5', 'n2', 6, [[1, 6, 7]])
       .choose('n2', 6, 1, ['n4', 'n5']);
-    assert.deepEqual(script.broken(), []);
+    assert.deepEqual(script.violated(), []);
   });
 
-  it('I9: a disk answers before the blocks are durable, or restarts without them', () => {
+  it('I9: a disk acknowledges blocks before they are durable, or loses them in a restart', () => {
     const early = new Script().write('n3', 'n1', 5).acknowledge('n3', 'n1', 5, 0);
-    assert.deepEqual(early.broken(), ['I9']);
-    assert.deepEqual(new Script().write('n3', 'n1', 5).acknowledge('n3', 'n1', 5).broken(), []);
-    assert.deepEqual(chosen().start('n3').broken(), ['I9']);
-    // What was not durable may be gone.
-    assert.deepEqual(new Script().write('n3', 'n1', 5).start('n3').broken(), []);
+    assert.deepEqual(early.violated(), ['I9']);
+    assert.deepEqual(new Script().write('n3', 'n1', 5).acknowledge('n3', 'n1', 5).violated(), []);
+    assert.deepEqual(chosen().start('n3').violated(), ['I9']);
+    // Unsynced blocks may be lost.
+    assert.deepEqual(new Script().write('n3', 'n1', 5).start('n3').violated(), []);
   });
 
-  it('I17: a read that no majority of the disks has confirmed since', () => {
+  it('I17: a read that no majority of disks confirmed after it began', () => {
     const read = { request: 1, readIndex: 1, applied: 0 } as const;
     const event = { ev: 'readConfirmed', term: 5, ...read, readIndex: 0, round: 90 } as const;
-    assert.deepEqual(chosen().emit('n1', event).broken(), ['I17']);
+    assert.deepEqual(chosen().emit('n1', event).violated(), ['I17']);
     assert.deepEqual(
       chosen()
         .emit('n1', { ...event, round: 1 })
-        .broken(),
+        .violated(),
       [],
     );
   });
 
-  it('I23: one disk is no majority', () => {
+  it('I23: phase 1 completes with a minority of disks', () => {
     const script = new Script().pass('n3', 'n1', 5).prepared('n1', 5, ['n3']);
-    assert.deepEqual(script.broken(), ['I23']);
+    assert.deepEqual(script.violated(), ['I23']);
   });
 
-  it('I24: another command is applied than the one that is chosen', () => {
+  it('I24: the applied command differs from the chosen one', () => {
     const about = { term: 5, chain: 1, result: 1, outcome: 'ok', repeated: false } as const;
     const script = chosen().emit('n1', { ev: 'apply', index: 1, hash: 8, ...about });
-    assert.deepEqual(script.broken(), ['I24']);
+    assert.deepEqual(script.violated(), ['I24']);
   });
 
-  it('I25: a higher ballot has another command than the chosen one', () => {
+  it('I25: a higher ballot proposes a command other than the chosen one', () => {
     assert.deepEqual(
       chosen()
         .write('n5', 'n2', 6, [[1, 6, 8]])
-        .broken(),
+        .violated(),
       ['I25'],
     );
-    // In a lower ballot it was there before, and lost.
+    // A lower ballot may hold a different command.
     assert.deepEqual(
       chosen()
         .write('n5', 'n2', 4, [[1, 4, 8]])
-        .broken(),
+        .violated(),
       [],
     );
   });
 
-  it('I27: two commands in one ballot, and two processors', () => {
+  it('I27: one ballot has two commands, or two processors', () => {
     assert.deepEqual(
       chosen()
         .write('n5', 'n1', 5, [[1, 5, 8]])
-        .broken(),
+        .violated(),
       ['I27'],
     );
-    assert.deepEqual(chosen().write('n5', 'n2', 5).broken(), ['I27']);
+    assert.deepEqual(chosen().write('n5', 'n2', 5).violated(), ['I27']);
   });
 
-  it('I43: a ballot that falls, and an old write that replaces a newer one', () => {
-    assert.deepEqual(chosen().write('n3', 'n1', 4).broken(), ['I43']);
+  it('I43: a ballot decreases, or an old write overwrites a newer one', () => {
+    assert.deepEqual(chosen().write('n3', 'n1', 4).violated(), ['I43']);
     const old = {
       ev: 'blocksWritten',
       term: 5,
@@ -191,10 +191,10 @@ describe('invariants of Disk Paxos', () => {
     assert.deepEqual(
       chosen()
         .emit('n3', { ...old, sequence: 99 })
-        .broken(),
+        .violated(),
       ['I43'],
     );
-    // A write that came late takes the place of one that a loss of power took away.
+    // A delayed write may replace a newer one that a power loss discarded.
     const found = { owner: 'n1', life: 1, number: 1, ballot: 5, chosen: 0 };
     const late = new Script()
       .write('n3', 'n1', 5)
@@ -202,10 +202,10 @@ describe('invariants of Disk Paxos', () => {
       .write('n3', 'n1', 9, [[1, 9, 8]])
       .start('n3', [found])
       .write('n3', 'n1', 6, [[1, 6, 7]]);
-    assert.deepEqual(late.broken(), []);
+    assert.deepEqual(late.violated(), []);
   });
 
-  it('I44: a disk counts that was read before the blocks were durable, or that showed a higher ballot', () => {
+  it('I44: a quorum includes a disk that was read before the write was durable, or had a higher ballot', () => {
     const begun = new Script().pass('n3', 'n1', 5).pass('n4', 'n1', 5);
     begun
       .pass('n3', 'n1', 5, [[1, 5, 7]])
@@ -213,12 +213,12 @@ describe('invariants of Disk Paxos', () => {
       .read('n4', 'n1', 5)
       .durable('n4')
       .choose('n1', 5, 1, ['n3', 'n4']);
-    assert.deepEqual(begun.broken(), ['I44']);
+    assert.deepEqual(begun.violated(), ['I44']);
     const late = new Script()
       .pass('n3', 'n1', 5, [[1, 5, 7]])
       .write('n4', 'n2', 6)
       .pass('n4', 'n1', 5, [[1, 5, 7]])
       .choose('n1', 5, 1, ['n3', 'n4']);
-    assert.deepEqual(late.broken(), ['I44']);
+    assert.deepEqual(late.violated(), ['I44']);
   });
 });

@@ -1,4 +1,7 @@
-/** The checker on run folders: traces of processes that were killed lack lines, and that must not look like a violation. */
+/**
+ * The invariants checker on run folders. A killed process leaves a truncated trace, which must not
+ * cause a false violation.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +17,7 @@ import { PaxosScript, RaftScript } from './support/script.ts';
 const lineOf = ({ timeNs, node, incarnation, seq, ...details }: Traced): string =>
   JSON.stringify({ timeNs, node, incarnation, seq, ...details });
 
-/** The traces of every node as lines, numbered within each incarnation as a node does. */
+/** Each node's trace as JSON lines, with sequence numbers per incarnation. */
 function linesOf(events: readonly Traced[]): Record<string, string[]> {
   const lines: Record<string, string[]> = {};
   const seqs = new Map<string, number>();
@@ -51,13 +54,13 @@ const joined = (lines: Readonly<Record<string, readonly string[]>>): Record<stri
   Object.fromEntries(Object.entries(lines).map(([node, of]) => [node, `${of.join('\n')}\n`]));
 
 describe('the invariants checker', () => {
-  it('knows by the first event of a trace which algorithm it is of', () => {
+  it('can identify the algorithm by the first event of a trace', () => {
     const first = [...algorithms.values()].flatMap((kind) => traceKindOf(kind)?.firstEvent ?? []);
     assert.ok(first.length > 3);
     assert.equal(new Set(first).size, first.length, first.join(', '));
   });
 
-  it('passes whole traces, and says how much it looked at and which corners were reached', async () => {
+  it('passes complete traces, and reports event counts and coverage points', async () => {
     for (const algorithm of ['raft', 'paxos', 'omni-paxos', 'viewstamped']) {
       const trace = recordedTrace(algorithm, 4);
       const result = await check(joined(linesOf(trace)));
@@ -92,7 +95,7 @@ describe('the invariants checker', () => {
     );
   });
 
-  it('a node that was killed took the end of its trace with it: nothing is concluded from what is missing', async () => {
+  it('infers no violation from the events that a killed node lost', async () => {
     for (const algorithm of ['raft', 'paxos', 'omni-paxos', 'viewstamped']) {
       for (const seed of [1, 2, 3, 4, 5, 6]) {
         const lines = linesOf(recordedTrace(algorithm, seed));
@@ -114,7 +117,7 @@ describe('the invariants checker', () => {
     }
   });
 
-  it('passes over torn lines, also with a new first line after them, and uses nothing after a gap', async () => {
+  it('skips torn lines, also before a restart, and ignores the events after a gap', async () => {
     const lines = linesOf(recordedTrace('raft', 1));
     const [node, own] = Object.entries(lines).find(([, all]) =>
       all.some((line) => line.includes('"incarnation":2')),
@@ -132,7 +135,7 @@ describe('the invariants checker', () => {
     assert.deepEqual([cut.valid, cut['skipped']], [true, 1]);
   });
 
-  it('a violation is found though another node was killed', async () => {
+  it('finds a violation although another node was killed', async () => {
     const script = RaftScript.running();
     script.restart('n3');
     script.recovered('n3');
@@ -151,7 +154,7 @@ describe('the invariants checker', () => {
     );
   });
 
-  it('concludes nothing from a trace of a simulation that was cut off', async () => {
+  it('infers no violation from a truncated simulation trace', async () => {
     const test = { system: 'raft', world: 'sim', trace: true, nodes: members.length };
     for (const seed of [1, 2, 3]) {
       const whole = joined(linesOf(recordedTrace('raft', seed)));
@@ -167,7 +170,7 @@ describe('the invariants checker', () => {
     }
   });
 
-  it('does not pass what it could not look at: a node, or all of them, without the trace that the test asked for', async () => {
+  it("does not pass a traced test if a node's trace is missing", async () => {
     const test = { system: 'raft', world: 'sim', trace: true, nodes: members.length };
     for (const world of ['sim', 'real']) {
       const whole = joined(linesOf(recordedTrace('raft', 1)));
@@ -187,7 +190,7 @@ describe('the invariants checker', () => {
     }
   });
 
-  it('without traces it says that it checked nothing; out of time it does not know', async () => {
+  it('reports 0 checked events without traces, and `unknown` on timeout', async () => {
     const none = await invariants().check({ history: [], timeLimitMs: 1 });
     assert.deepEqual([none.valid, none['checked']], [true, 0]);
     const other = await check({

@@ -1,4 +1,4 @@
-/** What Omni-Paxos promises beside Raft's log, on a trace that breaks it and on one that does not. */
+/** The Omni-Paxos invariants beyond Raft's log invariants, on violating and correct traces. */
 
 import assert from 'node:assert/strict';
 import type { Traced } from '#src/builtin/consensus/invariants/index';
@@ -7,7 +7,7 @@ import { RaftScript } from './support/script.ts';
 class OmniPaxosScript extends RaftScript {
   protected override readonly algorithm = 'omni-paxos';
 
-  /** A promise, whatever the leader's log holds. */
+  /** Unlike a Raft vote, a promise does not depend on the candidate's log. */
   override vote(voter: string, candidate: string, term: number): Traced {
     const node = this.node(voter);
     node.term = term;
@@ -18,7 +18,7 @@ class OmniPaxosScript extends RaftScript {
     return sent;
   }
 
-  /** Phase 1. The log of `best` becomes the leader's, unless `best` is left out. */
+  /** The prepare phase. The leader adopts the log of `best`, if given. */
   begin(name: string, ballot: number, promiser: string, best?: string): Traced {
     this.campaign(name, ballot);
     this.vote(promiser, name, ballot);
@@ -29,7 +29,7 @@ class OmniPaxosScript extends RaftScript {
     return led;
   }
 
-  /** Phase 2 begins at this follower. */
+  /** Starts the accept phase at this follower (AcceptSync). */
   synchronise(leader: string, follower: string): void {
     this.take(follower, leader);
     this.synchronised(follower);
@@ -47,7 +47,7 @@ class OmniPaxosScript extends RaftScript {
     if (rest.length > 0) this.appended(name, 'follower', log.length + 1, rest);
   }
 
-  broken(): readonly string[] {
+  violated(): readonly string[] {
     return this.judge().map(({ invariant }) => invariant);
   }
 }
@@ -63,33 +63,33 @@ function accepted(): OmniPaxosScript {
 }
 
 describe('invariants of Omni-Paxos', () => {
-  it('a correct trace breaks none: a node that is behind leads, takes the log over and decides it', () => {
+  it('a correct trace in which a lagging leader adopts and decides the log violates none', () => {
     const script = accepted();
     script.begin('n3', 5, 'n2', 'n2');
     script.synchronise('n3', 'n2');
     script.commit('n3', 1);
-    assert.deepEqual(script.broken(), []);
+    assert.deepEqual(script.violated(), []);
   });
 
-  it('I25: a leader leaves out what its majority accepted', () => {
+  it('I25: a leader omits entries that its prepare quorum accepted', () => {
     const script = accepted();
     script.begin('n3', 5, 'n2');
-    assert.deepEqual(script.broken(), ['I25']);
+    assert.deepEqual(script.violated(), ['I25']);
   });
 
-  it('I41: a node wants to lead that heard no majority; once it does, it may', () => {
+  it('I41: a node campaigns while it is not quorum-connected', () => {
     const script = new OmniPaxosScript();
     const connection = { ev: 'connection', term: 0, heard: [] } as const;
     script.emit('n1', { ...connection, isConnected: false });
     script.emit('n1', { ...connection, isConnected: true });
     script.campaign('n1', 3);
-    assert.deepEqual(script.broken(), []);
+    assert.deepEqual(script.violated(), []);
     script.emit('n1', { ...connection, isConnected: false });
     script.campaign('n1', 6);
-    assert.deepEqual(script.broken(), ['I41']);
+    assert.deepEqual(script.violated(), ['I41']);
   });
 
-  it('I39: a leader appends behind a stop-sign, or its members begin before it is decided', () => {
+  it('I39: an append after a stop-sign, or a configuration that starts before its stop-sign is decided', () => {
     const stopped = (): OmniPaxosScript => {
       const script = accepted();
       script.append('n1', 8);
@@ -101,28 +101,28 @@ describe('invariants of Omni-Paxos', () => {
     decided.replicate('n1', 'n2');
     decided.commit('n1', 2);
     decided.emit('n1', begin);
-    assert.deepEqual(decided.broken(), []);
+    assert.deepEqual(decided.violated(), []);
     decided.emit('n2', { ...begin, members: ['n1', 'n3'] });
-    assert.deepEqual(decided.broken(), ['I39']);
+    assert.deepEqual(decided.violated(), ['I39']);
     const early = stopped();
     early.emit('n1', begin);
-    assert.deepEqual(early.broken(), ['I39']);
+    assert.deepEqual(early.violated(), ['I39']);
     const goesOn = stopped();
     goesOn.append('n1', 9);
-    assert.deepEqual(goesOn.broken(), ['I39']);
+    assert.deepEqual(goesOn.violated(), ['I39']);
   });
 
-  it('I42: a follower accepts in a ballot with a part of what it began with', () => {
+  it("I42: a follower accepts in a ballot without the leader's whole adopted log", () => {
     const script = accepted();
     script.begin('n1', 6, 'n3');
     script.synchronised('n3');
-    assert.deepEqual(script.broken(), ['I42']);
+    assert.deepEqual(script.violated(), ['I42']);
   });
 
-  it('I10: entries are on a majority of disks, but accepted there in an older ballot', () => {
+  it('I10: a decision on entries that a majority accepted only in an older ballot', () => {
     const script = accepted();
     script.begin('n1', 6, 'n2');
     script.commit('n1', 1);
-    assert.deepEqual(script.broken(), ['I10']);
+    assert.deepEqual(script.violated(), ['I10']);
   });
 });

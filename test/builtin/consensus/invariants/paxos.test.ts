@@ -1,4 +1,4 @@
-/** Each invariant of Multi-Paxos on a trace that breaks it, and on one that only looks like it. */
+/** Each Multi-Paxos invariant on a violating trace, and on a similar but correct one. */
 
 import assert from 'node:assert/strict';
 import {
@@ -15,7 +15,7 @@ const find = (script: PaxosScript, node: string, ev: Traced['ev'], nth = 0): Tra
   return found;
 };
 
-/** n2 scouts in round 2 and hears n3; itself it has accepted slot 1. */
+/** n2, which has accepted slot 1, starts phase 1 in round 2 and gets a promise from n3. */
 function takeover(): PaxosScript {
   const script = PaxosScript.running();
   script.ask('n2', 2);
@@ -24,7 +24,7 @@ function takeover(): PaxosScript {
 }
 
 describe('invariants of Multi-Paxos', () => {
-  it('a correct trace breaks none: a second leader takes the accepted value up and fills a hole', () => {
+  it('a correct trace in which a second leader adopts a value and fills a gap violates none', () => {
     const script = PaxosScript.running();
     script.propose('n1', 1, 3, 9);
     script.accept('n1', 1, 3, 9);
@@ -50,7 +50,7 @@ describe('invariants of Multi-Paxos', () => {
     assert.deepEqual(script.judge(), []);
   });
 
-  it('of real runs: what was said and lost with the power before it was on the disk makes nothing chosen', () => {
+  it('an acceptance that a power loss discarded does not count towards a choice', () => {
     const lose = (isLost: boolean): PaxosScript => {
       const script = PaxosScript.running();
       script.propose('n1', 1, 3, 9);
@@ -84,14 +84,14 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(script, 'I1', first, script.emit('n3', second));
   });
 
-  it('I8: an acceptor takes on a ballot that is not higher', () => {
+  it('I8: an acceptor adopts a ballot that is not higher', () => {
     const script = PaxosScript.running();
     const first = find(script, 'n2', 'promised');
     const again = { ev: 'promised', term: 1, ballot: script.ballotOf(1), gcSlot: 1 } as const;
     assertBroken(script, 'I8', first, script.emit('n2', again));
   });
 
-  it('I9: a promise or an acceptance that leaves before it is on disk', () => {
+  it('I9: a promise or an acceptance is sent before it is durable', () => {
     const script = PaxosScript.running();
     script.ask('n2', 2);
     const disk = find(script, 'n3', 'acceptorRecovered');
@@ -119,7 +119,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(accepting, 'I9', proposed, accepting.acceptanceSent('n2', 1, 2, 0));
   });
 
-  it('I9: says that it accepted what it does not write', () => {
+  it('I9: an acceptance is sent but never persisted', () => {
     const script = PaxosScript.running();
     const proposed = script.propose('n1', 1, 2, 8);
     const ballot = script.ballotOf(1);
@@ -129,7 +129,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(script, 'I9', proposed, sent);
   });
 
-  it('I9: a restart without the promise, or without what was accepted', () => {
+  it('I9: a restart loses a promise or an accepted value', () => {
     const script = PaxosScript.running();
     const promise = find(script, 'n2', 'persist');
     script.restart('n2');
@@ -143,7 +143,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(without, 'I9', accepted, without.recovered('n2'));
   });
 
-  it('I19: a quorum that decides without meeting one that was promised', () => {
+  it('I19: a phase 2 quorum does not intersect a phase 1 quorum', () => {
     const script = new PaxosScript(5);
     script.ask('n1', 1);
     script.promise('n2', 1);
@@ -161,7 +161,7 @@ describe('invariants of Multi-Paxos', () => {
     assert.deepEqual(both[1]?.events, [adopted, chosen]);
   });
 
-  it('I23: adopted or chosen by fewer than a majority, or by some who did not say so', () => {
+  it('I23: a quorum is too small, or includes an acceptor that did not reply', () => {
     const script = PaxosScript.running();
     script.ask('n2', 2);
     const begun = find(script, 'n2', 'becomeCandidate');
@@ -176,7 +176,7 @@ describe('invariants of Multi-Paxos', () => {
     const silent = PaxosScript.running();
     const second = silent.propose('n1', 1, 2, 8);
     silent.accept('n1', 1, 2, 8);
-    // On its disk, but it has not said so: what the leader counted was another answer.
+    // n3 persisted the acceptance but sent no p2b, so the leader counted some other reply.
     const ballot = silent.ballotOf(1);
     silent.emit('n3', { ev: 'promised', term: 1, ballot, gcSlot: 1 });
     silent.emit('n3', { ev: 'accepted', term: 1, ballot, slots: [2], hashes: [8] });
@@ -186,14 +186,14 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(silent, 'I23', second, silent.choose('n1', 1, 2, ['n1', 'n3']));
   });
 
-  it('I23: proposes in a ballot that was not adopted', () => {
+  it('I23: a proposal in a ballot that was not adopted', () => {
     const script = PaxosScript.running();
     script.ask('n2', 2);
     const begun = find(script, 'n2', 'becomeCandidate');
     assertBroken(script, 'I23', begun, script.propose('n2', 2, 1, 7));
   });
 
-  it('I24: applies what was not chosen', () => {
+  it('I24: a command is applied that was not chosen', () => {
     const script = PaxosScript.running();
     const proposed = find(script, 'n1', 'proposed');
     script.commit('n2', 1);
@@ -206,7 +206,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(first, 'I24', proposed, other);
   });
 
-  it('I25: keeps from a scout what it accepted, or tells it wrongly', () => {
+  it('I25: a p1b omits or misreports an accepted value', () => {
     const script = PaxosScript.running();
     const accepted = find(script, 'n2', 'accepted');
     script.ask('n3', 3);
@@ -218,7 +218,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(wrong, 'I25', had, wrong.promise('n2', 3));
   });
 
-  it('I25: proposes something else than its quorum accepted, or passes over it', () => {
+  it('I25: a leader replaces or skips a value that its quorum accepted', () => {
     const script = takeover();
     const accepted = find(script, 'n2', 'accepted');
     script.adopt('n2', 2, ['n2', 'n3'], 1);
@@ -231,7 +231,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(hole, 'I25', adopted, hole.propose('n2', 2, 2, 8));
   });
 
-  it('I25: of two accepted commands the one of the lower ballot', () => {
+  it('I25: a leader picks the accepted value with the lower ballot', () => {
     const script = new PaxosScript();
     script.ask('n1', 1);
     script.promise('n2', 1);
@@ -249,7 +249,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(script, 'I25', promises[1], script.propose('n3', 3, 1, 7));
   });
 
-  it('I26: acts below a ballot that it promised, also in an earlier incarnation', () => {
+  it('I26: an acceptance below a promised ballot, also after a restart', () => {
     const script = PaxosScript.running();
     script.propose('n1', 1, 2, 8);
     script.ask('n3', 3);
@@ -270,7 +270,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(later, 'I26', kept, later.acceptanceSent('n2', 1, 1, 0));
   });
 
-  it('I27: one ballot, two commands; accepted what nobody proposed; a ballot used again', () => {
+  it('I27: two commands in one ballot, an acceptance without a proposal, or a reused ballot', () => {
     const script = PaxosScript.running();
     const proposed = find(script, 'n1', 'proposed');
     assertBroken(script, 'I27', proposed, script.propose('n1', 1, 1, 8));
@@ -289,7 +289,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(again, 'I27', begun, again.emit('n1', { ev: 'becomeCandidate', term: 1 }));
   });
 
-  it('I27: a ballot that nobody heard of may be used again after a crash', () => {
+  it('I27: a ballot that was never sent may be reused after a crash', () => {
     const script = new PaxosScript();
     script.takeOn('n1', 1);
     script.emit('n1', { ev: 'becomeCandidate', term: 1 });
@@ -300,7 +300,7 @@ describe('invariants of Multi-Paxos', () => {
     assert.deepEqual(script.judge(), []);
   });
 
-  it('I29: passes over, or takes for decided, what is not chosen', () => {
+  it('I29: an unchosen slot is skipped or treated as decided', () => {
     const script = takeover();
     const adopted = script.adopt('n2', 2, ['n2', 'n3'], 1, 3);
     const [violation] = script.judge();
@@ -311,7 +311,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(early, 'I29', proposed, early.commit('n1', 2));
   });
 
-  it('I38: proposes where it may still be decided who the acceptors are', () => {
+  it('I38: a proposal beyond the window, where the configuration is not yet known', () => {
     const script = PaxosScript.running(3, 2);
     const open = script.propose('n1', 1, 2, 8);
     script.propose('n1', 1, 3, 9);
@@ -327,7 +327,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(script, 'I38', find(script, 'n1', 'acceptorRecovered'), other);
   });
 
-  it('I23, I24: of new members a majority decides, of old ones none any more', () => {
+  it('I23, I24: after a reconfiguration, only a majority of the new acceptors can choose', () => {
     const changed = (): PaxosScript => {
       const script = PaxosScript.running(3, 1);
       script.propose('n1', 1, 2, 8, ['n1', 'n3']);
@@ -354,7 +354,7 @@ describe('invariants of Multi-Paxos', () => {
     assertBroken(script, 'I23', proposed, script.choose('n1', 1, 3, ['n1', 'n2']));
   });
 
-  it('I17: a read that waits for less than what a majority of acceptors had accepted', () => {
+  it('I17: a read index below the highest slot that the read quorum accepted', () => {
     const read = { term: 1, request: 4, readIndex: 1, round: 1 } as const;
     const found = (accepted: number, term = 1): unknown => {
       const script = PaxosScript.running();
@@ -370,7 +370,7 @@ describe('invariants of Multi-Paxos', () => {
     assert.equal(found(1, 4), 'I17');
   });
 
-  it('I18, I37: a lease that nobody granted, a promise to another while it runs, and a read after a hand-over', () => {
+  it('I18, I37: an ungranted lease, a promise during a lease, or a lease read after a leadership transfer', () => {
     const found = (tell: (script: PaxosScript) => void): readonly string[] => {
       const script = PaxosScript.running();
       script.emit('n1', { ev: 'leaseAsked', term: 1, round: 1 });
@@ -423,7 +423,7 @@ describe('invariants of Multi-Paxos', () => {
     );
   });
 
-  it('I17: an acceptor that leaves out of its answer what is on its disk', () => {
+  it('I17: a read reply omits a durably accepted slot', () => {
     const found = (accepted: number, before: (script: PaxosScript) => void = () => undefined) => {
       const script = PaxosScript.running();
       const read = { term: 1, to: 'n1', round: 1 } as const;
@@ -436,7 +436,7 @@ describe('invariants of Multi-Paxos', () => {
     assert.deepEqual(known.judge(), []);
     assert.deepEqual(found(1), []);
     assert.deepEqual(found(0), ['I17']);
-    // Whatever it has forgotten of it by then: a restart changes nothing about its disk.
+    // This also holds after a restart, because the acceptance is still on disk.
     assert.deepEqual(
       found(0, (script) => {
         script.restart('n2');

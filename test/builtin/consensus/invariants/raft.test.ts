@@ -1,4 +1,6 @@
-/** Each invariant of Raft, and of replicas in general, on a trace that breaks it and on one that only looks like it. */
+/**
+ * Each Raft and general replica invariant on a violating trace, and on a similar but correct one.
+ */
 
 import assert from 'node:assert/strict';
 import { createInvariants, type Traced } from '#src/builtin/consensus/invariants/index';
@@ -14,11 +16,11 @@ const find = (script: RaftScript, node: string, ev: Traced['ev'], nth = 0): Trac
 const reply = { ev: 'replied', request: 1, outcome: 'ok', forwarded: false } as const;
 
 describe('invariants of Raft', () => {
-  it('a correct trace breaks none: two leaders, a truncated tail, a restart, a read, a repeated command', () => {
+  it('a correct trace with a leader change, a truncation, a restart, a read and a retry violates none', () => {
     const script = RaftScript.running();
     const n1 = script.node('n1');
     script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
-    // Never leaves n1, and is overwritten.
+    // This entry is never replicated, and is later overwritten.
     script.append('n1', 8);
     script.restart('n1');
     script.recovered('n1');
@@ -54,7 +56,7 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I1', first, script.lead('n5', 1));
   });
 
-  it('I2: a leader overwrites its own entry, or cuts its log', () => {
+  it('I2: a leader overwrites or truncates its own log', () => {
     const script = RaftScript.running();
     const own = find(script, 'n1', 'append', -1);
     const entry = { term: 1, hash: 9 };
@@ -65,7 +67,7 @@ describe('invariants of Raft', () => {
     assertBroken(cutting, 'I2', led, cutting.emit('n1', cut));
   });
 
-  it('I3: another command at the same index and term, or the same one after another log', () => {
+  it('I3: entries with the same index and term differ in their command or prefix', () => {
     const script = RaftScript.running();
     const own = find(script, 'n1', 'append', -1);
     const other = script.appended('n3', 'follower', 1, [
@@ -91,7 +93,7 @@ describe('invariants of Raft', () => {
     assertBroken(later, 'I3', third, later.appended('n4', 'follower', 3, [{ term: 1, hash: 9 }]));
   });
 
-  it('I3: entries after a gap, or after another term than is there', () => {
+  it('I3: an append leaves a gap, or has the wrong previous term', () => {
     const script = RaftScript.running();
     const gap = {
       ev: 'append',
@@ -110,12 +112,12 @@ describe('invariants of Raft', () => {
     assertBroken(wrong, 'I3', before, wrong.emit('n2', after));
   });
 
-  it('I4 and I30: a leader without what was committed in a lower term, and acknowledged', () => {
+  it('I4 and I30: a leader lacks an entry that was committed and acknowledged in an earlier term', () => {
     const script = RaftScript.running(5);
-    const told = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
+    const sent = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
     const committed = find(script, 'n1', 'commit');
     script.campaign('n4', 2);
-    // The votes of n2 and n3 are wrong too (I11); whoever votes, n4 must not lead.
+    // The votes of n2 and n3 also violate I11, but n4 must not lead in any case.
     for (const voter of ['n2', 'n3']) {
       script.emit(voter, {
         ev: 'voteSent',
@@ -129,10 +131,10 @@ describe('invariants of Raft', () => {
     }
     const led = script.lead('n4', 2);
     assertBroken(script, 'I4', committed, led);
-    assert.deepEqual(violationOf(script, 'I30').events, [told, led]);
+    assert.deepEqual(violationOf(script, 'I30').events, [sent, led]);
   });
 
-  it('I4: who becomes leader of a lower term late need not have what a higher one committed', () => {
+  it('I4: a leader elected late in an old term may lack entries committed in a higher one', () => {
     const script = new RaftScript(5);
     script.campaign('n1', 1);
     script.vote('n2', 'n1', 1);
@@ -161,7 +163,7 @@ describe('invariants of Raft', () => {
     assertBroken(divergent, 'I5', commit, divergent.commit('n3', 2, 'follower'));
   });
 
-  it('I6: another result, or another state, from the same commands', () => {
+  it('I6: the same commands give a different result or state', () => {
     for (const edit of [{ result: 99, chain: 77 }, { chain: 77 }, { repeated: true }]) {
       const script = RaftScript.running();
       script.commit('n2', 2, 'follower');
@@ -170,7 +172,7 @@ describe('invariants of Raft', () => {
     }
   });
 
-  it('I7: commit goes back, or beyond the log, or is applied too early', () => {
+  it('I7: the commit index decreases or exceeds the log, or an uncommitted entry is applied', () => {
     const script = RaftScript.running();
     const before = find(script, 'n1', 'commit');
     assertBroken(script, 'I7', before, script.commit('n1', 1));
@@ -180,7 +182,7 @@ describe('invariants of Raft', () => {
     assertBroken(early, 'I7', undefined, early.apply('n2', 1, { outcome: 'no-op' }));
   });
 
-  it('I8: a term falls, in memory or on disk', () => {
+  it('I8: a term decreases, in memory or on disk', () => {
     const script = RaftScript.running();
     const led = find(script, 'n1', 'becomeLeader');
     assertBroken(
@@ -202,7 +204,7 @@ describe('invariants of Raft', () => {
     assertBroken(disk, 'I8', before, disk.emit('n2', lower));
   });
 
-  it('I9: an acknowledgement, a vote or a campaign that leaves before it is on disk', () => {
+  it('I9: an acknowledgement, vote or vote request is sent before its state is durable', () => {
     const script = RaftScript.running();
     const disk = find(script, 'n2', 'persist', -1);
     script.append('n1', 8);
@@ -237,7 +239,7 @@ describe('invariants of Raft', () => {
     assertBroken(asking, 'I9', own, asking.emit('n3', asked));
   });
 
-  it('I9: a promise of two writes is kept by the second one only, and a truncated tail was never promised', () => {
+  it('I9: an acknowledgement is checked against the write it waits for, even if a later one truncates', () => {
     const script = RaftScript.running();
     script.append('n1', 8);
     script.appended('n2', 'follower', 3, [{ term: 1, hash: 8 }]);
@@ -245,7 +247,7 @@ describe('invariants of Raft', () => {
     script.emit('n2', { ev: 'appendAcknowledged', term: 1, leader: 'n1', index: 3, afterDurable });
     script.write('n2');
     assert.deepEqual(script.judge(), []);
-    // Two writes complete at once, the second takes back what the first one brought.
+    // Two writes complete together, and the second truncates what the first appended.
     script.node('n2').term = 2;
     script.append('n1', 9);
     script.appended('n2', 'follower', 4, [{ term: 1, hash: 9 }]);
@@ -265,7 +267,7 @@ describe('invariants of Raft', () => {
     assert.deepEqual(script.judge(), []);
   });
 
-  it('I9: a restart without what was on disk: the term, the vote, the log', () => {
+  it('I9: a restart loses the durable term, vote or log', () => {
     for (const [forget, ev] of [
       [{ term: 0 }, 'persist'],
       [{ vote: null }, 'persist'],
@@ -273,7 +275,7 @@ describe('invariants of Raft', () => {
       [{ log: [{ term: 1, hash: 5 }] }, 'persist'],
     ] as const) {
       const script = RaftScript.running();
-      // The newest event that reached the disk of n2 is its last write.
+      // The violation cites the last write of n2.
       const disk = find(script, 'n2', ev, -1);
       script.restart('n2');
       Object.assign(script.node('n2'), forget);
@@ -281,7 +283,7 @@ describe('invariants of Raft', () => {
     }
   });
 
-  it('I9: what was not synced may be lost, or be there', () => {
+  it('I9: an unsynced entry may or may not survive a restart', () => {
     for (const survives of [false, true]) {
       const script = RaftScript.running();
       script.appended('n2', 'follower', 3, [{ term: 1, hash: 8 }]);
@@ -300,7 +302,7 @@ describe('invariants of Raft', () => {
     }
   });
 
-  it('I10: a commit without a majority of disks, by an old entry, or that no leader made', () => {
+  it('I10: a commit without a durable majority, of an old-term entry, or ahead of the leader', () => {
     const script = RaftScript.running(5);
     const appended = script.append('n1', 8);
     script.replicate('n1', 'n2');
@@ -318,7 +320,7 @@ describe('invariants of Raft', () => {
     assertBroken(alone, 'I10', commit, alone.commit('n2', 3, 'follower'));
   });
 
-  it('I11: a vote for a log that is behind', () => {
+  it('I11: a vote for a candidate whose log is not up to date', () => {
     const script = RaftScript.running();
     const own = find(script, 'n1', 'append', -1);
     script.campaign('n3', 2);
@@ -333,13 +335,13 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I11', own, script.emit('n2', granted));
   });
 
-  it('I12: acts in a term though a higher one is known', () => {
+  it('I12: a node acts in its term after seeing a higher one', () => {
     const script = RaftScript.running();
     const seen = script.emit('n1', { ev: 'higherTermSeen', term: 2, from: 'n3' });
     assertBroken(script, 'I12', seen, script.append('n1', 8));
   });
 
-  it('I13: counts for replicated what is not on that disk, or goes back', () => {
+  it("I13: matchIndex exceeds the follower's durable log, or decreases", () => {
     const script = RaftScript.running();
     const matched = { ev: 'matchAdvanced', term: 1, peer: 'n3', match: 2, next: 3 } as const;
     assertBroken(script, 'I13', undefined, script.emit('n1', matched));
@@ -359,12 +361,12 @@ describe('invariants of Raft', () => {
     assertBroken(beyond, 'I13', tip, beyond.emit('n2', ack));
   });
 
-  it('I13: counts an acknowledgement of an earlier term of the same leader', () => {
+  it('I13: a leader counts an acknowledgement from its earlier term', () => {
     const script = RaftScript.running();
-    const told = find(script, 'n2', 'appendAcknowledged');
+    const sent = find(script, 'n2', 'appendAcknowledged');
     script.elect('n1', 2, ['n3']);
     const matched = { ev: 'matchAdvanced', term: 2, peer: 'n2', match: 2, next: 3 } as const;
-    assertBroken(script, 'I13', told, script.emit('n1', matched));
+    assertBroken(script, 'I13', sent, script.emit('n1', matched));
     const again = RaftScript.running();
     again.elect('n1', 2, ['n3']);
     again.replicate('n1', 'n2');
@@ -378,10 +380,10 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I14', led, script.appended('n1', 'leader', 3, [{ term: 2, hash: 3 }]));
   });
 
-  it('I17: a read as of before an acknowledgement, before its read index, or by a round of before', () => {
+  it('I17: a read misses an acknowledged write, precedes its read index, or uses an earlier round', () => {
     const read = { term: 1, request: 4, readIndex: 1, round: 1 } as const;
     const script = RaftScript.running();
-    const told = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
+    const sent = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
     script.emit('n2', { ev: 'readRequested', ...read });
     script.emit('n2', { ev: 'roundStarted', term: 1, round: 1 });
     script.commit('n2', 1, 'follower');
@@ -389,7 +391,7 @@ describe('invariants of Raft', () => {
     assertBroken(
       script,
       'I17',
-      told,
+      sent,
       script.emit('n2', { ev: 'readConfirmed', ...read, applied: 1 }),
     );
     const early = RaftScript.running();
@@ -420,27 +422,27 @@ describe('invariants of Raft', () => {
     );
   });
 
-  it('I17: a follower answers with less than was acknowledged or its leader said, or reads that came later', () => {
-    const told = { ...reply, applied: 2, result: 7, session: 1, sequence: 1 } as const;
-    const judged = (reads: number, index: number, applied: number): string | undefined => {
+  it('I17: a follower read misses an acknowledged write, precedes its read index, or reuses an earlier one', () => {
+    const sent = { ...reply, applied: 2, result: 7, session: 1, sequence: 1 } as const;
+    const explanationFor = (reads: number, index: number, applied: number): string | undefined => {
       const script = RaftScript.running();
-      script.emit('n1', told);
+      script.emit('n1', sent);
       script.commit('n2', 2, 'follower');
       for (let at = 1; at <= applied; at += 1) script.apply('n2', at);
       script.emit('n2', { ev: 'indexAsked', request: 4, reads: 2 });
       script.emit('n2', { ev: 'followerRead', request: 4, reads, index, applied });
       return script.judge()[0]?.explanation;
     };
-    assert.equal(judged(2, 2, 2), undefined);
+    assert.equal(explanationFor(2, 2, 2), undefined);
     assert.match(
-      judged(2, 1, 1) ?? '',
+      explanationFor(2, 1, 1) ?? '',
       /from stale state, up to entry 1; n1 had acknowledged entry 2/,
     );
-    assert.match(judged(2, 2, 1) ?? '', /before index 2, which its leader returned/);
-    assert.match(judged(3, 2, 2) ?? '', /serves 3 reads with read-index request 4/);
+    assert.match(explanationFor(2, 2, 1) ?? '', /before index 2, which its leader returned/);
+    assert.match(explanationFor(3, 2, 2) ?? '', /serves 3 reads with read-index request 4/);
   });
 
-  it('I17: a read that no majority confirmed: one answer of five, answers to an older round or term', () => {
+  it('I17: a read is confirmed by a minority, or by replies to an older round or term', () => {
     const read = { term: 2, request: 4, readIndex: 2, round: 2 } as const;
     const asked = (size: number): RaftScript => {
       const script = RaftScript.running(size);
@@ -471,23 +473,23 @@ describe('invariants of Raft', () => {
     const other = asked(3);
     other.emit('n2', { ...answer, to: 'n3' });
     assert.equal(found(other), 'I17');
-    // As before there were such events.
+    // Older traces have no such events, and must still pass.
     assert.equal(found(asked(3)), undefined);
   });
 
-  it('I17: a read by a lease as of before an acknowledgement, or before its read index', () => {
+  it('I17: a lease read misses an acknowledged write, or precedes its read index', () => {
     const read = { ev: 'leaseRead', term: 1, request: 4, readIndex: 1, leftMs: 50 } as const;
     const script = RaftScript.running();
-    const told = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
+    const sent = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 1 });
     script.commit('n2', 1, 'follower');
     script.apply('n2', 1);
-    assertBroken(script, 'I17', told, script.emit('n2', { ...read, applied: 1 }));
+    assertBroken(script, 'I17', sent, script.emit('n2', { ...read, applied: 1 }));
     const early = RaftScript.running();
     early.emit('n1', { ...read, readIndex: 3, applied: 2 });
     assert.equal(early.judge()[0]?.invariant, 'I17');
   });
 
-  it('I18: a lease that outlasts what a majority promised, and a vote within what was promised', () => {
+  it("I18: a lease outlasts its majority's grants, or a node votes during a lease it granted", () => {
     const led = (): RaftScript => {
       const script = RaftScript.running();
       script.emit('n1', { ev: 'roundStarted', term: 1, round: 1 });
@@ -516,7 +518,7 @@ describe('invariants of Raft', () => {
     assert.ok(found(voting).includes('I18'));
   });
 
-  it('I18: a read by a lease after a later leader has committed', () => {
+  it('I18: a lease read after a later leader has committed', () => {
     const read = { ev: 'leaseRead', term: 1, request: 4, readIndex: 2, applied: 2 } as const;
     const script = RaftScript.running();
     script.emit('n1', { ...read, leftMs: 100 });
@@ -527,7 +529,7 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I18', commit, script.emit('n1', { ...read, leftMs: 50 }));
   });
 
-  it('I19: a quorum that decides without meeting one that elected', () => {
+  it('I19: a replication quorum does not intersect an election quorum', () => {
     const script = RaftScript.running();
     const led = find(script, 'n1', 'becomeLeader');
     const commit = {
@@ -543,7 +545,7 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I19', led, script.emit('n1', commit));
   });
 
-  it('I20: a command executed twice, a repetition of nothing, a repetition with another answer', () => {
+  it("I20: a command executes twice, a new one counts as a duplicate, or a duplicate's result differs", () => {
     const again = (edit: {
       readonly repeated: boolean;
       readonly result: number;
@@ -565,7 +567,7 @@ describe('invariants of Raft', () => {
     assert.deepEqual(again({ repeated: false, result: 7, sequence: 2 }).script.judge(), []);
   });
 
-  it('I21: an index left out, or applied again', () => {
+  it('I21: an index is skipped or applied twice', () => {
     const script = RaftScript.running();
     script.append('n1', 8);
     script.replicate('n1', 'n2');
@@ -575,25 +577,30 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I21', before, script.apply('n1', 2, { session: 1, sequence: 1 }));
   });
 
-  it("I22: a client is told another command's result", () => {
+  it("I22: a client receives another command's result", () => {
     const script = RaftScript.running();
     const executed = find(script, 'n1', 'apply', 1);
-    const told = script.emit('n1', { ...reply, applied: 2, result: 8, session: 1, sequence: 1 });
-    assertBroken(script, 'I22', executed, told);
+    const sent = script.emit('n1', { ...reply, applied: 2, result: 8, session: 1, sequence: 1 });
+    assertBroken(script, 'I22', executed, sent);
   });
 
-  it('I22: a request that was handed on is answered twice, or refused for good where it may have been before', () => {
+  it('I22: a forwarded request gets two responses, or a definite failure although it may have executed', () => {
     const refusal = { ...reply, applied: 2, outcome: 'no-leader', result: 0, forwarded: true };
-    const handed = { by: 'n2', in: 1, first: true } as const;
+    const forwarding = { by: 'n2', in: 1, first: true } as const;
     const command = { session: 1, sequence: 2 } as const;
     const twice = RaftScript.running();
-    const once = twice.emit('n1', { ...refusal, ...command, handed });
-    twice.emit('n1', { ...refusal, ...command, handed: { ...handed, in: 2 } });
-    twice.emit('n3', { ...refusal, ...command, handed });
+    const once = twice.emit('n1', { ...refusal, ...command, handed: forwarding });
+    twice.emit('n1', { ...refusal, ...command, handed: { ...forwarding, in: 2 } });
+    twice.emit('n3', { ...refusal, ...command, handed: forwarding });
     assert.deepEqual(twice.judge(), []);
-    assertBroken(twice, 'I22', once, twice.emit('n1', { ...refusal, ...command, handed }));
+    assertBroken(
+      twice,
+      'I22',
+      once,
+      twice.emit('n1', { ...refusal, ...command, handed: forwarding }),
+    );
     const copy = RaftScript.running();
-    const later = { handed: { ...handed, first: false } } as const;
+    const later = { handed: { ...forwarding, first: false } } as const;
     copy.emit('n1', { ...refusal, ...command, ...later, outcome: 'refused-later' });
     copy.emit('n1', { ...refusal, ...later, request: 7 });
     assert.deepEqual(copy.judge(), []);
@@ -620,19 +627,19 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I26', vote, find(script, 'n2', 'persist', -1));
   });
 
-  it('I30: acknowledged without being applied', () => {
+  it('I30: a command is acknowledged without being applied', () => {
     const script = RaftScript.running();
-    const told = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 2 });
-    assertBroken(script, 'I30', find(script, 'n1', 'apply', 1), told);
+    const sent = script.emit('n1', { ...reply, applied: 2, result: 7, session: 1, sequence: 2 });
+    assertBroken(script, 'I30', find(script, 'n1', 'apply', 1), sent);
   });
 
-  it('I16: two states after one index', () => {
+  it('I16: different snapshots at one index', () => {
     const script = RaftScript.running();
     const first = script.emit('n1', { ev: 'compacted', index: 2, state: 5 });
     assertBroken(script, 'I16', first, script.emit('n2', { ev: 'compacted', index: 2, state: 6 }));
   });
 
-  it('I21, I33, I34: a restored state that is older, that nobody made, that other commands led to', () => {
+  it('I21, I33, I34: a restored snapshot is stale, was never taken, or has a different history', () => {
     const back = RaftScript.running();
     back.emit('n1', { ev: 'compacted', index: 1, state: 5 });
     const applied = find(back, 'n1', 'apply', -1);
@@ -649,13 +656,13 @@ describe('invariants of Raft', () => {
     assertBroken(chain, 'I34', first, chain.emit('n3', { ...restored, chain: 7 }));
   });
 
-  it('I15: members change so that majorities need not meet', () => {
+  it('I15: a membership change whose old and new majorities need not intersect', () => {
     const script = RaftScript.running();
     const change = { ev: 'configAppended', term: 1, role: 'leader', index: 3 } as const;
     assertBroken(script, 'I15', undefined, script.emit('n1', { ...change, members: ['n1'] }));
   });
 
-  it('I35: members change before the last change, or anything of the term, is committed', () => {
+  it('I35: a membership change before the previous one, or an entry of the current term, is committed', () => {
     const change = { ev: 'configAppended', role: 'leader', members: ['n1', 'n2'] } as const;
     const early = new RaftScript();
     const lead = early.elect('n1', 1, ['n2']);
@@ -668,7 +675,7 @@ describe('invariants of Raft', () => {
     assertBroken(twice, 'I35', first, second);
   });
 
-  it('I36: a leader counts who is no member', () => {
+  it('I36: a leader counts a non-member towards a quorum', () => {
     const script = RaftScript.running();
     script.emit('n1', {
       ev: 'configAppended',
@@ -686,13 +693,13 @@ describe('invariants of Raft', () => {
     assert.ok(violationOf(script, 'I10'));
   });
 
-  it('I37: commands, and reads by a lease, while the lead is handed over', () => {
+  it('I37: a command or lease read during a leadership transfer', () => {
     const script = RaftScript.running();
     const since = script.emit('n1', { ev: 'transferStarted', term: 1, to: 'n2' });
     assertBroken(script, 'I37', since, script.append('n1', 5));
 
     const lease = RaftScript.running();
-    const told = lease.emit('n1', { ev: 'timeoutNowSent', term: 1, to: 'n2' });
+    const sent = lease.emit('n1', { ev: 'timeoutNowSent', term: 1, to: 'n2' });
     const read = {
       ev: 'leaseRead',
       term: 1,
@@ -701,10 +708,10 @@ describe('invariants of Raft', () => {
       applied: 2,
       leftMs: 1,
     } as const;
-    assertBroken(lease, 'I37', told, lease.emit('n1', read));
+    assertBroken(lease, 'I37', sent, lease.emit('n1', read));
   });
 
-  it('names of nodes that are not members are refused', () => {
+  it('events from non-members are rejected', () => {
     const script = new RaftScript();
     const invariants = createInvariants({ algorithm: 'raft', members: ['a', 'b'] });
     assert.throws(

@@ -1,4 +1,4 @@
-/** Each invariant of single-decree Paxos on a trace that breaks it, and on one that only looks like it. */
+/** Each single-decree Paxos invariant on a violating trace, and on a similar but correct one. */
 
 import assert from 'node:assert/strict';
 import { createInvariants, type Traced } from '#src/builtin/consensus/invariants/index';
@@ -11,7 +11,7 @@ const of = (round: number, node: string): Ballot => ({ round, node });
 
 type Accepted = readonly [Ballot, string];
 
-/** What nodes say about one key. */
+/** Builds the trace of one key. */
 class Script {
   readonly events: Traced[] = [];
 
@@ -21,8 +21,9 @@ class Script {
     return this;
   }
 
-  promise(node: string, ballot: Ballot, told?: Accepted): this {
-    const accepted = told === undefined ? null : { ballot: told[0], value: told[1] };
+  promise(node: string, ballot: Ballot, withPromises?: Accepted): this {
+    const accepted =
+      withPromises === undefined ? null : { ballot: withPromises[0], value: withPromises[1] };
     const said = { term: ballot.round, key, ballot, before: of(0, ''), accepted };
     return this.emit(node, { ev: 'decreePromised', ...said });
   }
@@ -47,7 +48,7 @@ class Script {
     return this.emit(node, { ev: 'decreeLearned', ...said });
   }
 
-  broken(): readonly string[] {
+  violated(): readonly string[] {
     const invariants = createInvariants({ algorithm: 'single-decree', members });
     for (const event of this.events) invariants.observe(event);
     return invariants.violations.map(({ invariant }) => invariant);
@@ -67,7 +68,7 @@ const chosen = (): Script =>
     .choose(first, ['n1', 'n2'], 'Apple');
 
 describe('invariants of single-decree Paxos', () => {
-  it('a correct trace breaks none: another node takes the value over, and all learn it', () => {
+  it('a correct trace in which a second proposer adopts the chosen value violates none', () => {
     const script = chosen()
       .promise('n2', second, [first, 'Apple'])
       .promise('n3', second)
@@ -77,37 +78,39 @@ describe('invariants of single-decree Paxos', () => {
       .choose(second, ['n2', 'n3'], 'Apple')
       .learn('n1', second, 'Apple')
       .accept('n3', second, 'Apple');
-    assert.deepEqual(script.broken(), []);
+    assert.deepEqual(script.violated(), []);
   });
 
-  it('I23: a proposal without a majority, and a choice that nobody accepted', () => {
+  it('I23: a proposal without a majority of promises, or a choice without acceptances', () => {
     const alone = new Script().promise('n1', first).propose(first, ['n1'], 'Apple');
-    assert.deepEqual(alone.broken(), ['I23']);
-    assert.deepEqual(new Script().choose(first, ['n1', 'n2'], 'Apple').broken(), ['I23']);
+    assert.deepEqual(alone.violated(), ['I23']);
+    assert.deepEqual(new Script().choose(first, ['n1', 'n2'], 'Apple').violated(), ['I23']);
   });
 
   it('I24: two values are chosen, or learnt', () => {
     const script = chosen().accept('n2', second, 'Pear').accept('n3', second, 'Pear');
-    assert.deepEqual(script.choose(second, ['n2', 'n3'], 'Pear').broken(), ['I24']);
-    assert.deepEqual(chosen().learn('n3', first, 'Pear').broken(), ['I24']);
+    assert.deepEqual(script.choose(second, ['n2', 'n3'], 'Pear').violated(), ['I24']);
+    assert.deepEqual(chosen().learn('n3', first, 'Pear').violated(), ['I24']);
   });
 
-  it('I25: a proposer passes over what was accepted, or changes it', () => {
-    const told = (): Script =>
+  it('I25: a proposer ignores or alters the accepted value', () => {
+    const withPromises = (): Script =>
       chosen().promise('n2', second, [first, 'Apple']).promise('n3', second);
-    assert.deepEqual(told().propose(second, ['n2', 'n3'], 'Pear').broken(), ['I25']);
-    assert.deepEqual(told().propose(second, ['n2', 'n3'], 'Pear', first).broken(), ['I25']);
+    assert.deepEqual(withPromises().propose(second, ['n2', 'n3'], 'Pear').violated(), ['I25']);
+    assert.deepEqual(withPromises().propose(second, ['n2', 'n3'], 'Pear', first).violated(), [
+      'I25',
+    ]);
   });
 
-  it('I26: an acceptance below a promise that was counted', () => {
+  it('I26: an acceptance below a promised ballot', () => {
     const script = chosen()
       .promise('n2', third, [first, 'Apple'])
       .promise('n3', third)
       .propose(third, ['n2', 'n3'], 'Apple', first);
-    assert.deepEqual(script.accept('n2', second, 'Apple').broken(), ['I26']);
+    assert.deepEqual(script.accept('n2', second, 'Apple').violated(), ['I26']);
   });
 
   it('I27: two values in one ballot', () => {
-    assert.deepEqual(chosen().accept('n3', first, 'Pear').broken(), ['I27']);
+    assert.deepEqual(chosen().accept('n3', first, 'Pear').violated(), ['I27']);
   });
 });

@@ -1,4 +1,6 @@
-/** What Viewstamped Replication promises beside what Omni-Paxos's log does: nobody is asked who leads the first view, and only there. */
+/**
+ * The invariant specific to Viewstamped Replication: only the first view starts without a quorum.
+ */
 
 import assert from 'node:assert/strict';
 import { RaftScript } from './support/script.ts';
@@ -14,7 +16,7 @@ class ViewstampedScript extends RaftScript {
     this.lead(name, view);
   }
 
-  broken(): readonly string[] {
+  violated(): readonly string[] {
     return this.judge().map(({ invariant }) => invariant);
   }
 }
@@ -23,19 +25,19 @@ describe('invariants of Viewstamped Replication', () => {
   it('the primary of the first view needs no votes', () => {
     const script = new ViewstampedScript();
     script.begin('n1', 1);
-    assert.deepEqual(script.broken(), []);
+    assert.deepEqual(script.violated(), []);
   });
 
-  it('I23: that of a later one needs the logs of a majority', () => {
+  it('I23: the primary of a later view needs DoViewChange messages from a majority', () => {
     const script = new ViewstampedScript();
     script.begin('n2', 2);
-    assert.deepEqual(script.broken(), ['I23']);
+    assert.deepEqual(script.violated(), ['I23']);
   });
 
-  it('I1: nobody else leads the first view', () => {
+  it('I1: the first view has only one primary', () => {
     const script = new ViewstampedScript();
     script.begin('n1', 1);
     script.begin('n2', 1);
-    assert.deepEqual(script.broken(), ['I1']);
+    assert.deepEqual(script.violated(), ['I1']);
   });
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { deliver, Node, run } from './nodes.ts';
 
-describe('a leader of Omni-Paxos that lacks a part of the log', () => {
-  it('gets it without waiting from a node that sends less at once', () => {
+describe('an Omni-Paxos leader with a lagging log', () => {
+  it('catches up without timeouts from a node with a smaller batch size', () => {
     const members = ['n1', 'n2', 'n3'];
     const [n1, n2, n3] = [
       new Node('n1', members, 8),

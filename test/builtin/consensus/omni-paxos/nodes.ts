@@ -1,4 +1,4 @@
-/** The core of Omni-Paxos with a disk, and a network in which everything arrives at once. */
+/** Omni-Paxos nodes with in-memory disks, on a network without latency. */
 
 import {
   type Algorithm,
@@ -13,15 +13,14 @@ import { omniPaxosOptions } from '#src/builtin/consensus/omni-paxos/options';
 
 type Message = OmniPaxosMessage<string>;
 type Written = OmniPaxosRecord<string>;
-type Does = Effect<Message, Written, string>;
-type Send = Extract<Does, { readonly kind: 'send' }>;
+type NodeEffect = Effect<Message, Written, string>;
+type Send = Extract<NodeEffect, { readonly kind: 'send' }>;
 export type Said = Pick<Send, 'to' | 'message'>;
 
 export class Node {
-  /** So many writes reach the disk before the next crash. */
+  /** How many more writes become durable before the next crash. */
   writesLeft = Number.POSITIVE_INFINITY;
   nowMs = 0;
-  /** The commands that were handed over. */
   applied: (string | undefined)[] = [];
   readonly #self: NodeId;
   readonly #members: readonly NodeId[];
@@ -74,14 +73,13 @@ export class Node {
     return this.take({ kind: 'tick', nowMs: this.nowMs });
   }
 
-  /** Client requests. */
   propose(count: number, command: string): readonly Said[] {
     return Array.from({ length: count }, (_, request) =>
       this.take({ kind: 'propose', nowMs: this.nowMs, request, command }),
     ).flat();
   }
 
-  /** What leaves the node. */
+  /** Runs one step, and returns the messages that are sent. */
   take(input: Input<Message, string>): readonly Said[] {
     const effects = this.#core.step(input);
     const sends = [...this.#held, ...effects.filter((effect) => effect.kind === 'send')];
@@ -92,21 +90,21 @@ export class Node {
     const isWritten = write !== undefined && this.writesLeft > 0;
     if (isWritten) {
       this.writesLeft -= 1;
-      // A compacted log takes the place of the old one some time later: here no node lives to see it.
+      // A compacted log replaces the old one asynchronously. Here the node always crashes first.
       if (write.supersedes === undefined) this.#disk = [...this.#disk, ...write.records];
       this.#durable = write.sequence;
     }
     this.#held = sends.filter(({ afterDurable }) => afterDurable > this.#durable);
-    const said = sends.filter(({ afterDurable }) => afterDurable <= this.#durable);
-    if (!isWritten) return said;
+    const sent = sends.filter(({ afterDurable }) => afterDurable <= this.#durable);
+    if (!isWritten) return sent;
     const { nowMs } = this;
-    return [...said, ...this.take({ kind: 'durable', nowMs, sequence: write.sequence })];
+    return [...sent, ...this.take({ kind: 'durable', nowMs, sequence: write.sequence })];
   }
 }
 
 type Nodes = Readonly<Record<NodeId, Node>>;
 
-/** Time passes. */
+/** Advances time in ticks of 10 ms, and delivers all messages. */
 export function run(nodes: Nodes, ms: number): void {
   for (let passed = 0; passed < ms; passed += 10) {
     for (const [id, node] of Object.entries(nodes)) {
@@ -116,8 +114,8 @@ export function run(nodes: Nodes, ms: number): void {
   }
 }
 
-export function deliver(nodes: Nodes, from: NodeId, said: readonly Said[]) {
-  for (const { to, message } of said) {
+export function deliver(nodes: Nodes, from: NodeId, sent: readonly Said[]) {
+  for (const { to, message } of sent) {
     const node = nodes[to];
     if (node !== undefined) deliver(nodes, to, node.hear(from, message));
   }

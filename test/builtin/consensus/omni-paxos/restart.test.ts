@@ -1,19 +1,19 @@
-/** Nodes of Omni-Paxos that crash at the worst moment. */
+/** Omni-Paxos recovery from crashes at critical points. */
 
 import assert from 'node:assert/strict';
 import { defaultInternalLimits } from '#src/builtin/consensus/limits';
 import type { Entry } from '#src/builtin/consensus/omni-paxos/messages';
 import { deliver, Node, run, type Said } from './nodes.ts';
 
-/** Below the ballots of the second members. */
-const ground = 1e9;
+/** The ballots of the second configuration start above this. */
+const baseBallot = 1e9;
 const members = ['n1', 'n2', 'n3'];
 
 const writes = (count: number, term: number): readonly Entry<string>[] =>
   Array.from({ length: count }, () => ({ term, command: 'x' }));
 
 describe('a node of Omni-Paxos that restarts', () => {
-  it('knows the members whose ballot it promised, although its log was compacted as they began', () => {
+  it('recovers the configuration in which it promised, although it compacted at the stop-sign', () => {
     const node = new Node('n2', members);
     const ballot = 3;
     node.hear('n1', { kind: 'prepare', ballot, acceptedIn: 0, length: 0, decided: 0 });
@@ -26,14 +26,14 @@ describe('a node of Omni-Paxos that restarts', () => {
     assert.equal(node.applied.length, before);
     node.take({ kind: 'compact', nowMs: 0, index: before, state: 'state' });
     node.tick();
-    const claim = { acceptedIn: ground, length: decided, decided };
-    const said = node.hear('n3', { kind: 'prepare', ballot: ground + 3, ...claim });
-    assert.ok(said.some(({ message }) => message.kind === 'promise'));
+    const claim = { acceptedIn: baseBallot, length: decided, decided };
+    const sent = node.hear('n3', { kind: 'prepare', ballot: baseBallot + 3, ...claim });
+    assert.ok(sent.some(({ message }) => message.kind === 'promise'));
     node.restart();
     assert.deepEqual(node.members, ['n2', 'n3']);
   });
 
-  it('keeps nothing of its own log that others decided otherwise', () => {
+  it('discards its own entries that conflict with the decided log', () => {
     const [n1, n2, n3] = [
       new Node('n1', members, 8),
       new Node('n2', members),
@@ -41,12 +41,12 @@ describe('a node of Omni-Paxos that restarts', () => {
     ];
     run({ n1, n2, n3 }, 500);
     assert.equal(n1.status.role, 'leader');
-    // Nobody hears of these.
+    // These are never replicated.
     n1.propose(400, 'lost');
     run({ n2, n3 }, 500);
     assert.equal(n2.status.role, 'leader');
     deliver({ n2, n3 }, 'n2', n2.propose(300, 'x'));
-    // It promises, and loses all that it learns then.
+    // Only the promise becomes durable, so the restart loses all that n1 learns.
     n1.writesLeft = 1;
     run({ n1, n2 }, 20);
     assert.equal(n1.status.commitIndex, 300);
@@ -55,7 +55,7 @@ describe('a node of Omni-Paxos that restarts', () => {
     assert.deepEqual(n1.applied, n2.applied);
   });
 
-  it('hears again that it is a member, if its disk did not know yet', () => {
+  it('relearns that it is a member if that was not yet durable', () => {
     const [n1, n2] = [new Node('n1', ['n1']), new Node('n2', ['n1'])];
     run({ n1, n2 }, 500);
     assert.equal(n1.status.role, 'leader');
@@ -68,10 +68,10 @@ describe('a node of Omni-Paxos that restarts', () => {
     assert.equal(n2.status.role, 'leader');
   });
 
-  it('goes on where it had learnt more than it had handed over', () => {
+  it('resumes when it had learnt more entries than it had applied', () => {
     const node = new Node('n4', members);
     const stopSign = { term: 3, configuration: { members: ['n1', 'n2'] } };
-    const ballot = ground + 2;
+    const ballot = baseBallot + 2;
     const log = [...writes(5000, 3), stopSign, ...writes(5000, ballot)];
     const decided = log.length;
     const claim = { acceptedIn: ballot, length: decided, decided };
@@ -82,7 +82,7 @@ describe('a node of Omni-Paxos that restarts', () => {
       const entries = log.slice(after, after + 256);
       asked.push(...node.hear(to, { kind: 'learned', ballot, decided, after, entries }));
     };
-    // The piece that all others follow comes last.
+    // Deliver an early segment last, so that all later ones wait for it.
     const late: Said[] = [];
     for (let next = asked.shift(); next !== undefined; next = asked.shift()) {
       if (next.message.kind === 'learn' && next.message.after === 256) late.push(next);

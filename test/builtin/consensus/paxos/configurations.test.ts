@@ -1,11 +1,11 @@
-/** Who governs which slot, and whose ballots are whose. */
+/** Which configuration applies to each slot, and which node owns each round. */
 
 import assert from 'node:assert/strict';
 import { ownRound } from '#src/builtin/consensus/paxos/ballot';
 import { Configurations, founded } from '#src/builtin/consensus/paxos/configurations';
 
 describe('paxos rounds', () => {
-  it('belong to one node for ever, whoever joined since, and every node always has a next one', () => {
+  it('have one owner however many nodes join, and every node has a next round', () => {
     const founders = 3;
     const owners = new Map<number, number>();
     for (let number = 0; number < 12; number += 1) {
@@ -18,7 +18,7 @@ describe('paxos rounds', () => {
     }
   });
 
-  it('of the founders are shared out in turn, as long as nobody joined', () => {
+  it('rotate among the initial members until a node joins', () => {
     const rounds = [0, 1, 2].map((number) => ownRound(1, number, 3));
     assert.deepEqual(rounds, [3, 1, 2]);
     assert.equal(ownRound(4, 0, 3), 6);
@@ -30,14 +30,14 @@ describe('paxos configurations', () => {
   const members = (configurations: Configurations, slot: number) =>
     configurations.at(slot).members.join(' ');
 
-  it('decided in a slot, govern from a window later on', () => {
+  it('take effect one window after the slot that decides them', () => {
     const configurations = start();
     configurations.decided(5, ['n2', 'n3', 'n4']);
     assert.equal(members(configurations, 8), 'n1 n2 n3');
     assert.equal(members(configurations, 9), 'n2 n3 n4');
   });
 
-  it('a quorum of all is a majority wherever a slot may be undecided', () => {
+  it('a combined quorum needs a majority of every configuration with undecided slots', () => {
     const configurations = start();
     configurations.decided(5, ['n4', 'n5', 'n1']);
     assert.equal(configurations.isQuorumOfAll('elect', new Set(['n1', 'n2', 'n3'])), false);
@@ -47,7 +47,7 @@ describe('paxos configurations', () => {
     assert.equal(configurations.isQuorumOfAll('elect', new Set(['n4', 'n5'])), true);
   });
 
-  it('number nodes in the order of joining, and never give a number again', () => {
+  it('number nodes in join order, and never reuse a number', () => {
     const configurations = start();
     configurations.decided(5, ['n2', 'n4']);
     configurations.decided(6, ['n1', 'n5']);

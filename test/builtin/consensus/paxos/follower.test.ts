@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { Bench, ballot, electionTimeoutMs, heartbeatMs, proposals } from '../support/paxos-node.ts';
 
 describe('paxos follower', () => {
-  it('takes for decided what it accepted in exactly the ballot of the leader that says so', () => {
+  it('commits an accepted value only if its ballot is that of the leader announcing the decision', () => {
     const bench = new Bench().p2a('n2', 1, proposals(1, 'a', 'b', 'c'));
     bench.heartbeat('n2', 1, 3);
     assert.deepEqual(bench.committed(), ['a', 'b']);
@@ -19,13 +19,13 @@ describe('paxos follower', () => {
     assert.deepEqual(bench.committed(), ['a', 'b', 'C']);
   });
 
-  it('a proposal tells what is decided before it', () => {
+  it('learns decisions piggybacked on a p2a', () => {
     const bench = new Bench().p2a('n2', 1, proposals(1, 'a'), 1).p2a('n2', 1, proposals(2, 'b'), 2);
     assert.deepEqual(bench.committed(), ['a']);
     assert.equal(bench.sent('learn').length, 0);
   });
 
-  it('decisions are noted along with other records, never alone', () => {
+  it('persists decisions only together with other records', () => {
     const bench = new Bench().p2a('n2', 1, proposals(1, 'a'), 1).heartbeat('n2', 1, 2);
     assert.deepEqual(
       bench.written.map(({ kind }) => kind),
@@ -39,7 +39,7 @@ describe('paxos follower', () => {
     assert.equal(bench.lastSequence, 2);
   });
 
-  it('follows the highest ballot: an older leader is told, by heartbeat or proposal', () => {
+  it("follows the highest ballot, and preempts a stale leader's heartbeat or p2a", () => {
     const bench = new Bench().heartbeat('n3', 5);
     assert.deepEqual([bench.status().leader, bench.status().term], ['n3', 5]);
     bench.clear().heartbeat('n2', 4).p2a('n2', 4, proposals(1, 'a'), 1);
@@ -58,7 +58,7 @@ describe('paxos follower', () => {
     assert.equal(bench.status().leader, 'n2');
   });
 
-  it('a leader that is heard puts off the election', () => {
+  it('resets its election timer on a heartbeat', () => {
     const bench = new Bench();
     for (let i = 0; i < 10; i += 1) bench.tick(heartbeatMs * 4).heartbeat('n2', 1);
     assert.equal(bench.tick(electionTimeoutMs - 1).sent('canvass').length, 0);
@@ -66,7 +66,7 @@ describe('paxos follower', () => {
     assert.equal(bench.status().leader, undefined);
   });
 
-  it('hears nodes that it does not know too: they may have become members since', () => {
+  it('replies to unknown nodes, which may be new members', () => {
     const bench = new Bench().heartbeat('n9', 1004).p1a('n8', 1005);
     assert.equal(bench.sent('heartbeatReply').at(-1)?.to, 'n9');
     assert.equal(bench.sent('p1b').at(-1)?.to, 'n8');
@@ -74,7 +74,7 @@ describe('paxos follower', () => {
 });
 
 describe('paxos catch-up', () => {
-  it('asks for what it missed, not with every message', () => {
+  it('rate-limits its requests for missed decisions', () => {
     const bench = new Bench()
       .heartbeat('n2', 1, 9)
       .heartbeat('n2', 1, 9)
@@ -84,7 +84,7 @@ describe('paxos catch-up', () => {
     assert.equal(bench.sent('learn').length, 2);
   });
 
-  it('in batches, of which the last asks for the next ones', () => {
+  it('requests more only after a batch marked `more`', () => {
     const bench = new Bench({ limits: { maxBatchEntries: 2 } }).heartbeat('n2', 1, 7);
     assert.equal(bench.sent('learn').length, 1);
     bench.learned('n2', 1, ['a', 'b']);
@@ -96,30 +96,30 @@ describe('paxos catch-up', () => {
     assert.equal(bench.sent('learn').length, 2);
   });
 
-  it('questions that come all at once are not each answered in full', () => {
+  it('responds only once to a burst of identical requests', () => {
     const bench = new Bench().learned('n2', 1, ['a', 'b']).clear();
     const ask = () => bench.receive('n3', { kind: 'learn', fromSlot: 1 }).sent('learned').length;
     assert.deepEqual([ask(), ask(), ask()], [1, 1, 1]);
     assert.equal(bench.tick(heartbeatMs / 2) && ask(), 2, 'the answer may be lost');
   });
 
-  it('whoever is asked tells many at once, also where batches are small, and says when there are more', () => {
+  it('responds with several batches at once, and marks whether more remain', () => {
     const commands = Array.from({ length: 70 }, (_, i) => `c${i + 1}`);
     const bench = new Bench({ limits: { maxBatchEntries: 30 } }).learned('n2', 1, commands);
-    const told = (): unknown[] =>
+    const sentBatches = (): unknown[] =>
       bench
         .sent('learned')
         .map(({ message }) => message)
         .map(({ decisions, more }) => [decisions[0]?.slot, decisions.length, more]);
     bench.clear().receive('n3', { kind: 'learn', fromSlot: 2 });
-    assert.deepEqual(told(), [[2, 64, true]]);
+    assert.deepEqual(sentBatches(), [[2, 64, true]]);
     bench.clear().receive('n3', { kind: 'learn', fromSlot: 66 });
-    assert.deepEqual(told(), [[66, 5, false]]);
+    assert.deepEqual(sentBatches(), [[66, 5, false]]);
     bench.clear().receive('n3', { kind: 'learn', fromSlot: 71 });
-    assert.deepEqual(told(), []);
+    assert.deepEqual(sentBatches(), []);
   });
 
-  it('what is learnt twice or beyond a gap changes nothing', () => {
+  it('ignores duplicate decisions, and those beyond a gap', () => {
     const bench = new Bench()
       .learned('n2', 1, ['a', 'b'])
       .learned('n3', 2, ['b', 'c'])
@@ -131,7 +131,7 @@ describe('paxos catch-up', () => {
     assert.deepEqual(learnt, [1, 2, 3]);
   });
 
-  it('a leader learns nothing in slots that it proposes in: it would tell its followers "decided" of its own ballot', () => {
+  it('a leader ignores decisions for slots it proposes in, lest followers commit its own value', () => {
     const bench = new Bench({ size: 5 }).lead().propose(1, 'mine').sync();
     bench.learned('n4', 1, ['theirs'], { round: 9 }).tick(heartbeatMs);
     assert.deepEqual([bench.committed(), bench.message('heartbeat').decided], [[], 1]);

@@ -36,7 +36,7 @@ describe('PMMC 2.1, replicas', () => {
       commits.map(({ index, command, request }) => [index, command, request]),
       [1, 2, 3, 4].map((i) => [i, `c${i}`, i]),
     );
-    // Noted as decided together with the next thing that is written.
+    // The decisions are persisted with the next write.
     const again = bench.propose(5).restarted().tick();
     assert.deepEqual(again.committed(), ['c1', 'c2', 'c3', 'c4']);
   });
@@ -83,7 +83,7 @@ describe('PMMC 2.2, acceptors', () => {
     assert.equal(bench.sent('p2b').length, 0);
     assert.deepEqual(bench.message('preempted', 'n2').ballot, ballot(5, 'n3'));
     assert.deepEqual([bench.status().lastIndex, bench.status().leader], [0, undefined]);
-    // A higher ballot is adopted in passing, in the same write.
+    // A p2a with a higher ballot adopts it in the same write.
     bench.p2a('n2', 7, proposals(1, 'b'));
     assert.equal(bench.status().term, 7);
     assert.deepEqual(bench.written.at(-1), {
@@ -120,11 +120,11 @@ describe('PMMC 2.2, acceptors', () => {
   });
 
   it('A5: a command that a majority accepted is what every later leader proposes', () => {
-    // n2 and n3 accepted "a" in 1/n2, of 3. n1 asks n3 only, which accepted nothing else since.
+    // n2 and n3, a majority, accepted "a" in ballot 1/n2. n1 gets a promise only from n3.
     const bench = new Bench().scout().sync();
     bench.promise('n3', { accepted: [pvalue(1, 'a', 1, 'n2')] });
     assert.deepEqual(bench.message('p2a', 'n2').proposals, proposals(1, 'a'));
-    // And of a minority: whether n2 has it too cannot be told from here, so that it is taken up as well.
+    // A value that only one acceptor reports is adopted too, because n2 may also have accepted it.
     const own = new Bench({ disk: new Bench().p2a('n2', 1, proposals(1, 'a')).written });
     own.scout().sync().promise('n3');
     assert.deepEqual(own.message('p2a', 'n3').proposals, proposals(1, 'a'));
@@ -137,14 +137,14 @@ describe('PMMC 2.3, leaders', () => {
     const slots = bench.traced('proposed').map((event) => event['slot']);
     assert.deepEqual(slots, [1, 2]);
     bench.tick(60).tick(60);
-    const told = new Map<number, Set<string | undefined>>();
+    const commandsBySlot = new Map<number, Set<string | undefined>>();
     for (const { message } of bench.sent('p2a')) {
       for (const { slot, command } of message.proposals) {
-        told.set(slot, (told.get(slot) ?? new Set()).add(command));
+        commandsBySlot.set(slot, (commandsBySlot.get(slot) ?? new Set()).add(command));
       }
     }
     assert.deepEqual(
-      [...told.values()].map((commands) => commands.size),
+      [...commandsBySlot.values()].map((commands) => commands.size),
       [1, 1],
     );
     const before = bench.own;

@@ -1,4 +1,4 @@
-/** Phase 2: counting, sending, sending again, and giving up. */
+/** Phase 2: quorums, pipelining, retransmission and stepping down. */
 
 import assert from 'node:assert/strict';
 import { defaultInternalLimits } from '#src/builtin/consensus/limits';
@@ -18,7 +18,7 @@ describe('paxos phase 2', () => {
     assert.equal(bench.committed().length, 1);
   });
 
-  it("the leader's own acceptance counts when it is on disk, but the others are asked meanwhile", () => {
+  it('the leader sends p2a in parallel with its own write, and counts itself once that is durable', () => {
     const bench = new Bench().lead().propose(1);
     assert.deepEqual(
       bench.sent('p2a').map(({ to, afterDurable }) => [to, afterDurable]),
@@ -35,7 +35,7 @@ describe('paxos phase 2', () => {
     assert.deepEqual(others.committed(), ['c1'], 'or without it');
   });
 
-  it('and not for a later ballot of its own', () => {
+  it("the leader's acceptance in an earlier ballot does not count for a later one", () => {
     const bench = new Bench().lead().propose(1);
     bench.receive('n2', { kind: 'preempted', ballot: ballot(4, 'n2') });
     bench.scout().sync();
@@ -52,14 +52,14 @@ describe('paxos phase 2', () => {
     assert.deepEqual(bench.sync().committed(), ['c1']);
   });
 
-  it('an acceptor answers when its acceptance is on disk', () => {
+  it('an acceptor sends p2b only once the acceptance is durable', () => {
     const bench = new Bench().p2a('n2', 1, proposals(1, 'a'));
     assert.deepEqual(bench.sent('p2b'), [
       { to: 'n2', afterDurable: 1, message: { kind: 'p2b', ballot: ballot(1, 'n2'), slots: [1] } },
     ]);
   });
 
-  it('a slot that is decided here is accepted and forgotten: nothing piles up', () => {
+  it('a p2a for a decided slot is accepted and persisted, but not kept in memory', () => {
     const bench = new Bench().p2a('n2', 1, proposals(1, 'a'), 2);
     bench.p2a('n3', 2, proposals(1, 'a')).sync();
     assert.deepEqual(bench.sent('p2b').length, 2);
@@ -83,14 +83,14 @@ describe('paxos phase 2', () => {
     }
   });
 
-  it('a cluster of one decides when its disk has it', () => {
+  it('a single node decides once its write is durable', () => {
     const bench = new Bench({ size: 1 }).tick(electionTimeoutMs).sync().propose(1).read(2);
     assert.deepEqual([bench.committed(), bench.readsReady()], [[], []]);
     bench.sync();
     assert.deepEqual([bench.committed(), bench.readsReady()], [['c1'], [2]]);
   });
 
-  it('hands over a long backlog in several steps', () => {
+  it('applies a long backlog in several steps', () => {
     const many = Array.from(
       { length: defaultInternalLimits.maxCommitsPerStep + 10 },
       (_, i) => `v${i}`,
@@ -104,7 +104,7 @@ describe('paxos phase 2', () => {
 });
 
 describe('paxos pipeline', () => {
-  it('keeps to maxInflight messages and maxBatchEntries slots in each', () => {
+  it('respects maxInflight and maxBatchEntries', () => {
     const bench = new Bench({ limits: { maxInflight: 2, maxBatchEntries: 3 } }).lead();
     for (let i = 1; i <= 9; i += 1) bench.propose(i);
     const slots = () =>
@@ -123,7 +123,7 @@ describe('paxos pipeline', () => {
     assert.deepEqual(slots().at(-1), [9]);
   });
 
-  it('proposes what was gathered in one write and one message to each acceptor, up to the limit', () => {
+  it('batches commands into one write and one p2a per acceptor, up to the limit', () => {
     const bench = new Bench({ gathersCommands: true, limits: { maxUncommitted: 2 } }).lead();
     bench.propose(1).propose(2).propose(3);
     assert.deepEqual(bench.effects, []);
@@ -144,14 +144,14 @@ describe('paxos pipeline', () => {
     );
   });
 
-  it('never proposes what was gathered if the lead is lost before the tick', () => {
+  it('rejects batched commands if it is preempted before the tick', () => {
     const bench = new Bench({ gathersCommands: true }).lead().propose(1);
     bench.receive('n2', { kind: 'preempted', ballot: ballot(4, 'n2') }).tick();
     assert.deepEqual(bench.rejected(), [{ request: 1, reason: 'not-leader' }]);
     assert.deepEqual(bench.sent('p2a'), []);
   });
 
-  it('sends again what was not answered, one message at a time until there is an answer', () => {
+  it('retransmits unacknowledged slots one message at a time until the acceptor replies', () => {
     const bench = new Bench({
       options: { checkQuorum: false },
       limits: { maxBatchEntries: 2 },
@@ -176,7 +176,7 @@ describe('paxos pipeline', () => {
     );
   });
 
-  it('does not send again what is decided: that is told as a decision', () => {
+  it('does not retransmit decided slots, which followers learn instead', () => {
     const bench = new Bench().lead().propose(1).propose(2).sync().p2b('n2', 1).clear();
     bench.tick(electionTimeoutMs / 2);
     assert.deepEqual(bench.message('p2a', 'n3').proposals, proposals(2, 'c2'));
@@ -189,7 +189,7 @@ describe('paxos pipeline', () => {
 });
 
 describe('paxos heartbeats', () => {
-  it('come once per heartbeatMs, and tell what is decided', () => {
+  it('are sent every heartbeatMs, and carry the decided slot', () => {
     const bench = new Bench({ options: { checkQuorum: false } }).lead().propose(1).sync();
     bench.p2b('n2', 1);
     for (let ms = 1; ms <= 5 * heartbeatMs; ms += 1) bench.tick(1);
@@ -198,8 +198,8 @@ describe('paxos heartbeats', () => {
   });
 });
 
-describe('paxos leader gives up', () => {
-  it('when a higher ballot shows; its clients learn that the outcome is not known', () => {
+describe('paxos leader steps down', () => {
+  it('on a higher ballot, and reports pending commands as indeterminate', () => {
     const bench = new Bench().lead().propose(1).propose(2).read(3).sync().p2b('n2', 1).read(4);
     bench.clear().receive('n3', { kind: 'preempted', ballot: ballot(5, 'n3') });
     assert.deepEqual(
@@ -228,7 +228,7 @@ describe('paxos leader gives up', () => {
     );
   });
 
-  it('when no majority answers for one election timeout (check-quorum); any answer will do', () => {
+  it('when no majority replies within an election timeout (check-quorum)', () => {
     const bench = new Bench({ size: 5 }).lead();
     for (let i = 0; i < 20; i += 1) {
       bench.tick(heartbeatMs);
@@ -251,7 +251,7 @@ describe('paxos leader gives up', () => {
     );
   });
 
-  it('when nobody can tell what is decided below its gcSlot, and not while it is being told', () => {
+  it('when its catch-up below gcSlot stalls, but not while that progresses', () => {
     const bench = new Bench({ options: { checkQuorum: false }, limits: { maxBatchEntries: 1 } })
       .scout()
       .sync();

@@ -1,4 +1,4 @@
-/** Reads by a lease, step by step. T is 100 ms here, and clocks differ by a tenth at most. */
+/** Lease reads, step by step. The election timeout is 100 ms, and the maximum clock drift 10 %. */
 
 import assert from 'node:assert/strict';
 import { Configurations, founded } from '#src/builtin/consensus/paxos/configurations';
@@ -8,7 +8,7 @@ import { Bench, ballot, electionTimeoutMs, heartbeatMs } from '../support/paxos-
 
 const leased = (size = 3) => new Bench({ size, options: { reads: 'lease', window: 4 } });
 
-/** The peer answers the newest heartbeat. */
+/** Each peer replies to this heartbeat round. */
 const grant = (bench: Bench, round: number, ...peers: readonly string[]): Bench => {
   for (const peer of peers) {
     bench.receive(peer, { kind: 'heartbeatReply', ballot: bench.own, known: 1, round });
@@ -16,27 +16,27 @@ const grant = (bench: Bench, round: number, ...peers: readonly string[]): Bench 
   return bench;
 };
 
-/** `grant` of its heartbeat by n1, as its acceptor. */
+/** Sends n1 a heartbeat, and returns the round for which it grants a lease. */
 const granted = (bench: Bench, round = 1): unknown =>
   bench
     .receive('n2', { kind: 'heartbeat', ballot: ballot(1, 'n2'), decided: 1, round })
     .message('heartbeatReply', 'n2').round;
 
 describe('paxos leases', () => {
-  it('let a leader read alone, from when a round began that a majority answered', () => {
+  it('allow local reads, and run from the start of a round that a majority acknowledged', () => {
     const bench = leased().lead().read(1);
     assert.deepEqual(bench.readsReady(), [], 'nobody has answered');
     bench.readReply('n2', 0).tick(heartbeatMs).tick(10);
     grant(bench, 2, 'n2').clear().read(2);
     assert.deepEqual([bench.readsReady(), bench.sent('readQuery').length], [[2], 0]);
-    // Ten were over when the answer came.
+    // 10 ms of the lease had elapsed when the reply arrived.
     bench.tick(79).read(3);
     assert.deepEqual(bench.readsReady(), [2, 3]);
     bench.tick(1).read(4);
     assert.deepEqual([bench.readsReady(), bench.sent('readQuery').length], [[2, 3], 2]);
   });
 
-  it('an answer to an older round, or one that says nothing of leases, renews none', () => {
+  it('are not renewed by a reply to an older round, or by one without a grant', () => {
     const bench = leased(5).lead();
     grant(bench.tick(heartbeatMs), 2, 'n2');
     grant(bench, 1, 'n3').receive('n4', { kind: 'heartbeatReply', ballot: bench.own, known: 1 });
@@ -44,7 +44,7 @@ describe('paxos leases', () => {
     assert.deepEqual(bench.readsReady(), []);
   });
 
-  it('wait for everything that earlier ballots may have decided', () => {
+  it('serve no read until the slots of earlier ballots are decided', () => {
     const bench = leased().scout().sync();
     bench.promise('n2', { accepted: [{ slot: 1, command: 'theirs', ballot: ballot(1, 'n2') }] });
     grant(bench, 1, 'n2').read(7);
@@ -53,7 +53,7 @@ describe('paxos leases', () => {
     assert.deepEqual(bench.readsReady(), [8]);
   });
 
-  it('keep an acceptor from taking on another ballot for an election timeout', () => {
+  it('stop an acceptor from promising to another node for an election timeout', () => {
     const bench = leased().tick(electionTimeoutMs - 1);
     assert.equal(
       bench.p1a('n2', 1).sent('p1b').length,
@@ -74,11 +74,11 @@ describe('paxos leases', () => {
     assert.equal(bench.sent('p1b').length, 2);
   });
 
-  it('are granted only by nodes that keep to them', () => {
+  it('are granted only by nodes with leases enabled', () => {
     assert.equal(granted(new Bench()), undefined);
   });
 
-  it('end for the whole ballot with a hand-over, which acceptors help', () => {
+  it('are revoked for the whole ballot by a leadership transfer, which releases the acceptors', () => {
     const bench = leased().lead();
     grant(bench, 1, 'n2', 'n3').transfer(9, 'n2').read(1);
     assert.deepEqual(bench.readsReady(), []);
@@ -87,7 +87,7 @@ describe('paxos leases', () => {
     const acceptor = leased().tick(electionTimeoutMs).p1a('n2', 1);
     granted(acceptor);
     const asked = { kind: 'p1a', ballot: ballot(5, 'n3'), fromSlot: 1 } as const;
-    // Of an earlier hand-over.
+    // A p1a from an earlier transfer.
     acceptor.clear().receive('n3', { ...asked, wantedBy: ballot(0, 'n2') });
     assert.equal(acceptor.sent('p1b').length, 0);
     acceptor.receive('n3', { ...asked, wantedBy: ballot(1, 'n2') });
@@ -97,7 +97,7 @@ describe('paxos leases', () => {
     assert.deepEqual(next.message('p1a').wantedBy, ballot(1, 'n2'));
   });
 
-  it('a leader that nobody answers does not keep every round that it ever began', () => {
+  it('track a bounded number of unacknowledged rounds', () => {
     const config = { timing: { heartbeatMs, electionTimeoutMs } };
     const paxos = { self: 'n1', nowMs: 0, config, options: { reads: 'lease', maxClockDrift: 0.1 } };
     const configurations = new Configurations(founded(['n1', 'n2', 'n3'], 4));
@@ -109,7 +109,7 @@ describe('paxos leases', () => {
     assert.equal(leader.lease?.begun.length, electionTimeoutMs / heartbeatMs);
   });
 
-  it('have to be granted anew by new members', () => {
+  it('must be granted again after a reconfiguration', () => {
     const bench = leased().lead();
     grant(bench, 1, 'n2', 'n3').change(9, 'n1', 'n2').sync().p2b('n2', 1);
     bench.read(1);

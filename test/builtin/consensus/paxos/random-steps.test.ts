@@ -1,6 +1,7 @@
 /**
- * Multi-Paxos under random steps: any message may be next, late, lost or doubled, any write may be the last before a crash. The number of
- * worlds and the first seed come from DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED.
+ * Multi-Paxos under random interleavings: messages are reordered, lost and duplicated, and a node
+ * may crash after any write. DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED set the number of
+ * runs and the first seed.
  */
 
 import assert from 'node:assert/strict';
@@ -9,7 +10,7 @@ import { playSteps } from '../support/paxos-steps.ts';
 const runs = Number(process.env['DISSENT_CONSENSUS_RUNS'] ?? 120);
 const first = Number(process.env['DISSENT_CONSENSUS_SEED'] ?? 1);
 
-function playAll(nodes: number, corners: readonly string[]): void {
+function playAll(nodes: number, coveragePoints: readonly string[]): void {
   const totals = new Map<string, number>();
   for (let seed = first; seed < first + runs; seed += 1) {
     try {
@@ -19,17 +20,17 @@ function playAll(nodes: number, corners: readonly string[]): void {
       throw new Error(`seed ${seed}: ${String(error)}`, { cause: error });
     }
   }
-  for (const corner of corners) assert.ok(totals.has(corner), `never reached: ${corner}`);
+  for (const point of coveragePoints) assert.ok(totals.has(point), `never reached: ${point}`);
 }
 
 describe('paxos under random steps', function () {
   this.timeout(0);
 
-  it('keeps its promises with snapshots at any time', () => {
+  it('is safe and live with snapshots at any time', () => {
     playAll(3, ['crash', 'preempted', 'holeFilled', 'read', 'renamed', 'snapshot', 'restored']);
   });
 
-  it('keeps them while the members change, and old ones are turned off for good', () => {
+  it('is safe and live under reconfiguration, with removed nodes decommissioned', () => {
     playAll(7, ['changed', 'turned off', 'extended', 'handOver', 'snapshot', 'not-caught-up']);
   });
 });

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { Bench, ballot, electionTimeoutMs, heartbeatMs, proposals } from '../support/paxos-node.ts';
 
 describe('paxos reads', () => {
-  it('ask a majority which slot is the highest accepted, and wait until that is applied', () => {
+  it('query a majority for the highest accepted slot, and wait until it is applied', () => {
     const bench = new Bench({ size: 5 }).lead().propose(1).read(7);
     assert.equal(bench.sent('readQuery').length, 4);
     bench.readReply('n2', 0).readReply('n2', 0);
@@ -19,7 +19,7 @@ describe('paxos reads', () => {
     assert.deepEqual(order, ['commit', 'readReady']);
   });
 
-  it('cost 2 messages per acceptor, one round for all that wait', () => {
+  it('cost 2 messages per acceptor, and share a round when they queue', () => {
     const bench = new Bench().lead().read(1).read(2).read(3);
     assert.equal(bench.sent('readQuery').length, 2);
     bench.readReply('n2', 0);
@@ -30,7 +30,7 @@ describe('paxos reads', () => {
     assert.equal(bench.sent('readQuery').length, 4);
   });
 
-  it('a read never joins a round that began before it; answers of other rounds and ballots mean nothing', () => {
+  it('never join an earlier round, and ignore replies to other rounds and ballots', () => {
     const bench = new Bench().lead().read(1);
     const first = bench.message('readQuery').round;
     bench.read(2).readReply('n2', 0, first).readReply('n3', 0, first);
@@ -46,7 +46,7 @@ describe('paxos reads', () => {
     assert.deepEqual(bench.readsReady(), [1, 2]);
   });
 
-  it('a hole is filled with no-ops: what waits for it is not stuck', () => {
+  it('fill gaps below the read index with no-ops, so that they cannot stall', () => {
     const bench = new Bench().lead().read(1).readReply('n2', 3).sync();
     assert.deepEqual(bench.message('p2a', 'n3').proposals.at(-1), { slot: 3 });
     bench.p2b('n2', 1, 2, 3);
@@ -56,7 +56,7 @@ describe('paxos reads', () => {
     assert.equal(bench.message('p2a', 'n2').proposals.at(-1)?.slot, 4);
   });
 
-  it('any acceptor answers, whomever it follows: with the highest slot it ever accepted or knows as decided', () => {
+  it("get each acceptor's highest accepted or decided slot, regardless of its ballot", () => {
     const ask = (bench: Bench) =>
       bench
         .receive('n3', { kind: 'readQuery', ballot: ballot(2, 'n3'), round: 5 })
@@ -73,7 +73,7 @@ describe('paxos reads', () => {
     assert.equal(ask(new Bench().learned('n2', 1, ['a', 'b', 'c'])).maxAccepted, 3, 'learnt');
   });
 
-  it('are asked again when no majority answered', () => {
+  it('are retransmitted until a majority replies', () => {
     const bench = new Bench({ size: 5, options: { checkQuorum: false } })
       .lead()
       .read(1)
@@ -93,7 +93,7 @@ describe('paxos reads', () => {
     assert.deepEqual(bench.readReply('n5', 0).readsReady(), [1]);
   });
 
-  it('are bounded, those that wait for a slot included', () => {
+  it('are limited in number, including those that wait for a slot', () => {
     const bench = new Bench({ limits: { maxPendingReads: 2 } })
       .lead()
       .propose(9)
@@ -105,7 +105,7 @@ describe('paxos reads', () => {
     assert.deepEqual([bench.rejected().length, bench.readsReady()], [1, [1, 2]]);
   });
 
-  it('local-leader answers at once, which is why it is called unsafe', () => {
+  it('skip the quorum in the unsafe local-leader mode', () => {
     const bench = new Bench({ options: { reads: 'local-leader' } })
       .lead()
       .read(1)

@@ -1,4 +1,4 @@
-/** What Multi-Paxos writes and what it makes of it after a crash. */
+/** Multi-Paxos log records and crash recovery. */
 
 import assert from 'node:assert/strict';
 import { hashJson } from '#src/builtin/consensus/hash';
@@ -18,7 +18,7 @@ import { Bench, ballot, proposals, pvalue } from '../support/paxos-node.ts';
 type Record = PaxosRecord<unknown>;
 
 describe('paxos recovery', () => {
-  it('a promise is kept over a restart: older proposals and questions are refused, delayed or sent again (P08)', () => {
+  it('a promise survives a restart, so delayed p1a and p2a of lower ballots are preempted (P08)', () => {
     const before = new Bench().p1a('n2', 1).p2a('n2', 1, proposals(2, 'old')).p1a('n3', 2);
     const after = before.restarted();
     after.p1a('n2', 1).p2a('n2', 1, proposals(1, 'late'), 3);
@@ -30,14 +30,14 @@ describe('paxos recovery', () => {
     assert.deepEqual(after.p1a('n3', 5).message('p1b').accepted, [pvalue(2, 'old', 1, 'n2')]);
   });
 
-  it('accepting in a higher ballot is a promise of it', () => {
+  it('accepting in a higher ballot also promises it', () => {
     const after = new Bench().p2a('n3', 5, proposals(1, 'a')).restarted();
     assert.equal(after.status().term, 5);
     after.p1a('n2', 4);
     assert.equal(after.sent('p1b').length, 0);
   });
 
-  it('a node that restarts follows, and commits what it knew', () => {
+  it('a restarted node is a follower, and replays its known decisions', () => {
     const before = new Bench().lead().propose(1).sync().p2b('n2', 1).propose(2);
     const after = before.restarted().tick();
     assert.deepEqual([after.status().role, after.committed()], ['follower', ['c1']]);
@@ -48,7 +48,7 @@ describe('paxos recovery', () => {
     );
   });
 
-  it('what was learnt is kept; beyond a gap it is learnt anew, since nobody was promised it', () => {
+  it('learnt decisions are recovered only up to the first gap', () => {
     const learnt: PaxosRecord<string> = {
       kind: 'learned',
       decisions: [{ slot: 2, command: 'b', round: 4 }],
@@ -62,7 +62,7 @@ describe('paxos recovery', () => {
     assert.equal(recover([learnt, first]).learner.slotOut, 3);
   });
 
-  it('a learnt decision outweighs what this node accepted, which was another', () => {
+  it('a learnt decision overrides a different accepted value', () => {
     const { learner } = recover<string>([
       { kind: 'accept', ballot: ballot(1, 'n2'), proposals: proposals(1, 'mine') },
       { kind: 'learned', decisions: [{ slot: 1, command: 'decided', round: 5 }] },
@@ -72,7 +72,7 @@ describe('paxos recovery', () => {
     assert.equal(learner.get(1)?.command, 'decided');
   });
 
-  it("refuses records that are not a Multi-Paxos node's", () => {
+  it('rejects foreign and inconsistent records', () => {
     assert.throws(
       () => recover([{ kind: 'hardState', term: 1 }]),
       /not a record of a paxos node: .*hardState/,
@@ -83,7 +83,7 @@ describe('paxos recovery', () => {
   });
 });
 
-/** What nodes wrote in a run with crashes and cuts. */
+/** The nodes' logs and the chosen values from a run with crashes and partitions. */
 function recorded(seed: number): {
   readonly disks: Record[][];
   readonly final: readonly unknown[];
@@ -113,8 +113,8 @@ function recorded(seed: number): {
   return { disks: [...disks.values()], final: chosen };
 }
 
-/** The same, told naively from the records. */
-function naively(records: readonly Record[]) {
+/** A reference implementation of recovery. */
+function referenceRecovery(records: readonly Record[]) {
   let highest: Ballot = zeroBallot;
   let noted = 1;
   const accepted = new Map<number, Ballot>();
@@ -129,7 +129,7 @@ function naively(records: readonly Record[]) {
 }
 
 describe('paxos crash points', () => {
-  it('after every record: the promise, all that was accepted, and nothing decided that was not', () => {
+  it('every log prefix recovers its promise and acceptances, and only chosen decisions', () => {
     let points = 0;
     for (const seed of [1, 2, 3]) {
       const { disks, final } = recorded(seed);
@@ -137,7 +137,7 @@ describe('paxos crash points', () => {
         for (let length = 0; length <= disk.length; length += 1) {
           const records = disk.slice(0, length);
           const { acceptor, learner } = recover<unknown>(records);
-          const { highest, noted, accepted } = naively(records);
+          const { highest, noted, accepted } = referenceRecovery(records);
           assert.ok(sameBallot(acceptor.ballot, highest));
           assert.ok(learner.slotOut >= noted);
           for (let slot = Math.max(1, noted - 5); slot < learner.slotOut; slot += 1) {
@@ -177,7 +177,7 @@ describe('paxos options', () => {
     );
   });
 
-  it('a configuration that cannot work is refused', () => {
+  it('an empty membership is rejected', () => {
     assert.throws(() => new Bench({ size: 0 }), /not among the members, and nobody else is/);
   });
 });

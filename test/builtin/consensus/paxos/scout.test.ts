@@ -1,4 +1,6 @@
-/** Becoming leader: canvass, ballots, phase 1, and what is adopted. */
+/**
+ * Leader election: the canvass (pre-vote), ballots, phase 1 and the adoption of accepted values.
+ */
 
 import assert from 'node:assert/strict';
 import { compareBallots } from '#src/builtin/consensus/paxos/ballot';
@@ -20,7 +22,7 @@ describe('paxos ballots', () => {
     }
   });
 
-  it('each node has rounds of its own, above everything it has heard of', () => {
+  it('use a round that the node owns, above all that it has seen', () => {
     const round = (bench: Bench) => bench.scout().own.round;
     assert.equal(round(new Bench()), 3);
     assert.equal(round(new Bench({ size: 5 })), 5);
@@ -35,7 +37,7 @@ describe('paxos ballots', () => {
     assert.equal(round(new Bench().heartbeat('n3', 5)), 6, 'of a leader');
   });
 
-  it('leave the node only when they can never be taken again: with its own promise on disk', () => {
+  it("are sent only once the node's own promise is durable, so they are never reused", () => {
     const bench = new Bench().scout();
     for (const { message, afterDurable } of bench.sent('p1a')) {
       assert.deepEqual([message.ballot, afterDurable], [ballot(3, 'n1'), bench.lastSequence]);
@@ -49,7 +51,7 @@ describe('paxos ballots', () => {
 });
 
 describe('paxos canvass', () => {
-  it('nobody scouts without a majority that is willing; answers count once, and only for the last question', () => {
+  it('phase 1 needs grants from a majority of distinct nodes for the latest canvass', () => {
     const bench = new Bench({ size: 5 }).tick(electionTimeoutMs);
     const { canvass } = bench.message('canvass', 'n5');
     const willing = { kind: 'canvassReply', canvass, willing: true } as const;
@@ -64,7 +66,7 @@ describe('paxos canvass', () => {
     assert.equal(bench.sent('p1a').length, 4);
   });
 
-  it('who hears a leader is not willing, nor is a leader; who hears none for one timeout is', () => {
+  it('is denied by a leader, and by a follower within an election timeout of a heartbeat', () => {
     const answer = (bench: Bench) =>
       bench.receive('n3', { kind: 'canvass', canvass: 8 }).message('canvassReply', 'n3').willing;
     const follower = new Bench({ draw: 50 }).heartbeat('n2', 1);
@@ -74,14 +76,14 @@ describe('paxos canvass', () => {
     assert.equal(answer(new Bench()), true, 'it has just started');
   });
 
-  it('without it the election timer starts a scout at once', () => {
+  it('if disabled, an election timeout starts phase 1 directly', () => {
     const bench = new Bench({ options: { canvass: false } }).tick(electionTimeoutMs);
     assert.deepEqual([bench.sent('canvass').length, bench.sent('p1a').length], [0, 2]);
   });
 });
 
 describe('paxos phase 1', () => {
-  it('a majority of distinct acceptors, each with this ballot; its own only from the disk', () => {
+  it('needs promises for this ballot from a majority, and counts its own only once durable', () => {
     const bench = new Bench({ size: 5 }).scout();
     bench
       .promise('n2')
@@ -96,7 +98,7 @@ describe('paxos phase 1', () => {
     assert.equal(bench.sent('heartbeat').length, 4, 'it shows at once that it leads');
   });
 
-  it('an acceptor tells a promise when it is on disk, with all that it accepted', () => {
+  it('an acceptor sends p1b once the promise is durable, with its accepted pvalues', () => {
     const bench = new Bench()
       .p2a('n2', 1, proposals(1, 'a', 'b'), 2)
       .sync()
@@ -118,7 +120,7 @@ describe('paxos phase 1', () => {
     assert.equal(bench.lastSequence, 2);
   });
 
-  it('an acceptor keeps what is decided beyond a gap until it knows the slots before', () => {
+  it('an acceptor keeps decided pvalues beyond a gap until the gap is filled', () => {
     const bench = new Bench().lead().propose(1).propose(2).sync().p2b('n2', 2).p1a('n3', 5);
     assert.deepEqual(bench.message('p1b').accepted, [
       pvalue(1, 'c1', 3, 'n1'),
@@ -127,7 +129,7 @@ describe('paxos phase 1', () => {
     assert.equal(bench.message('p1b').gcSlot, 1);
   });
 
-  it("another write's completion is not that of its own promise", () => {
+  it("the completion of an earlier write does not count as the scout's own promise", () => {
     const bench = new Bench({ options: { canvass: false } }).p1a('n2', 1).tick(electionTimeoutMs);
     bench.promise('n2').sync(1);
     assert.equal(bench.status().role, 'candidate');
@@ -143,7 +145,7 @@ describe('paxos phase 1', () => {
     assert.deepEqual([0, 37, 99].map(wait), [100, 137, 199]);
   });
 
-  it('who does not answer is asked again, who has is not', () => {
+  it('p1a is retransmitted only to acceptors that have not replied', () => {
     const bench = new Bench({ size: 5 }).scout().sync().promise('n2').clear();
     bench.tick(electionTimeoutMs / 2 - 1);
     assert.equal(bench.sent('p1a').length, 0);
@@ -154,7 +156,7 @@ describe('paxos phase 1', () => {
     );
   });
 
-  it('nothing is proposed below the highest gcSlot of the quorum: that is learnt', () => {
+  it("slots below the quorum's highest gcSlot are learnt, not proposed", () => {
     const bench = new Bench().scout().sync();
     bench.promise('n2', { accepted: [pvalue(4, 'd', 1, 'n2')], gcSlot: 3 });
     assert.deepEqual(bench.message('p2a', 'n3').proposals, proposals(3, undefined, 'd'));
@@ -165,8 +167,9 @@ describe('paxos phase 1', () => {
     assert.deepEqual(bench.committed(), ['a', 'b', undefined, 'd']);
   });
 
-  it('what it learnt since it asked is not proposed either: a newer leader may have decided it', () => {
-    // n3 to n5 decided slot 1 in 9/n4; this node, which scouts in 5/n1, hears of that before its old promises arrive.
+  it('slots learnt after p1a are not proposed, since a newer leader may have decided them', () => {
+    // n3 to n5 decided slot 1 in ballot 9/n4. This node, in ballot 5/n1, learns that before the
+    // delayed promises arrive.
     const bench = new Bench({ size: 5 }).scout().sync();
     bench.learned('n4', 1, ['X'], { round: 9 });
     bench.promise('n2').promise('n3');
@@ -175,7 +178,7 @@ describe('paxos phase 1', () => {
     assert.deepEqual(bench.message('p2a', 'n2').proposals, proposals(2, 'c1'));
   });
 
-  it('nor what a repeated question left out, since it was known by then', () => {
+  it('slots below the fromSlot of a retransmitted p1a are not proposed', () => {
     const bench = new Bench().scout().sync().learned('n3', 1, ['X', 'Y']);
     bench.tick(electionTimeoutMs / 2);
     assert.equal(bench.message('p1a', 'n2').fromSlot, 3);
@@ -183,7 +186,7 @@ describe('paxos phase 1', () => {
     assert.deepEqual(bench.message('p2a', 'n3').proposals, proposals(3, 'Z'));
   });
 
-  it('is over when a higher ballot shows: in a refusal, a question or a leader; patience grows', () => {
+  it('is preempted by a higher ballot in any message, which increases the backoff', () => {
     const ends: readonly ((bench: Bench) => Bench)[] = [
       (b) => b.receive('n2', { kind: 'preempted', ballot: ballot(4, 'n2') }),
       (b) => b.p1a('n2', 4),
@@ -203,7 +206,7 @@ describe('paxos phase 1', () => {
     assert.equal(bench.status().role, 'candidate', 'a lower one is old news');
   });
 
-  it('patience has a bound, and shrinks with decisions and with heartbeats', () => {
+  it('the backoff is bounded, and decays with decisions and heartbeats', () => {
     const bench = new Bench();
     const waits = (): number => {
       const fromMs = bench.nowMs;
@@ -229,7 +232,7 @@ describe('paxos phase 1', () => {
     assert.equal(bench.promise('n2', { ballot: ballot(3, 'n1') }).status().role, 'candidate');
   });
 
-  it('an acceptor that promised gives the scout time: its own campaign is off', () => {
+  it("a promise cancels the acceptor's own campaign and resets its election timer", () => {
     const bench = new Bench().tick(electionTimeoutMs);
     assert.equal(bench.status().role, 'candidate');
     const { canvass } = bench.message('canvass');
@@ -242,7 +245,7 @@ describe('paxos phase 1', () => {
     assert.equal(bench.tick(1).sent('canvass').length, 4);
   });
 
-  it('a refused lower ballot does not put off the election', () => {
+  it('a rejected lower ballot does not reset the election timer', () => {
     const bench = new Bench().p1a('n2', 4).tick(heartbeatMs).p1a('n3', 2).heartbeat('n3', 2);
     assert.equal(bench.sent('preempted').length, 2);
     assert.equal(bench.tick(electionTimeoutMs - heartbeatMs).sent('canvass').length, 2);

@@ -1,4 +1,7 @@
-/** A cluster of four is right although one of them lies, whatever its lie is. Two are one too many: then these tests see it. */
+/**
+ * Four replicas tolerate one Byzantine node, whatever its behaviour. With two, the checks detect
+ * violations.
+ */
 
 import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
@@ -7,7 +10,9 @@ import { buildSpec } from '#src/run/spec/build-spec';
 
 const lies = Object.keys(algorithmNamed('pbft').lying?.lies ?? {});
 
-/** Where n1 tells the truth it is gone for a while, so that one that lies leads, too. */
+/**
+ * If n1 is correct, it is unavailable for a while, so that a Byzantine node also becomes primary.
+ */
 async function run(chosen: readonly string[], liars: string, systemOptions = {}, seed = 3) {
   const request = {
     system: 'pbft',
@@ -41,9 +46,9 @@ async function run(chosen: readonly string[], liars: string, systemOptions = {},
   };
 }
 
-describe('pbft with nodes that lie', () => {
+describe('pbft with Byzantine nodes', () => {
   for (const lie of lies) {
-    it(`withstands ${lie} of one node in four`, async () => {
+    it(`tolerates ${lie} by one node of four`, async () => {
       const { verdict, told, answered } = await run([lie], 'n2');
       assert.deepEqual(verdict, { kind: 'passed' });
       assert.deepEqual([...told.keys()], [lie], 'it was told');
@@ -51,13 +56,13 @@ describe('pbft with nodes that lie', () => {
     });
   }
 
-  it('withstands all of it at once', async () => {
+  it('tolerates all behaviours combined', async () => {
     const { verdict, told } = await run(lies, 'n2');
     assert.deepEqual(verdict, { kind: 'passed' });
     assert.ok(told.size > 10, [...told.keys()].join());
   });
 
-  it('does not let a second node lie, unless it is told to', async () => {
+  it('limits the fault to one node by default', async () => {
     const { verdict, nodes } = await run(['wrong-answers'], 'n2,n3');
     assert.deepEqual(verdict, { kind: 'passed' });
     assert.deepEqual(nodes, ['n2']);
@@ -65,13 +70,14 @@ describe('pbft with nodes that lie', () => {
 
   const isOneMore = { liars: 'one-more' };
 
-  it('is wrong with two: clients believe them', async () => {
+  it('with two Byzantine nodes, clients accept wrong replies', async () => {
     const { verdict } = await run(['wrong-answers'], 'n1,n2', isOneMore);
     assert.equal(verdict.kind === 'failed' && verdict.by, 'checker');
   });
 
-  it('is wrong with two: the others agree on different orders', async () => {
-    // Whom the primary tells what is drawn: it may have told both others the same.
+  it('with two Byzantine nodes, correct replicas prepare conflicting batches', async () => {
+    // Equivocation is random, and may send both correct replicas the same pre-prepare, so try
+    // several seeds.
     const found = new Set<string>();
     for (let seed = 4; seed < 10 && found.size === 0; seed += 1) {
       const lying = ['equivocation', 'double-votes'];

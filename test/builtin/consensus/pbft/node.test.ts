@@ -1,4 +1,4 @@
-/** What clients, and those who pretend to be some, can ask a node. */
+/** Authentication and replay of client requests at one node. */
 
 import assert from 'node:assert/strict';
 import type { ClientRequest } from '#packages/core/kv/command';
@@ -29,12 +29,12 @@ describe('a node of PBFT', () => {
     };
     const ask = (request: number, body: ClientRequest) =>
       step({ kind: 'client', nowMs: 0, request, body });
-    const hear = (message: PbftMessage) =>
+    const receive = (message: PbftMessage) =>
       step({ kind: 'peer', nowMs: 0, from: 'n1', message: { kind: 'algorithm', message } });
-    return { ask, hear, responses };
+    return { ask, hear: receive, responses };
   };
 
-  it('refuses signatures that are none', () => {
+  it('rejects malformed signatures', () => {
     const { ask, responses } = node();
     const { signed } = callOf('c1');
     const half = signRequest(plainSignatures(clientsKey), 'c1', 1.5, { kind: 'open-session' });
@@ -48,13 +48,13 @@ describe('a node of PBFT', () => {
     );
   });
 
-  it('answers the client although somebody else shows its request, too', () => {
-    const { ask, hear, responses } = node();
+  it('replies to the client even if a third party replays its request', () => {
+    const { ask, hear: receive, responses } = node();
     ask(1, callOf('c1', 2));
     ask(2, callOf('c1', 2));
     ask(3, callOf('c1', 1));
     assert.deepEqual(responses, [[3, 'error']]);
-    hear({ kind: 'committed', orders: [committedOf(1, [callOf('c1', 2)])] });
+    receive({ kind: 'committed', orders: [committedOf(1, [callOf('c1', 2)])] });
     assert.deepEqual(responses.slice(1), [
       [1, 'ok'],
       [2, 'ok'],

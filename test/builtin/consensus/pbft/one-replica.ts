@@ -1,4 +1,6 @@
-/** One replica, n2 of four, and what the others and the clients can say to it. */
+/**
+ * A test driver for replica n2 of four, and builders of signed messages from its peers and clients.
+ */
 
 import type { AlgorithmConfig } from '#src/builtin/consensus/algorithm';
 import { Outbox } from '#src/builtin/consensus/outbox';
@@ -18,7 +20,7 @@ export const config: AlgorithmConfig = {
   limits: { maxBatchEntries: 8, maxInflight: 8, maxUncommitted: 8, maxPendingReads: 8 },
 };
 
-/** Its disk has at once what it writes. */
+/** Its writes are durable immediately. */
 export class OneReplica {
   records: readonly PbftRecord[] = [];
   nowMs = 0;
@@ -48,7 +50,7 @@ export class OneReplica {
     });
   }
 
-  /** To look at. */
+  /** For inspection only. */
   get state(): Pbft {
     return this.#pbft;
   }
@@ -57,25 +59,25 @@ export class OneReplica {
     this.#pbft = this.#start();
   }
 
-  /** What it answers. */
+  /** Delivers a message, and returns the messages sent in response. */
   take(message: PbftMessage, from = 'n1'): readonly PbftMessage[] {
     return this.do({ kind: 'message', nowMs: this.nowMs, from, message });
   }
 
-  /** What it says. */
+  /** Runs one step, and returns the messages sent. */
   do(input: PbftInput): readonly PbftMessage[] {
     step(this.#pbft, input);
-    const said: PbftMessage[] = [];
+    const sent: PbftMessage[] = [];
     for (let effects = this.#pbft.out.take(); effects.length > 0; effects = this.#pbft.out.take()) {
       for (const effect of effects) {
-        if (effect.kind === 'send') said.push(effect.message);
+        if (effect.kind === 'send') sent.push(effect.message);
         if (effect.kind !== 'persist') continue;
         const { records, sequence, supersedes } = effect;
         this.records = [...(supersedes ? [] : this.records), ...records];
         step(this.#pbft, { kind: 'durable', nowMs: this.nowMs, sequence });
       }
     }
-    return said;
+    return sent;
   }
 
   tick(): readonly PbftMessage[] {
@@ -101,7 +103,7 @@ export const orderOf = (view: number, sequence: number, batch: Batch) => ({
   digest: digestOf(keys, batch),
 });
 
-/** Proof that the batch has the number, for those who missed it. */
+/** A batch with its commit certificate, as sent to a lagging replica. */
 export const committedOf = (sequence: number, batch: Batch, view = 1) => ({
   sequence,
   batch,
@@ -110,6 +112,6 @@ export const committedOf = (sequence: number, batch: Batch, view = 1) => ({
   ),
 });
 
-/** The others' word for the state after `sequence`. */
+/** A signed checkpoint message for `sequence`. */
 export const checkpointOf = (by: string, sequence: number) =>
   say(by, { kind: 'checkpoint', sequence, digest: keys.digest(JSON.stringify('state')) });

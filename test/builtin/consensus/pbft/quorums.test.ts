@@ -1,10 +1,10 @@
-/** How many may lie, and how many have to agree. */
+/** The fault threshold f and the quorum size. */
 
 import assert from 'node:assert/strict';
 import { faultyOf, pbftRoles, primaryOf, quorumOf } from '#src/builtin/consensus/pbft/quorums';
 
 describe('quorums of pbft', () => {
-  it('share one node at least that does not lie, and need none that does', () => {
+  it('intersect in a correct node, and need no faulty one', () => {
     for (let nodes = 4; nodes <= 31; nodes += 1) {
       const [faulty, quorum] = [faultyOf(nodes), quorumOf(nodes)];
       assert.ok(2 * quorum - nodes > faulty, `${nodes} nodes: two quorums may share only liars`);
@@ -14,11 +14,11 @@ describe('quorums of pbft', () => {
     assert.deepEqual([4, 5, 7].map(quorumOf), [3, 4, 5]);
   });
 
-  it('are refused where nobody may lie', () => {
+  it('are rejected for fewer than four nodes', () => {
     assert.throws(() => pbftRoles(['n1', 'n2', 'n3']), /3 nodes withstands no lie/);
   });
 
-  it('the nodes lead in turns', () => {
+  it('the primary rotates with the view', () => {
     const members = ['n1', 'n2', 'n3', 'n4'];
     const leaders = [1, 2, 4, 5].map((view) => primaryOf(view, members));
     assert.deepEqual(leaders, ['n1', 'n2', 'n4', 'n1']);

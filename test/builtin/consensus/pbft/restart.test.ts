@@ -10,7 +10,7 @@ import {
   say,
 } from './one-replica.ts';
 
-const proofOf = (batch: Batch): Prepared => {
+const preparedCertificate = (batch: Batch): Prepared => {
   const order = orderOf(1, 1, batch);
   return {
     prePrepare: say('n1', { kind: 'prePrepare', ...order }),
@@ -18,70 +18,70 @@ const proofOf = (batch: Batch): Prepared => {
   };
 };
 
-/** The numbers that n2 gives when a client asks. */
-function given(disk: OneReplica): readonly number[] {
-  const said = disk.take({ kind: 'request', calls: batchOf('c9') });
-  const orders = said.flatMap((message) => (message.kind === 'prePrepare' ? [message] : []));
+/** The sequence numbers that n2 pre-prepares after a client request. */
+function assignedSequences(replica: OneReplica): readonly number[] {
+  const sent = replica.take({ kind: 'request', calls: batchOf('c9') });
+  const orders = sent.flatMap((message) => (message.kind === 'prePrepare' ? [message] : []));
   return [...new Set(orders.map(({ sequence }) => sequence))];
 }
 
 describe('a primary of PBFT that restarts in its view', () => {
-  const begin = (disk: OneReplica, prepared: readonly Prepared[]) => {
-    const wanted = { kind: 'viewChange', view: 2, stable: 0, proof: [], prepared } as const;
-    for (const by of ['n3', 'n4']) disk.take(say(by, wanted));
+  const begin = (replica: OneReplica, prepared: readonly Prepared[]) => {
+    const viewChange = { kind: 'viewChange', view: 2, stable: 0, proof: [], prepared } as const;
+    for (const by of ['n3', 'n4']) replica.take(say(by, viewChange));
   };
 
-  it('gives no number again with which the view began, although it lacks the batch', () => {
-    const disk = new OneReplica();
-    begin(disk, [proofOf(batchOf('c1'))]);
-    disk.restart();
-    assert.deepEqual(given(disk), [2]);
+  it('does not reuse a sequence number from its new-view, although it lacks the batch', () => {
+    const replica = new OneReplica();
+    begin(replica, [preparedCertificate(batchOf('c1'))]);
+    replica.restart();
+    assert.deepEqual(assignedSequences(replica), [2]);
   });
 
-  it('leaves out no number that only an earlier view had used', () => {
-    const disk = new OneReplica();
+  it('does not skip sequence numbers that only an earlier view used', () => {
+    const replica = new OneReplica();
     for (const sequence of [1, 2]) {
       const batch = batchOf(`c${sequence}`);
       const order = orderOf(1, sequence, batch);
-      disk.take({ ...say('n1', { kind: 'prePrepare', ...order }), batch });
+      replica.take({ ...say('n1', { kind: 'prePrepare', ...order }), batch });
     }
-    begin(disk, []);
-    disk.restart();
-    assert.deepEqual(given(disk), [1]);
-    disk.restart();
-    assert.deepEqual(given(disk), [2]);
+    begin(replica, []);
+    replica.restart();
+    assert.deepEqual(assignedSequences(replica), [1]);
+    replica.restart();
+    assert.deepEqual(assignedSequences(replica), [2]);
   });
 });
 
 describe('a replica of PBFT whose log was compacted', () => {
-  it('still has the batch of its proof, although a later view gave the number to another', () => {
-    const disk = new OneReplica();
+  it('keeps the batch of a prepared certificate, although a later view reassigned its sequence number', () => {
+    const replica = new OneReplica();
     const agree = (sequence: number, batch: Batch) => {
       const order = orderOf(1, sequence, batch);
-      disk.take({ ...say('n1', { kind: 'prePrepare', ...order }), batch });
-      for (const by of ['n3', 'n4']) disk.take(say(by, { kind: 'prepare', ...order }));
+      replica.take({ ...say('n1', { kind: 'prePrepare', ...order }), batch });
+      for (const by of ['n3', 'n4']) replica.take(say(by, { kind: 'prepare', ...order }));
       return order;
     };
-    // The first is executed everywhere, the second proven to n2 alone.
+    // Batch 1 is executed everywhere, and batch 2 is prepared only at n2.
     const first = agree(1, batchOf('c1'));
-    for (const by of ['n1', 'n3', 'n4']) disk.take(say(by, { kind: 'commit', ...first }));
+    for (const by of ['n1', 'n3', 'n4']) replica.take(say(by, { kind: 'commit', ...first }));
     const state = { sequence: 1, digest: keys.digest(JSON.stringify('state')) };
     const proof = ['n1', 'n3', 'n4'].map((by) => say(by, { kind: 'checkpoint', ...state }));
-    for (const checkpoint of proof) disk.take(checkpoint);
+    for (const checkpoint of proof) replica.take(checkpoint);
     const { digest } = agree(2, batchOf('c2'));
-    // View 3 begins without n2, and gives number 2 to another batch.
-    const wanted = { kind: 'viewChange', view: 3, stable: 1, proof, prepared: [] } as const;
-    const viewChanges = ['n1', 'n3', 'n4'].map((by) => say(by, wanted));
-    disk.take(say('n3', { kind: 'newView', view: 3, viewChanges, orders: [] }));
+    // View 3 starts without n2, and assigns sequence number 2 to another batch.
+    const viewChange = { kind: 'viewChange', view: 3, stable: 1, proof, prepared: [] } as const;
+    const viewChanges = ['n1', 'n3', 'n4'].map((by) => say(by, viewChange));
+    replica.take(say('n3', { kind: 'newView', view: 3, viewChanges, orders: [] }));
     const batch = batchOf('c3');
     const other = orderOf(3, 2, batch);
-    disk.take({ ...say('n3', { kind: 'prePrepare', ...other }), batch });
+    replica.take({ ...say('n3', { kind: 'prePrepare', ...other }), batch });
 
-    disk.compact();
-    assert.equal(disk.records[1]?.kind, 'snapshot');
-    disk.restart();
+    replica.compact();
+    assert.equal(replica.records[1]?.kind, 'snapshot');
+    replica.restart();
     for (const wants of [digest, other.digest]) {
-      const answers = disk.take({ kind: 'fetch', digest: wants });
+      const answers = replica.take({ kind: 'fetch', digest: wants });
       assert.ok(
         answers.some(({ kind }) => kind === 'batch'),
         `the batch ${wants} is gone`,
@@ -89,14 +89,14 @@ describe('a replica of PBFT whose log was compacted', () => {
     }
   });
 
-  it('still has a batch that it has agreed to, although others have the proof and the view is over', () => {
+  it('keeps a batch that it pre-prepared in an earlier view, for which others hold the certificate', () => {
     const replica = new OneReplica();
     replica.take({ kind: 'committed', orders: [committedOf(1, batchOf('c1'))] });
     const batch = batchOf('c2');
     replica.take({ ...say('n1', { kind: 'prePrepare', ...orderOf(1, 2, batch) }), batch });
     const proof = ['n1', 'n3', 'n4'].map((by) => checkpointOf(by, 1));
-    const wanted = { kind: 'viewChange', view: 3, stable: 1, proof, prepared: [] } as const;
-    const viewChanges = ['n1', 'n3', 'n4'].map((by) => say(by, wanted));
+    const viewChange = { kind: 'viewChange', view: 3, stable: 1, proof, prepared: [] } as const;
+    const viewChanges = ['n1', 'n3', 'n4'].map((by) => say(by, viewChange));
     replica.take(say('n3', { kind: 'newView', view: 3, viewChanges, orders: [] }));
     const other = batchOf('c3');
     replica.take({ ...say('n3', { kind: 'prePrepare', ...orderOf(3, 2, other) }), batch: other });
@@ -124,11 +124,11 @@ describe('a replica of PBFT that restarts', () => {
     assert.equal(replica.state.stable.sequence, 2);
   });
 
-  it('has executed what it had, also where the view began before the batch came', () => {
+  it('recovers an executed batch that arrived after the new-view', () => {
     const replica = new OneReplica();
-    const prepared = [proofOf(batchOf('c1'))];
-    const wanted = { kind: 'viewChange', view: 3, stable: 0, proof: [], prepared } as const;
-    const viewChanges = ['n1', 'n3', 'n4'].map((by) => say(by, wanted));
+    const prepared = [preparedCertificate(batchOf('c1'))];
+    const viewChange = { kind: 'viewChange', view: 3, stable: 0, proof: [], prepared } as const;
+    const viewChanges = ['n1', 'n3', 'n4'].map((by) => say(by, viewChange));
     const order = say('n3', { kind: 'prePrepare', ...orderOf(3, 1, batchOf('c1')) });
     replica.take(say('n3', { kind: 'newView', view: 3, viewChanges, orders: [order] }));
     replica.take({ kind: 'committed', orders: [committedOf(1, batchOf('c1'), 3)] });

@@ -1,11 +1,11 @@
-/** Messages that say more than they have to. */
+/** Padded and malformed messages from a Byzantine replica. */
 
 import assert from 'node:assert/strict';
 import type { Call } from '#src/builtin/consensus/pbft/messages';
 import { batchOf, callOf, checkpointOf, OneReplica, orderOf, say } from './one-replica.ts';
 
 describe('a replica of PBFT', () => {
-  it('keeps nothing besides what was signed', () => {
+  it('ignores a message with unsigned fields or an oversized digest', () => {
     const replica = new OneReplica();
     const prepare = say('n4', { kind: 'prepare', ...orderOf(1, 1, batchOf('c1')) });
     replica.take({ ...prepare, more: 'x'.repeat(1000) } as typeof prepare);
@@ -15,12 +15,12 @@ describe('a replica of PBFT', () => {
     assert.equal(replica.state.slots.size, 1);
   });
 
-  it('takes no view change that is long with copies', () => {
+  it('rejects a view-change that is padded with duplicates', () => {
     const replica = new OneReplica();
     const all = ['n1', 'n3', 'n4'].map((by) => checkpointOf(by, 1));
-    const wish = { kind: 'viewChange', view: 2, stable: 1, prepared: [] } as const;
+    const viewChange = { kind: 'viewChange', view: 2, stable: 1, prepared: [] } as const;
     const copies = Array.from({ length: 1000 }, () => all).flat();
-    replica.take(say('n4', { ...wish, proof: copies }));
+    replica.take(say('n4', { ...viewChange, proof: copies }));
     assert.ok(!replica.state.viewChanges.has('n4'));
     const batch = batchOf('c1');
     const proven = {
@@ -28,13 +28,13 @@ describe('a replica of PBFT', () => {
       prepares: ['n3', 'n4'].map((by) => say(by, { kind: 'prepare', ...orderOf(1, 2, batch) })),
     };
     const prepared = Array.from({ length: 1000 }, () => proven);
-    replica.take(say('n4', { ...wish, proof: all, prepared }));
+    replica.take(say('n4', { ...viewChange, proof: all, prepared }));
     assert.ok(!replica.state.viewChanges.has('n4'));
-    replica.take(say('n4', { ...wish, proof: all, prepared: [proven] }));
+    replica.take(say('n4', { ...viewChange, proof: all, prepared: [proven] }));
     assert.ok(replica.state.viewChanges.has('n4'));
   });
 
-  it('refuses a state with extra fields, and restarts with the same state without them', () => {
+  it('rejects a state transfer with extra fields, and persists a well-formed one', () => {
     const proof = ['n1', 'n3', 'n4'].map((by) => checkpointOf(by, 1));
     const stableAfterRestart = (extra: object) => {
       const replica = new OneReplica();
@@ -51,7 +51,7 @@ describe('a replica of PBFT', () => {
     assert.equal(stableAfterRestart({}), 1);
   });
 
-  it('goes on after values that have no text', () => {
+  it('survives values that cannot be serialized', () => {
     const replica = new OneReplica();
     const deep: unknown = JSON.parse(`${'['.repeat(100_000)}${']'.repeat(100_000)}`);
     const odd = { toString: null };

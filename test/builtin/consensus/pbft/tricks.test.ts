@@ -1,4 +1,4 @@
-/** What a single replica can try with a correct one besides the lies of `lies.ts`. */
+/** Resource-exhaustion and liveness attacks by one replica, beyond the behaviours in `lies.ts`. */
 
 import assert from 'node:assert/strict';
 import {
@@ -12,14 +12,14 @@ import {
 } from './one-replica.ts';
 
 describe('a replica of PBFT', () => {
-  it('does not remember orders far ahead', () => {
+  it('does not store commit certificates far ahead of its log', () => {
     const replica = new OneReplica();
     const orders = Array.from({ length: 50 }, (_, i) => committedOf(i + 2, batchOf(`c${i}`)));
     replica.take({ kind: 'committed', orders });
     assert.equal(replica.state.slots.size, 0);
   });
 
-  it('does not keep a state for each checkpoint of a long history', () => {
+  it('keeps a bounded number of checkpoint states while catching up', () => {
     const replica = new OneReplica();
     const orders = Array.from({ length: 50 }, (_, i) => committedOf(i + 1, batchOf(`c${i}`)));
     replica.take({ kind: 'committed', orders });
@@ -29,7 +29,7 @@ describe('a replica of PBFT', () => {
     assert.equal(replica.state.executed, 4);
   });
 
-  it('gives up a state that does not end', () => {
+  it('abandons an endless state transfer', () => {
     const replica = new OneReplica();
     const items = { kind: 'items', items: [0] } as const;
     let asked = 0;
@@ -50,7 +50,7 @@ describe('a replica of PBFT', () => {
     assert.equal(replica.state.executed, 7);
   });
 
-  it('gives up a primary that orders each request and gets none executed, also when the client asks anew', () => {
+  it('starts a view change if requests are pre-prepared but never executed, although new ones arrive', () => {
     const replica = new OneReplica(64);
     let sequence = 0;
     for (; sequence < 20 && replica.state.view === 1; sequence += 1) {
@@ -64,7 +64,7 @@ describe('a replica of PBFT', () => {
     assert.ok(sequence < 5, `after ${sequence} requests`);
   });
 
-  it('gives up a primary that passes over one client, also when that one asks anew', () => {
+  it('starts a view change if the primary starves one client, although it sends new requests', () => {
     const replica = new OneReplica(64);
     let sequence = 0;
     for (; sequence < 20 && replica.state.view === 1; sequence += 1) {
@@ -78,14 +78,14 @@ describe('a replica of PBFT', () => {
     assert.ok(sequence < 5, `after ${sequence} requests`);
   });
 
-  it('tells no more at once than fits into a message', () => {
+  it('limits a catch-up response to the message size', () => {
     const replica = new OneReplica(64);
     const full = (from: number) => Array.from({ length: 8 }, (_, i) => callOf(`c${from + i}`));
     const orders = [1, 2].map((sequence) => committedOf(sequence, full(8 * sequence)));
     replica.take({ kind: 'committed', orders });
     const status = { kind: 'status', view: 1, isActive: true, stable: 0, isAsking: true } as const;
-    const told = replica.take({ ...status, executed: 0 });
-    const lengths = told.map((one) => (one.kind === 'committed' ? one.orders.length : 0));
+    const sent = replica.take({ ...status, executed: 0 });
+    const lengths = sent.map((one) => (one.kind === 'committed' ? one.orders.length : 0));
     assert.deepEqual(lengths, [1]);
   });
 });

@@ -6,7 +6,8 @@ import { Bench, diskWith, electionTimeoutMs, entries, heartbeatMs } from '../sup
 
 const heartbeat = (term: number, round = 1) =>
   ({ kind: 'heartbeat', term, commit: 0, round }) as const;
-const heard = (term: number, round: number) => ({ kind: 'heartbeatReply', term, round }) as const;
+const heartbeatReply = (term: number, round: number) =>
+  ({ kind: 'heartbeatReply', term, round }) as const;
 
 describe('dissertation 9.6: pre-vote', () => {
   const ask = (term: number) => ({ kind: 'preVote', term, lastIndex: 9, lastTerm: 9 }) as const;
@@ -28,7 +29,7 @@ describe('dissertation 9.6: pre-vote', () => {
     assert.equal(bench.sent('vote').length, 4);
   });
 
-  it('asking and answering change nothing: no term, no vote, no write', () => {
+  it('granting a pre-vote changes neither term nor vote, and writes nothing', () => {
     const bench = new Bench().receive('n2', ask(8)).receive('n3', ask(8));
     assert.deepEqual(bench.written, []);
     assert.equal(bench.status().term, 0);
@@ -59,7 +60,7 @@ describe('dissertation 9.6: pre-vote', () => {
     assert.equal(bench.message('preVoteReply').granted, false);
   });
 
-  it('who has voted in the term does not promise the vote to somebody else', () => {
+  it('a node that has voted in the term denies other candidates', () => {
     const bench = new Bench({ disk: diskWith([], 4, 'n2') });
     bench.receive('n3', ask(4)).receive('n2', ask(4));
     assert.deepEqual(
@@ -68,7 +69,7 @@ describe('dissertation 9.6: pre-vote', () => {
     );
   });
 
-  it('who is behind is told so: a refusal carries the newer term, and is believed', () => {
+  it('a denial carries the newer term, which the stale candidate adopts', () => {
     const bench = new Bench({ disk: diskWith([1, 5], 5) }).receive('n2', ask(3));
     const refusal = bench.message('preVoteReply');
     assert.deepEqual(refusal, { kind: 'preVoteReply', term: 5, granted: false });
@@ -77,7 +78,7 @@ describe('dissertation 9.6: pre-vote', () => {
     assert.deepEqual([behind.status().role, behind.status().term], ['follower', 5]);
   });
 
-  it('a promise of another election means nothing', () => {
+  it('a pre-vote granted for another term is ignored', () => {
     const bench = new Bench({ disk: diskWith([1], 5) }).tick(electionTimeoutMs);
     bench.receive('n2', { kind: 'preVoteReply', term: 5, granted: true });
     bench.receive('n2', { kind: 'preVoteReply', term: 9, granted: true });
@@ -103,7 +104,7 @@ describe('dissertation 4.2.3: disruptive servers', () => {
     assert.equal(bench.message('voteReply').granted, true);
   });
 
-  it('a leader that does not check its quorum must give way, or a leader that hears nobody would lead for ever', () => {
+  it('without check-quorum a leader yields to RequestVote, or a partitioned one would lead forever', () => {
     const checking = new Bench().leadAndCommit().receive('n2', ask);
     assert.equal(checking.status().role, 'leader');
     const other = new Bench({ options: { checkQuorum: false } }).leadAndCommit().receive('n2', ask);
@@ -115,7 +116,7 @@ describe('dissertation 6.2: check-quorum', () => {
   it('"a leader steps down if an election timeout elapses without a successful round of heartbeats to a majority"', () => {
     const bench = new Bench({ size: 5 }).leadAndCommit().propose(1).read(2);
     for (let i = 0; i < 4; i += 1) {
-      bench.tick(heartbeatMs).receive('n2', heard(1, bench.message('heartbeat').round));
+      bench.tick(heartbeatMs).receive('n2', heartbeatReply(1, bench.message('heartbeat').round));
     }
     assert.equal(bench.status().role, 'leader');
     bench.tick(heartbeatMs);
@@ -126,17 +127,17 @@ describe('dissertation 6.2: check-quorum', () => {
     ]);
   });
 
-  it('stays while a majority answers', () => {
+  it('a leader stays while a majority responds', () => {
     const bench = new Bench({ size: 5 }).leadAndCommit();
     for (let i = 0; i < 50; i += 1) {
       bench.tick(heartbeatMs);
       const { round } = bench.message('heartbeat');
-      bench.receive('n2', heard(1, round)).receive('n3', heard(1, round));
+      bench.receive('n2', heartbeatReply(1, round)).receive('n3', heartbeatReply(1, round));
     }
     assert.equal(bench.status().role, 'leader');
   });
 
-  it('after a pause of seconds, on the first tick', () => {
+  it('a leader steps down on the first tick after a long pause', () => {
     const bench = new Bench().leadAndCommit().tick(5000);
     assert.equal(bench.status().role, 'follower');
   });
@@ -160,35 +161,35 @@ describe('dissertation 6.4: linearizable reads', () => {
     assert.equal(bench.message('heartbeat').round, 1);
     bench.clear().read(5);
     assert.equal(bench.sent('heartbeat').length, 0, 'round 1 is under way');
-    bench.receive('n2', heard(1, 1));
+    bench.receive('n2', heartbeatReply(1, 1));
     assert.deepEqual(bench.readsReady(), [], 'round 1 began before the read');
     assert.equal(bench.message('heartbeat').round, 2);
-    bench.receive('n3', heard(1, 1));
+    bench.receive('n3', heartbeatReply(1, 1));
     assert.deepEqual(bench.readsReady(), []);
-    bench.receive('n3', heard(1, 2));
+    bench.receive('n3', heartbeatReply(1, 2));
     assert.deepEqual(bench.readsReady(), [5]);
   });
 
   it('reads that come during a round share the next one', () => {
     const bench = new Bench().leadAndCommit().read(1).read(2).read(3);
     assert.equal(bench.sent('heartbeat').length, 2, 'one message to each of two');
-    bench.clear().receive('n2', heard(1, 1));
+    bench.clear().receive('n2', heartbeatReply(1, 1));
     assert.deepEqual(bench.readsReady(), [1]);
     assert.equal(bench.sent('heartbeat').length, 2);
-    bench.receive('n2', heard(1, 2));
+    bench.receive('n2', heartbeatReply(1, 2));
     assert.deepEqual(bench.readsReady(), [1, 2, 3]);
   });
 
-  it('a lost round is made good by the next heartbeat', () => {
+  it('the next heartbeat replaces a lost round', () => {
     const bench = new Bench().leadAndCommit().read(1).tick(heartbeatMs);
     assert.equal(bench.message('heartbeat').round, 2);
-    bench.receive('n3', heard(1, 2));
+    bench.receive('n3', heartbeatReply(1, 2));
     assert.deepEqual(bench.readsReady(), [1]);
   });
 
   it('"if the leader has not yet marked an entry from its current term committed, it waits until it has done so"', () => {
     const bench = new Bench({ disk: diskWith([1, 1], 1) }).lead().sync().read(1);
-    bench.receive('n2', heard(2, 1));
+    bench.receive('n2', heartbeatReply(2, 1));
     assert.deepEqual(bench.readsReady(), []);
     bench.accept('n2', 3);
     assert.deepEqual(bench.readsReady(), [1]);
@@ -198,29 +199,29 @@ describe('dissertation 6.4: linearizable reads', () => {
     assert.deepEqual(order, ['commit', 'commit', 'commit', 'readReady']);
   });
 
-  it('answers of an older term confirm nothing', () => {
+  it('replies from an older term confirm nothing', () => {
     const bench = new Bench({ disk: diskWith([1], 1) }).leadAndCommit().read(1);
-    bench.receive('n2', heard(1, 1)).receive('n3', heard(1, 1));
+    bench.receive('n2', heartbeatReply(1, 1)).receive('n3', heartbeatReply(1, 1));
     assert.deepEqual(bench.readsReady(), []);
   });
 
-  it('a follower does not read', () => {
+  it('a follower rejects reads', () => {
     assert.deepEqual(new Bench().read(1).rejected(), [{ request: 1, reason: 'not-leader' }]);
   });
 
-  it('a cluster of one needs nobody', () => {
+  it('a single node needs no heartbeat round', () => {
     const bench = new Bench({ size: 1 }).campaign().sync().sync().read(1);
     assert.deepEqual(bench.committed(), [1]);
     assert.deepEqual(bench.readsReady(), [1]);
   });
 
-  it('reads: local-leader answers at once, without asking (unsafe, on demand)', () => {
+  it('the unsafe local-leader mode skips the heartbeat round', () => {
     const bench = new Bench({ options: { reads: 'local-leader' } }).leadAndCommit().read(1);
     assert.deepEqual(bench.readsReady(), [1]);
     assert.equal(bench.sent('heartbeat').length, 0);
   });
 
-  it('more than the limit of waiting reads is refused', () => {
+  it('reads beyond maxPendingReads are rejected', () => {
     const bench = new Bench({ limits: { maxPendingReads: 2 } }).leadAndCommit();
     bench.read(1).read(2).read(3);
     assert.deepEqual(bench.rejected(), [{ request: 3, reason: 'overloaded' }]);
@@ -259,7 +260,7 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
     );
   });
 
-  it('10.2.2: a follower whose log is not known to match is asked one message at a time', () => {
+  it('10.2.2: a follower whose log is not known to match is probed one message at a time', () => {
     const bench = new Bench({ size: 5 }).lead().sync().accept('n2', 1).accept('n3', 1).clear();
     bench.propose(1).propose(2);
     const counts = ['n2', 'n3', 'n4', 'n5'].map(
@@ -268,7 +269,7 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
     assert.deepEqual(counts, [2, 2, 0, 0]);
   });
 
-  it('a gap (a message overtaken or lost) brings back probing, a late answer ends it', () => {
+  it('a gap from a lost or reordered append restarts probing, and a late acknowledgement ends it', () => {
     const bench = new Bench().leadAndCommit().propose(1).propose(2).clear();
     const rejected = {
       kind: 'appendRejected',
@@ -288,7 +289,7 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
     assert.equal(bench.message('append', 'n2').prevIndex, 3);
   });
 
-  it('a rejection older than what is known to match changes nothing', () => {
+  it('a stale rejection below matchIndex is ignored', () => {
     const bench = new Bench().leadAndCommit().propose(1).accept('n2', 2).clear();
     bench.receive('n2', {
       kind: 'appendRejected',
@@ -300,7 +301,7 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
     assert.deepEqual(bench.sent('append'), []);
   });
 
-  it('more than the limit of uncommitted commands is refused, not queued', () => {
+  it('commands beyond maxUncommitted are rejected, not queued', () => {
     const bench = new Bench({ limits: { maxUncommitted: 2 } }).leadAndCommit();
     bench.propose(1).propose(2).propose(3);
     assert.deepEqual(bench.rejected(), [{ request: 3, reason: 'overloaded' }]);
@@ -309,7 +310,7 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
     assert.equal(bench.status().lastIndex, 4);
   });
 
-  it('commands that are gathered are one write and one message to each follower, up to the limit', () => {
+  it('batched commands take one write and one append per follower, up to the limit', () => {
     const bench = new Bench({ gathersCommands: true, limits: { maxUncommitted: 2 } });
     bench.leadAndCommit().propose(1).propose(2).propose(3);
     assert.deepEqual(bench.effects, []);
@@ -326,7 +327,7 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
     );
   });
 
-  it('commands that are gathered were never proposed if the lead is lost before the tick', () => {
+  it('batched commands are rejected if leadership is lost before the tick', () => {
     const bench = new Bench({ gathersCommands: true }).leadAndCommit().propose(1);
     bench.append('n2', { term: 2 }).tick();
     assert.deepEqual(bench.rejected(), [{ request: 1, reason: 'not-leader' }]);
@@ -334,8 +335,8 @@ describe('dissertation 10.2: writing to disks in parallel, batching, pipelining'
   });
 });
 
-describe('requests of clients at a leader', () => {
-  it('a command is answered by the entry with its index and its term, and by no other', () => {
+describe('client requests at a leader', () => {
+  it('a request completes only through the entry with its index and term', () => {
     const bench = new Bench().leadAndCommit().propose(9).clear();
     bench.append('n3', {
       term: 2,
@@ -360,7 +361,7 @@ describe('requests of clients at a leader', () => {
     assert.ok(!bench.effects.some((e) => e.kind === 'commit' && e.request !== undefined));
   });
 
-  it('a long log is handed over a bounded number at a time, in order', () => {
+  it('a long log is applied in order, in bounded steps', () => {
     const bench = new Bench({ disk: diskWith(Array<number>(5000).fill(1), 1) });
     bench.receive('n2', { kind: 'heartbeat', term: 1, commit: 5000, round: 1 });
     assert.equal(bench.committed().length, defaultInternalLimits.maxCommitsPerStep);
@@ -371,11 +372,11 @@ describe('requests of clients at a leader', () => {
     );
   });
 
-  it('a follower takes none', () => {
+  it('a follower rejects commands', () => {
     assert.deepEqual(new Bench().propose(1).rejected(), [{ request: 1, reason: 'not-leader' }]);
   });
 
-  it('who is no member as far as this node knows gets an answer: it may have become one', () => {
+  it('an unknown node gets a vote, since it may be a new member', () => {
     const bench = new Bench().receive('n9', { kind: 'vote', term: 5, lastIndex: 9, lastTerm: 9 });
     assert.equal(bench.message('voteReply', 'n9').granted, true);
   });

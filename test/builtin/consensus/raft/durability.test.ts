@@ -1,4 +1,4 @@
-/** What Raft writes, what it believes to be written, and what it makes of it after a crash. */
+/** Raft's log records, its durable index and crash recovery. */
 
 import assert from 'node:assert/strict';
 import { RaftLog } from '#src/builtin/consensus/raft/log';
@@ -7,7 +7,7 @@ import { recover } from '#src/builtin/consensus/raft/recovery';
 import { Bench, diskWith, entries } from '../support/raft-node.ts';
 
 describe('raft log on disk', () => {
-  it('an entry that was overwritten and came back is durable only with the write that brought it back', () => {
+  it('an overwritten index is durable only once its latest write completes', () => {
     const log = new RaftLog<string>();
     log.replaceFrom(1, entries(1, [1, 1]), 1);
     log.replaceFrom(2, entries(2, [2]), 2);
@@ -20,7 +20,7 @@ describe('raft log on disk', () => {
     assert.equal(log.durableIndex, 2);
   });
 
-  it('what was durable and is cut off is not durable any more', () => {
+  it('truncation lowers the durable index', () => {
     const log = new RaftLog<string>();
     log.replaceFrom(1, entries(1, [1, 1, 1]), 1);
     log.completed(1);
@@ -30,7 +30,7 @@ describe('raft log on disk', () => {
     assert.equal(log.durableIndex, 1, 'told twice');
   });
 
-  it('a leader does not take the old completion of a returned entry for its own copy', () => {
+  it('a node does not count a stale write completion for an overwritten entry', () => {
     const bench = new Bench({ size: 5 });
     bench.append('n2', { term: 1, entries: entries(1, [1, 1]) });
     bench.append('n3', { term: 2, prevIndex: 1, prevTerm: 1, entries: entries(2, [2]) });
@@ -41,7 +41,7 @@ describe('raft log on disk', () => {
     assert.equal(bench.traced('durable').at(-1)?.['durableIndex'], 3);
   });
 
-  it('completions that were never written are a broken invariant', () => {
+  it('a completion for an unknown write violates an invariant', () => {
     assert.throws(() => new Bench().sync(3), /sequence 3 is durable, but only 0 were written/);
   });
 
@@ -65,7 +65,7 @@ describe('raft log on disk', () => {
     );
   });
 
-  it('committed entries are never overwritten: a broken invariant', () => {
+  it('overwriting a committed entry violates an invariant', () => {
     const bench = new Bench().append('n2', { term: 1, entries: entries(1, [1, 1]), commit: 2 });
     assert.throws(
       () => bench.append('n3', { term: 2, prevIndex: 1, prevTerm: 1, entries: entries(2, [2]) }),
@@ -75,7 +75,7 @@ describe('raft log on disk', () => {
 });
 
 describe('raft recovery', () => {
-  it('replays terms, votes and entries, cut-offs included', () => {
+  it('replays terms, votes, entries and truncations', () => {
     const { term, votedFor, log } = recover<string>([
       ...diskWith([1, 1, 1], 1, 'n3'),
       { kind: 'hardState', term: 2, vote: null },
@@ -85,14 +85,14 @@ describe('raft recovery', () => {
     assert.equal(log.durableIndex, 2);
   });
 
-  it('writes that continue after a restart continue the log', () => {
+  it('restores the term and log, but not the commit index', () => {
     const before = new Bench().leadAndCommit().propose(1).propose(2);
     const after = new Bench({ disk: before.written });
     assert.deepEqual([after.status().term, after.status().lastIndex], [1, 3]);
     assert.equal(after.status().commitIndex, 0, 'learnt anew from the leader');
   });
 
-  it('keeps of a snapshot only the members when a newer one takes its place', () => {
+  it("keeps a snapshot's configuration without retaining its state", () => {
     const configuration = { members: ['n1'] };
     const { configurations } = recover([
       { kind: 'hardState', term: 1, vote: null },
@@ -101,7 +101,7 @@ describe('raft recovery', () => {
     assert.deepEqual(configurations.newest, { index: 3, configuration });
   });
 
-  it("refuses records that are not a Raft node's", () => {
+  it('rejects foreign and inconsistent records', () => {
     assert.throws(() => recover([{ kind: 'promise' }]), /record 0 is not Raft's/);
     assert.throws(
       () => recover([...diskWith([], 4), ...diskWith([], 3)]),
@@ -145,7 +145,7 @@ describe('raft options', () => {
     );
   });
 
-  it('a configuration that cannot work is refused', () => {
+  it('an empty membership is rejected', () => {
     assert.throws(() => new Bench({ size: 0 }), /node n1 is not among the members/);
   });
 });

@@ -1,4 +1,4 @@
-/** Members that change, and a lead that is handed over, step by step: dissertation 3.10 and 4. */
+/** Membership changes and leadership transfer, step by step: dissertation 4 and 3.10. */
 
 import assert from 'node:assert/strict';
 import { quorumsOf } from '#packages/core/quorum';
@@ -10,7 +10,7 @@ import { Bench, type BenchSetup, electionTimeoutMs } from '../support/raft-node.
 
 const single = { options: { changes: 'single-server' } } as const;
 
-/** What the log says of the members, oldest first. */
+/** The configuration entries in the log, oldest first. */
 const changes = (bench: Bench) =>
   bench.written.flatMap((record) =>
     record.kind === 'entries'
@@ -21,8 +21,8 @@ const changes = (bench: Bench) =>
 /** n1 leads n2 and n3, and everything is committed. */
 const leading = (setup: BenchSetup = {}): Bench => new Bench(setup).leadAndCommit();
 
-describe('changing the members', () => {
-  it('goes through a joint configuration, each half of which has to agree', () => {
+describe('raft membership change', () => {
+  it('uses joint consensus, which needs majorities of both configurations', () => {
     const bench = leading().change(1, 'n1', 'n2', 'n4').accept('n4', 1).sync();
     const [joint] = changes(bench);
     assert.deepEqual(joint, { members: ['n1', 'n2', 'n3'], next: ['n1', 'n2', 'n4'] });
@@ -40,14 +40,14 @@ describe('changing the members', () => {
     assert.deepEqual([commit.request, commit.configuration?.members], [1, ['n1', 'n2', 'n4']]);
   });
 
-  it('leaves the joint configuration out for a change by one node, if told to', () => {
+  it('skips joint consensus for a one-node change in single-server mode', () => {
     const bench = leading(single).change(1, 'n1', 'n2');
     assert.deepEqual(changes(bench), [{ members: ['n1', 'n2'] }]);
     const two = leading(single).change(1, 'n1');
     assert.ok(changes(two)[0]?.next, 'a change by two needs it');
   });
 
-  it('waits until a new member has the log, and refuses one that never answers', () => {
+  it('waits for a new member to catch up, and aborts if it does not respond', () => {
     const bench = leading({ options: { checkQuorum: false } }).change(1, 'n1', 'n2', 'n3', 'n4');
     assert.deepEqual(changes(bench), []);
     assert.ok(bench.message('append', 'n4'));
@@ -58,14 +58,14 @@ describe('changing the members', () => {
     assert.deepEqual(changes(bench), []);
   });
 
-  it('refuses a second change while the first is under way, and one before its own no-op is committed', () => {
+  it("is rejected during another change, and before the leader's no-op commits", () => {
     const busy = leading().change(1, 'n1', 'n2').change(2, 'n1', 'n3');
     assert.deepEqual(busy.rejected(), [{ request: 2, reason: 'change-under-way' }]);
     const early = new Bench().lead().clear().change(1, 'n1', 'n2');
     assert.deepEqual(early.rejected(), [{ request: 1, reason: 'change-under-way' }]);
   });
 
-  it('a leader that leaves goes on until that is committed, does not count itself, and says who is next', () => {
+  it('a removed leader commits the change without counting itself, then transfers leadership', () => {
     const bench = leading(single).change(1, 'n2', 'n3').sync();
     bench.accept('n2', 2);
     assert.deepEqual([bench.committed(), bench.status().role], [[], 'leader']);
@@ -76,7 +76,7 @@ describe('changing the members', () => {
     assert.deepEqual(bench.effects, [], 'it never campaigns again');
   });
 
-  it('a node that is to leave campaigns while that is not committed: nobody else may have the entry', () => {
+  it('a node campaigns while its removal is uncommitted, since only it may have the entry', () => {
     const bench = leading(single).change(1, 'n2', 'n3').sync();
     const again = new Bench({ ...single, disk: bench.written }).tick(3 * electionTimeoutMs);
     assert.deepEqual(
@@ -85,7 +85,7 @@ describe('changing the members', () => {
     );
   });
 
-  it('falls back to the members of before when the entry is cut off, also after a restart', () => {
+  it('reverts to the previous configuration if the entry is truncated, also after a restart', () => {
     const bench = leading(single).change(1, 'n1', 'n2');
     assert.deepEqual(bench.status().configuration?.members, ['n1', 'n2']);
     bench.append('n3', { term: 2, prevIndex: 1, prevTerm: 1, entries: [{ term: 2 }] });
@@ -94,7 +94,7 @@ describe('changing the members', () => {
     assert.deepEqual(again.status().configuration?.members, ['n1', 'n2', 'n3']);
   });
 
-  it('a removed node deposes nobody with the term that it reached while it was cut off', () => {
+  it("a removed node's higher term does not depose the leader", () => {
     const bench = leading(single).change(1, 'n1', 'n2').sync().accept('n2', 2);
     assert.ok(bench.message('heartbeat', 'n3'), 'the last that it hears');
     bench.receive('n3', { kind: 'heartbeatReply', term: 7, round: 0 });
@@ -103,7 +103,7 @@ describe('changing the members', () => {
     assert.deepEqual([bench.status().role, bench.status().term], ['follower', 7]);
   });
 
-  it('nor through a member that had asked it before', () => {
+  it("a follower ignores a higher term in a removed node's pre-vote reply", () => {
     const follower = new Bench({ members: ['n1', 'n2'] });
     follower.receive('n2', { kind: 'heartbeat', term: 1, commit: 0, round: 1 });
     follower.receive('n3', { kind: 'preVoteReply', term: 7, granted: false });
@@ -112,7 +112,7 @@ describe('changing the members', () => {
     assert.equal(follower.status().term, 7);
   });
 
-  it('a spare node answers everybody and never campaigns', () => {
+  it('a non-member votes but never campaigns', () => {
     const spare = new Bench({ members: ['n2', 'n3'] })
       .tick()
       .clear()
@@ -123,8 +123,8 @@ describe('changing the members', () => {
   });
 });
 
-describe('handing the lead over', () => {
-  it('tells a node that has everything to campaign, and takes no commands meanwhile', () => {
+describe('raft leadership transfer', () => {
+  it('sends TimeoutNow once the target has caught up, and rejects commands meanwhile', () => {
     const bench = leading().propose(1).sync().transfer(2, 'n3').propose(3);
     assert.deepEqual(bench.rejected(), [{ request: 3, reason: 'not-leader' }]);
     assert.equal(bench.sent('timeoutNow').length, 0);
@@ -136,21 +136,21 @@ describe('handing the lead over', () => {
     assert.ok(bench.effects.some(({ kind }) => kind === 'transferred'));
   });
 
-  it('gives up after an election timeout, and goes on', () => {
+  it('aborts after an election timeout, and accepts commands again', () => {
     const bench = leading({ options: { checkQuorum: false } }).transfer(1, 'n3');
     bench.tick(electionTimeoutMs);
     assert.deepEqual(bench.rejected(), [{ request: 1, reason: 'transfer-timeout' }]);
     assert.equal(bench.propose(2).rejected().length, 1);
   });
 
-  it('who is told campaigns at once, without asking in advance', () => {
+  it('the target campaigns immediately, without a pre-vote', () => {
     const bench = new Bench().receive('n2', { kind: 'heartbeat', term: 1, commit: 0, round: 1 });
     bench.receive('n2', { kind: 'timeoutNow', term: 1 });
     assert.equal(bench.message('vote', 'n3').transfer, true);
     assert.equal(bench.status().term, 2);
   });
 
-  it('no lease protects reads after that, even if nobody takes over', () => {
+  it('disables lease reads for the term, even if it aborts', () => {
     const bench = leading({ options: { reads: 'lease' } });
     const confirm = (round: number): void => {
       bench.receive('n2', { kind: 'heartbeatReply', term: 1, round });
@@ -168,9 +168,15 @@ describe('handing the lead over', () => {
     assert.equal(bench.traced('leaseRead').length, 0);
   });
 
-  it('nor are rounds kept for leases then, which would go on for as long as the term', () => {
-    const told = { round: 0, followers: [], begun: [], leaseUntilMs: 0, hasSentTimeoutNow: true };
-    const leader = told as Partial<Leader> as Leader;
+  it('stops recording lease rounds, which would accumulate for the rest of the term', () => {
+    const transferring = {
+      round: 0,
+      followers: [],
+      begun: [],
+      leaseUntilMs: 0,
+      hasSentTimeoutNow: true,
+    };
+    const leader = transferring as Partial<Leader> as Leader;
     const { config } = new Bench();
     const options = { ...defaultRaftOptions, reads: 'lease' } as const;
     const alone = { weight: 1, quorums: quorumsOf({ members: ['n1'] }) };

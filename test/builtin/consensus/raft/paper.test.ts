@@ -41,7 +41,7 @@ describe('raft paper 5.1: terms', () => {
     assert.deepEqual([bench.status().leader, bench.status().commitIndex], [undefined, 0]);
   });
 
-  it('answers of older terms mean nothing', () => {
+  it('replies from older terms are ignored', () => {
     const bench = new Bench({ size: 5 }).campaign().sync();
     bench.tick(2 * electionTimeoutMs);
     bench.receive('n2', { kind: 'preVoteReply', term: 2, granted: true });
@@ -82,7 +82,7 @@ describe('raft paper 5.2: leader election', () => {
     assert.ok(new Set(timeouts).size > 50, 'spread over the interval');
   });
 
-  const putsOff: readonly (readonly [string, boolean, (bench: Bench) => void])[] = [
+  const timerCases: readonly (readonly [string, boolean, (bench: Bench) => void])[] = [
     [
       'a heartbeat of the leader',
       true,
@@ -115,8 +115,8 @@ describe('raft paper 5.2: leader election', () => {
     ],
     ['a stray answer', false, (b) => b.accept('n2', 0, 1)],
   ];
-  for (const [what, delays, act] of putsOff) {
-    it(`${what} ${delays ? 'puts off' : 'does not put off'} the election`, () => {
+  for (const [what, delays, act] of timerCases) {
+    it(`${what} ${delays ? 'resets' : 'does not reset'} the election timer`, () => {
       const bench = new Bench({ disk: diskWith([1], 1) });
       bench.tick(electionTimeoutMs - 10);
       act(bench);
@@ -149,14 +149,14 @@ describe('raft paper 5.2: leader election', () => {
     });
   });
 
-  it('its own vote counts when it is on disk, not before', () => {
+  it('a candidate counts its own vote only once it is durable', () => {
     const bench = new Bench().campaign();
     bench.receive('n2', { kind: 'voteReply', term: 1, granted: true });
     assert.equal(bench.status().role, 'candidate');
     assert.equal(bench.sync().status().role, 'leader');
   });
 
-  it('refusals do not elect', () => {
+  it('denied votes do not count', () => {
     const bench = new Bench().campaign().sync();
     for (const peer of ['n2', 'n3']) {
       bench.receive(peer, { kind: 'voteReply', term: 1, granted: false });
@@ -181,7 +181,7 @@ describe('raft paper 5.2: leader election', () => {
     assert.equal(again.message('voteReply').granted, false, 'remembered over a restart');
   });
 
-  it('a vote leaves when it is on disk', () => {
+  it('a vote is sent only once it is durable', () => {
     const bench = new Bench().receive('n2', { kind: 'vote', term: 3, lastIndex: 0, lastTerm: 0 });
     assert.deepEqual(bench.written.at(-1), { kind: 'hardState', term: 3, vote: 'n2' });
     assert.equal(bench.sent('voteReply')[0]?.afterDurable, bench.lastSequence);
@@ -215,7 +215,7 @@ describe('raft paper 5.2: leader election', () => {
     );
   });
 
-  it('two leaders in one term are a broken invariant', () => {
+  it('two leaders in one term violate an invariant', () => {
     const bench = new Bench().leadAndCommit();
     assert.throws(
       () => bench.receive('n2', { kind: 'heartbeat', term: 1, commit: 0, round: 1 }),
@@ -292,7 +292,7 @@ describe('raft paper 5.3: log replication', () => {
     assert.equal(bench.status().lastIndex, 3);
   });
 
-  it('5.5: "Raft RPCs are idempotent": a delayed append cuts nothing off', () => {
+  it('5.5: "Raft RPCs are idempotent": a delayed append does not truncate the log', () => {
     const bench = new Bench({ disk: diskWith([1, 1, 1, 1], 1) });
     bench.append('n2', { term: 1, prevIndex: 1, prevTerm: 1, entries: entries(2, [1]) });
     assert.equal(bench.status().lastIndex, 4);
@@ -300,7 +300,7 @@ describe('raft paper 5.3: log replication', () => {
     assert.equal(bench.message('appendAccepted').match, 2, 'and promises no more than it says');
   });
 
-  it('an acknowledgement waits for the disk, also when the entries were there before', () => {
+  it('an acknowledgement waits for the fsync, also for a duplicate append', () => {
     const bench = new Bench();
     const message = { term: 1, entries: entries(1, [1]) };
     bench.append('n2', message).append('n2', message);
@@ -324,7 +324,7 @@ describe('raft paper 5.3: log replication', () => {
     assert.equal(bench.message('heartbeat', 'n3').commit, 0);
   });
 
-  it('a commit index never falls', () => {
+  it('the commit index never decreases', () => {
     const bench = new Bench({ disk: diskWith([1, 1, 1], 1) });
     bench.receive('n2', { kind: 'heartbeat', term: 1, commit: 3, round: 1 });
     bench.receive('n2', { kind: 'heartbeat', term: 1, commit: 1, round: 2 });
@@ -332,7 +332,7 @@ describe('raft paper 5.3: log replication', () => {
     assert.deepEqual(bench.committed(), [1, 2, 3]);
   });
 
-  it('a commit index beyond the log is a broken invariant', () => {
+  it('a commit index beyond the log violates an invariant', () => {
     const bench = new Bench();
     assert.throws(
       () => bench.receive('n2', { kind: 'heartbeat', term: 1, commit: 3, round: 1 }),
@@ -423,8 +423,8 @@ describe('raft paper 5.5: follower crashes', () => {
   it('"if a follower crashes, Raft handles these failures by retrying": what was lost is found by a heartbeat', () => {
     const bench = new Bench().leadAndCommit().propose(1).propose(2).clear();
     bench.tick(heartbeatMs).receive('n2', { kind: 'heartbeatReply', term: 1, round: 1 });
-    const question = bench.message('append', 'n2');
-    assert.deepEqual([question.prevIndex, question.entries.length], [3, 0], 'do you have it all?');
+    const probe = bench.message('append', 'n2');
+    assert.deepEqual([probe.prevIndex, probe.entries.length], [3, 0], 'do you have it all?');
     bench.clear();
     const rejected = { kind: 'appendRejected', term: 1, prevIndex: 3 } as const;
     bench.receive('n2', { ...rejected, hintIndex: 1, hintTerm: 1 });
@@ -432,7 +432,7 @@ describe('raft paper 5.5: follower crashes', () => {
     assert.deepEqual([resent.prevIndex, resent.entries.length], [1, 2]);
   });
 
-  it('a lost probe is sent again too', () => {
+  it('a lost probe is retransmitted', () => {
     const bench = new Bench().lead().sync().clear();
     bench.tick(heartbeatMs).receive('n2', { kind: 'heartbeatReply', term: 1, round: 1 });
     assert.equal(bench.message('append', 'n2').prevIndex, 0);

@@ -28,7 +28,7 @@ const follower = (keptEntries = 0): Bench =>
     .clear();
 
 describe('a compacted log', () => {
-  it('begins anew on disk: term and vote, the snapshot, the entries behind it', () => {
+  it('is rewritten as the hard state, the snapshot and the later entries', () => {
     const bench = follower().compact(3);
     const [persist] = bench.effects;
     assert.ok(persist?.kind === 'persist');
@@ -40,7 +40,7 @@ describe('a compacted log', () => {
     ]);
   });
 
-  it('is what a restart begins with: the state comes first, and no commit up to there', () => {
+  it('restores the snapshot on restart, and commits only later entries', () => {
     const bench = follower().compact(3);
     const again = new Bench({ disk: bench.written }).tick();
     assert.deepEqual(restored(again), [[3, 'state 3']]);
@@ -49,18 +49,18 @@ describe('a compacted log', () => {
     assert.deepEqual(again.committed(), [4, 5]);
   });
 
-  it('a snapshot of what was never handed over is a bug', () => {
+  it('cannot cover unapplied entries', () => {
     assert.throws(() => follower().compact(5), /snapshot of 5, which is not applied/);
   });
 
-  it('takes appends that begin before it: all of that is committed', () => {
+  it('accepts an append that starts inside the snapshot, whose entries are committed', () => {
     const bench = follower().compact(4).sync().clear();
     bench.append('n2', { term: 1, prevIndex: 1, prevTerm: 1, commit: 4 });
     assert.equal(bench.message('appendAccepted').match, 4);
   });
 });
 
-describe('a leader whose follower needs what has left the log', () => {
+describe('a leader whose follower needs compacted entries', () => {
   const leader = (state: unknown): Bench => {
     const bench = new Bench({ disk: diskWith([1, 1, 1], 1), limits: { keptEntries: 0 } });
     bench.lead().sync().accept('n2', 4).compact(4, state).clear();
@@ -73,7 +73,7 @@ describe('a leader whose follower needs what has left the log', () => {
     });
   };
 
-  it('sends the snapshot, then what comes after it', () => {
+  it('sends the snapshot, then the later entries', () => {
     const bench = leader('all');
     const { chunk, lastTerm, configuration } = bench.message('snapshot', 'n3');
     assert.deepEqual([chunk.index, lastTerm, configuration], [4, 2, { members }]);
@@ -81,7 +81,7 @@ describe('a leader whose follower needs what has left the log', () => {
     assert.equal(bench.message('append', 'n3').prevIndex, 4);
   });
 
-  it('sends one chunk at a time, and a lost one again', () => {
+  it('sends one chunk at a time, and retransmits a lost one', () => {
     const big = Array.from({ length: 40 }, (_, i) => `${i}`.repeat(4000));
     const bench = leader(big);
     const { term } = bench.status();
@@ -97,7 +97,7 @@ describe('a leader whose follower needs what has left the log', () => {
     assert.equal(bench.message('snapshot').chunk.number, 2);
   });
 
-  it('sends no more of it to one that has got as far otherwise, but the next one if it needs that', () => {
+  it('abandons a snapshot that the follower no longer needs, and sends a newer one', () => {
     const bench = leader(Array.from({ length: 40 }, (_, i) => `${i}`.repeat(4000)));
     const { term } = bench.status();
     bench.receive('n3', { kind: 'snapshotWanted', term, index: 4, chunk: 0, wanted: 1 });
@@ -106,7 +106,7 @@ describe('a leader whose follower needs what has left the log', () => {
     assert.deepEqual([index, number], [5, 0]);
   });
 
-  it('begins with the newest when the follower was away for long', () => {
+  it('restarts with the newest snapshot after the follower was unresponsive', () => {
     const bench = leader('older');
     const { term } = bench.status();
     bench
@@ -118,7 +118,7 @@ describe('a leader whose follower needs what has left the log', () => {
     assert.equal(bench.message('snapshot', 'n3').chunk.index, 5);
   });
 
-  it('keeps entries for those that are a little late', () => {
+  it('retains some entries for slightly lagging followers', () => {
     const bench = new Bench({ disk: diskWith([1, 1, 1], 1), limits: { keptEntries: 3 } });
     bench.lead().sync().accept('n2', 4).compact(4).clear();
     const { term } = bench.status();
@@ -128,10 +128,10 @@ describe('a leader whose follower needs what has left the log', () => {
   });
 });
 
-describe('a follower that is sent a snapshot', () => {
+describe('a follower that receives a snapshot', () => {
   const snapshot = { kind: 'snapshot', term: 2, lastTerm: 2, configuration: { members } } as const;
 
-  it('drops a log that contradicts it, and acknowledges once the new one is on disk', () => {
+  it('discards a conflicting log, and acknowledges once the snapshot is durable', () => {
     const bench = follower();
     bench.receive('n3', { ...snapshot, chunk: whole(9, 'theirs') });
     assert.deepEqual(restored(bench), [[9, 'theirs']]);
@@ -141,7 +141,7 @@ describe('a follower that is sent a snapshot', () => {
     assert.deepEqual([bench.status().lastIndex, bench.status().commitIndex], [9, 9]);
   });
 
-  it('answers heartbeats while the disk still takes it: that may last longer than an election timeout', () => {
+  it('replies to heartbeats during the write, which may outlast an election timeout', () => {
     const bench = follower();
     bench.receive('n3', { kind: 'heartbeat', term: 2, commit: 0, round: 1 }).sync().clear();
     const before = bench.lastSequence;
@@ -150,20 +150,20 @@ describe('a follower that is sent a snapshot', () => {
     assert.equal(bench.sent('heartbeatReply')[0]?.afterDurable, before);
   });
 
-  it('keeps a log that agrees with it, and what goes on behind it', () => {
+  it('keeps a log that matches the snapshot', () => {
     const bench = follower();
     bench.receive('n3', { ...snapshot, lastTerm: 1, chunk: whole(5, 'theirs') });
     assert.deepEqual(restored(bench), []);
     assert.deepEqual([bench.committed(), bench.message('appendAccepted').match], [[5], 5]);
   });
 
-  it('ignores one that is older than what it has committed', () => {
+  it('ignores a snapshot below its commit index', () => {
     const bench = follower();
     bench.receive('n3', { ...snapshot, chunk: whole(2, 'old') });
     assert.deepEqual([restored(bench), bench.message('appendAccepted').match], [[], 4]);
   });
 
-  it('says how far it is when it has learnt otherwise what the rest of one covers', () => {
+  it('acknowledges its match index if appends catch it up during the transfer', () => {
     const bench = follower();
     const chunk = {
       index: 6,
@@ -178,7 +178,7 @@ describe('a follower that is sent a snapshot', () => {
     assert.deepEqual([bench.message('appendAccepted').match, restored(bench)], [6, []]);
   });
 
-  it('goes by the members in it, and not by those that it knew', () => {
+  it("adopts the snapshot's configuration", () => {
     const bench = follower();
     const configuration = { members: ['n1', 'n3'] };
     bench.receive('n3', { ...snapshot, configuration, chunk: whole(9, 'theirs') });

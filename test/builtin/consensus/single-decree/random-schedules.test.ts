@@ -1,7 +1,7 @@
 /**
- * The consensus workload: every node proposes a value of its own while messages are lost, doubled and late and nodes
- * crash. Agreement and validity throughout; termination once the faults stop. The number of runs and the seed come from
- * DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED.
+ * Every node proposes a distinct value while nodes crash and messages are lost, duplicated and
+ * delayed. Checks agreement and validity throughout, and termination once the faults stop.
+ * DISSENT_CONSENSUS_RUNS and DISSENT_CONSENSUS_SEED set the number of runs and the seed.
  */
 
 import assert from 'node:assert/strict';
@@ -51,7 +51,7 @@ describe('single-decree under random schedules', function () {
       }
       cluster.run(1300);
       cluster.weather = calm;
-      // Asked again: a client whose node was down when it first asked.
+      // Retry, since a node may have been down for its first proposal.
       for (const id of cluster.ids) cluster.propose(id, `value of ${id}`);
       cluster.run(6000);
       for (const id of cluster.ids) {
@@ -61,14 +61,14 @@ describe('single-decree under random schedules', function () {
       for (const [ev, count] of cluster.events) reached.set(ev, (reached.get(ev) ?? 0) + count);
     });
     fc.assert(property, { numRuns, seed });
-    for (const corner of [
+    for (const point of [
       'decreeRefused',
       'decreeOvertaken',
       'adopted',
       'decreeLearned',
       'decreeChosen',
     ]) {
-      assert.ok((reached.get(corner) ?? 0) > 10, `hardly reached: ${corner}`);
+      assert.ok((reached.get(point) ?? 0) > 10, `hardly reached: ${point}`);
     }
   });
 });

@@ -36,7 +36,7 @@ const persists = (effects: readonly ReplicaEffect[]) =>
   effects.filter((effect) => effect.kind === 'persist');
 
 describe('the single-decree replica', () => {
-  it('keeps one count of persists for all keys, and holds messages back for the right one', () => {
+  it('shares one write sequence among all keys, and holds each message until its write is durable', () => {
     const node = replica();
     const first = node.step({ kind: 'client', nowMs: 1, request: 1, body: decide('x', 7) });
     const second = node.step({ kind: 'client', nowMs: 1, request: 2, body: decide('y', 8) });
@@ -52,7 +52,7 @@ describe('the single-decree replica', () => {
     assert.deepEqual(sends, [2, 2]);
   });
 
-  it('decides alone when it is alone, once that is on disk', () => {
+  it('decides as a single node once its write is durable', () => {
     const node = replica([], ['a']);
     let effects = node.step({ kind: 'client', nowMs: 1, request: 1, body: decide('x', 7) });
     for (let i = 0; i < 10; i += 1) {
@@ -68,7 +68,7 @@ describe('the single-decree replica', () => {
     assert.deepEqual(again, [{ kind: 'reply', request: 2, response: { kind: 'ok', result: 7 } }]);
   });
 
-  it('remembers over a restart what it accepted', () => {
+  it('keeps its accepted value across a restart', () => {
     const node = replica([], ['a']);
     const records: unknown[] = [];
     let effects = node.step({ kind: 'client', nowMs: 1, request: 1, body: decide('x', 7) });
@@ -85,7 +85,7 @@ describe('the single-decree replica', () => {
     assert.deepEqual(reply?.response, { kind: 'ok', result: 7 });
   });
 
-  it('keeps no more clients waiting than the limit says', () => {
+  it('limits the number of pending requests', () => {
     const node = replica([], ['a'], 2);
     const ask = (request: number, key: string) =>
       node.step({ kind: 'client', nowMs: 1, request, body: decide(key, 7) });
@@ -102,7 +102,7 @@ describe('the single-decree replica', () => {
     assert.equal(persists(ask(4, 'y')).length, 1);
   });
 
-  it('refuses what it cannot do', () => {
+  it('rejects reads and writes', () => {
     const bodies: readonly ClientRequest[] = [
       { kind: 'query', query: { f: 'read', key: 'x' } },
       { kind: 'command', session: 1, sequence: 1, command: { f: 'write', key: 'x', value: 1 } },

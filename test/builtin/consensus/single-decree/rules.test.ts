@@ -12,7 +12,7 @@ import {
 
 const b = (round: number, node: string): Ballot => ({ round, node });
 
-/** Node A of A, B, C...; the test plays the others, the disk and the clock. */
+/** Drives node A. The test acts as its peers, disk and clock. */
 class Bench {
   nowMs = 0;
   effects: SingleDecreeEffect<string>[] = [];
@@ -83,7 +83,7 @@ describe('single-decree: acceptor', () => {
     ]);
   });
 
-  it('refuses a lower ballot in both phases and says which one it promised', () => {
+  it('nacks a lower ballot in both phases, with its promised ballot', () => {
     const bench = new Bench()
       .receive('C', { kind: 'prepare', ballot: b(5, 'C') })
       .receive('B', { kind: 'prepare', ballot: b(4, 'B') })
@@ -103,7 +103,7 @@ describe('single-decree: acceptor', () => {
     assert.equal(bench.messages('nack').length, 1);
   });
 
-  it('answers leave after the disk has what they say, also when the question comes twice', () => {
+  it('replies only once its state is durable, also to duplicates', () => {
     const bench = new Bench()
       .receive('B', { kind: 'prepare', ballot: b(1, 'B') })
       .receive('B', { kind: 'prepare', ballot: b(1, 'B') })
@@ -128,7 +128,7 @@ describe('single-decree: acceptor', () => {
     ]);
   });
 
-  it('a second value in one ballot is a broken proposer: stops', () => {
+  it('throws on a second value in one ballot', () => {
     const bench = new Bench().receive('B', { kind: 'accept', ballot: b(1, 'B'), value: 'x' });
     assert.throws(
       () => bench.receive('B', { kind: 'accept', ballot: b(1, 'B'), value: 'y' }),
@@ -170,7 +170,7 @@ describe('single-decree: proposer', () => {
     });
   });
 
-  it('what its own acceptor accepted counts as a report too', () => {
+  it('adopts a value that its own acceptor accepted', () => {
     const bench = new Bench().receive('B', { kind: 'accept', ballot: b(1, 'B'), value: 'mango' });
     bench
       .propose('apple')
@@ -193,7 +193,7 @@ describe('single-decree: proposer', () => {
     assert.deepEqual(after.messages('prepare')[0], { kind: 'prepare', ballot: b(2, 'A') });
   });
 
-  it('a nack makes it step back for a random time and come again above the ballot named', () => {
+  it('backs off for a random time after a nack, and retries with a higher ballot', () => {
     const bench = new Bench([], ['A', 'B', 'C'], 30).propose('apple').sync().clear();
     bench.receive('B', { kind: 'nack', ballot: b(1, 'A'), promised: b(7, 'C') });
     assert.equal(bench.node.status().proposer, 'backingOff');
@@ -203,13 +203,13 @@ describe('single-decree: proposer', () => {
     assert.deepEqual(bench.messages('prepare')[0], { kind: 'prepare', ballot: b(8, 'A') });
   });
 
-  it('a nack of an older ballot does not touch the new one', () => {
+  it('ignores a nack of an older ballot', () => {
     const bench = new Bench().propose('apple', 3).sync();
     bench.receive('B', { kind: 'nack', ballot: b(1, 'A'), promised: b(2, 'C') });
     assert.equal(bench.node.status().proposer, 'preparing');
   });
 
-  it('asks again those who did not answer', () => {
+  it('retransmits only to acceptors that have not replied', () => {
     const bench = new Bench([], ['A', 'B', 'C', 'D', 'E']).propose('apple').sync();
     bench
       .receive('B', { kind: 'promise', ballot: b(1, 'A') })
@@ -242,7 +242,7 @@ describe('single-decree: learner', () => {
     assert.equal(bench.messages('learn').length, 4);
   });
 
-  it('who knows answers every question with the value', () => {
+  it('replies to a prepare with the chosen value once it has learnt it', () => {
     const bench = new Bench().receive('B', { kind: 'learn', ballot: b(1, 'B'), value: 'kiwi' });
     bench.receive('C', { kind: 'prepare', ballot: b(9, 'C') });
     assert.deepEqual(bench.sent(), [
@@ -257,7 +257,7 @@ describe('single-decree: learner', () => {
     assert.equal(bench.messages('prepare').length, 0, 'nothing is left to propose');
   });
 
-  it('stops rather than believing two values', () => {
+  it('throws if it learns two values', () => {
     const bench = new Bench().receive('B', { kind: 'learn', ballot: b(1, 'B'), value: 'kiwi' });
     const other = { kind: 'learn', ballot: b(2, 'C'), value: 'lime' } as const;
     assert.throws(() => bench.receive('C', other), /two values chosen/);

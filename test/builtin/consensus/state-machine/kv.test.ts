@@ -25,7 +25,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.query({ f: 'read-many', keys: ['y', 'x'] }), ok([0, { a: [1] }]));
   });
 
-  it('cas compares as JSON, and tells whether it happened', () => {
+  it('cas compares as JSON, and returns whether it succeeded', () => {
     const kv = createKv();
     assert.deepEqual(kv.apply({ f: 'cas', key: 'x', from: null, to: { a: 1, b: 2 } }), ok(true));
     assert.deepEqual(kv.apply({ f: 'cas', key: 'x', from: { a: 1 }, to: 3 }), ok(false));
@@ -33,7 +33,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.apply({ f: 'cas', key: 'x', from: { b: 2, a: 1 }, to: 3 }), ok(true));
   });
 
-  it('a transaction adds, and changes nothing when there is not enough', () => {
+  it('a transaction adds, and aborts if an at-least guard fails', () => {
     const kv = createKv();
     const take = (n: number): Command => ({
       f: 'txn',
@@ -57,7 +57,7 @@ describe('key-value store', () => {
     assert.equal(codeOf(kv.apply({ f: 'txn', steps: [['at-least', 'c', 1]] })), 'bad-command');
   });
 
-  it('append and add count', () => {
+  it('append returns the length, and add the sum', () => {
     const kv = createKv();
     assert.deepEqual(kv.apply({ f: 'append', key: 'l', value: 'a' }), ok(1));
     assert.deepEqual(kv.apply({ f: 'append', key: 'l', value: 'b' }), ok(2));
@@ -77,7 +77,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.query({ f: 'read', key: 's' }), ok([2]));
   });
 
-  it('a queue gives back from the front what was appended, as much as is asked for', () => {
+  it('dequeue returns up to `count` elements in FIFO order', () => {
     const kv = createKv();
     assert.deepEqual(kv.apply({ f: 'dequeue', key: 'q', count: 1 }), ok([]));
     for (const value of [1, 2, 3, 4]) kv.apply({ f: 'append', key: 'q', value });
@@ -87,7 +87,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.query({ f: 'read', key: 'q' }), ok([]));
   });
 
-  it('a lock is held by one at a time, with a token higher than all before', () => {
+  it('a lock is exclusive, with increasing fencing tokens', () => {
     const kv = createKv();
     assert.deepEqual(kv.apply({ f: 'release', key: 'm', token: 0 }), ok(false));
     assert.deepEqual(kv.apply({ f: 'acquire', key: 'm' }), ok(1));
@@ -98,7 +98,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.apply({ f: 'acquire', key: 'm' }), ok(2));
   });
 
-  it('a transaction happens in order, sees itself, and happens entirely or not at all', () => {
+  it('a transaction is atomic, runs in order, and reads its own writes', () => {
     const kv = createKv();
     const steps = [
       ['w', 'x', 1],
@@ -126,7 +126,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.query({ f: 'read', key: 'x' }), ok(1));
   });
 
-  it('what cannot be applied changes nothing and stops nobody', () => {
+  it('an invalid command returns an error and changes nothing', () => {
     const bad: unknown[] = [
       { f: 'append', key: 'n', value: 1 },
       { f: 'add', key: 'l', delta: 1 },
@@ -165,7 +165,7 @@ describe('key-value store', () => {
     assert.deepEqual(kv.snapshot(), before);
   });
 
-  it('answers given out do not change afterwards', () => {
+  it('later commands do not mutate earlier results', () => {
     const kv = createKv();
     kv.apply({ f: 'append', key: 'l', value: 1 });
     const read = kv.query({ f: 'read', key: 'l' });
@@ -173,7 +173,7 @@ describe('key-value store', () => {
     assert.deepEqual(read, ok([1]));
   });
 
-  it('every refusal says whether it is definite', () => {
+  it('every error code is classified as definite or indeterminate', () => {
     for (const { definite } of Object.values(errorCodes)) assert.equal(typeof definite, 'boolean');
   });
 
@@ -195,7 +195,7 @@ describe('key-value store', () => {
     }),
   );
 
-  it('the same commands give equal stores; a snapshot, through JSON, is the whole state', () => {
+  it('is deterministic, and a JSON snapshot captures its whole state', () => {
     fc.assert(
       fc.property(fc.array(commands), fc.array(commands), (first, then) => {
         const one = createKv();
@@ -209,7 +209,7 @@ describe('key-value store', () => {
     );
   });
 
-  it('JSON is equal to itself read again, in any order of keys', () => {
+  it('equalJson is symmetric, and agrees with a JSON round trip', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
         const again: unknown = JSON.parse(JSON.stringify(a));

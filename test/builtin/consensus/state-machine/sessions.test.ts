@@ -15,7 +15,7 @@ describe('client sessions', () => {
     assert.deepEqual([machine.apply(open), machine.apply(open)], [ok(1), ok(2)]);
   });
 
-  it('a command asked for twice happens once, and is answered twice alike', () => {
+  it('a duplicate command executes once, and gets the same response', () => {
     const machine = withSessions(createKv());
     machine.apply(open);
     assert.ok(!machine.isRepeated(add(1, 1, 5)));
@@ -25,7 +25,7 @@ describe('client sessions', () => {
     assert.deepEqual(machine.apply(add(1, 2, 5)), ok(10));
   });
 
-  it('sessions do not mix', () => {
+  it('sessions are independent', () => {
     const machine = withSessions(createKv());
     machine.apply(open);
     machine.apply(open);
@@ -33,7 +33,7 @@ describe('client sessions', () => {
     assert.deepEqual(machine.apply(add(2, 1)), ok(2));
   });
 
-  it('a refused command is remembered like any other', () => {
+  it('an error response is cached like any other', () => {
     const machine = withSessions(createKv());
     machine.apply(open);
     const bad = { f: 'add', key: 'l', delta: 1 } as const;
@@ -45,7 +45,7 @@ describe('client sessions', () => {
     assert.deepEqual(write(2, bad), refusal);
   });
 
-  it('an older sequence is stale: its answer is gone, and it is not done again', () => {
+  it('a stale sequence number is rejected, not executed', () => {
     const machine = withSessions(createKv());
     machine.apply(open);
     machine.apply(add(1, 1));
@@ -62,7 +62,7 @@ describe('client sessions', () => {
     assert.deepEqual(machine.query({ f: 'read', key: 'n' }), ok(null));
   });
 
-  it('beyond the limit the session unused for longest expires, and its number is not given out again', () => {
+  it('the least recently used session is evicted at the limit, and its id is never reused', () => {
     const machine = withSessions(createKv(), 2);
     machine.apply(open);
     machine.apply(open);
@@ -82,7 +82,7 @@ describe('client sessions', () => {
     );
   });
 
-  it('a snapshot holds the sessions, their answers and their order of expiry', () => {
+  it('a snapshot holds the sessions, their cached responses and their LRU order', () => {
     const session = fc.integer({ min: 1, max: 6 });
     const sequence = fc.integer({ min: 1, max: 4 });
     const steps = fc.array(

@@ -1,6 +1,6 @@
 /**
- * Runs in which a cluster never keeps still: members that come and go, snapshots, hand-overs, crashes in the middle of writes, lost
- * and late messages. Safety throughout, and progress once everything works again.
+ * A property test with membership changes, snapshots, leadership transfers, crashes during writes,
+ * and lost and delayed messages. Checks safety throughout, and liveness after healing.
  */
 
 import assert from 'node:assert/strict';
@@ -22,7 +22,7 @@ const turmoils: fc.Arbitrary<TurmoilPlan> = fc.record({
   crashPerMille: fc.constantFrom(0, 2, 20),
 });
 
-/** Of snapshots: entries that stay behind them, and how small their pieces are. */
+/** Snapshot limits: retained entries and chunk size. */
 const bounds = fc.record({
   keptEntries: fc.constantFrom(0, 3, 4096),
   pieceSize: fc.constantFrom(65_536, 60, 300),
@@ -46,7 +46,7 @@ const options = {
 
 export type Changing = keyof typeof options;
 
-/** `totals` gets how often each event was seen. */
+/** Adds the run's event counts to `totals`. */
 function play(
   algorithm: Changing,
   plan: Plan,
@@ -91,13 +91,16 @@ function play(
   totals.set('transferred', (totals.get('transferred') ?? 0) + turmoil.transferred);
 }
 
-/** `fewer` than a majority decide, by one or by two if there are so many; 0: none. */
+/**
+ * Makes the replication quorum `fewer` nodes smaller than a majority, if the cluster size allows
+ * it.
+ */
 const withQuorums = (chosen: object, { size }: Plan, fewer: number) => ({
   ...chosen,
   quorums: fewer === 0 ? 'majority' : (safeSizes(size).at(-1 - fewer) ?? 'majority'),
 });
 
-/** Throws in the runs that break a promise. */
+/** The property, which throws on a violation. */
 export const changingMembers = (algorithm: Changing, totals: Map<string, number>) =>
   fc.property(
     plans,

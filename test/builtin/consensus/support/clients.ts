@@ -1,6 +1,6 @@
 /**
- * Clients that append to one list and read it, retry what got no answer, and can judge the outcome exactly: a list that is
- * only appended to carries its own history, so linearizability is a handful of comparisons.
+ * Clients that append to one list and read it, with retries. An append-only list records its own
+ * order, so an exact linearizability check takes only a few comparisons.
  */
 
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
@@ -36,7 +36,7 @@ export class Clients {
     for (let i = 0; i < count; i += 1) new Client(this, cluster, i, stream(seed, `client/${i}`));
   }
 
-  /** No new operations; those in progress are still tried until they succeed. */
+  /** Starts no new operations. Pending ones are retried until they succeed. */
   stop(): void {
     this.#stopped = true;
   }
@@ -54,7 +54,7 @@ export class Clients {
     return this.#clock;
   }
 
-  /** Throws when no order of the operations explains what the clients saw. `final` is the list at the end. */
+  /** Throws if the history is not linearizable. `final` is the list at the end. */
   check(final: readonly string[]): void {
     if (new Set(final).size !== final.length) violated('I20', `twice in ${final.join(' ')}`);
     const position = new Map(final.map((value, i) => [value, i]));
@@ -163,7 +163,7 @@ class Client {
     });
   }
 
-  /** Again and again, the same request, to any node. */
+  /** Retries the same request at random nodes until it succeeds. */
   #untilOk(body: ClientRequest, done: (result: unknown) => void): void {
     this.#attempt += 1;
     const attempt = this.#attempt;
@@ -193,6 +193,6 @@ class Client {
   }
 }
 
-/** What a read of the list returned. */
+/** Parses the result of a read. */
 export const asList = (result: unknown): readonly string[] =>
   Array.isArray(result) ? result.map(String) : [];

@@ -1,6 +1,6 @@
 /**
- * A cluster of replicas in one thread: virtual time, a network that loses, delays, reorders and duplicates, disks that
- * forget what was not synced when their node crashes, pauses. All of it from one seed; works for every algorithm.
+ * A seeded, single-threaded cluster for any algorithm, in virtual time. The network loses, delays,
+ * reorders and duplicates messages, nodes can pause, and a crash loses unsynced writes.
  */
 
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
@@ -18,25 +18,23 @@ import type {
 import type { ConsensusTrace } from '#src/builtin/consensus/trace';
 import { Timeline } from './timeline.ts';
 
-/** Watches a run and throws when it sees what must not be. */
+/** Observes a run, and throws on a violation. */
 export interface Observer {
-  /** A node said what it did. */
+  /** A node emitted a trace event. */
   event?(node: NodeId, event: ConsensusTrace): void;
-  /** Records reached a disk. */
+  /** Records became durable. */
   durable?(node: NodeId, records: readonly unknown[]): void;
-  /** A message left a node. */
   sent?(node: NodeId, to: NodeId, message: PeerMessage): void;
-  /** A node starts again with what its disk holds. */
+  /** A node restarted from these records. */
   restarted?(node: NodeId, records: readonly unknown[]): void;
 }
 
 export interface Weather {
   readonly delayMsMin: number;
   readonly delayMsMax: number;
-  /** Of 100 messages, how many are lost. */
   readonly lossPercent: number;
   readonly duplicatePercent: number;
-  /** Of 100 messages, how many come ten times later than they should. */
+  /** The percentage of messages with ten times the normal delay. */
   readonly latePercent: number;
   readonly diskMsMax: number;
 }
@@ -53,16 +51,16 @@ export const calm: Weather = {
 export interface ClusterSetup {
   readonly algorithm: string;
   readonly size: number;
-  /** Nodes beside the members, that may become members. */
+  /** Non-members that may join later. */
   readonly spares?: number;
   readonly seed: number;
   readonly options?: Readonly<Record<string, unknown>>;
   readonly weather?: Weather;
   readonly timing?: Timing;
-  /** Of all nodes, or of each. */
+  /** The same for all nodes, or per node. */
   readonly limits?: Limits | ((id: NodeId) => Limits);
   readonly observers?: readonly Observer[];
-  /** Commands wait for ticks, as in real nodes. */
+  /** Batch commands until the next tick, as real nodes do. */
   readonly gathersCommands?: boolean;
 }
 
@@ -72,7 +70,7 @@ export const testTiming: Timing = { heartbeatMs: 30, electionTimeoutMs: 150 };
 type Send = Extract<ReplicaEffect, { readonly kind: 'send' }>;
 type Persist = Extract<ReplicaEffect, { readonly kind: 'persist' }>;
 type ReplyHandler = (response: ClientResponse) => void;
-/** An input whose time is when the node gets to it. */
+/** An input that is timestamped when the node processes it. */
 type Pending = (nowMs: number) => ReplicaInput;
 
 interface FakeNode {
@@ -80,7 +78,7 @@ interface FakeNode {
   readonly disk: unknown[];
   incarnation: number;
   replica: Replica | undefined;
-  /** Handed to the disk, not there yet. */
+  /** Writes that are not yet durable. */
   writes: Persist[];
   durable: number;
   diskBusyUntilMs: number;
@@ -88,7 +86,7 @@ interface FakeNode {
   paused: boolean;
   inbox: Pending[];
   open: Map<number, ReplyHandler>;
-  /** Starts again with every incarnation, as in a process. */
+  /** Reset on restart, as in a real process. */
   lastRequest: number;
 }
 
@@ -101,7 +99,7 @@ export class Cluster {
   readonly #nodes: ReadonlyMap<NodeId, FakeNode>;
   readonly #random: Random;
   readonly #cuts = new Set<string>();
-  /** Called whenever a node hands something to its disk. */
+  /** Called whenever a node issues a write. */
   onWrite: ((id: NodeId) => void) | undefined;
 
   constructor(setup: ClusterSetup) {
@@ -120,7 +118,7 @@ export class Cluster {
     this.time.runUntil(this.time.nowMs + ms);
   }
 
-  /** Runs until it holds; throws when it does not within this time. */
+  /** Runs until `holds` is true. Throws after `maxMs`. */
   runUntil(what: string, holds: () => boolean, maxMs: number): void {
     const deadlineMs = this.time.nowMs + maxMs;
     while (!holds()) {
@@ -133,19 +131,19 @@ export class Cluster {
     return this.#node(id).replica?.status();
   }
 
-  /** The nodes that lead, each in its own term. */
+  /** All nodes in the leader role, including stale leaders. */
   leaders(): readonly NodeId[] {
     return this.ids.filter((id) => this.status(id)?.role === 'leader');
   }
 
-  /** Those that clients may ask. */
+  /** The nodes that serve clients. */
   get servers(): readonly NodeId[] {
     const { algorithm, options = {}, size } = this.#setup;
     const { servers, voters } = rolesIn({ algorithm, options }, this.ids.slice(0, size));
     return this.ids.filter((id) => servers.includes(id) || !voters.includes(id));
   }
 
-  /** The members that serve clients, as the newest leader knows them. */
+  /** The members that serve clients, according to the leader with the highest term. */
   members(): readonly NodeId[] {
     const newest = this.leaders().toSorted(
       (a, b) => (this.status(b)?.term ?? 0) - (this.status(a)?.term ?? 0),
@@ -156,7 +154,7 @@ export class Cluster {
     );
   }
 
-  /** The leader that a majority follows, elected if need be. */
+  /** Runs until a majority follows one leader, and returns it. */
   awaitLeader(maxMs = 5000): NodeId {
     const agreed = (): NodeId | undefined => {
       const members = this.members();
@@ -178,7 +176,7 @@ export class Cluster {
     this.#input(node, (nowMs) => ({ kind: 'client', nowMs, request, body }));
   }
 
-  /** Asks one node and waits. Throws when no reply comes. */
+  /** Sends a request and runs until the response. Throws on timeout. */
   ask(id: NodeId, body: ClientRequest, maxMs = 2000): ClientResponse {
     let reply: ClientResponse | undefined;
     this.request(id, body, (response) => {
@@ -188,7 +186,7 @@ export class Cluster {
     return reply ?? { kind: 'error', code: 'no-leader' };
   }
 
-  /** Client requests that their node, alive, has not answered. */
+  /** The number of pending client requests at live nodes. */
   unanswered(): number {
     return [...this.#nodes.values()].reduce((sum, node) => sum + node.open.size, 0);
   }
@@ -197,7 +195,7 @@ export class Cluster {
     const node = this.#node(id);
     if (node.replica === undefined) return;
     node.replica = undefined;
-    // Of what was not synced, any first part may have reached the disk.
+    // A random prefix of the unsynced writes survives.
     const survived = this.#random.below(node.writes.length + 1);
     for (const write of node.writes.slice(0, survived)) this.#reachDisk(node, write);
     node.writes = [];
@@ -212,7 +210,7 @@ export class Cluster {
     if (node.replica === undefined) this.#start(node);
   }
 
-  /** Its log takes more room than it should. */
+  /** Triggers log compaction. */
   compact(id: NodeId): void {
     this.#input(this.#node(id), (nowMs) => ({ kind: 'compact', nowMs }));
   }
@@ -237,7 +235,7 @@ export class Cluster {
     this.#cuts.delete(`${from}>${to}`);
   }
 
-  /** No message between the two sides, in either direction. */
+  /** Partitions these nodes from the rest, in both directions. */
   partition(some: readonly NodeId[]): void {
     for (const a of some) {
       for (const b of this.ids.filter((id) => !some.includes(id))) {
@@ -247,7 +245,7 @@ export class Cluster {
     }
   }
 
-  /** Everything works again. */
+  /** Removes all partitions, and resumes or restarts all nodes. */
   heal(): void {
     this.#cuts.clear();
     for (const id of this.ids) {
@@ -266,7 +264,7 @@ export class Cluster {
     node.incarnation += 1;
     node.durable = 0;
     node.lastRequest = 0;
-    // As it would be read from a file: nothing but JSON survives.
+    // A JSON round trip, as if read from a file.
     const durable: unknown = JSON.parse(JSON.stringify(node.disk));
     if (!Array.isArray(durable)) throw new Error('the disk is a list');
     for (const observer of this.#setup.observers ?? []) observer.restarted?.(node.id, durable);
@@ -294,7 +292,7 @@ export class Cluster {
     this.time.after(tickMs, () => this.#tick(node));
   }
 
-  /** A replica that says that it is quiet keeps its word. */
+  /** Also checks that a tick before `quietUntilMs` has no effects. */
   #tickOnce(node: FakeNode): void {
     if (node.replica === undefined) return;
     const { nowMs } = this.time;
@@ -352,7 +350,7 @@ export class Cluster {
   }
 
   #reachDisk(node: FakeNode, write: Persist): void {
-    // A compacted log takes the place of the old one at some later time, or never if the node crashes before.
+    // A compacted log replaces the old one asynchronously, and never if the node crashes first.
     if (write.supersedes === 'compacted' && this.#random.below(2) === 0) return;
     if (write.supersedes !== undefined) node.disk.length = 0;
     node.disk.push(...write.records);
@@ -363,7 +361,8 @@ export class Cluster {
     const handler = node.open.get(request);
     if (handler === undefined) throw new Error(`${node.id} answered request ${request} twice`);
     node.open.delete(request);
-    // As with a process: what the client asks next comes after this step's effects, and so do their traces.
+    // Deferred, so that the client's next request follows this step's effects and trace events, as
+    // in a real process.
     this.time.after(0, () => handler(response));
   }
 

@@ -1,4 +1,6 @@
-/** One Multi-Paxos node on the bench: the test plays its peers, its disk and its clock. Members are n1 (the node), n2, ... */
+/**
+ * A test driver for one Multi-Paxos node, n1. The test acts as its peers (n2, ...), disk and clock.
+ */
 
 import type {
   AlgorithmConfig,
@@ -29,15 +31,17 @@ export const heartbeatMs = 20;
 
 export interface BenchSetup {
   readonly size?: number;
-  /** At the first start; left out: n1 to n`size`. */
+  /** The initial members. Default: n1 to n`size`. */
   readonly members?: readonly NodeId[];
   readonly options?: Partial<PaxosOptions>;
   readonly limits?: Partial<Limits>;
-  /** Commands wait for the next tick. */
+  /** Batch commands until the next tick. */
   readonly gathersCommands?: boolean;
   /** What an earlier incarnation left on disk. */
   readonly disk?: readonly Record[];
-  /** What the random source draws, always; 0: campaigns after exactly one timeout. */
+  /**
+   * The constant result of the random source. With 0, the node campaigns after exactly one timeout.
+   */
   readonly draw?: number;
 }
 
@@ -47,7 +51,7 @@ interface Sent<M> {
   readonly afterDurable: number;
 }
 
-/** Rounds belong to nodes: n1 has the multiples of the cluster's size, n2 those with 1 left over, and so on. */
+/** Nodes own rounds modulo the cluster size: n1 has remainder 0, n2 has 1, and so on. */
 export const ballot = (round: number, node: NodeId): Ballot => ({ round, node });
 
 /** Commands for consecutive slots; undefined: a no-op. */
@@ -64,7 +68,7 @@ export const pvalue = (slot: number, command: string, round: number, node: NodeI
 
 export class Bench {
   nowMs = 0;
-  /** Every record that the node asked to be written, but for what it was founded with: that is `config` again. */
+  /** Every persisted record except the initial configuration, which repeats `config`. */
   readonly written: Record[] = [];
   effects: BenchEffect[] = [];
   lastSequence = 0;
@@ -134,12 +138,11 @@ export class Bench {
     return this.#take(this.#paxos.step({ kind: 'compact', nowMs: this.nowMs, index, state }));
   }
 
-  /** The disk has everything up to `sequence`; left out: everything. */
+  /** Completes the writes up to `sequence`, by default all. */
   sync(sequence = this.lastSequence): this {
     return this.#take(this.#paxos.step({ kind: 'durable', nowMs: this.nowMs, sequence }));
   }
 
-  /** Forget the effects so far. */
   clear(): this {
     this.effects = [];
     return this;
@@ -153,7 +156,7 @@ export class Bench {
     });
   }
 
-  /** The last message of this kind, to this node if it is named. */
+  /** The last message of this kind, optionally to a given node. */
   message<K extends Kind>(kind: K, to?: NodeId): MessageOf<K, string> {
     const found = this.sent(kind).filter((sent) => to === undefined || sent.to === to);
     const last = found.at(-1);
@@ -165,7 +168,7 @@ export class Bench {
     return this.effects.flatMap((e) => (e.kind === 'trace' && e.event.ev === ev ? [e.event] : []));
   }
 
-  /** Who was counted for the last event of this kind. */
+  /** The quorum of the last event of this kind. */
   quorum(ev: 'adopted' | 'chosen'): readonly string[] {
     const quorum = this.traced(ev).at(-1)?.['quorum'];
     return Array.isArray(quorum) ? quorum.map(String).sort() : [];
@@ -202,7 +205,10 @@ export class Bench {
     );
   }
 
-  /** Lets the election timer run out; everybody is willing. The scout's own promise is written, not yet durable. */
+  /**
+   * Expires the election timer and grants the canvass. The scout's own promise is written but not
+   * yet durable.
+   */
   scout(): this {
     const before = this.traced('becomeCandidate').length;
     this.tick(20 * electionTimeoutMs);
@@ -214,17 +220,17 @@ export class Bench {
     return this;
   }
 
-  /** The ballot that the node scouts or leads in. */
+  /** The node's current ballot. */
   get own(): Ballot {
     return ballot(this.status().term, 'n1');
   }
 
-  promise(from: NodeId, told: Partial<Omit<MessageOf<'p1b', string>, 'kind'>> = {}): this {
+  promise(from: NodeId, fields: Partial<Omit<MessageOf<'p1b', string>, 'kind'>> = {}): this {
     const defaults = { ballot: this.own, accepted: [], gcSlot: 1 };
-    return this.receive(from, { kind: 'p1b', ...defaults, ...told });
+    return this.receive(from, { kind: 'p1b', ...defaults, ...fields });
   }
 
-  /** Leads: a majority promised and told nothing that the node did not know. */
+  /** Completes phase 1 with empty promises from a majority. */
   lead(): this {
     this.scout().sync();
     const gcSlot = this.status().commitIndex + 1;
@@ -236,7 +242,7 @@ export class Bench {
     return this.clear();
   }
 
-  /** Another node leads in this ballot and proposes. */
+  /** Delivers a p2a from another leader. */
   p2a(from: NodeId, round: number, of: readonly Proposal<string>[], decided = 1): this {
     return this.receive(from, { kind: 'p2a', ballot: ballot(round, from), proposals: of, decided });
   }
@@ -267,7 +273,7 @@ export class Bench {
     return this.receive(from, { kind: 'readReply', ballot: this.own, round, maxAccepted });
   }
 
-  /** A new incarnation over everything written, or over its first records. */
+  /** Restarts from the first `records` records, by default all. */
   restarted(records = this.written.length, setup: BenchSetup = {}): Bench {
     return new Bench({
       size: this.config.members.length,

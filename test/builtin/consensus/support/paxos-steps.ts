@@ -1,4 +1,4 @@
-/** One world of random steps after another: what a seed stands for. */
+/** Derives a `PaxosWorld` run from a seed. */
 
 import assert from 'node:assert/strict';
 import { PaxosWorld, type WorldSetup } from './paxos-world.ts';
@@ -18,7 +18,10 @@ const setupOf = (seed: number, nodes: number): WorldSetup => ({
   },
 });
 
-/** Anything goes, then peace: safety throughout, and in the end every member has served and knows the same. */
+/**
+ * Runs random steps, then a fault-free period. Checks safety throughout, and progress and
+ * convergence at the end.
+ */
 export function playSteps(seed: number, nodes: number): PaxosWorld {
   const world = new PaxosWorld(setupOf(seed, nodes));
   for (let step = 0; step < steps; step += 1) world.step();

@@ -8,7 +8,7 @@ export interface Fault {
   readonly kind: 'crash' | 'pause' | 'isolate' | 'one-way' | 'halves' | 'crash-all';
   readonly atMs: number;
   readonly forMs: number;
-  /** Picks the node or nodes: a number, so that it fits clusters of every size. -1: whoever leads then. */
+  /** A node index modulo the cluster size, or -1 for the current leader. */
   readonly target: number;
 }
 
@@ -51,18 +51,18 @@ export const plans: fc.Arbitrary<Plan> = fc.record({
   faults: fc.array(faults, { maxLength: 10, size: 'max' }),
 });
 
-/** Puts the faults into the cluster's future. Each ends on its own, unless another of its kind goes on. */
+/** Schedules the injection and healing of each fault. */
 export function schedule(cluster: Cluster, plan: Plan): void {
   for (const fault of plan.faults) {
     cluster.time.at(fault.atMs, () => {
-      const end = begin(cluster, fault);
+      const end = inject(cluster, fault);
       cluster.time.after(fault.forMs, end);
     });
   }
 }
 
-/** Returns what ends it. */
-function begin(cluster: Cluster, fault: Fault): () => void {
+/** Injects the fault, and returns the function that heals it. */
+function inject(cluster: Cluster, fault: Fault): () => void {
   const { ids } = cluster;
   const leader = ids.indexOf(cluster.leaders()[0] ?? '');
   const index = fault.target === -1 ? Math.max(leader, 0) : fault.target % ids.length;
@@ -83,19 +83,19 @@ function begin(cluster: Cluster, fault: Fault): () => void {
       return () => cluster.resume(node);
     case 'isolate':
       cluster.partition([node]);
-      return () => mendAll(cluster, [node]);
+      return () => reconnectAll(cluster, [node]);
     case 'one-way':
       for (const other of others) cluster.cut(other, node);
-      return () => mendAll(cluster, [node]);
+      return () => reconnectAll(cluster, [node]);
     case 'halves':
       cluster.partition(half);
-      return () => mendAll(cluster, half);
+      return () => reconnectAll(cluster, half);
     default:
       throw new Error(`unknown fault ${JSON.stringify(fault)}`);
   }
 }
 
-function mendAll(cluster: Cluster, some: readonly string[]): void {
+function reconnectAll(cluster: Cluster, some: readonly string[]): void {
   for (const a of some) {
     for (const b of cluster.ids) {
       cluster.mend(a, b);

@@ -1,4 +1,4 @@
-/** One Raft node on the bench: the test plays its peers, its disk and its clock. Members are n1 (the node), n2, ... */
+/** A test driver for one Raft node, n1. The test acts as its peers (n2, ...), disk and clock. */
 
 import type {
   AlgorithmConfig,
@@ -29,13 +29,13 @@ export interface BenchSetup {
   readonly size?: number;
   readonly options?: Partial<RaftOptions>;
   readonly limits?: Partial<Limits>;
-  /** Names of the members at the very first start; left out: n1, n2, ... */
+  /** The initial members. Default: n1, n2, ... */
   readonly members?: readonly NodeId[];
-  /** Commands wait for the next tick. */
+  /** Batch commands until the next tick. */
   readonly gathersCommands?: boolean;
   /** What an earlier incarnation left on disk. */
   readonly disk?: readonly Record[];
-  /** What `below(electionTimeoutMs)` draws; 0: campaigns after exactly one timeout. */
+  /** The constant election jitter. With 0, the node campaigns after exactly one timeout. */
   readonly draw?: number;
 }
 
@@ -45,7 +45,10 @@ interface Sent<M> {
   readonly afterDurable: number;
 }
 
-/** A disk with this log (one term per entry; commands named after index and term) in this term. */
+/**
+ * The records of a node in `term`, with one entry per element of `terms`. Commands are named
+ * index@term.
+ */
 export const diskWith = (terms: readonly number[], term: number, vote?: NodeId): Record[] => [
   { kind: 'hardState', term, vote: vote ?? null },
   ...(terms.length === 0
@@ -58,7 +61,7 @@ export const entries = (from: number, terms: readonly number[]): Entry<string>[]
 
 export class Bench {
   nowMs = 0;
-  /** Every record that the node asked to be written. */
+  /** Every persisted record. */
   readonly written: Record[] = [];
   effects: BenchEffect[] = [];
   lastSequence = 0;
@@ -108,7 +111,7 @@ export class Bench {
     return this;
   }
 
-  /** Everything handed over so far is in this state. */
+  /** Takes a snapshot at `index`. */
   compact(index: number, state: unknown = `state ${index}`): this {
     this.#take(this.#raft.step({ kind: 'compact', nowMs: this.nowMs, index, state }));
     return this;
@@ -129,13 +132,12 @@ export class Bench {
     return this;
   }
 
-  /** The disk has everything up to `sequence`; left out: everything. */
+  /** Completes the writes up to `sequence`, by default all. */
   sync(sequence = this.lastSequence): this {
     this.#take(this.#raft.step({ kind: 'durable', nowMs: this.nowMs, sequence }));
     return this;
   }
 
-  /** Forget the effects so far. */
   clear(): this {
     this.effects = [];
     return this;
@@ -149,7 +151,7 @@ export class Bench {
     });
   }
 
-  /** The only message of this kind since the last `clear`, or the last one to this node. */
+  /** The last message of this kind, optionally to a given node. */
   message<K extends Kind>(kind: K, to?: NodeId): MessageOf<K, string> {
     const found = this.sent(kind).filter((sent) => to === undefined || sent.to === to);
     const last = found.at(-1);
@@ -175,7 +177,10 @@ export class Bench {
     );
   }
 
-  /** Lets the election timer run out, and stops where the node has asked for votes and written its own. */
+  /**
+   * Expires the election timer and grants the pre-vote. The node's own vote is written but not yet
+   * durable.
+   */
   campaign(): this {
     this.tick(2 * electionTimeoutMs);
     for (const peer of this.config.members.slice(1)) {
@@ -197,7 +202,7 @@ export class Bench {
     return this;
   }
 
-  /** Leads, and a majority holds everything that it holds. */
+  /** Makes the node leader, and commits its whole log. */
   leadAndCommit(): this {
     this.lead().sync();
     const { term, lastIndex } = this.status();
@@ -217,7 +222,7 @@ export class Bench {
     return this.receive(from, { kind: 'append', ...defaults, ...message });
   }
 
-  /** The terms in the log, as the disk would give them back. */
+  /** The entries' terms, replayed from the persisted records. */
   terms(): readonly number[] {
     const terms: number[] = [];
     for (const record of this.written) {

@@ -1,6 +1,7 @@
 /**
- * Single-decree nodes in one thread: virtual time, a network that loses, duplicates and reorders, disks that forget what
- * was not synced. Judges agreement, validity and promises from outside, by what reached the disks and the wires.
+ * Single-decree nodes in one thread and in virtual time. The network loses, duplicates and reorders
+ * messages, and a crash loses unsynced writes. Agreement, validity and promises are checked from
+ * the durable records and sent messages.
  */
 
 import assert from 'node:assert/strict';
@@ -49,7 +50,7 @@ export class DecreeCluster {
   readonly #seed: number;
   readonly #random: Random;
   readonly #proposed = new Set<string>();
-  /** Which value each ballot proposed; and who accepted in it durably. */
+  /** The value proposed in each ballot, and the nodes that durably accepted it. */
   readonly #valueOf = new Map<string, string>();
   readonly #acceptedBy = new Map<string, Set<NodeId>>();
   readonly #prepared = new Map<string, string>();
@@ -85,7 +86,7 @@ export class DecreeCluster {
     member.learned = undefined;
   }
 
-  /** Its client asks again, for the same value. */
+  /** After the restart, the node's client retries its proposal. */
   restart(id: NodeId): void {
     const member = this.#member(id);
     if (member.node !== undefined) return;
@@ -164,7 +165,7 @@ export class DecreeCluster {
     if (event.ev !== 'decreePrepared') return;
     const ballot = JSON.stringify(event['ballot']);
     const owner = `${member.id}/${member.incarnation}`;
-    // The node may have died before anybody, its own disk included, heard of the ballot: only then may it come back.
+    // A ballot may be reused only if the node crashed before persisting or sending it.
     const before = this.#prepared.get(ballot);
     assert.ok(before === undefined || before.startsWith('unsent:'), `ballot ${ballot} used twice`);
     this.#prepared.set(ballot, `unsent:${owner}`);
@@ -214,7 +215,7 @@ export class DecreeCluster {
     if (this.#random.below(100) < duplicatePercent) this.#carry(member.id, to, message);
   }
 
-  /** Nothing is said that is not on the disk of who says it. */
+  /** Checks that a message reports only its sender's durable state. */
   #audit(member: Member, message: SingleDecreeMessage<string>): void {
     if (message.kind === 'accept') {
       const before = this.#valueOf.get(name(message.ballot)) ?? message.value;

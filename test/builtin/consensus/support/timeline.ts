@@ -1,4 +1,4 @@
-/** Virtual time: what happens when, in order of time and, at the same time, in order of scheduling. */
+/** An event queue in virtual time. Simultaneous events run in scheduling order. */
 
 interface Entry {
   readonly atMs: number;

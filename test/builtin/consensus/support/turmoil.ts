@@ -1,4 +1,6 @@
-/** What keeps a cluster changing: members come and go, logs are compacted, the lead is handed over, nodes crash while they write. */
+/**
+ * Random churn: membership changes, compactions, leadership transfers, and crashes during writes.
+ */
 
 import type { ClientRequest } from '#packages/core/kv/command';
 import { type Random, stream } from '#packages/core/random/random';
@@ -7,16 +9,16 @@ import type { Cluster } from './cluster.ts';
 
 export interface TurmoilPlan {
   readonly seed: number;
-  /** Between two requests to change the members or to hand over the lead, on average. */
+  /** The mean interval between membership changes or leadership transfers. */
   readonly changeEveryMs: number;
-  /** Between two compactions of one node; 0: with almost every entry. */
+  /** The interval between a node's compactions. With 0, it compacts after almost every entry. */
   readonly compactEveryMs: number;
-  /** Of 1000 writes, how many a node does not survive. */
+  /** Crashes per 1000 writes. */
   readonly crashPerMille: number;
 }
 
 export class Turmoil {
-  /** How many changes of members, and hand-overs, were confirmed. */
+  /** The numbers of acknowledged membership changes and leadership transfers. */
   changed = 0;
   transferred = 0;
   readonly #cluster: Cluster;
@@ -41,7 +43,7 @@ export class Turmoil {
 
   #crash(id: NodeId): void {
     const { time } = this.#cluster;
-    // At once, or when some of what it sent has arrived.
+    // Crash immediately, or after some of its messages were delivered.
     time.after(this.#random.below(8), () => this.#cluster.crash(id));
     time.after(10 + this.#random.below(400), () => this.#cluster.restart(id));
   }
@@ -74,11 +76,11 @@ export class Turmoil {
     this.#request(leader, { kind: 'change-members', members: this.#nextMembers() }, () => {
       this.changed += 1;
     });
-    if (this.#random.below(5) === 0) this.#cutOff(leader);
+    if (this.#random.below(5) === 0) this.#isolate(leader);
   }
 
-  /** Before the change is decided: what it has written of it may be cut off later. */
-  #cutOff(id: NodeId): void {
+  /** Isolates the leader before the change commits, so that its entry may be truncated. */
+  #isolate(id: NodeId): void {
     const { time, ids } = this.#cluster;
     time.after(this.#random.below(6), () => this.#cluster.partition([id]));
     time.after(100 + this.#random.below(500), () => {
@@ -95,7 +97,7 @@ export class Turmoil {
     });
   }
 
-  /** Mostly one more or one less, sometimes quite others. */
+  /** Usually adds or removes one node, and sometimes picks a random set. */
   #nextMembers(): readonly NodeId[] {
     const { ids } = this.#cluster;
     const members = this.#cluster.members();

@@ -1,4 +1,4 @@
-/** Hands the events of a test cluster to the invariants and throws at the first violation. */
+/** Feeds the events of a test cluster to the invariants, and throws at the first violation. */
 
 import type { NodeId } from '#src/builtin/consensus/algorithm';
 import {
@@ -9,7 +9,7 @@ import {
 import type { ConsensusTrace } from '#src/builtin/consensus/trace';
 import type { Cluster, Observer } from './cluster.ts';
 
-/** For judges of their own, in the same words. */
+/** Lets other checks report a violation in the same format. */
 export function violated(invariant: string, detail: string): never {
   throw new Error(`${invariant} is violated: ${detail}`);
 }

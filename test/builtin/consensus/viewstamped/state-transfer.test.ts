@@ -27,7 +27,7 @@ function replica(self: string) {
   return {
     propose: (request: number) =>
       core.step({ kind: 'propose', nowMs, request, command: `c${request}` }),
-    hear: (from: string, message: Message): Effects =>
+    receive: (from: string, message: Message): Effects =>
       core.step({ kind: 'message', nowMs, from, message }),
     sync: (sequence: number) => core.step({ kind: 'durable', nowMs, sequence }),
     status: () => core.status(),
@@ -35,28 +35,29 @@ function replica(self: string) {
 }
 
 describe('state transfer of Viewstamped Replication', () => {
-  it('a backup that writes a snapshot says meanwhile that it follows: its primary would give up', () => {
+  it('a backup keeps sending PrepareOk while it writes a snapshot, lest the primary step down', () => {
     const backup = replica('n2');
     const value = { index: 9, term: 1, state: 'state 9' };
     const piece = { kind: 'whole', value } as const;
     const chunk = { index: 9, number: 0, size: 99, pieces: [piece], last: true };
-    const [write] = backup.hear('n1', { kind: 'snapshot', view: 1, commit: 9, chunk });
+    const [write] = backup.receive('n1', { kind: 'snapshot', view: 1, commit: 9, chunk });
     assert.ok(write?.kind === 'persist' && write.sequence === 2);
 
     const message = { kind: 'prepareOk', view: 1, op: 0, round: 5 } as const;
-    assert.deepEqual(backup.hear('n1', { kind: 'commit', view: 1, commit: 9, op: 9, round: 5 }), [
-      { kind: 'send', to: 'n1', message, afterDurable: 1 },
-    ]);
+    assert.deepEqual(
+      backup.receive('n1', { kind: 'commit', view: 1, commit: 9, op: 9, round: 5 }),
+      [{ kind: 'send', to: 'n1', message, afterDurable: 1 }],
+    );
   });
 
-  describe('a primary whose backup has missed ten operations, where a message takes four', () => {
+  describe('a primary whose backup lags by ten operations, with a batch size of four', () => {
     const begin = () => {
       const primary = replica('n1');
       for (let request = 1; request <= 10; request += 1) primary.propose(request);
       return primary;
     };
     const askedBy = (node: string, primary: ReturnType<typeof begin>) =>
-      primary.hear(node, { kind: 'getState', view: 1, op: 0 }).map((effect) => {
+      primary.receive(node, { kind: 'getState', view: 1, op: 0 }).map((effect) => {
         assert.ok(effect.kind === 'send' && 'entries' in effect.message);
         const { kind, after, entries } = effect.message;
         return [kind, after, entries.length];
@@ -67,14 +68,14 @@ describe('state transfer of Viewstamped Replication', () => {
       ['prepare', 8, 2],
     ];
 
-    it('sends no message that is too long', () => {
+    it('respects the batch size', () => {
       assert.deepEqual(askedBy('n2', begin()), inParts);
     });
 
-    it('waits for no answer in between: clients may write faster than that', () => {
+    it('pipelines the batches, since clients could outpace stop-and-wait', () => {
       const primary = begin();
       primary.sync(12);
-      primary.hear('n3', { kind: 'prepareOk', view: 1, op: 10, round: 0 });
+      primary.receive('n3', { kind: 'prepareOk', view: 1, op: 10, round: 0 });
       assert.equal(primary.status().commitIndex, 10);
       assert.deepEqual(askedBy('n2', primary), inParts);
     });

@@ -1,4 +1,4 @@
-/** Real node processes without proxies: what a test needs to start, kill and ask them. Stops all of them when disposed. */
+/** Starts, kills and queries real node processes, without proxies. Disposal stops them all. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { freePorts } from '#src/cluster/ports';
 
 const mainFile = new URL(import.meta.resolve('#src/builtin/node/main')).pathname;
 
-/** Polls until `probe` gives something else than undefined. Throws after `timeoutMs`. */
+/** Polls until `probe` returns a defined value. Throws after `timeoutMs`. */
 export async function eventually<T>(
   what: string,
   probe: () => Promise<T | undefined> | T | undefined,
@@ -54,11 +54,10 @@ export function startNode(configFile: string, config: NodeConfig): NodeProcess {
 
 export interface ClusterOptions {
   readonly nodes: number;
-  /** Left out: raft. */
+  /** Default: raft. */
   readonly algorithm?: NodeConfig['algorithm'];
   readonly trace?: boolean;
   readonly options?: NodeConfig['options'];
-  /** Left out: the default. */
   readonly timing?: NodeConfig['timing'];
 }
 
@@ -70,7 +69,7 @@ export class Cluster implements AsyncDisposable {
     const cluster = new Cluster();
     const members = Array.from({ length: options.nodes }, (_, i) => `n${i + 1}`);
     const ports = new Map<string, { peer: Address; client: Address }>();
-    // Not any that are free: while a node is down, its port must not become that of somebody's connection.
+    // Avoid ephemeral ports: an outgoing connection could take one while its node is down.
     const free = await freePorts(2 * members.length);
     for (const [i, node] of members.entries()) {
       const at = (which: number): Address => ({
@@ -131,7 +130,7 @@ export class Cluster implements AsyncDisposable {
     return status(this.node(name).config.clientListen, 300).catch(() => undefined);
   }
 
-  /** The node that leads and that a majority knows as the leader. */
+  /** Waits for a leader that a majority follows. */
   leader(): Promise<NodeStatus> {
     return eventually('one leader that a majority follows', async () => {
       const all = await Promise.all([...this.nodes.keys()].map((name) => this.status(name)));

@@ -1,4 +1,4 @@
-/** A server that speaks the client protocol and does with each request what the test says. */
+/** A scripted server that speaks the client protocol. */
 
 import type { AddressInfo, Server, Socket } from 'node:net';
 import type { ClientResponse } from '#packages/core/kv/command';
@@ -6,10 +6,15 @@ import { encodeFrame, FrameDecoder } from '#src/builtin/node/frames';
 import { listen } from '#src/builtin/node/listen';
 import type { RequestFrame } from '#src/builtin/node/protocol';
 
-/** `silent`: no answer. `hangup`: closes the connection. `garbage`: bytes that are no frame. */
+/**
+ * `silent` sends no response, `hangup` closes the connection, and `garbage` sends an invalid frame.
+ */
 export type Reaction = ClientResponse | 'silent' | 'hangup' | 'garbage';
 
-/** Opens session 1, 2, ... by itself; everything else goes through the script, one reaction per request, the last one for ever. */
+/**
+ * Opens sessions itself. Every other request consumes one reaction of the script, whose last one
+ * repeats.
+ */
 export class FakeNode implements AsyncDisposable {
   readonly received: RequestFrame['body'][] = [];
   connections = 0;

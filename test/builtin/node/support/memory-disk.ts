@@ -1,28 +1,30 @@
-/** A disk in memory that answers when it is told to, and knows what would survive a power loss. */
+/**
+ * An in-memory file whose I/O the test completes step by step. `bytes` is the current content, and
+ * `durable` what would survive a power loss.
+ */
 
 import type { Done } from '#src/builtin/node/wal';
 import type { ByteFile } from '#src/builtin/node/wal-files';
 
-/** A call that has not been answered. */
+/** A pending call. */
 interface Waiting {
   readonly kind: 'write' | 'sync';
   readonly perform: () => void;
 }
 
 export class MemoryDisk implements ByteFile {
-  /** What a reader would see now, and what is sure to be there after a power loss. */
   readonly syncsMax = 2;
   bytes: Buffer;
   durable: Buffer;
   closed = false;
   writes = 0;
   syncs = 0;
-  /** Which sync made `durable` what it is. */
+  /** The number of the sync that last set `durable`. */
   #synced = 0;
   readonly #waiting: Waiting[];
   #failure: { readonly kind: 'write' | 'sync'; readonly error: Error } | undefined;
 
-  /** Files with the same list of calls answer in the order in which they were asked. */
+  /** Files that share `waiting` complete their calls in submission order. */
   constructor(bytes: Buffer, waiting: Waiting[] = []) {
     this.bytes = bytes;
     this.durable = bytes;
@@ -67,7 +69,7 @@ export class MemoryDisk implements ByteFile {
     return next !== undefined;
   }
 
-  /** Completes everything, also what is asked for meanwhile. */
+  /** Completes all calls, including those issued meanwhile. */
   drain(): void {
     while (this.step());
   }

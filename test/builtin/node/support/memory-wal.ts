@@ -1,4 +1,4 @@
-/** A write-ahead log over files in memory, and what a loss of power would leave of them. */
+/** A write-ahead log on in-memory files that model power loss. */
 
 import { defaultLogBounds, type LogBounds } from '#src/builtin/node/compaction';
 import { type Done, type LogFolder, Wal, type WalHandlers } from '#src/builtin/node/wal';
@@ -11,10 +11,10 @@ const start = { offset: fileHeaderBytes, size: fileHeaderBytes };
 class MemoryFolder implements LogFolder<string> {
   readonly itemsOf = textsOf;
   readonly sizeOf = charactersOf;
-  /** The file that has the name, and the one that is sure to have it after a loss of power. */
+  /** The file at the log's path now, and the one guaranteed to be there after a power loss. */
   named: MemoryDisk;
   durablyNamed: MemoryDisk;
-  /** The last one that was made to take the name. */
+  /** The most recently created file. */
   newest: MemoryDisk;
   readonly #waiting: ConstructorParameters<typeof MemoryDisk>[1] = [];
   readonly #counters: Counting;
@@ -28,7 +28,7 @@ class MemoryFolder implements LogFolder<string> {
 
   create(): BatchFile {
     const file = new MemoryDisk(encodeFileHeader(2), this.#waiting);
-    // Its bytes are not on disk before the first sync.
+    // Nothing is durable before the first sync.
     file.durable = Buffer.alloc(0);
     this.newest = file;
     return new BatchFile(file, start, this.#counters, '');
@@ -51,7 +51,7 @@ class MemoryFolder implements LogFolder<string> {
 }
 
 export interface MemoryWal {
-  /** All files answer through it. */
+  /** Stepping this disk completes the calls of all files. */
   readonly disk: MemoryDisk;
   readonly folder: MemoryFolder;
   readonly wal: Wal<string>;

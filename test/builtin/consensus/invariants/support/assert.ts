@@ -1,10 +1,10 @@
-/** What a broken trace must lead to. */
+/** Assertions on the violations in a scripted trace. */
 
 import assert from 'node:assert/strict';
 import type { Traced, Violation } from '#src/builtin/consensus/invariants/index';
 import type { PaxosScript, RaftScript } from './script.ts';
 
-/** The violation of this invariant comes first, and names these two events. */
+/** Asserts that the first violation is of this invariant, and cites these two events. */
 export function assertBroken(
   script: RaftScript | PaxosScript,
   invariant: string,

@@ -7,7 +7,7 @@ import { Watch } from '#test/builtin/consensus/support/watch';
 
 export const members = ['n1', 'n2', 'n3'];
 
-/** Two seconds of clients, an isolated leader and a crash; violates nothing. */
+/** A valid trace of two seconds, with clients, an isolated leader and a crash. */
 export function recordedTrace(algorithm: string, seed: number): readonly Traced[] {
   const watch = new Watch(algorithm, members.length, true);
   const cluster = new Cluster({ algorithm, size: members.length, seed, observers: [watch] });

@@ -1,4 +1,7 @@
-/** Traces written by hand: what correct nodes would say, step by step, and in between what they should not. */
+/**
+ * Builders of scripted traces. Their methods emit the events of correct nodes, and tests insert
+ * faulty events in between.
+ */
 
 import { chainOf, hashJson } from '#src/builtin/consensus/hash';
 import {
@@ -11,19 +14,19 @@ import type { ConsensusTrace } from '#src/builtin/consensus/trace';
 interface Node {
   incarnation: number;
   seq: number;
-  /** Of the newest write. */
+  /** The sequence number of the latest write. */
   sequence: number;
   term: number;
   vote: string | null;
   commit: number;
   applied: number;
-  /** Raft's log, or what was accepted, by index from 1: term (ballot) and command. */
+  /** Raft's log or the accepted Paxos values, from index 1. For Paxos, `term` is the ballot. */
   log: { readonly term: number; readonly hash: number }[];
 }
 
 export const noOp = hashJson(undefined);
 
-/** Every command is a number, and its own hash. */
+/** Commands are numbers, which double as their hashes. */
 abstract class Script {
   readonly events: Traced[] = [];
   readonly members: readonly string[];
@@ -51,7 +54,7 @@ abstract class Script {
     return traced;
   }
 
-  /** What was said since the last write is written, and reaches the disk. */
+  /** Persists and syncs the node's current state. */
   write(name: string, slots?: readonly number[]): void {
     const node = this.node(name);
     node.sequence += 1;
@@ -69,12 +72,12 @@ abstract class Script {
     this.emit(name, { ev: 'durable', term, sequence, durableIndex: lastIndex });
   }
 
-  /** The sequence of the write to come. */
+  /** The sequence number of the next write. */
   next(name: string): number {
     return this.node(name).sequence + 1;
   }
 
-  /** Applies what the log has up to there; `edit` changes what the last event says. */
+  /** Applies the log through `upTo`. `edit` overrides fields of the last event. */
   apply(name: string, upTo: number, edit: Partial<Extract<Traced, { ev: 'apply' }>> = {}): Traced {
     const node = this.node(name);
     let last: Traced | undefined;
@@ -168,7 +171,7 @@ export class RaftScript extends Script {
     return this.emit(name, { ev: 'becomeLeader', term, ...this.last(name), commit });
   }
 
-  /** From campaign to no-op. */
+  /** A whole election, including the new leader's no-op. */
   elect(name: string, term: number, voters: readonly string[]): Traced {
     this.campaign(name, term);
     for (const voter of voters) this.vote(voter, name, term);
@@ -182,7 +185,7 @@ export class RaftScript extends Script {
     return { lastIndex: log.length, lastTerm: log.at(-1)?.term ?? 0 };
   }
 
-  /** At a leader. */
+  /** Appends and persists an entry at a leader. */
   append(name: string, hash: number): Traced {
     const node = this.node(name);
     const appended = this.appended(name, 'leader', node.log.length + 1, [
@@ -213,7 +216,7 @@ export class RaftScript extends Script {
     });
   }
 
-  /** A follower gets what it lacks of the leader's log and says so. */
+  /** The follower receives its missing entries and acknowledges them. */
   replicate(leader: string, follower: string): Traced {
     const { log, term } = this.node(leader);
     const node = this.node(follower);
@@ -311,7 +314,7 @@ export class PaxosScript extends Script {
     this.write(name, []);
   }
 
-  /** Phase 1b, telling everything that was accepted and is not decided; or, with `slots`, only these. */
+  /** Phase 1b. Reports `slots`, by default all that are accepted and undecided. */
   promise(name: string, round: number, slots = this.undecided(name)): Traced {
     this.takeOn(name, round);
     const { log, commit } = this.node(name);
