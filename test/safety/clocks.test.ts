@@ -21,6 +21,13 @@ async function clockOffset(cluster: OwnCluster, node: string) {
   return { ms: 'clockMs' in seen ? seen.clockMs - middle : Number.NaN, width: until - from + 1 };
 }
 
+/** Retries, because an election on a busy machine fails the writes in flight. */
+const write = (register: ReturnType<typeof registerAt>, key: string, value: string) =>
+  until(
+    'an acknowledged write',
+    async () => (await register.tryWrite(key, value, 10_000)).kind === 'ok',
+  );
+
 const newestTerm = (cluster: OwnCluster) =>
   until('a response from every node', async () => {
     const all = [...(await cluster.statuses()).values()].map(({ term }) => term);
@@ -40,7 +47,7 @@ async function readFromDeposedLeader(
   const old = await leaderOf(cluster);
   const key = `key${round}`;
   using atOld = registerAt(cluster, old);
-  await atOld.write(key, 'old');
+  await write(atOld, key, 'old');
   const leaderLinks = cluster.nodes
     .filter((node) => node !== old)
     .flatMap((node) => [
@@ -53,7 +60,7 @@ async function readFromDeposedLeader(
     (await cluster.leaders()).find((node) => node !== old),
   );
   using atNext = registerAt(cluster, next);
-  await atNext.write(key, 'new');
+  await write(atNext, key, 'new');
   const outcome = await atOld.tryRead(key, waitMs);
   await cluster.clocks.release('lease');
   await cluster.links.heal('lease');

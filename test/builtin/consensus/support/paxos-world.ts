@@ -275,7 +275,8 @@ export class PaxosWorld {
     this.#seq += 1;
     const { id, incarnation } = node;
     const stamp = { seq: this.#seq, timeNs: this.nowMs * 1e6, node: id, incarnation };
-    const violation = this.#invariants.observe({ ...event, ...stamp });
+    // Spreading events of many shapes is several times slower.
+    const violation = this.#invariants.observe(Object.assign({}, event, stamp));
     if (violation === undefined) return;
     const { invariant, name, explanation, events } = violation;
     const told = [`${invariant} ${name}: ${explanation}`, ...events.map(describeEvent)];
@@ -358,7 +359,8 @@ export class PaxosWorld {
     readonly to: NodeId;
     readonly text: string;
   }): void {
-    const [sender, node] = [from, to].map((id) => this.nodes.find((other) => other.id === id));
+    const sender = this.nodes.find(({ id }) => id === from);
+    const node = this.nodes.find(({ id }) => id === to);
     if (node === undefined || node.isOut || sender?.isOut === true) return;
     const message = JSON.parse(text) as Message;
     this.#input(node, { kind: 'message', nowMs: this.nowMs, from, message });
@@ -411,7 +413,7 @@ export class PaxosWorld {
     this.nowMs += ms;
     for (const node of this.nodes) {
       if (this.nowMs < (node.paxos?.quietUntilMs() ?? 0)) {
-        assert.deepEqual(node.paxos?.step({ kind: 'tick', nowMs: this.nowMs }), [], 'quiet');
+        assert.equal(node.paxos?.step({ kind: 'tick', nowMs: this.nowMs }).length, 0, 'quiet');
       } else this.#input(node, { kind: 'tick', nowMs: this.nowMs });
     }
   }
