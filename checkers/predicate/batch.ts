@@ -4,8 +4,7 @@ import type { Pair } from '#packages/core/history/pairs';
 import type { Anomaly, CheckResult } from '../checker.ts';
 import { Found } from '../found.ts';
 import { linesOf } from '../objects/findings.ts';
-import type { Budget } from '../transactions/budget.ts';
-import { memoryLeft } from '../transactions/checker.ts';
+import { type Budget, LimitReached } from '../transactions/budget.ts';
 import { judge } from '../transactions/judge.ts';
 import { listTransactions } from '../transactions/list-append.ts';
 import { type ConsistencyModel, consistencyModel, forbids } from '../transactions/models.ts';
@@ -42,15 +41,18 @@ function checkReads(
     valid,
     reason,
     provesNothing,
+    limitedBy,
     anomalies = [],
   } = judge(asListAppend(all, counted, reads, budget), {
     kind: listTransactions({}, rowWording(byIndex)),
     models,
     timeLimitMs: Math.ceil(budget.leftMs),
-    memoryLimitBytes: memoryLeft(),
+    // Reads share their values, so the usual estimate would be too high. The heap guard applies.
+    memoryLimitBytes: Infinity,
     nowMs: budget.nowMs,
     focusFrom: 0,
   });
+  if (limitedBy !== undefined) throw new LimitReached(limitedBy);
   const renamed = (text: string): string =>
     reads === 'items'
       ? text

@@ -69,10 +69,14 @@ export class Budget {
     if (this.#untilClockRead <= 0) this.poll();
   }
 
-  /** `extraBytes`: what is about to be allocated at once. */
-  poll(extraBytes = 0): void {
+  poll(): void {
     this.#untilClockRead = stepsPerClockRead;
     if (this.leftMs <= 0) throw new OutOfTime();
-    if (this.#isHeapFull?.(extraBytes) === true) throw new LimitReached('memory');
+    this.reserve(0);
+  }
+
+  /** Called before a large allocation. Throws LimitReached if it would not fit. */
+  reserve(bytes: number): void {
+    if (this.#isHeapFull?.(bytes) === true) throw new LimitReached('memory');
   }
 }

@@ -1,8 +1,8 @@
 /** Builds the checker of one kind of transactions. */
 
-import { oldGeneration } from 'porcupine-ts/history';
 import type { Checker } from '../checker.ts';
 import type { ModelOption } from '../kind.ts';
+import { memoryLeft } from '../memory.ts';
 import { answeredTransactions } from './effects.ts';
 import type { TransactionKind } from './inference.ts';
 import { judge } from './judge.ts';
@@ -47,9 +47,4 @@ export function transactionsChecker(options: Described): Checker {
       return judge(history, { kind, models, ...limits, isSingle, focusFrom });
     },
   };
-}
-
-export function memoryLeft(): number {
-  const { limit, used } = oldGeneration();
-  return limit - used;
 }

@@ -97,7 +97,7 @@ export class OrderSearch {
 
   /** A cycle that proves that no such order exists; undefined if one does. Throws LimitReached. */
   contradiction(implied: readonly Pair[] = []): readonly CycleStep[] | undefined {
-    this.#budget.poll(100 * (this.#problem.known.length + implied.length));
+    this.#budget.reserve(100 * (this.#problem.known.length + implied.length));
     const trials = new Trials([...this.#problem.known, ...implied]);
     let place: Int32Array | undefined;
     for (;;) {

@@ -45,7 +45,7 @@ function addReads(history: RegisterHistory, graph: GraphBuilder): Access {
   // Lists that are filled at scattered places become slow dictionaries unless they have their length.
   const lists = (length: number): Lists => Array.from({ length }, () => undefined);
   const { count, keyNames } = history.elements;
-  history.budget.poll(16 * (count + keyNames.length));
+  history.budget.reserve(16 * (count + keyNames.length));
   const access: Access = {
     readers: lists(count),
     overwriters: lists(count),
@@ -91,7 +91,7 @@ function addPairs(
   { readers }: Access,
   graph: GraphBuilder,
 ): void {
-  history.budget.poll(20 * pairs.length);
+  history.budget.reserve(20 * pairs.length);
   const sorted = pairs.toSorted(
     (a, b) => a.before - b.before || a.source - b.source || a.worth - b.worth,
   );

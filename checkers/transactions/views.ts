@@ -37,11 +37,25 @@ interface Reader {
   onRead(id: number, key: number, value: unknown, owed: Iterable<number>): void;
 }
 
+/** A transaction of this many steps, such as one that loads the data, is indexed once rather than for each of its readers. */
+const cachedFrom = 64;
+
 /** Visits the reads of every transaction in order. */
 function observe(
   { transactions, elements, budget }: ListHistory | RegisterHistory,
   reader: Reader,
 ): void {
+  const cache = new Map<number, ReadonlyMap<number, number>>();
+  const lastWritesOf = (writer: number): ReadonlyMap<number, number> => {
+    const steps = transactions[writer]?.steps ?? [];
+    const writes = new Map<number, number>();
+    for (const [f, name, value] of steps) {
+      const key = elements.keyOf(name);
+      if (!reader.isRead(f)) writes.set(key, elements.find(key, value));
+    }
+    if (steps.length >= cachedFrom) cache.set(writer, writes);
+    return writes;
+  };
   for (const [id, { isAnswered, steps }] of transactions.entries()) {
     if (!isAnswered || steps.length < 2) continue;
     const reads = steps.filter(([f]) => reader.isRead(f));
@@ -57,11 +71,11 @@ function observe(
       for (const writer of reader.writersOf(key, value)) {
         if (writer === none || observed.has(writer)) continue;
         observed.add(writer);
-        budget.step(transactions[writer]?.steps.length);
-        for (const [f, written, element] of transactions[writer]?.steps ?? []) {
-          if (reader.isRead(f)) continue;
-          const other = elements.keyOf(written);
-          owed.get(other)?.set(writer, elements.find(other, element));
+        const writes = cache.get(writer) ?? lastWritesOf(writer);
+        for (const other of (writes.size < owed.size ? writes : owed).keys()) {
+          budget.step();
+          const element = writes.get(other);
+          if (element !== undefined) owed.get(other)?.set(writer, element);
         }
       }
     }

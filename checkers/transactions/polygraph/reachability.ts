@@ -65,7 +65,7 @@ export class Reachability {
     this.#budget = budget;
     this.#clocks = new Int32Array(nodes * chains.count);
     this.#isActive = new Uint8Array(nodes);
-    budget.poll(20 * to.length);
+    budget.reserve(20 * to.length);
     const targets = Array.from(to);
     this.#successors = Array.from({ length: nodes }, (_, node) => {
       budget.step();

@@ -117,7 +117,7 @@ export function solve(
   const versions = versionsOf(orders, level, chains, budget);
   const constraints = new Constraints(versions, chains, closure, budget);
   if (!constraints.saturate(implied)) return { implied };
-  budget.poll(100 * versions.length);
+  budget.reserve(100 * versions.length);
   if (!new Search(versions, constraints, closure).run()) return { implied };
   const order = closure.topologicalOrder();
   if (order.length < graph.nodes) return { implied };

@@ -34,8 +34,10 @@ const checkShare = 0.78;
 /** Garbage may take this much more before a collection is forced, which keeps collections rare. */
 const garbageShare = 0.08;
 
+type Collect = (options?: { readonly type: 'minor' }) => void;
+
 let knownLimit: number | undefined;
-let collectGarbage: (() => void) | undefined;
+let collectGarbage: Collect | undefined;
 
 /**
  * Whether live objects, with `extraBytes` that are about to be allocated, exceed a share of the heap. Young objects count, because they can
@@ -48,8 +50,11 @@ export function isHeapFull(extraBytes = 0, share = checkShare): boolean {
   if (usedShare() <= share + garbageShare) return false;
   if (collectGarbage === undefined) {
     setFlagsFromString('--expose-gc');
-    collectGarbage = runInNewContext('gc') as () => void;
+    collectGarbage = runInNewContext('gc') as Collect;
   }
+  // Most garbage is young, and cheap to collect.
+  collectGarbage({ type: 'minor' });
+  if (usedShare() <= share) return false;
   collectGarbage();
   return usedShare() > share;
 }
