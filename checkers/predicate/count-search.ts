@@ -46,15 +46,15 @@ function* completions(
   }
 }
 
-/** The choices for one count that add no anomaly to those made, the likeliest first. */
+/** The choices for one count that add no anomaly to those made, `guess` first. */
 function* optionsOf(
   count: Count,
   made: Choices,
+  guess: readonly RowRead[],
   check: Check,
 ): Generator<readonly RowRead[], undefined> {
   const fits = (reads: readonly RowRead[]): boolean =>
     check(new Map(made).set(count, reads)).valid !== false;
-  const guess = guessOf(count);
   if (fits(guess)) yield guess;
   if (isOutOfBounds(count)) return;
   const candidates = count.candidates.map(({ row, versions }) => ({
@@ -77,17 +77,20 @@ function choose(
   let order = counts;
   const restarted = new Set<Count>();
   const made = new Map<Count, readonly RowRead[]>();
+  // A choice that fitted before a restart usually fits again.
+  const latest = new Map<Count, readonly RowRead[]>();
   const stack: (readonly [Count, ReturnType<typeof optionsOf>])[] = [];
   for (;;) {
     const next = order.find((count) => !made.has(count));
     if (next === undefined) return { choices: made };
-    stack.push([next, optionsOf(next, made, check)]);
+    stack.push([next, optionsOf(next, made, latest.get(next) ?? guessOf(next), check)]);
     for (;;) {
       const [count, options] = stack.at(-1) as (typeof stack)[number];
       made.delete(count);
       const { value: reads } = options.next();
       if (reads !== undefined) {
         made.set(count, reads);
+        latest.set(count, reads);
         break;
       }
       stack.pop();

@@ -17,6 +17,7 @@ import { combined, type Task } from './batch.ts';
 import { checkWithCounts } from './count-search.ts';
 import { groupsOf } from './groups.ts';
 import { provesSerializable } from './serial.ts';
+import { provesSerializableWithCounts } from './serial-counts.ts';
 import { isOpenCount, recordedSteps } from './steps.ts';
 
 export interface PredicateOptions {
@@ -52,13 +53,19 @@ function* partialResults(history: History, task: Task): Generator<CheckResult> {
       continue;
     }
     all ??= pairs(history);
+    const positions = group.map(({ position }) => position);
+    const members = load(positions);
+    const counting = members.filter(hasOpenCount);
+    const isObserved = counting.some(({ completion }) => completion?.type === 'ok');
+    if (isObserved && provesSerializableWithCounts(members, task.budget)) {
+      hasProof = true;
+      continue;
+    }
     if (order === '-process') {
       yield checkWithCounts(load([...all.keys()]), task);
       return;
     }
-    const positions = group.map(({ position }) => position);
-    const members = load(positions);
-    if (members.some(hasOpenCount)) withCounts.push(positions);
+    if (counting.length > 0) withCounts.push(positions);
     else batch = batch.concat(members);
     if (batch.length < batchSize) continue;
     yield checkWithCounts(batch, task);

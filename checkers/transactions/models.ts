@@ -198,17 +198,22 @@ const weakerThan: ReadonlyMap<ConsistencyModel, ReadonlySet<ConsistencyModel>> =
 export const isAtLeast = (strong: ConsistencyModel, weak: ConsistencyModel): boolean =>
   weakerThan.get(strong)?.has(weak) ?? false;
 
-const forbiddenBy: ReadonlyMap<ConsistencyModel, ReadonlySet<AnomalyName>> = new Map(
-  consistencyModels.map((one) => [
-    one,
-    new Set([...downwards(one)].flatMap((weak) => [...weak.forbids, ...weak.forbidsToo])),
-  ]),
-);
+const forbiddingModels = new Map<AnomalyName, ReadonlySet<ConsistencyModel>>();
 
 /** Whether the model forbids the anomaly. */
 export function forbids(one: ConsistencyModel, anomaly: AnomalyName): boolean {
-  const forbidden = forbiddenBy.get(one) ?? new Set();
-  return [...withImplied([anomaly])].some((name) => forbidden.has(name));
+  let models = forbiddingModels.get(anomaly);
+  if (models === undefined) {
+    const implied = withImplied([anomaly]);
+    const weakest = consistencyModels.filter((weak) =>
+      [...weak.forbids, ...weak.forbidsToo].some((name) => implied.has(name)),
+    );
+    models = new Set(
+      consistencyModels.filter((strong) => weakest.some((weak) => isAtLeast(strong, weak))),
+    );
+    forbiddingModels.set(anomaly, models);
+  }
+  return models.has(one);
 }
 
 /** Whether a model is decided by itself, and not only through stronger and weaker ones. */
@@ -240,7 +245,7 @@ export function boundary(
   const out = consistencyModels.filter((one) => names.some((name) => forbids(one, name)));
   const implied = withImplied(names.filter(isNamed));
   const isByItself = (one: ConsistencyModel): boolean =>
-    [...downwards(one)].some((weak) => weak.forbids.some((name) => implied.has(name)));
+    [...(weakerThan.get(one) ?? [])].some((weak) => weak.forbids.some((name) => implied.has(name)));
   const isBoundary = (one: ConsistencyModel): boolean =>
     one.forbids.some((name) => implied.has(name)) &&
     !out.some((o) => o !== one && isAtLeast(one, o) && isByItself(o));

@@ -8,7 +8,7 @@ import { clients, limit } from '#packages/core/generator/index';
 import { simulate } from '#packages/core/generator/simulate';
 import { pairs } from '#packages/core/history/pairs';
 import { stream } from '#packages/core/random/random';
-import { renumbered, workloadNamed } from '../claims/valid.ts';
+import { renumbered, validHistory, workloadNamed } from '../claims/valid.ts';
 import { apply } from './table.ts';
 
 const check = (history, model) =>
@@ -85,7 +85,7 @@ function isSerializable(history, isStrict = false) {
 const withCounts = (history) =>
   history.map((op) => ({
     ...op,
-    value: op.value.map(([f, target, rows], at) =>
+    value: op.value?.map(([f, target, rows], at) =>
       f === 'select' && (target[0] + at) % 3 > 0
         ? ['count', target, rows?.length ?? null]
         : [f, target, rows],
@@ -162,6 +162,12 @@ describe('the predicate checker', () => {
       seen[expected] += 1;
     }
     assert.ok(seen.true > 50 && seen.false > 50, JSON.stringify(seen));
+  });
+
+  it('passes the counts of ten concurrent clients', async () => {
+    const shape = { operations: 200, concurrency: 10, troubleOneIn: 50 };
+    const history = withCounts(validHistory('predicate', stream(1, 'counts'), shape));
+    assert.equal((await check(history, 'strict-serializable')).valid, true);
   });
 
   it('passes the counts of correct tables at weaker levels', async () => {
