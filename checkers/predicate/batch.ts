@@ -76,6 +76,9 @@ const repeatableRead = consistencyModel('repeatable-read');
 const forPredicates = (model: ConsistencyModel): ConsistencyModel =>
   model === repeatableRead ? consistencyModel('monotonic-atomic-view') : model;
 
+export const allowsPhantoms = ({ models }: Task): boolean =>
+  models.map(forPredicates).every((one) => !forbids(one, 'internal') && !forbids(one, 'G-single'));
+
 export function checkBatch(all: readonly Pair[], counted: CountReads, task: Task): CheckResult {
   const models = task.models.map(forPredicates);
   const result = checkReads(all, counted, 'predicates', { ...task, models });

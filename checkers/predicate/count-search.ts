@@ -7,8 +7,15 @@ import type { Pair } from '#packages/core/history/pairs';
 import type { CheckResult } from '../checker.ts';
 import { linesOf } from '../objects/findings.ts';
 import { introduction } from '../transactions/witnesses.ts';
-import { checkBatch, type Task } from './batch.ts';
-import { type Candidate, type Count, guessOf, isOutOfBounds, openCounts } from './counts.ts';
+import { allowsPhantoms, checkBatch, type Task } from './batch.ts';
+import {
+  type Candidate,
+  type Count,
+  guessOf,
+  isOutOfBounds,
+  isPlausibleRepeat,
+  openCounts,
+} from './counts.ts';
 import { absent, type RowRead } from './translate.ts';
 import { statementsOf } from './words.ts';
 
@@ -57,8 +64,9 @@ function* optionsOf(
     check(new Map(made).set(count, reads)).valid !== false;
   if (fits(guess)) yield guess;
   if (isOutOfBounds(count)) return;
-  const candidates = count.candidates.map(({ row, versions }) => ({
+  const candidates = count.candidates.map(({ row, expected, versions }) => ({
     row,
+    expected,
     versions: versions.filter((version) => fits([['r', row, version]])),
   }));
   for (const reads of completions([], candidates, count.result, fits)) {
@@ -111,12 +119,16 @@ function garbageCount({ pair, range: [from, to], result, candidates }: Count): C
   return { valid: false, reason: 'found garbage-read', anomalies: [anomaly] };
 }
 
+/** Where phantoms are allowed they are frequent. Among more transactions than this, a repeated count is only checked against its bounds. */
+const exactMax = 12;
+
 const caveat =
   'A count names no rows, so this assumes the likeliest ones. Every other choice of rows has an anomaly too.';
 
 /** Checks the transactions of whole groups. Throws LimitReached. */
 export function checkWithCounts(all: readonly Pair[], task: Task): CheckResult {
-  const counts = openCounts(all);
+  const isBounded = all.length > exactMax && allowsPhantoms(task);
+  const counts = openCounts(all).filter((count) => !(isBounded && isPlausibleRepeat(count)));
   const byPair = Map.groupBy(counts, ({ pair }) => pair);
   const check: Check = (choices) => {
     task.budget.poll();

@@ -5,6 +5,7 @@
 
 import type { Pair } from '#packages/core/history/pairs';
 import type { Budget } from '../transactions/budget.ts';
+import { phantoms } from './phantoms.ts';
 import { isWrite, type PredicateStep, recordedSteps } from './steps.ts';
 
 const transactionsMax = 1000;
@@ -42,7 +43,7 @@ function execute(before: Table, steps: readonly PredicateStep[]): Table | undefi
 }
 
 export function provesSerializableWithCounts(group: readonly Pair[], budget: Budget): boolean {
-  if (group.length > transactionsMax) return false;
+  if (group.length > transactionsMax || phantoms(group).anomalies.length > 0) return false;
   const transactions = group.flatMap((pair, at): Transaction[] => {
     const { invoke, completion } = pair;
     if (completion?.type === 'fail') return [];

@@ -287,6 +287,19 @@ describe('the predicate checker', () => {
     });
   }
 
+  it('bounds a repeated count among many transactions', async () => {
+    const others = [[insert(1)], [insert(2)], [insert(3)], ...Array(12).fill([select()])];
+    for (const [steps, valid] of [
+      [[select(1), count(2)], true],
+      [[select(1), count(3)], false],
+      [[select(1), count(0)], false],
+      [[select(1), count(2), select(1)], false],
+    ]) {
+      const history = ending(sequence(...others, steps), { 2: 'fail' });
+      assert.equal((await check(history, 'MAV')).valid, valid, JSON.stringify(steps));
+    }
+  });
+
   it('follows sessions across groups of rows', async () => {
     const far = ['select', [9, 9, 'index'], []];
     const history = sequence([insert(1)], [far], [insert(9)], [select()]).map((op) => ({
