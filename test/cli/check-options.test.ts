@@ -16,7 +16,7 @@ describe('dissent check: model options', () => {
       it(`passes ${flagOf(name)} to ${kind.name}`, async () => {
         const isModels = name === 'consistencyModels';
         const value = isFlag ?? (isModels ? ['serializable'] : samples.find(accepts));
-        const words = isFlag ? [] : isModels ? value : [JSON.stringify(value)];
+        const words = isFlag ? [] : isModels ? ['serializable'] : [JSON.stringify(value)];
         const create = mock.method(kind, 'create');
         const stderr = mock.method(process.stderr, 'write', () => true);
         const args = ['absent.jsonl', '--model', kind.name, flagOf(name), ...words];
@@ -24,10 +24,10 @@ describe('dissent check: model options', () => {
         const error = await checkCommand()
           .exitOverride()
           .parseAsync(args, { from: 'user' })
-          .catch(String);
+          .then(() => '', String);
         process.exitCode = exitCode;
         // The checker is created before the file is opened.
-        assert.match(`${error}${stderr.mock.calls[0]?.arguments[0]}`, /absent\.jsonl/);
+        assert.match(`${error}${String(stderr.mock.calls[0]?.arguments[0])}`, /absent\.jsonl/);
         assert.deepEqual(create.mock.calls[0]?.arguments[0], { [name]: value });
       });
     }
