@@ -66,6 +66,7 @@ function contest({ contest: rows, systems }: CampaignReportData): string[] {
     'more-than-noise': 'significant',
     'within-noise': 'noise',
     'too-few': 'too few samples',
+    'not-ranked': 'not ranked',
   } as const;
   const body = rows.map((row) => [
     row.kind === null ? '**all faults**' : md(row.kind),

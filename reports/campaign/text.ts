@@ -132,6 +132,7 @@ export const contestProof = ({
   chance,
   verdict,
 }: ContestRow): string => {
+  if (verdict === 'not-ranked') return 'a system has failed runs';
   const pairs = lessOften + moreOften;
   const tied = ties === 0 ? '' : `, ${plural(ties, 'tie')}`;
   if (pairs === 0) return `no difference in ${plural(ties, 'firing')}`;
@@ -149,6 +150,7 @@ export function contestSentence(row: ContestRow, systems: readonly string[]): st
     'more-than-noise': `${row.less} had significantly less downtime`,
     'within-noise': 'the difference is not statistically significant',
     'too-few': 'too few pairs of faults for a significance test',
+    'not-ranked': 'not ranked',
   }[row.verdict];
   return `Downtime ${what}: ${each}; ${judged} ${proof}.`;
 }

@@ -65,7 +65,7 @@ export interface ContestRow {
   readonly moreOften: number;
   readonly ties: number;
   readonly chance: number;
-  readonly verdict: 'more-than-noise' | 'within-noise' | 'too-few';
+  readonly verdict: 'more-than-noise' | 'within-noise' | 'too-few' | 'not-ranked';
 }
 
 export interface GroupRow {
@@ -139,7 +139,7 @@ export interface CampaignReportData {
   readonly failuresLeft: number;
   /** Of all runs. Omitted in results of older versions. */
   readonly outageThreshold?: OutageThreshold;
-  /** All kinds together first. Empty with fewer than two systems whose runs did not fail. */
+  /** All kinds together first. Empty with fewer than two systems. */
   readonly contest: readonly ContestRow[];
   /** Other metrics with a significant difference, by fault and role. */
   readonly differences: readonly TitledMetric[];

@@ -23,6 +23,9 @@ interface Timed extends Omit<Access, 'pair'> {
 /** Other keys are considered only this close to the anomaly, which bounds the memory for a long run. */
 const nearMs = 30_000;
 
+/** An acknowledgement may reach its client after the node has crashed. */
+const inFlightMs = 100;
+
 function timedAccesses(attempt: Attempt): Timed[] {
   const { invoke, completion, outcome } = attempt;
   if (!['read', 'write', 'cas'].includes(invoke.f) || invoke.key === undefined) return [];
@@ -50,8 +53,14 @@ class Register {
     this.#byValue = Map.groupBy(this.#writes, ({ value }) => value);
   }
 
-  lastAcknowledged(beforeMs: number): Timed | undefined {
-    return this.#writes.findLast(({ endMs }) => endMs < beforeMs);
+  lastAcknowledged(crashMs: number): Timed | undefined {
+    return this.#writes.findLast(
+      ({ startMs, endMs }) => startMs < crashMs && endMs < crashMs + inFlightMs,
+    );
+  }
+
+  isWrittenBetween(fromMs: number, toMs: number): boolean {
+    return this.#writes.some(({ startMs, endMs }) => startMs > fromMs && endMs < toMs);
   }
 
   /** The later reads that returned the initial value, or that of a write which preceded this one. */
@@ -111,6 +120,8 @@ function lossAt(
   const misses = write ? own.missing(write).filter(({ endMs }) => endMs > crashMs) : [];
   const [miss] = misses;
   if (write === undefined || miss === undefined) return undefined;
+  // The crash does not explain a read that also misses a later write.
+  if (own.isWrittenBetween(crashMs, miss.startMs)) return undefined;
   if (own.isReadAfter(write, crashMs) || all.some((one) => one.reappears(crashMs)))
     return undefined;
   const between = kills.filter(

@@ -371,6 +371,10 @@ describe('a read that misses a write after a crash', () => {
     );
   });
 
+  it('is stale if it also misses a write made after the crash', async () => {
+    assert.equal(await kindOf(all, call(1, 'write', 4), miss), 'stale-read');
+  });
+
   it('shows a lost write after a failover only at a node that is not behind', async () => {
     const current = other([...call(3, 'write', 8), ...call(2, 'read', null, 8)]);
     assert.equal(await kindOf(['n1'], current, miss), 'lost-write');

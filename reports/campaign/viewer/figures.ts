@@ -44,7 +44,11 @@ function verdictCell(row: ContestRow, systems: readonly string[]): Child {
       proof,
     );
   }
-  const word = row.verdict === 'within-noise' ? 'not significant' : 'too few samples';
+  const word = {
+    'within-noise': 'not significant',
+    'too-few': 'too few samples',
+    'not-ranked': 'not ranked',
+  }[row.verdict];
   return h('div', { class: 'judged' }, word, proof);
 }
 

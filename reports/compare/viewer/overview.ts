@@ -69,7 +69,7 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
             ...differences(all, row),
             ...systems.flatMap((system) => {
               const access = accessInWords(all, row, system);
-              return access === '' ? [] : [h('small', { class: 'clear' }, `${system}: ${access}`)];
+              return access === '' ? [] : [h('small', {}, `${system}: ${access}`)];
             }),
           ),
           lines(systems, (system) => [systemName(systems, system)]),

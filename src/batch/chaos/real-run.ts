@@ -174,6 +174,8 @@ function faultsOf({ faults }: Results, members: number): CampaignFault[] {
       outcome: outcome.kind,
       hit: outcome.kind === 'installed' ? [...rolesOf(fault, members)] : [],
       lostMs: fault.lostMs ?? null,
+      readDowntimeMs: fault.availability?.reads?.lostMs ?? null,
+      writeDowntimeMs: fault.availability?.writes?.lostMs ?? null,
       detectionMs: fault.detectionMs ?? null,
       timeToFirstOkMs: fault.timeToFirstOkMs,
       recoveryMs: fault.recoveryMs,

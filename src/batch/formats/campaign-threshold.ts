@@ -29,7 +29,12 @@ export function downtimeByThreshold(history: History): NonNullable<CampaignRun['
       const span = spans.get(fault);
       return span === undefined
         ? { lostMs: null, unavailableMs: 0 }
-        : { lostMs: outages.downtimeMs(span), unavailableMs: outages.longestMs(span) };
+        : {
+            lostMs: outages.downtimeMs(span),
+            readDowntimeMs: attempts.outages('reads').downtimeMs(span),
+            writeDowntimeMs: attempts.outages('writes').downtimeMs(span),
+            unavailableMs: outages.longestMs(span),
+          };
     });
     return { fromMs, availability: fraction, longestOutageMs, faults };
   });

@@ -17,6 +17,9 @@ const faultSchema = z.strictObject({
   /** The roles of the affected nodes. */
   hit: z.array(z.enum(hitRoles)),
   lostMs: ms,
+  /** Omitted by older versions. */
+  readDowntimeMs: ms.optional(),
+  writeDowntimeMs: ms.optional(),
   detectionMs: ms,
   timeToFirstOkMs: ms,
   recoveryMs: ms,
@@ -54,7 +57,14 @@ export const campaignRunSchema = z.strictObject({
         fromMs: z.number(),
         availability: z.number(),
         longestOutageMs: z.number(),
-        faults: z.array(faultSchema.pick({ lostMs: true, unavailableMs: true })),
+        faults: z.array(
+          faultSchema.pick({
+            lostMs: true,
+            readDowntimeMs: true,
+            writeDowntimeMs: true,
+            unavailableMs: true,
+          }),
+        ),
       }),
     )
     .optional(),

@@ -25,12 +25,21 @@ const scheduleKey = ({ group, seed, seconds, workload }: CampaignRun): string =>
 function commonFirings({ runs, systems }: Pick<Campaign, 'runs' | 'systems'>): Firing[] {
   const firings = new Map<string, Firing & { hits: Set<string>; lostMs: Map<string, number> }>();
   for (const run of runs) {
-    for (const { kind, firing, outcome, hit, lostMs } of run.faults) {
+    for (const {
+      kind,
+      firing,
+      outcome,
+      hit,
+      lostMs,
+      readDowntimeMs,
+      writeDowntimeMs,
+    } of run.faults) {
       if (outcome !== 'installed' || lostMs === null) continue;
       const key = JSON.stringify([scheduleKey(run), firing]);
       const one = firings.get(key) ?? { kind, hits: new Set(), lostMs: new Map() };
       one.hits.add(hit.join());
-      one.lostMs.set(run.system, lostMs);
+      // Local reads must not hide a write outage.
+      one.lostMs.set(run.system, Math.max(lostMs, readDowntimeMs ?? 0, writeDowntimeMs ?? 0));
       firings.set(key, one);
     }
   }
@@ -56,9 +65,9 @@ function rowOf(
 ): ContestRow | undefined {
   const lost = (system: string): number =>
     firings.reduce((sum, { lostMs }) => sum + (lostMs.get(system) ?? 0), 0);
-  const order = systems
-    .filter((system) => !invalid.includes(system))
-    .sort((a, b) => lost(a) - lost(b));
+  const valid = systems.filter((system) => !invalid.includes(system));
+  const isRanked = valid.length > 1;
+  const order = (isRanked ? valid : systems).toSorted((a, b) => lost(a) - lost(b));
   const [less, more] = [order[0], order.at(-1)];
   if (less === undefined || more === undefined || less === more || firings.length === 0) {
     return undefined;
@@ -71,6 +80,8 @@ function rowOf(
   // The best and the worst were selected after the fact, so the test corrects for the number of pairs.
   const chance = Math.min(1, (counted.chance * systems.length * (systems.length - 1)) / 2);
   const isClear = chance <= chanceMax && first > second;
+  const unclear = first + second < fewestPairs ? 'too-few' : 'within-noise';
+  const tested = isClear ? 'more-than-noise' : unclear;
   return {
     kind,
     lostMs: Object.fromEntries(systems.map((system) => [system, lost(system)])),
@@ -80,11 +91,7 @@ function rowOf(
     moreOften: second,
     ties,
     chance,
-    verdict: isClear
-      ? 'more-than-noise'
-      : first + second < fewestPairs
-        ? 'too-few'
-        : 'within-noise',
+    verdict: isRanked ? tested : 'not-ranked',
   };
 }
 
@@ -137,6 +144,8 @@ function episodeOf(fault: CampaignFault): Episode {
     firing: fault.firing,
     figures: {
       lostMs: fault.lostMs,
+      readDowntimeMs: fault.readDowntimeMs ?? null,
+      writeDowntimeMs: fault.writeDowntimeMs ?? null,
       longestOutageMs: fault.unavailableMs,
       detectionMs: fault.detectionMs,
       ...Object.fromEntries(waited.filter(([, value]) => value !== undefined)),

@@ -43,6 +43,15 @@ describe('failover', () => {
     assert.equal(result.rows[0]?.events, 2);
   });
 
+  it('counts no downtime below the outage threshold, and meets no objective by that', async () => {
+    const { result } = await measure({ ways: ['kill'], outageThresholdMs: 5000 }, [
+      'kill p50 < 100ms',
+    ]);
+    assert.deepEqual(result.rows[0]?.outage.values, [0, 0, 0, 0, 0]);
+    assert.equal(result.budget[0]?.isKept, null);
+    assert.match(result.budget[0]?.sentence ?? '', /below the outage threshold/);
+  });
+
   it('detects a doubled election timeout', async () => {
     const systems = ['raft', 'raft:electionTimeoutMs=600'];
     const { result, exitCode } = await measure({ systems, ways: ['kill'] }, ['kill p50 < 600ms']);

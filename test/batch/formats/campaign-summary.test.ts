@@ -319,3 +319,21 @@ describe('campaign: shards', () => {
     assert.throws(() => mergeCampaigns([...three, cell(undefined, 1)], 'x'), twice);
   });
 });
+
+describe('the ranking of a campaign', () => {
+  const rankOf = (exitCode: number) => {
+    const runs = Array.from({ length: 7 }, (_, seed) => [
+      run({ system: 'raft', seed, faults: [fault({ lostMs: 0, writeDowntimeMs: 900 })] }),
+      run({ system: 'paxos', seed, exitCode, faults: [fault({ lostMs: 300 })] }),
+    ]).flat();
+    return contestOf(campaign({ runs }))[0];
+  };
+
+  it('counts write outages that reads hide', () => {
+    assert.partialDeepStrictEqual(rankOf(0), { less: 'paxos', verdict: 'more-than-noise' });
+  });
+
+  it('names no winner among failed runs', () => {
+    assert.equal(rankOf(1)?.verdict, 'not-ranked');
+  });
+});

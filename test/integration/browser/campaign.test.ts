@@ -35,7 +35,7 @@ describe('reports: page of a campaign in a browser', function () {
       viewport: { width, height: 900 },
     });
 
-  it('says first what failed and how to see it again, and who lost less', async () => {
+  it('says first what failed and how to see it again, and the downtime', async () => {
     const page = await open(sample(), 1200);
     assert.match(await page.locator('h1').innerText(), /^Violation 2 failures in 16 real runs and/);
     const failures = page.locator('#failures .failure');
@@ -43,7 +43,7 @@ describe('reports: page of a campaign in a browser', function () {
     assert.match(await failures.first().innerText(), /npx dissent replay store\/chaos\/1\/sim/);
     assert.match(
       await page.locator('#contest').innerText(),
-      /raft had significantly less downtime/,
+      /raft 2\.4 s and paxos 5\.6 s; not ranked/,
     );
     assert.equal(await page.locator('#runs a').count(), 16);
     assert.equal(
