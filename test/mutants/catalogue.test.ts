@@ -16,7 +16,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 describe('the catalogue of mutants', () => {
-  it('has names that are used once', () => {
+  it('has unique ids', () => {
     const ids = [...mutants.map(({ id }) => id), ...notPlanted.flatMap(({ ids }) => ids)];
     assert.deepEqual(
       ids.filter((id, i) => ids.indexOf(id) !== i),
@@ -24,7 +24,7 @@ describe('the catalogue of mutants', () => {
     );
   });
 
-  it('covers every class, both algorithms, known bugs and some of our own', () => {
+  it('covers every class, Raft and Multi-Paxos, and published and original bugs', () => {
     const count = (wanted: (mutant: Mutant) => boolean): number => mutants.filter(wanted).length;
     assert.ok(count((m) => m.source !== 'own') >= 45, 'known bugs');
     assert.ok(count((m) => m.source === 'own') >= 20, 'own');
@@ -33,7 +33,7 @@ describe('the catalogue of mutants', () => {
     assert.ok(count((m) => m.algorithm !== 'paxos') >= 20);
   });
 
-  it('complains of a text that is not there, with mutant, file and text', () => {
+  it('reports a missing or ambiguous find text, with its mutant and file', () => {
     const [mutant] = mutants;
     assert.ok(mutant);
     const file = filesOf(mutant)[0] ?? '';
@@ -51,7 +51,7 @@ describe('the catalogue of mutants', () => {
     assert.throws(() => applyEdits(mutant, file, twice), /2 times/);
   });
 
-  it('tells unexpected survivors from mutants that are hard to find', () => {
+  it('distinguishes unexpected survivors from known hard-to-find mutants', () => {
     const row = (id: string, scenarios: string[] = []) => ({
       mutant: mutantNamed(id),
       system: 'raft',
@@ -79,7 +79,7 @@ describe('the catalogue of mutants', () => {
     );
   });
 
-  it('complains of an unknown name', () => {
+  it('rejects an unknown id', () => {
     assert.throws(() => mutantNamed('R99'), /unknown mutant "R99"; there are: R01, /);
   });
 });

@@ -7,7 +7,7 @@ import { hunted } from './children.ts';
 import { filesOf } from './mutant.ts';
 
 describe('hunting a mutant in another checkout', () => {
-  it('plants it there, and repeats the failing test there without it', async function () {
+  it('mutates that checkout, and reruns the failing test there without the mutant', async function () {
     this.timeout(120_000);
     const root = realpathSync(mkdtempSync(join(tmpdir(), 'dissent-checkout-')));
     try {

@@ -1,4 +1,4 @@
-/** Processes into which a mutant is planted. */
+/** Runs searches and scenarios in child processes that load a mutant. */
 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,8 +20,10 @@ export const mutantEnvironment = (id: string, marks?: string): Record<string, st
   ...(marks === undefined ? {} : { DISSENT_MUTANT_MARKS: marks }),
 });
 
-/** Runs a program of this folder with the mutant in it; its last line is a JSON document. Throws when it fails. */
-async function ask(
+/**
+ * Runs a program of this folder with the mutant, and returns its output lines. Throws if it fails.
+ */
+async function runWithMutant(
   id: string,
   program: string,
   args: readonly string[],
@@ -36,22 +38,28 @@ async function ask(
   return child.stdout.trim().split('\n');
 }
 
-/** How long a process may take beyond the time it was given, in ms. */
+/** How long a process may overrun its time budget. */
 const graceMs = 120_000;
 
-/** A process that shares its machine with others gets at least this part of a core. */
+/** The largest ratio of wall-clock time to CPU time that a loaded machine is allowed. */
 const busyFactor = 20;
 
-async function asked(id: string, request: SearchRequest): Promise<Finding> {
+async function runSearch(id: string, request: SearchRequest): Promise<Finding> {
   const timeoutMs = Math.round(busyFactor * request.seconds * 1000 + graceMs);
-  const lines = await ask(id, './find-one.ts', [JSON.stringify(request)], timeoutMs, request.root);
+  const lines = await runWithMutant(
+    id,
+    './find-one.ts',
+    [JSON.stringify(request)],
+    timeoutMs,
+    request.root,
+  );
   return JSON.parse(lines.at(-1) ?? '');
 }
 
-/** Seeds that fail without any mutant too, by system, workload and seed. */
-const innocent = new Map<string, Promise<boolean>>();
+/** Caches whether a test also fails without a mutant, by system, workload and seed. */
+const baselineFailures = new Map<string, Promise<boolean>>();
 
-/** Whether this seed fails in the same way without a mutant: then it proves nothing. */
+/** Whether this seed fails identically without a mutant, in which case it proves nothing. */
 function failsAnyway(request: SearchRequest, { seed, spec, by, name }: Caught): Promise<boolean> {
   const key = JSON.stringify([
     request.system,
@@ -63,21 +71,21 @@ function failsAnyway(request: SearchRequest, { seed, spec, by, name }: Caught): 
     by,
     name,
   ]);
-  const known = innocent.get(key);
+  const known = baselineFailures.get(key);
   if (known !== undefined) return known;
-  const asking = asked('', { ...request, seed, spec, runs: 1, seconds: 600, by: [by] }).then(
+  const pending = runSearch('', { ...request, seed, spec, runs: 1, seconds: 600, by: [by] }).then(
     (finding) => finding.kind === 'caught' && finding.name === name,
   );
-  innocent.set(key, asking);
-  return asking;
+  baselineFailures.set(key, pending);
+  return pending;
 }
 
-/** Hunts the mutant in a process of its own, until something is found that the mutant is to blame for. */
+/** Hunts in a child process until it finds a failure that the mutant causes. */
 export async function hunted({ id }: Pick<Mutant, 'id'>, request: SearchRequest): Promise<Finding> {
   let left = request;
   let [runs, seconds] = [0, 0];
   for (;;) {
-    const finding = await asked(id, left);
+    const finding = await runSearch(id, left);
     runs += finding.runs;
     seconds += finding.seconds;
     const isOver = finding.kind === 'survived' || !(await failsAnyway(request, finding));
@@ -88,7 +96,7 @@ export async function hunted({ id }: Pick<Mutant, 'id'>, request: SearchRequest)
   }
 }
 
-/** What is left of the test that this seed stands for; undefined when nothing was caught. */
+/** The size of this seed's test after shrinking, or undefined if it does not fail. */
 export async function shrunk(
   { id }: Pick<Mutant, 'id'>,
   request: SearchRequest,
@@ -96,29 +104,29 @@ export async function shrunk(
   budgetSeconds: number,
 ): Promise<Size | undefined> {
   if (finding.kind !== 'caught' || budgetSeconds === 0) return undefined;
-  const asking: SearchRequest = { ...request, seed: finding.seed };
-  const args = ['shrink', JSON.stringify(asking), String(budgetSeconds)];
-  const lines = await ask(id, './find-one.ts', args, 2 * budgetSeconds * 1000 + graceMs);
+  const pending: SearchRequest = { ...request, seed: finding.seed };
+  const args = ['shrink', JSON.stringify(pending), String(budgetSeconds)];
+  const lines = await runWithMutant(id, './find-one.ts', args, 2 * budgetSeconds * 1000 + graceMs);
   return JSON.parse(lines.at(-1) ?? '');
 }
 
-/** The output of trace-hashes.ts with the mutant; with the empty id, without any. */
+/** The output of trace-hashes.ts. The empty id means no mutant. */
 export async function traceHashes(id: string, args: readonly string[]): Promise<readonly string[]> {
-  const lines = await ask(id, './trace-hashes.ts', args, 3_600_000);
+  const lines = await runWithMutant(id, './trace-hashes.ts', args, 3_600_000);
   return JSON.parse(lines.at(-1) ?? '');
 }
 
 export interface Played {
   readonly file: string;
   readonly passed: boolean;
-  /** What was not as expected. */
+  /** The unmet expectations. */
   readonly found: readonly string[];
 }
 
-/** Plays scenarios (names as in `directed`) with the mutant; with the empty id, without any. */
+/** Runs scenarios, named as in `directed`. The empty id means no mutant. */
 export async function played(id: string, scenarios: readonly string[]): Promise<Played[]> {
   const files = scenarios.map((name) => `examples/scenarios/${name}.yaml`);
-  const lines = await ask(id, './play-scenario.ts', files, graceMs);
+  const lines = await runWithMutant(id, './play-scenario.ts', files, graceMs);
   return lines.map((line) => JSON.parse(line));
 }
 

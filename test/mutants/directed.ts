@@ -3,7 +3,7 @@
 export interface Directed {
   /** File name in examples/scenarios, without `.yaml`. */
   readonly scenario: string;
-  /** Schedule of the list of known bugs that it plays. */
+  /** The schedule that it reproduces, from the list of known bugs. */
   readonly schedule?: string;
   readonly catches: readonly string[];
 }

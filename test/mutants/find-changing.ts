@@ -1,6 +1,6 @@
 /**
- * Looks for the mutant that preload.ts has planted in this process, in clusters whose members change all the time: `find-changing.ts RUNS SEED
- * ALGORITHM` prints what gave it away as one JSON document.
+ * Hunts the mutant that preload.ts loaded, under constant membership changes. `find-changing.ts
+ * RUNS SEED ALGORITHM` prints the failure as JSON.
  */
 
 import fc from 'fast-check';

@@ -1,6 +1,7 @@
 /**
- * Hunts in this process, where preload.ts has planted a mutant, and prints what came of it as one JSON document: `find-one.ts REQUEST`
- * prints a Finding, `find-one.ts shrink REQUEST SECONDS` the Size of what is left of the test of its seed.
+ * Hunts the mutant that preload.ts loaded, and prints the result as JSON. `find-one.ts REQUEST`
+ * prints a Finding, and `find-one.ts shrink REQUEST SECONDS` prints the Size of the seed's shrunk
+ * test.
  */
 
 import { shrinkSeed } from '#src/batch/hunt/shrink/shrink-simulated';
@@ -17,7 +18,7 @@ const subjectOf = (system: string, workload?: string): HuntSubject => ({
 
 async function first(request: SearchRequest): Promise<Finding> {
   const subject = subjectOf(request.system, request.workload);
-  // Of computing, so that a busy machine tries no fewer seeds.
+  // The budget is CPU time, so that a busy machine tries as many seeds.
   const before = process.cpuUsage();
   const seconds = (): number => {
     const { user, system } = process.cpuUsage(before);

@@ -1,6 +1,6 @@
 /**
- * Looks for the mutant that preload.ts has planted in this process, in worlds where Multi-Paxos nodes take random steps while their members
- * change: `find-steps.ts RUNS SEED` prints what gave it away as one JSON document.
+ * Hunts the mutant that preload.ts loaded, in random interleavings of Multi-Paxos with
+ * reconfiguration. `find-steps.ts RUNS SEED` prints the failure as JSON.
  */
 
 import { playSteps } from '../builtin/consensus/support/paxos-steps.ts';

@@ -1,5 +1,6 @@
 /**
- * The detection table: plants every mutant into a process of its own, hunts it there, and prints who caught it and after how long.
+ * Prints the detection table: hunts each mutant in its own process, and reports which check caught
+ * it and how soon.
  *
  *     npm run mutants -- R01 P03 --runs 200
  *     npm run mutants -- --algorithm paxos --seconds 30 --json > table.json
@@ -43,7 +44,7 @@ interface Job {
   readonly system: string;
 }
 
-/** A mutant of what both algorithms share is hunted in both. */
+/** A mutant of shared code is hunted in both Raft and Multi-Paxos. */
 function jobsOf(ids: readonly string[], { algorithm, world }: Flags): readonly Job[] {
   const chosen = ids.length === 0 ? mutants : ids.map(mutantNamed);
   return chosen
@@ -78,10 +79,12 @@ const rowOf = async (job: Job, flags: Flags): Promise<Row> => ({
   scenarios: await caughtByScenarios(job.mutant),
 });
 
-/** What a child process said last of what went wrong in it. */
+/** The last error message of a failed child process. */
 function reasonOf(error: unknown): string {
-  const said = error instanceof ExecaError ? String(error.stderr) : String(error);
-  return said.split('\n').find((text) => /Error|Failure|Rotten/.test(text)) ?? said.slice(0, 200);
+  const output = error instanceof ExecaError ? String(error.stderr) : String(error);
+  return (
+    output.split('\n').find((text) => /Error|Failure|Rotten/.test(text)) ?? output.slice(0, 200)
+  );
 }
 
 async function run(ids: readonly string[], flags: Flags): Promise<void> {
@@ -100,7 +103,7 @@ async function run(ids: readonly string[], flags: Flags): Promise<void> {
         rows.push(row);
         words.write(`${line(cells(row))}\n`);
       } catch (error) {
-        // The harness failed, or the mutant is none: no verdict on this one, and the others still get theirs.
+        // The harness failed, or the mutant is invalid. Report that, and continue with the others.
         process.exitCode = exitCodes.harnessFailure;
         words.write(`${line([mutant.id, mutant.class, system, `FAILED: ${reasonOf(error)}`])}\n`);
       }

@@ -1,40 +1,46 @@
-/** A mutant: one known kind of bug, planted in our own code as data (file, text that stands there once, replacement). */
+/** A mutant: a known kind of bug, described as find-and-replace edits to the built-in systems. */
 
 export interface Edit {
   /** Path from the root of the repository. */
   readonly file: string;
-  /** Stands in the file exactly once. */
+  /** Must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }
 
-/** `B` clients can see it, `W` only the nodes' own traces show it (or show it first), `L` progress is lost, `P` only speed. */
+/**
+ * `B`: black-box, visible to clients. `W`: white-box, visible only or first in traces. `L`:
+ * liveness. `P`: performance.
+ */
 export type MutantClass = 'B' | 'W' | 'L' | 'P';
 
 export interface Mutant {
-  /** The row of the list it is taken from, or a name of our own. */
+  /** Its id in the list of known bugs, or a new one. */
   readonly id: string;
   readonly title: string;
   readonly class: MutantClass;
-  /** Its name; `both`: what Raft and Multi-Paxos share. */
+  /** The algorithm's name, or `both` for code that Raft and Multi-Paxos share. */
   readonly algorithm: string;
-  /** Invariants and properties that it breaks, the most direct one first. */
+  /** The invariants and properties that it violates, the most direct one first. */
   readonly breaks: readonly string[];
   readonly edits: readonly Edit[];
-  /** `sim`: needs reordering, duplication, a clock or a disk that only the simulated world has. */
+  /**
+   * `sim` if it needs reordering, duplication, or a clock or disk fault that only the simulator
+   * has.
+   */
   readonly reach: 'sim' | 'real+sim';
-  /** Where such a bug was seen; `own` for those of our invention. */
+  /** Where such a bug was reported, or `own` if it is invented. */
   readonly source: string;
-  /** Workloads that can show it; the first one is tried first. */
+  /** The workloads that can expose it, in the order to try. */
   readonly workloads: readonly string[];
-  /** Why it is a bug here, and by which schedule it shows. */
+  /** Why it is a bug, and which execution exposes it. */
   readonly why: string;
-  /** What the search has to bring along to meet it. */
+  /** The test configuration required to trigger it. */
   readonly needs?: Needs;
 }
 
 export interface Needs {
-  /** Cluster sizes at which it shows; left out: any from 3. */
+  /** The cluster sizes that expose it. Default: any from 3. */
   readonly nodes?: readonly number[];
   /** Limits or options of the algorithm that it needs. */
   readonly options?: Readonly<Record<string, unknown>>;
@@ -42,12 +48,12 @@ export interface Needs {
   readonly faults?: readonly string[];
 }
 
-/** A mutant that cannot be planted: its text is not there (or there more than once). */
+/** An edit's find text is missing or ambiguous. */
 export class MutantRotten extends Error {
   override readonly name = 'MutantRotten';
 }
 
-/** The text with this mutant's edits of `file`. Throws MutantRotten that names mutant, file and text. */
+/** Applies the mutant's edits of `file` to `text`. Throws MutantRotten if one does not apply. */
 export function applyEdits(mutant: Mutant, file: string, text: string): string {
   let out = text;
   for (const edit of mutant.edits) {
@@ -59,7 +65,7 @@ export function applyEdits(mutant: Mutant, file: string, text: string): string {
           `it has to be there once:\n${edit.find}\n  next: look at what became of it and mend test/mutants/catalogue`,
       );
     }
-    // A function, so that `$` in the replacement means itself.
+    // A function, so that `$` in the replacement is literal.
     out = out.replace(edit.find, () => edit.replace);
   }
   return out;

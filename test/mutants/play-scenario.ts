@@ -1,6 +1,6 @@
 /**
- * Plays scenarios and prints, for each, whether everything that it expects holds: one JSON document a line. A mutant (see
- * preload.ts) is caught by a scenario that does not.
+ * Runs scenarios, and prints one JSON line each with whether its expectations hold. A failing
+ * scenario has caught the mutant (see preload.ts).
  */
 
 import { readFileSync } from 'node:fs';
@@ -17,7 +17,7 @@ function play(file: string): { readonly passed: boolean; readonly found: readonl
     );
     return { passed: played.passed, found };
   } catch (error) {
-    // A step that cannot be done: the message it speaks of was never sent.
+    // A step is impossible, because the message that it names was never sent.
     return { passed: false, found: [String(error)] };
   }
 }

@@ -7,14 +7,14 @@ import { mutantNamed, mutants } from './catalogue/index.ts';
 import { applyEdits, filesOf, type Mutant } from './mutant.ts';
 import { plant } from './preload.ts';
 
-/** A fresh copy of the module, beside the one that is loaded already. */
+/** Imports a fresh copy of the module, bypassing the module cache. */
 const load = (file: string, id: string): Promise<Record<string, unknown>> =>
   import(new URL(`../../${file}?mutant=${id}`, import.meta.url).href);
 
-/** Throws a SyntaxError that shows the place. */
+/** The code without types and whitespace. Throws a SyntaxError with the location. */
 const code = (text: string) => stripTypeScriptTypes(text).replace(/\s+/g, '');
 
-describe('planting', () => {
+describe('loading a mutant', () => {
   it('changes the code with every mutant of the catalogue, and the result loads', async function () {
     this.timeout(300_000);
     for (const mutant of mutants) {
@@ -31,7 +31,7 @@ describe('planting', () => {
     }
   });
 
-  it('changes what is loaded, and leaves a mark', async () => {
+  it('mutates imported modules, and records them in the marker file', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'dissent-mutant-'));
     const marks = join(folder, 'marks');
     const file = 'src/builtin/consensus/paxos/ballot.ts';
@@ -51,7 +51,7 @@ describe('planting', () => {
     assert.equal(await compare('original'), false);
   });
 
-  it('complains at once of text that is not there', () => {
+  it('fails immediately if a find text is missing', () => {
     const rotten: Mutant = {
       ...mutantNamed('R01'),
       id: 'rotten',

@@ -1,9 +1,10 @@
 /**
- * Plants a mutant into a process: `DISSENT_MUTANT=R01 node --import ./test/mutants/preload.ts ...`. In `NODE_OPTIONS` it also
- * reaches child processes and worker threads. Without the variable it does nothing.
+ * Loads a mutant into a process: `DISSENT_MUTANT=R01 node --import ./test/mutants/preload.ts ...`.
+ * Through `NODE_OPTIONS` it also reaches child processes and worker threads. Without the variable
+ * it does nothing.
  *
- * `DISSENT_MUTANT_MARKS` names a file that gets a line for every file that was changed on its way into a process: the proof that
- * it was the mutant that ran. `DISSENT_MUTANT_ROOT` names another checkout in which to plant it.
+ * `DISSENT_MUTANT_MARKS` names a file that gets a line per mutated module, as proof that the mutant
+ * ran. `DISSENT_MUTANT_ROOT` names another checkout to mutate.
  */
 
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
@@ -28,12 +29,12 @@ function textOf({ source }: LoadFnOutput): string {
 }
 
 /**
- * Every module loaded from now on is the mutant's, until what is returned is deregistered. Throws MutantRotten at once when an edit
- * does not apply.
+ * Mutates modules as they load, until the returned hooks are deregistered. Throws MutantRotten
+ * immediately if an edit does not apply.
  */
 export function plant(mutant: Mutant, marks?: string): ModuleHooks {
   const files = new Map(filesOf(mutant).map((file) => [pathToFileURL(pathOf(file)).href, file]));
-  // A file that is never loaded would hide that the catalogue has rotted.
+  // Validate eagerly, or an outdated edit in a file that is never loaded would go unnoticed.
   for (const file of files.values()) {
     applyEdits(mutant, file, readFileSync(pathOf(file), 'utf8'));
   }

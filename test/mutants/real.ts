@@ -1,4 +1,4 @@
-/** A mutant on real processes: whole tests of the command line, with the mutant in every node. */
+/** Hunts a mutant on real clusters through the command line, with the mutant in every node. */
 
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ interface Results {
 
 type Caught = Pick<Extract<Finding, { readonly kind: 'caught' }>, 'by' | 'name' | 'explanation'>;
 
-/** Who found something in a run, or undefined. */
+/** The check that failed in a run, if any. */
 function caughtIn({ checkers, exitCode }: Results): Caught | undefined {
   for (const [name, { valid, reason = '' }] of Object.entries(checkers)) {
     if (valid !== false) continue;
@@ -64,7 +64,7 @@ async function oneTest(
   }
 }
 
-/** Runs tests with one seed after the other until one fails. Throws when a test leaves no results. */
+/** Runs consecutive seeds until one fails. Throws if a test writes no results. */
 export async function huntedForReal(mutant: Mutant, request: SearchRequest): Promise<Finding> {
   const startedMs = performance.now();
   const seconds = (): number => (performance.now() - startedMs) / 1000;

@@ -1,18 +1,18 @@
-/** What is asked of a process that hunts one mutant, and what it answers. */
+/** The request to a process that hunts one mutant, and its response. */
 
 import type { FoundBy } from '#src/run/analyze/verdict';
 import type { TestSpec } from '#src/run/spec/spec';
 
 export interface SearchRequest {
   readonly system: string;
-  /** Left out: the swarm draws one for each seed. */
+  /** If undefined, each seed picks a random workload. */
   readonly workload: string | undefined;
   /** The first seed. */
   readonly seed: number;
-  /** Seeds tried at most, and seconds of computing after which no new one is begun. */
+  /** The budget: the maximum number of seeds, and the CPU seconds after which none is started. */
   readonly runs: number;
   readonly seconds: number;
-  /** Who may find something. */
+  /** The enabled detectors. */
   readonly by: readonly FoundBy[];
   /** A name in searches.ts. Default: `blind`. */
   readonly search?: string;
@@ -36,19 +36,19 @@ export type Finding =
     }
   | { readonly kind: 'survived'; readonly runs: number; readonly seconds: number };
 
-/** What is left of a failing test after shrinking. */
+/** The size of a failing test after shrinking. */
 export interface Size {
   readonly faults: number;
   readonly operations: number;
-  /** That shrinking took. */
+  /** The time spent shrinking. */
   readonly seconds: number;
 }
 
 export interface Answer {
-  /** With everything that is there: traces, checkers, demanded progress, nodes that stop themselves. */
+  /** With all detectors: invariants, checkers, liveness and crashes. */
   readonly anyhow: Finding;
-  /** What clients see, and progress, only. */
+  /** With black-box detectors only: checkers and liveness. */
   readonly outside?: Finding;
-  /** Of the test of `anyhow`. */
+  /** The shrunk size of the test in `anyhow`. */
   readonly size?: Size;
 }

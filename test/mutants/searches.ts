@@ -17,7 +17,7 @@ export interface Trial {
   readonly spec?: TestSpec;
 }
 
-/** Runs tests for as long as the caller, which keeps the budget, asks for more. */
+/** Yields tests indefinitely. The caller enforces the budget. */
 export type Search = (subject: HuntSubject, request: SearchRequest) => AsyncGenerator<Trial, void>;
 
 const withFeedback = (choose: 'next' | 'draw'): Search =>

@@ -71,7 +71,7 @@ export const unexpectedSurvivors = (rows: readonly Row[]): readonly string[] =>
     .filter(({ mutant }) => !hardToFind.some(({ ids }) => ids.includes(mutant.id)))
     .map(({ mutant, system }) => `${mutant.id}/${system}`);
 
-/** What all of it comes to: how many of the unsafe ones were caught, and after how many seeds. */
+/** How many safety mutants were caught, and after how many seeds. */
 export function summary(rows: readonly Row[]): string {
   const unsafe = rows.filter(({ mutant }) => mutant.class === 'B' || mutant.class === 'W');
   const slow = rows.filter(({ mutant }) => mutant.class === 'L' || mutant.class === 'P');

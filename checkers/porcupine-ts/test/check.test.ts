@@ -18,7 +18,7 @@ import { opaqueCounter, subjects } from './support/arbitraries.ts';
 type RegisterIn = RegisterInput<number>;
 type RegisterOut = RegisterOutput<number>;
 
-/** Adds in any order; the sum is asked for at the end. Without hints its search is exponential. */
+/** Commutative additions and a read of their sum. Without hints, its search is exponential. */
 const subsetSum: Model<number, { readonly add: number } | 'sum', number> = {
   init: () => 0,
   step: (state, input, output) => {
@@ -27,7 +27,9 @@ const subsetSum: Model<number, { readonly add: number } | 'sum', number> = {
   },
 };
 
-/** Whether some of 40 unknown additions give an odd sum out of even numbers: no, and a search has to try. */
+/**
+ * 40 indeterminate even additions and an odd sum: illegal, but only an exhaustive search can tell.
+ */
 const hopeless: Operation<{ readonly add: number } | 'sum', number>[] = [
   ...Array.from({ length: 40 }, (_, i) => ({
     kind: 'unknown' as const,
@@ -38,13 +40,13 @@ const hopeless: Operation<{ readonly add: number } | 'sum', number>[] = [
 ];
 
 describe('check', () => {
-  it('says ok of nothing', () => {
+  it('accepts an empty history', () => {
     const result = check(register(0), []);
     assert.equal(result.verdict, 'ok');
     assert.deepEqual(result.partitions, []);
   });
 
-  it('gives the linearization, with the unknown outcomes that it needed', () => {
+  it('returns a linearization with only the indeterminate operations that it needs', () => {
     const written: Operation<{ kind: 'write'; value: number }, never> = {
       kind: 'unknown',
       input: { kind: 'write', value: 7 },
@@ -63,7 +65,7 @@ describe('check', () => {
     assert.deepEqual(part.linearization, [written, read]);
   });
 
-  it('takes touching intervals for concurrent', () => {
+  it('treats touching intervals as concurrent', () => {
     const write = (value: number, call: number, end: number) =>
       ({
         kind: 'completed',
@@ -84,7 +86,7 @@ describe('check', () => {
     assert.equal(check(register(0), [write(1, 0, 5), read(0, 6)]).verdict, 'illegal');
   });
 
-  it('goes on to other partitions only when asked to', () => {
+  it('continues after an illegal partition only with `exhaustive`', () => {
     const reads = (
       key: number,
     ): Operation<{ kind: 'get'; key: number }, { kind: 'value'; value: string }>[] => [
@@ -111,7 +113,7 @@ describe('check', () => {
     assert.deepEqual(verdicts(false), [both[0], [2, 'unknown', 'another-partition-is-illegal']]);
   });
 
-  it('that need a long search are left after another was illegal, unless all are wanted', () => {
+  it('skips hard partitions after an illegal one, unless `exhaustive` is true', () => {
     const hard = keyed(subsetSum);
     const under = (key: number, history: typeof hopeless) =>
       history.map((op) => ({ ...op, input: { key, input: op.input } }));
@@ -126,7 +128,7 @@ describe('check', () => {
     assert.deepEqual(reasons(true, 1000), ['time-limit', 'illegal']);
   });
 
-  it('tells several orders that go as far as any can', () => {
+  it('returns several maximal partial linearizations', () => {
     const write = (value: number, call: number, end: number) => ({
       kind: 'completed' as const,
       input: { kind: 'write' as const, value },
@@ -146,16 +148,16 @@ describe('check', () => {
     const [part] = check(casRegister(0), history, { signal }).partitions;
     assert.equal(part?.verdict, 'illegal');
     assert.equal(part.blocked, impossible);
-    // They are looked for when they are asked for, and no limit holds any more.
+    // They are computed lazily, and the check's limits no longer apply.
     signal.aborted = true;
-    const told = part.partialLinearizations.map((order) => order.map(({ call }) => call));
-    assert.deepEqual(told.toSorted(), [
+    const orders = part.partialLinearizations.map((order) => order.map(({ call }) => call));
+    assert.deepEqual(orders.toSorted(), [
       [0, 1],
       [1, 0],
     ]);
   });
 
-  it('explains a quick verdict when it is asked to, whatever the time', () => {
+  it('explains a fast-path verdict lazily, even after an abort', () => {
     const value = (seen: number) => ({ kind: 'value' as const, value: seen });
     const write = (written: number, call: number): Operation<RegisterIn, RegisterOut> => ({
       kind: 'completed',
@@ -179,11 +181,11 @@ describe('check', () => {
     assert.equal(part.blocked, stale);
     assert.deepEqual(part.statesBefore, [2]);
     assert.deepEqual(part.partialLinearizations, [history.slice(0, 2)]);
-    // A copy holds what the original would have told.
+    // Lazy fields survive a spread copy.
     assert.equal({ ...part }.blocked, stale);
   });
 
-  it('refuses what cannot be searched, though not at first', () => {
+  it('finds a stale read in a history that is too hard for the general search alone', () => {
     const long = (input: RegisterIn, output?: RegisterOut): Operation<RegisterIn, RegisterOut> => ({
       kind: 'completed',
       input,
@@ -197,7 +199,7 @@ describe('check', () => {
       const write = long({ kind: 'write', value: i });
       history.push(write, write, long({ kind: 'read' }, value(i)));
     }
-    // One value replaces another, and then the first is read, while all that is open.
+    // A stale read, while all the long operations are open.
     const short: readonly (readonly [RegisterIn, RegisterOut | undefined])[] = [
       [{ kind: 'write', value: 101 }, undefined],
       [{ kind: 'write', value: 102 }, undefined],
@@ -212,7 +214,7 @@ describe('check', () => {
     assert.ok(steps > 1000, `${steps} steps`);
   });
 
-  it('stops at a limit, without a verdict, and says how far it got', () => {
+  it('returns unknown at the time limit, with its step count', () => {
     const result = check(subsetSum, hopeless, { timeLimitMs: 150 });
     // Generous, for busy machines: without the limit it would take years.
     assert.ok(result.elapsedMs < 5000, `${result.elapsedMs} ms`);
@@ -223,13 +225,13 @@ describe('check', () => {
     assert.ok(result.steps > 0);
   });
 
-  it('answers even when there is no time to read the history', () => {
+  it('returns unknown if the limit expires during preprocessing', () => {
     const result = check(subsetSum, hopeless, { timeLimitMs: 1e-9 });
     assert.equal(result.verdict, 'unknown');
     assert.equal(result.partitions[0]?.operations.length, hopeless.length);
   });
 
-  it('decides the same with hardly any memory', () => {
+  it('gives the same verdict under a tiny memory limit', () => {
     const few = hopeless.slice(0, 13).concat(hopeless.slice(-1));
     assert.equal(check(subsetSum, few, { memoryLimitBytes: 2 ** 20 }).verdict, 'illegal');
     assert.equal(check(subsetSum, few).verdict, 'illegal');
@@ -251,7 +253,7 @@ describe('check', () => {
     );
   });
 
-  it('terminates on models with endless states and unknown outcomes', () => {
+  it('terminates on an infinite state space with indeterminate operations', () => {
     const history: Operation<'add' | 'get', number>[] = [
       { kind: 'unknown', input: 'add', call: 0 },
       { kind: 'unknown', input: 'add', call: 0 },
@@ -260,7 +262,7 @@ describe('check', () => {
     assert.equal(check(opaqueCounter, history).verdict, 'illegal');
   });
 
-  it('refuses what is not an interval or a limit', () => {
+  it('rejects invalid intervals and limits', () => {
     const op = { kind: 'completed', input: { kind: 'read' }, output: undefined, id: 'r1' } as const;
     assert.throws(
       () => check(register(0), [{ ...op, call: 5, return: 4 }]),
@@ -291,7 +293,7 @@ describe('events', () => {
     ]);
   });
 
-  it('that cannot be are refused', () => {
+  it('are rejected if calls and returns do not pair up', () => {
     const call = { kind: 'call', id: 1, input: 'x' } as const;
     const back = { kind: 'return', id: 1, output: 'x' } as const;
     assert.throws(() => fromEvents([call, call]), /called twice/);
@@ -319,7 +321,7 @@ describe('a verdict does not change', () => {
     );
   });
 
-  it('when all times are stretched, and only to ok when intervals grow', () => {
+  it('when time is rescaled, and stays ok when intervals widen', () => {
     fc.assert(
       fc.property(subject.histories, fc.nat(3), (history, more) => {
         const { verdict } = check(subject.model, history);
@@ -338,7 +340,7 @@ describe('a verdict does not change', () => {
     );
   });
 
-  it('to illegal when an outcome becomes unknown or an unknown one is added', () => {
+  it('to illegal when an operation becomes indeterminate, or an indeterminate one is added', () => {
     fc.assert(
       fc.property(subject.histories, fc.nat(5), (history, at) => {
         if (check(subject.model, history).verdict !== 'ok') return;
@@ -346,7 +348,7 @@ describe('a verdict does not change', () => {
         const less = history.map((op, i): (typeof history)[number] =>
           i === chosen ? { kind: 'unknown', input: op.input, call: op.call } : op,
         );
-        // What others saw of it may have depended on when it was over, never on its being known.
+        // This only removes constraints, so the old linearization stays valid.
         assert.equal(check(subject.model, less).verdict, 'ok');
         const more = [
           ...history,
@@ -358,7 +360,7 @@ describe('a verdict does not change', () => {
     );
   });
 
-  it('when two histories are two keys of one', () => {
+  it('when two histories are merged under different keys', () => {
     const model = keyed(casRegister(0));
     fc.assert(
       fc.property(subject.histories, subject.histories, (a, b) => {

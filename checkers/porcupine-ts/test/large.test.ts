@@ -1,4 +1,6 @@
-/** Long histories of every shape are decided without search. Times are printed by `tools/large.ts`. */
+/**
+ * The fast paths decide long histories of every collection type. `tools/large.ts` prints timings.
+ */
 
 import assert from 'node:assert/strict';
 import {
@@ -16,8 +18,8 @@ import { random } from './oracle/random.ts';
 
 const operations = 6000 * Number(process.env['DISSENT_FUZZ'] ?? 1);
 
-describe('long histories without search', function () {
-  // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
+describe('the fast paths decide long histories', function () {
+  // These tests are synchronous: a timeout could not interrupt them, only fail on a slow machine.
   this.timeout(0);
 
   for (const [name, make] of large) {
@@ -33,7 +35,7 @@ describe('long histories without search', function () {
       const ordered = new Set(partialLinearizations[0]);
       const earlier = part.operations.filter((op) => op.return < blocked.return);
       assert.ok(!ordered.has(blocked) && earlier.every((op) => ordered.has(op)));
-      // The other procedures name only the operation that is blocked.
+      // The other fast paths report only the blocked operation.
       assert.equal(conflict !== undefined, ['queue', 'stack', 'set that grows'].includes(name));
       if (conflict === undefined) return;
       assert.ok(conflict.length < 20, `${conflict.length} operations`);
@@ -41,7 +43,7 @@ describe('long histories without search', function () {
     });
   }
 
-  it('also if thousands of operations are about one thing', () => {
+  it('with 150 000 operations on one element', () => {
     const many = 150_000;
     const adds = Array.from({ length: many }, (_, n): Operation<SetInput<number>, never> => {
       return {
@@ -62,13 +64,13 @@ describe('long histories without search', function () {
     assert.equal(check(set<number>(), [...adds, read]).verdict, 'ok');
   });
 
-  it('also if a conflict is about most of them', () => {
+  it('with a conflict that involves most operations', () => {
     const many = 130_000;
     const history: Operation<QueueInput<number>, TakeOutput<number>>[] = [];
     for (let n = 0; n < many; n += 1) {
       const input = { kind: 'enqueue', value: n } as const;
       history.push({ kind: 'completed', input, output: undefined, call: n, return: n });
-      // One too few to take all of them.
+      // One dequeue too few to empty the queue.
       if (n > 0) history.push({ kind: 'unknown', input: { kind: 'dequeue' }, call: many + n });
     }
     const time = 2 * many;

@@ -4,7 +4,7 @@ import { registerHistory, type Shape } from './support/generated.ts';
 
 const mix = { read: 0.4, write: 0.4 } as const;
 
-/** Each shape is decided within a few thousand steps for every thousand operations, or this test takes for ever. */
+/** Each shape must take only a few search steps per operation, or the test never finishes. */
 const shapes: readonly Omit<Shape, 'seed'>[] = [
   { ...mix, operations: 3000, clients: 5, values: 5 },
   { ...mix, operations: 3000, clients: 50, values: 5 },

@@ -1,4 +1,4 @@
-/** Marks that all pages share. */
+/** Drawing primitives that all viewers share. */
 
 import assert from 'node:assert/strict';
 import { drawTicks, outline, pathOf, stripes } from '../src/visualize/marks.ts';

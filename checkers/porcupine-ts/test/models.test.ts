@@ -1,4 +1,4 @@
-/** What the models say one step at a time, and that their states are values. */
+/** Single steps of the shipped models, and the immutability of their states. */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -15,8 +15,8 @@ import {
   stack,
 } from '../src/index.ts';
 
-/** Walks back and forth among states: each must stay what it was. */
-function statesStay<State, Input>(
+/** Steps from random earlier states, and asserts that no state is mutated. */
+function assertImmutable<State, Input>(
   model: Model<State, Input, never>,
   contents: (state: State) => unknown,
   inputs: fc.Arbitrary<Input>,
@@ -48,28 +48,28 @@ function statesStay<State, Input>(
 const value = fc.nat(3);
 
 describe('models', () => {
-  it('queues keep their earlier versions', () => {
+  it('queue states are immutable', () => {
     const inputs = fc.oneof(
       value.map((v) => ({ kind: 'enqueue' as const, value: v })),
       fc.constant({ kind: 'dequeue' as const }),
     );
-    statesStay(queue<number>([1]), (state) => state.values(), inputs);
+    assertImmutable(queue<number>([1]), (state) => state.values(), inputs);
   });
 
-  it('stacks keep their earlier versions', () => {
+  it('stack states are immutable', () => {
     const model = stack<number>([1]);
     const inputs = fc.oneof(
       value.map((v) => ({ kind: 'push' as const, value: v })),
       fc.constant({ kind: 'pop' as const }),
     );
-    statesStay(model, (state) => model.describeState?.(state), inputs);
+    assertImmutable(model, (state) => model.describeState?.(state), inputs);
   });
 
-  it('sets keep their earlier versions', () => {
+  it('set states are immutable', () => {
     const inputs = fc
       .tuple(fc.constantFrom('add' as const, 'remove' as const), value)
       .map(([kind, v]) => ({ kind, value: v }));
-    statesStay(set<number>([1]), (state) => state.values().sort(), inputs);
+    assertImmutable(set<number>([1]), (state) => state.values().sort(), inputs);
   });
 
   it('sets of objects compare by contents', () => {
@@ -81,7 +81,7 @@ describe('models', () => {
     assert.equal(elements({ a: 1 }, { a: 2 }), illegal);
   });
 
-  it('elements of a set that look alike are not the same', () => {
+  it('sets distinguish elements with the same string form', () => {
     const alike = [1, '1', 1n, true, 'true', null, 'null', undefined, 'undefined', [1], '[1]'];
     const texts = ['{"a":1}', { a: 1 }, '"a"', 'a', 'NaN', Number.NaN];
     const model = set<unknown>();
@@ -101,13 +101,13 @@ describe('models', () => {
     assert.ok(zero.has(-0) && zero.isExactly([-0, 0]) && !zero.isExactly([0, '0']));
   });
 
-  it('operations on one element of a set are one object, reads are about all', () => {
+  it('sets partition by element, except for reads of the whole set', () => {
     const model = set();
     assert.equal(model.partition?.({ kind: 'add', value: 'x' }), 'x');
     assert.equal(model.partition?.({ kind: 'read' }), undefined);
   });
 
-  it('non-deterministic ones go to all states that are possible', () => {
+  it('nondeterministic models step to the set of all possible states', () => {
     const coin = nondeterministic<string, 'flip' | 'look', string>({
       init: () => ['up'],
       step: (state, input, output) => {
@@ -126,14 +126,14 @@ describe('models', () => {
     assert.equal(coin.describeState?.(['up']), '"up"');
   });
 
-  it('keyed ones keep their shape, so that keys need no search, either', () => {
+  it('keyed models keep their shape, so that fast paths apply per key', () => {
     const { shape } = keyed(queue<number>());
     assert.ok(shape?.kind === 'queue');
     const input = { key: 'k', input: { kind: 'enqueue' as const, value: 3 } };
     assert.deepEqual(shape.view(input, undefined), { kind: 'put', value: 3 });
   });
 
-  it('write what was asked, and the answer where it says more', () => {
+  it('describe an operation by its input, and by its output if that is informative', () => {
     const cas = { kind: 'cas', from: 1, to: 2 } as const;
     const texts = [
       casRegister(0).describe?.({ kind: 'read' }, { kind: 'value', value: 3 }),
@@ -155,7 +155,7 @@ describe('models', () => {
     ]);
   });
 
-  it('are read from lines of a history', () => {
+  it('translate history events into operations', () => {
     const call = (f: string, asked: unknown, answer: unknown) => {
       const invoke = { index: 0, time: 0, type: 'invoke', process: 0, f, value: asked } as const;
       return { invoke, completion: { ...invoke, index: 1, type: 'ok', value: answer } as const };

@@ -31,7 +31,7 @@ const step = fc.record({
   lost: fc.nat(5),
 });
 
-/** Mostly unique writes: the value of the i-th change is i, now and then an old one. */
+/** Mostly unique writes: the i-th writes i, or occasionally an earlier value. */
 function histories({ length, values, moments }: Shape): fc.Arbitrary<History> {
   return fc.array(step, { minLength: 2, maxLength: length }).map((steps) =>
     steps.map(({ f, from, to, call, lasts, lost }, i): History[number] => {
@@ -53,7 +53,7 @@ function histories({ length, values, moments }: Shape): fc.Arbitrary<History> {
   );
 }
 
-/** A history that a register could have made, then disturbed in at most one read. */
+/** A linearizable history with at most one read changed. */
 function plausible(maxLength: number): fc.Arbitrary<History> {
   return fc
     .tuple(fc.array(step, { minLength: 2, maxLength }), fc.nat(99), fc.boolean())
@@ -90,7 +90,7 @@ function plausible(maxLength: number): fc.Arbitrary<History> {
 
 const model = casRegister(0);
 
-/** Compares with the search that knows nothing of registers; counts what the fast methods decided. */
+/** Compares the fast paths with the general search, and counts their verdicts. */
 function compare(arbitrary: fc.Arbitrary<History>): Record<string, number> {
   const seen = { ok: 0, illegal: 0, unsuited: 0 };
   const property = fc.property(arbitrary, (history) => {
@@ -110,8 +110,8 @@ function compare(arbitrary: fc.Arbitrary<History>): Record<string, number> {
   return seen;
 }
 
-describe('the near-linear methods for registers agree with the search', () => {
-  it('on small histories with few moments', () => {
+describe('the register fast paths agree with the general search', () => {
+  it('on small histories with many equal timestamps', () => {
     const seen = compare(histories({ length: 7, values: 5, moments: 10 }));
     assert.ok(Math.min(...Object.values(seen)) > runs / 500, JSON.stringify(seen));
   });

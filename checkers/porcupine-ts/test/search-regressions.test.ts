@@ -1,4 +1,4 @@
-/** Histories on which the search once was wrong, as `npm run test:oracle` found them. */
+/** Regression histories that `npm run test:oracle` found. */
 
 import assert from 'node:assert/strict';
 import {
@@ -20,7 +20,7 @@ const completed = (input: CasRegisterInput<number>, call: number, end: number) =
 });
 
 describe('the search', () => {
-  it('uses an unknown overwrite with the value that is there already, to hide another one before it', () => {
+  it('uses an indeterminate write of the current value to hide another write before it', () => {
     const history = [
       completed({ kind: 'cas', from: 0, to: 2 }, 0, 2),
       completed({ kind: 'write', value: 1 }, 0, 2),
@@ -30,7 +30,7 @@ describe('the search', () => {
     assert.equal(check(casRegister(0), history).verdict, 'ok');
   });
 
-  it('does not take an append that can be hidden for one that cannot, though they append the same', () => {
+  it('distinguishes equal appends if only one can be hidden before a put', () => {
     const get = (value: string, call: number, end: number): Operation<KvInput, KvOutput> => ({
       kind: 'completed',
       input: { kind: 'get', key: 'x' },

@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { check } from '../src/index.ts';
 import { endless, log, orderly } from './support/endless.ts';
 
-describe('the signal of a check', () => {
-  it('when aborted already, gives unknown before anything is tried', () => {
+describe('the abort signal of a check', () => {
+  it('gives unknown without searching if it is already aborted', () => {
     const result = check(log, orderly('a'), { signal: AbortSignal.abort() });
     assert.deepEqual([result.verdict, result.steps], ['unknown', 0]);
     const [part] = result.partitions;
     assert.equal(part?.verdict === 'unknown' && part.reason, 'aborted');
   });
 
-  it('can be aborted by whoever watches the progress, and what was found until then is told', () => {
+  it('can be aborted from onProgress, which keeps the partial results', () => {
     const controller = new AbortController();
     const history = [...orderly('a'), ...endless('b')];
     const result = check(log, history, {
@@ -25,7 +25,7 @@ describe('the signal of a check', () => {
     assert.equal(hard.partialLinearizations[0]?.length, 40);
   });
 
-  it('that nobody aborts changes nothing', () => {
+  it('has no effect unless it is aborted', () => {
     const { signal } = new AbortController();
     assert.equal(check(log, orderly('a'), { signal }).verdict, 'ok');
   });

@@ -1,4 +1,4 @@
-/** What is written or appended again is told apart by the times, so that no search is needed. */
+/** Repeated values are split into epochs by their times, so that the fast paths still apply. */
 
 import { strict as assert } from 'node:assert';
 import { decideFast } from '../src/fast-path.ts';
@@ -73,7 +73,7 @@ const fast = <State, Input, Output>(
   return kind;
 };
 
-describe('what comes again', () => {
+describe('a repeated value', () => {
   const rewritten = [
     write(1, 0, 1),
     read(1, 2, 3),
@@ -83,16 +83,16 @@ describe('what comes again', () => {
     read(1, 10, 11),
   ];
 
-  it('is another value of a register if the first is over', () => {
+  it('counts as a distinct register value once its first epoch has ended', () => {
     assert.equal(fast(casRegister(0), rewritten), 'ok');
   });
 
-  it('cannot be found between', () => {
+  it('cannot be read between its epochs', () => {
     const stale = rewritten.with(3, read(1, 6, 7));
     assert.equal(fast(casRegister(0), stale), 'illegal');
   });
 
-  it('is the same value while somebody could find either', () => {
+  it('stays one value if a read could observe either write', () => {
     const both = [write(1, 0, 5), write(2, 1, 6), write(1, 2, 7), read(1, 3, 8), read(1, 9, 10)];
     const h = registerHistory(problem(casRegister(0), both, () => {}));
     assert.ok(h !== undefined);
@@ -100,7 +100,7 @@ describe('what comes again', () => {
     assert.equal(check(casRegister(0), both).verdict, 'ok');
   });
 
-  it('may be found for ever if nobody knows when it was written', () => {
+  it('may be read at any later time after an indeterminate write', () => {
     const unknown: RegisterOperation = {
       kind: 'unknown',
       input: { kind: 'write', value: 1 },
@@ -111,7 +111,7 @@ describe('what comes again', () => {
     assert.equal(check(casRegister(0), stale).verdict, 'ok');
   });
 
-  it('is appended to the text that was put before its return', () => {
+  it('in an append is attributed to the put that precedes its return', () => {
     const history = [
       put('a', 0, 1),
       append('x', 2, 3),
@@ -124,7 +124,7 @@ describe('what comes again', () => {
     assert.equal(fast(kv(), history.with(5, get('b', 10, 11))), 'illegal');
   });
 
-  it('can be put again, and is searched if that could be found twice', () => {
+  it('in a put uses the fast path, unless it is read in both epochs', () => {
     const history = [put('a', 0, 1), put('b', 2, 3), put('a', 4, 5), get('a', 6, 7)];
     assert.equal(fast(kv(), history), 'ok');
     const twice = [put('a', 0, 1), get('a', 2, 3), put('b', 4, 5), put('a', 6, 7), get('a', 8, 9)];
@@ -133,7 +133,7 @@ describe('what comes again', () => {
     assert.equal(check(kv(), twice.toSpliced(3, 1)).verdict, 'illegal');
   });
 
-  /** Few clients and values, in two of three histories with something else read or written somewhere. */
+  /** Histories with few clients and values. Two in three have one read or write changed. */
   const rewriting = (seed: number): RegisterOperation[] => {
     const next = random(seed);
     const values = 2 + Math.floor(10 * next());
@@ -159,7 +159,7 @@ describe('what comes again', () => {
     return history.with(place, { ...changed, input: { kind: 'write', value }, output: undefined });
   };
 
-  it('leads to the verdicts of a search', () => {
+  it('gets the same verdicts as the general search', () => {
     const decided = { ok: 0, illegal: 0, unsuited: 0 };
     for (let seed = 0; seed < 1500; seed += 1) {
       const p = problem(casRegister(0), rewriting(seed), () => {});

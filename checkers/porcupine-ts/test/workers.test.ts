@@ -61,16 +61,16 @@ const aHistory = fc
 describe('checkInWorkers', function () {
   this.timeout(240_000);
 
-  it('says what check says, of every partition, with the very same operations', async () => {
+  it("returns the same results as check, with the caller's operation objects", async () => {
     const property = fc.asyncProperty(aHistory, async (history) => {
       const there = await checkInWorkers(logs, history, { exhaustive: true, workers: 2 });
-      const here = check(log, history, { exhaustive: true });
+      const inProcess = check(log, history, { exhaustive: true });
       const plain = ({ partitions, verdict, steps }: typeof there) => ({
         partitions,
         verdict,
         steps,
       });
-      assert.deepEqual(plain(there), plain(here));
+      assert.deepEqual(plain(there), plain(inProcess));
       for (const part of there.partitions) {
         for (const op of part.operations) assert.ok(history.includes(op));
         if (part.verdict === 'ok') {
@@ -81,12 +81,12 @@ describe('checkInWorkers', function () {
     await fc.assert(property, { numRuns: 12 });
   });
 
-  it('says ok of nothing', async () => {
+  it('accepts an empty history', async () => {
     const { verdict, partitions } = await checkInWorkers(logs, []);
     assert.deepEqual([verdict, partitions], ['ok', []]);
   });
 
-  it('takes models of this package by name, alone and over keys', async () => {
+  it('loads shipped models by name, plain and keyed', async () => {
     const write = { kind: 'write', value: 1 };
     const read = { kind: 'read' };
     const history: Operation<unknown, unknown>[] = [
@@ -102,7 +102,7 @@ describe('checkInWorkers', function () {
       result.partitions[1]?.verdict === 'illegal' && result.partitions[1].statesBefore,
       [0],
     );
-    // Its result can be shown.
+    // The result can be visualized.
     const alone = await checkInWorkers(shipped('casRegister', 0), history);
     assert.match(
       visualize<unknown, unknown, unknown>(casRegister<unknown>(0) as never, history, alone),
@@ -110,7 +110,7 @@ describe('checkInWorkers', function () {
     );
   });
 
-  it('calls what makes a model with the arguments', async () => {
+  it('passes arguments to a model factory', async () => {
     const history: LogOperation[] = [
       { kind: 'completed', input: { key: 'a' }, output: 'once', call: 0, return: 1 },
     ];
@@ -118,14 +118,14 @@ describe('checkInWorkers', function () {
     assert.equal((await checkInWorkers(named('starting', 'twice'), history)).verdict, 'illegal');
   });
 
-  it('the first illegal partition ends the others', async () => {
+  it('cancels the other partitions at the first illegal one', async () => {
     const history = [...endless('a'), ...wrong('b')];
     const { verdict, partitions } = await checkInWorkers(logs, history, { workers: 2 });
     assert.equal(verdict, 'illegal');
     assert.deepEqual(reasons(partitions), ['another-partition-is-illegal', 'illegal']);
   });
 
-  it('states that cannot be sent arrive as what they were', async () => {
+  it('reconstructs states that cannot be cloned', async () => {
     const { partitions } = await checkInWorkers(named('ofClass'), wrong('a'));
     const [part] = partitions;
     assert.equal(part?.verdict, 'illegal');
@@ -134,7 +134,7 @@ describe('checkInWorkers', function () {
     assert.equal(state.text, ',0,1,2,3,4,5,6,7,8,9');
   });
 
-  it('a queue, a stack and a set say what they held', async () => {
+  it('reports the states of a queue, a stack and a set', async () => {
     const first = { call: 0, return: 1, kind: 'completed', output: undefined } as const;
     const then = { call: 2, return: 3, kind: 'completed' } as const;
     const wrongly = { kind: 'value', value: 5 };
@@ -156,7 +156,7 @@ describe('checkInWorkers', function () {
     }
   });
 
-  it('with exhaustive the others go on', async () => {
+  it('checks all partitions with `exhaustive`', async () => {
     const history = [...wrong('a'), ...many(20), ...wrong('b')];
     const options = { workers: 2, exhaustive: true };
     const { partitions } = await checkInWorkers(logs, history, options);
@@ -165,7 +165,7 @@ describe('checkInWorkers', function () {
     assert.equal(found.filter((one) => one === 'ok').length, 20);
   });
 
-  it('keeps to its time limit, and so does a model that never lets go', async () => {
+  it('enforces the time limit, even on a model that blocks', async () => {
     for (const [model, history] of [
       [logs, [...endless('a'), ...endless('b'), ...orderly('c')]],
       [named('stuck'), orderly('a')],
@@ -180,7 +180,7 @@ describe('checkInWorkers', function () {
     }
   });
 
-  it('a signal ends it at once, before and while it runs', async () => {
+  it('stops on an abort, before or during the check', async () => {
     const before = await checkInWorkers(logs, orderly('a'), { signal: AbortSignal.abort() });
     assert.deepEqual(reasons(before.partitions), ['aborted']);
     const controller = new AbortController();
@@ -191,7 +191,7 @@ describe('checkInWorkers', function () {
     console.log(`      aborted after 300 ms, ended after ${Math.round(during.elapsedMs)} ms`);
   });
 
-  it('tells of progress over all threads, and in the end how far they got', async () => {
+  it('aggregates the progress of all workers, and returns their partial results', async () => {
     const controller = new AbortController();
     const seen: number[] = [];
     const history = [...endless('a'), ...endless('b'), ...orderly('c')];
@@ -210,7 +210,7 @@ describe('checkInWorkers', function () {
       seen,
       seen.toSorted((a, b) => a - b),
     );
-    // A thread that told of progress also tells how far it got.
+    // A worker that reported progress also returns its partial linearization.
     assert.ok(
       parts.some(
         (part) => part.verdict === 'unknown' && part.partialLinearizations[0]?.length === 40,
@@ -218,7 +218,7 @@ describe('checkInWorkers', function () {
     );
   });
 
-  it('rejects with what the model throws, and says what cannot be sent', async () => {
+  it('rejects on model errors, uncloneable values and invalid options', async () => {
     await assert.rejects(checkInWorkers(named('throwing'), orderly('a')), /step is broken/);
     await assert.rejects(
       checkInWorkers(named('notAModel'), orderly('a')),

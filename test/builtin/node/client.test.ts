@@ -49,36 +49,36 @@ describe('client', () => {
     readonly asked?: readonly string[];
   }[] = [
     {
-      name: 'is tried again with the same sequence after a definite refusal',
+      name: 'is retried with the same sequence number after a definite failure',
       script: [refused('no-leader'), refused('overloaded'), ok(null)],
       kind: 'ok',
       asked: ['command 1/1', 'command 1/1', 'command 1/1'],
     },
     {
-      name: 'is tried again with the same sequence after an indefinite refusal',
+      name: 'is retried with the same sequence number after an indeterminate error',
       script: [refused('lost-leadership'), refused('forward-timeout'), ok(null)],
       kind: 'ok',
       asked: ['command 1/1', 'command 1/1', 'command 1/1'],
     },
     {
-      name: 'is tried again with the same sequence after a lost connection',
+      name: 'is retried with the same sequence number after a lost connection',
       script: ['hangup', ok(null)],
       kind: 'ok',
       asked: ['command 1/1', 'command 1/1'],
     },
     {
-      name: 'is tried again with the same sequence after an attempt without answer',
+      name: 'is retried with the same sequence number after a timeout',
       script: ['silent', ok(null)],
       kind: 'ok',
       asked: ['command 1/1', 'command 1/1'],
     },
     {
-      name: 'failed when every attempt was definitely refused',
+      name: 'fails when every attempt definitely failed',
       script: [refused('no-leader')],
       kind: 'fail',
     },
     {
-      name: 'is unknown when one attempt was indefinite and all others were definitely refused',
+      name: 'is unknown when one attempt was indeterminate and all others definitely failed',
       script: [refused('no-leader'), refused('lost-leadership'), refused('no-leader')],
       kind: 'unknown',
     },
@@ -88,19 +88,19 @@ describe('client', () => {
       kind: 'unknown',
     },
     {
-      name: 'is unknown when the answer is no frame',
+      name: 'is unknown when the response is malformed',
       script: ['garbage', refused('no-leader')],
       kind: 'unknown',
     },
-    { name: 'is unknown without any answer', script: ['silent'], kind: 'unknown' },
+    { name: 'is unknown without a response', script: ['silent'], kind: 'unknown' },
     {
-      name: 'failed when it cannot be applied, also after an indefinite attempt',
+      name: 'fails when it cannot be applied, also after an indeterminate attempt',
       script: ['silent', refused('bad-command')],
       kind: 'fail',
       asked: ['command 1/1', 'command 1/1'],
     },
     {
-      name: 'is unknown when its session expired after an indefinite attempt',
+      name: 'is unknown when its session expired after an indeterminate attempt',
       script: ['silent', refused('session-unknown'), ok(null)],
       kind: 'unknown',
       asked: ['command 1/1', 'command 1/1'],
@@ -112,13 +112,13 @@ describe('client', () => {
       asked: ['command 1/1', 'command 1/1', 'open-session', 'command 2/1'],
     },
     {
-      name: 'is unknown when its result is gone',
+      name: 'is unknown when its cached result was evicted',
       script: [refused('sequence-stale')],
       kind: 'unknown',
       asked: ['command 1/1'],
     },
     {
-      name: 'is unknown when the refusal has a code from the future',
+      name: 'is unknown when the error code is unrecognized',
       script: [{ kind: 'error', code: 'moon-phase' as ErrorCode }],
       kind: 'unknown',
     },

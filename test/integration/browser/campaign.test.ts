@@ -27,7 +27,7 @@ const sample = (): Campaign =>
     notRun: ['real raft storm'],
   });
 
-describe('reports: page of a campaign in a browser', function () {
+describe('reports: campaign report in a browser', function () {
   const { complaints, open: openPage } = pagesInBrowser(this);
 
   const open = (data: Campaign, width: number): Promise<Page> =>
@@ -72,7 +72,7 @@ describe('reports: page of a campaign in a browser', function () {
     await page.close();
   });
 
-  it('fits narrow windows, runs nothing that a reason says, and shows a campaign in which nothing ran', async () => {
+  it('fits narrow windows, escapes failure reasons, and renders an empty campaign', async () => {
     const page = await open(sample(), 420);
     const isWider = await page.evaluate('document.documentElement.scrollWidth > innerWidth');
     assert.equal(isWider, false);

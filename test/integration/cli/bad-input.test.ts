@@ -30,7 +30,7 @@ describe('bad input', function () {
       /"meteor".*pause/s,
     ],
     [
-      'a schedule from a file, and kinds of fault that it does not have',
+      'a schedule file with other fault kinds',
       [
         'test',
         'raft',
@@ -42,7 +42,7 @@ describe('bad input', function () {
       /requests partition, which .*kill\.json does not contain.*\nnext:/s,
     ],
     [
-      'a schedule from a file, and how to draw one',
+      'a schedule file with generator flags',
       [
         'test',
         'raft',
@@ -54,7 +54,7 @@ describe('bad input', function () {
       /--intensity hell applies to generated schedules/,
     ],
     [
-      'a hunt with a fault of the other world',
+      'a hunt with a fault that its world does not support',
       ['hunt', 'raft', '--nemesis', 'kill,slicer', '--runs', '1'],
       /slicer.*allowed: --world real/,
     ],
@@ -75,7 +75,7 @@ describe('bad input', function () {
       /not the result of a hunt.*a list of 2\.\nnext:.*--json/s,
     ],
     ['no nodes', ['test', 'raft', '--nodes', '0'], /nodes.*got 0/s],
-    ['half a node', ['test', 'raft', '--nodes', '2.5'], /nodes.*2\.5/s],
+    ['a fractional node count', ['test', 'raft', '--nodes', '2.5'], /nodes.*2\.5/s],
     ['not a number', ['test', 'raft', '--time', 'soon'], /soon/],
     ['a negative rate', ['test', 'raft', '--rate=-1'], /rate.*-1/s],
     ['an unknown option', ['test', 'raft', '--frobnicate'], /frobnicate/],
@@ -113,7 +113,7 @@ describe('bad input', function () {
       /"x".*partition/s,
     ],
     ['a schedule that is not JSON', ['test', 'raft', '--schedule', file('no.json', '{')], /JSON/],
-    ['a schedule that is not there', ['test', 'raft', '--schedule', '/nowhere.json'], /nowhere/],
+    ['a missing schedule file', ['test', 'raft', '--schedule', '/nowhere.json'], /nowhere/],
     [
       'a history with an impossible completion',
       [
@@ -129,8 +129,8 @@ describe('bad input', function () {
     ],
     ['an unreadable history', ['check', '/nowhere.jsonl', '--model', 'register'], /nowhere/],
     ['an unknown model', ['check', file('h.jsonl', ''), '--model', 'toaster'], /toaster/],
-    ['a folder that is no run folder', ['analyze', store.path], /test\.json/],
-    ['ports that are no range', ['test', 'raft', '--ports', '90000-1'], /90000-1/],
+    ['a folder without a run', ['analyze', store.path], /test\.json/],
+    ['an invalid port range', ['test', 'raft', '--ports', '90000-1'], /90000-1/],
   ];
 
   refuses(refused, store.path);

@@ -197,9 +197,9 @@ describe('dissent compare', function () {
     ],
     ['an unknown system', ['compare', 'raft', 'zab'], /"zab".*raft/s],
     ['no rounds', ['compare', 'raft', 'paxos', '--rounds', '0'], /--rounds 0 .*1 to 1000/],
-    ['half a round', ['compare', 'raft', 'paxos', '--rounds', '1.5'], /--rounds 1\.5 /],
+    ['a fractional round count', ['compare', 'raft', 'paxos', '--rounds', '1.5'], /--rounds 1\.5 /],
     ['an unknown fault', ['compare', 'raft', 'paxos', '--nemesis', 'meteor'], /"meteor".*pause/s],
-    ['a workload without time', ['compare', 'raft', 'paxos', '--time', '0'], /time.*0/s],
+    ['a zero duration', ['compare', 'raft', 'paxos', '--time', '0'], /time.*0/s],
   ];
 
   refuses(refused, store.path);

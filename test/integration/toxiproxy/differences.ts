@@ -45,12 +45,12 @@ export const differences = {
   metrics: {
     embedded: 200,
     real: 404,
-    why: 'Whoever cuts a link wants to know whether anything had passed it. The real server counts when it is told to.',
+    why: 'A partition needs evidence that the link carried traffic. The real server counts bytes only on request.',
   },
   emptyPopulate: {
     embedded: [],
     real: null,
-    why: 'A list is a list; clients iterate over it.',
+    why: 'Clients iterate over the list, even if it is empty.',
   },
   loggerInProxyJson: {
     embedded: false,
@@ -60,7 +60,7 @@ export const differences = {
   negativeAttribute: {
     embedded: 400,
     real: 200,
-    why: 'There is no negative delay, rate or size; a typo should be told.',
+    why: 'There is no negative delay, rate or size; a typo should be reported.',
   },
   toxicityAboveOne: { embedded: 400, real: 200, why: 'It is a probability.' },
   upstreamWithoutPort: {

@@ -1,4 +1,4 @@
-/** Disk Paxos: processors that write and read, and disks that only store. */
+/** Disk Paxos: mutants of the processors and the disks. */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -1,4 +1,4 @@
-/** Between the algorithms and the disk: the driver's promise, the write-ahead log and its bytes. */
+/** Durability: the driver's persist-before-send rule, the write-ahead log and its format. */
 
 import type { Mutant } from '../mutant.ts';
 
@@ -7,7 +7,7 @@ const wal = 'src/builtin/node/wal.ts';
 const format = 'src/builtin/node/wal-format.ts';
 const walFiles = 'src/builtin/node/wal-files.ts';
 const generation = 'src/builtin/node/generation.ts';
-/** What is durable in the simulated world. */
+/** The simulator's model of durability. */
 const simDisk = 'src/builtin/sim/disk.ts';
 const durableFile = 'src/builtin/node/durable-file.ts';
 

@@ -1,4 +1,4 @@
-/** Reads that followers answer, whatever the algorithm. */
+/** Follower reads, for every algorithm. */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -1,4 +1,4 @@
-/** All mutants, and those that are not planted, with the reason. */
+/** All mutants, and the known bugs that have none. */
 
 import type { Mutant } from '../mutant.ts';
 import { boundsMutants } from './bounds.ts';
@@ -61,7 +61,7 @@ export const mutants: readonly Mutant[] = [
   ...revertedHeldOut,
 ];
 
-/** Throws RangeError that names those there are. */
+/** Throws a RangeError that lists the known ids. */
 export function mutantNamed(id: string): Mutant {
   const found = mutants.find((mutant) => mutant.id === id);
   if (found !== undefined) return found;

@@ -1,6 +1,6 @@
 /**
- * The state machine: what is applied wrongly is applied wrongly by all nodes alike. No invariant of the log sees it; a workload has to ask
- * for it, and a checker to look at that answer.
+ * State-machine bugs. All replicas apply them identically, so no log invariant detects them: a
+ * workload must exercise the operation, and a checker must verify its result.
  */
 
 import type { Mutant } from '../mutant.ts';

@@ -1,4 +1,4 @@
-/** Known bugs that have no place in our code as it is. They come with the feature that they are bugs of. */
+/** Known bugs without a mutant, because the code lacks the feature that they affect. */
 
 export interface NotPlanted {
   readonly ids: readonly string[];

@@ -1,4 +1,4 @@
-/** Multi-Paxos: ballots, promises and what a new leader makes of them. */
+/** Multi-Paxos phase 1: ballots, promises and the adoption of accepted values. */
 
 import type { Mutant } from '../mutant.ts';
 
@@ -12,7 +12,10 @@ const scout = 'src/builtin/consensus/paxos/scout.ts';
 
 const promises = "  if (!paxos.learner.configurations.isQuorumOfAll('elect', quorum)) return;";
 
-/** A leader goes on asking whom it lacks, and proposes nothing meanwhile: that has to count as few promises, or it mends the bug. */
+/**
+ * A leader keeps collecting missing promises before it proposes. That check must be weakened too,
+ * or it masks the bug.
+ */
 const laterPromises = (isEnough: string): Mutant['edits'] => [
   {
     file: 'src/builtin/consensus/paxos/change.ts',

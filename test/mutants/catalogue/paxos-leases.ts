@@ -1,4 +1,4 @@
-/** Multi-Paxos: reads by a lease. */
+/** Multi-Paxos: lease reads. */
 
 import type { Mutant } from '../mutant.ts';
 

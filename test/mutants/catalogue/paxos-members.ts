@@ -1,4 +1,7 @@
-/** Multi-Paxos: who decides which slot, and snapshots. `test/mutants/find-steps.ts` looks for them in clusters that never keep still. */
+/**
+ * Multi-Paxos: reconfiguration and snapshots. `test/mutants/find-steps.ts` hunts these under
+ * constant membership changes.
+ */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -1,4 +1,4 @@
-/** Multi-Paxos: what is old, late, left out or comes twice. */
+/** Multi-Paxos: stale, delayed, lost and duplicated messages. */
 
 import type { Mutant } from '../mutant.ts';
 

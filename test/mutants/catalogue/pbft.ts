@@ -1,4 +1,4 @@
-/** PBFT: replicas that do not look closely at what others say, and what comes of it when some lie. */
+/** PBFT: missing validation of messages, which Byzantine replicas exploit. */
 
 import type { Mutant } from '../mutant.ts';
 

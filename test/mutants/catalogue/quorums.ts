@@ -1,4 +1,7 @@
-/** Flexible quorums: fewer than half decide, and more than half elect. What everybody forgets are the other questions. */
+/**
+ * Flexible quorums, with small replication quorums and large election quorums. The typical bug is
+ * the wrong quorum for some other purpose.
+ */
 
 import type { Mutant } from '../mutant.ts';
 

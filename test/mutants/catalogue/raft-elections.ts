@@ -1,4 +1,4 @@
-/** Raft: who may lead. */
+/** Raft: leader election. */
 
 import type { Mutant } from '../mutant.ts';
 

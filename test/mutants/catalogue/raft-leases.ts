@@ -1,4 +1,4 @@
-/** Raft: reads by a lease. */
+/** Raft: lease reads. */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -1,4 +1,4 @@
-/** Raft: how logs are made equal, and what counts as committed. */
+/** Raft: log replication and the commit rule. */
 
 import type { Mutant } from '../mutant.ts';
 

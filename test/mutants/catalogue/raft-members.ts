@@ -1,4 +1,4 @@
-/** Raft: who the members are, and the lead that is handed over. */
+/** Raft: membership changes and leadership transfer. */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -1,4 +1,4 @@
-/** Raft: what is old, late or comes twice. */
+/** Raft: stale, delayed and duplicated messages. */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -1,4 +1,4 @@
-/** The way of a request to its answer, and what a client is told of it. */
+/** Request routing, and the outcomes reported to clients. */
 
 import type { Mutant } from '../mutant.ts';
 

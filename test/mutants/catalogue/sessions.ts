@@ -1,4 +1,7 @@
-/** What both algorithms share: exactly-once sessions, the state machine, the way of a request to its answer. */
+/**
+ * Code that Raft and Multi-Paxos share: exactly-once sessions, the state machine and request
+ * routing.
+ */
 
 import type { Mutant } from '../mutant.ts';
 

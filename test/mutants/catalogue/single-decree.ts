@@ -1,4 +1,4 @@
-/** Single-decree Paxos: one value for each key, for ever. */
+/** Single-decree Paxos, with one instance per key. */
 
 import type { Mutant } from '../mutant.ts';
 

@@ -4,8 +4,8 @@ import { checkAllowingTies } from '../../src/cli/judge.ts';
 import { subject } from '../../src/cli/subjects.ts';
 import { parseHistory, validateHistory } from '../../src/history/index.ts';
 
-/** One operation of a register, with the ticks in which it was called and answered. */
-interface Asked {
+/** A register operation, with the clock ticks of its call and return. */
+interface TimedOperation {
   readonly process: number;
   readonly call: number;
   readonly end: number;
@@ -13,8 +13,10 @@ interface Asked {
   readonly read?: number | null;
 }
 
-/** From the definition: is there an order that keeps what is known, that is, earlier ticks first and each process in its own order? */
-function isLinearizable(left: readonly Asked[], value: number | null = null): boolean {
+/**
+ * Brute force: is there a legal order that respects tick order and each process's program order?
+ */
+function isLinearizable(left: readonly TimedOperation[], value: number | null = null): boolean {
   if (left.length === 0) return true;
   return left.some((op, i) => {
     const others = left.filter((other) => other !== op);
@@ -26,7 +28,7 @@ function isLinearizable(left: readonly Asked[], value: number | null = null): bo
   });
 }
 
-/** What each of three processes does, one thing after the other, on a clock of very few ticks. */
+/** Sequential operations of three processes, on a very coarse clock. */
 const steps = fc.array(
   fc.record({
     process: fc.nat({ max: 2 }),
@@ -38,9 +40,9 @@ const steps = fc.array(
   { maxLength: 6 },
 );
 
-const asked = steps.map((all) => {
+const histories = steps.map((all) => {
   const free = [1, 1, 1];
-  return all.map(({ process, wait, takes, write, value }): Asked => {
+  return all.map(({ process, wait, takes, write, value }): TimedOperation => {
     const call = (free[process] as number) + wait;
     free[process] = call + takes;
     const found = value === 0 ? null : value;
@@ -48,8 +50,8 @@ const asked = steps.map((all) => {
   });
 });
 
-/** Events as a recorder writes them: by time, those of one tick in any order that each process allows. */
-function linesOf(operations: readonly Asked[]): string {
+/** The events as JSON lines sorted by time. Ties preserve each process's order. */
+function linesOf(operations: readonly TimedOperation[]): string {
   const events = operations.flatMap(({ process, call, end, wrote, read }) => {
     const f = wrote === undefined ? 'read' : 'write';
     return [
@@ -63,11 +65,11 @@ function linesOf(operations: readonly Asked[]): string {
     .join('');
 }
 
-describe('equal times', () => {
-  it('give the verdict of the definition, or none', () => {
+describe('equal timestamps', () => {
+  it('give the brute-force verdict, or unknown', () => {
     const seen = { true: 0, false: 0, unknown: 0 };
     fc.assert(
-      fc.property(asked, (operations) => {
+      fc.property(histories, (operations) => {
         const read = parseHistory(linesOf(operations), { format: 'jsonl' });
         validateHistory(read.history, read);
         const { verdict, reason } = checkAllowingTies(subject('register', undefined), read, 60_000);
@@ -82,11 +84,11 @@ describe('equal times', () => {
       { numRuns: 5000 },
     );
     assert.ok(seen.true > 100 && seen.false > 100, JSON.stringify(seen));
-    // Few histories are left undecided.
+    // Few histories are inconclusive.
     assert.ok(seen.unknown < 50, JSON.stringify(seen));
   });
 
-  it('do not matter where there is an index, or a clock that always says 0', () => {
+  it('are ignored if events have an index, or all times are 0', () => {
     const line = (index: number | undefined, time: number, type: string, process: number) =>
       `${JSON.stringify({ index, time, type, process, f: 'read' })}\n`;
     const order = (text: string) =>

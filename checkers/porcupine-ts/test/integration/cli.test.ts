@@ -27,14 +27,15 @@ const lines = (...events: readonly Event[]): string =>
     )
     .join('\n');
 
-const asked: Event = [1, 'invoke', 'read', null];
+const readInvocation: Event = [1, 'invoke', 'read', null];
 const history = (answer: unknown): string =>
-  lines([0, 'invoke', 'write', 1], ['nemesis', 'info', 'cut'], [0, 'ok', 'write', 1], asked, [
-    1,
-    'ok',
-    'read',
-    answer,
-  ]);
+  lines(
+    [0, 'invoke', 'write', 1],
+    ['nemesis', 'info', 'cut'],
+    [0, 'ok', 'write', 1],
+    readInvocation,
+    [1, 'ok', 'read', answer],
+  );
 
 describe('porcupine-ts check', function () {
   this.timeout(120_000);
@@ -52,13 +53,13 @@ describe('porcupine-ts check', function () {
     return spawnSync(process.execPath, [bin, 'check', file, ...more], { encoding: 'utf8' });
   }
 
-  it('0: linearizable, in words', () => {
+  it('exits with 0 and a text summary if linearizable', () => {
     const { status, stdout, stderr } = run(history(1), '--model', 'register');
     assert.deepEqual([status, stderr], [0, '']);
     assert.match(stdout, /history\.jsonl: linearizable \(2 operations, register\)/);
   });
 
-  it('1: not linearizable, as JSON, with a page', () => {
+  it('exits with 1 if not linearizable, with JSON output and a visualization', () => {
     const page = join(folder, 'out.html');
     const options = ['--model', 'cas-register', '--init', '7', '--json', '--visualize', page];
     const { status, stdout } = run(history(2), ...options);
@@ -71,7 +72,7 @@ describe('porcupine-ts check', function () {
     assert.ok(html.includes('"row":"nemesis","text":"cut"') && !html.includes('no key'));
   });
 
-  it('1: with the failed write that was read, or the initial value that is missing', () => {
+  it('exits with 1 and points to a failed write that was read, or a missing initial value', () => {
     const failed: readonly Event[] = [
       [0, 'invoke', 'write', 7],
       [0, 'fail', 'write', 7],
@@ -83,7 +84,7 @@ describe('porcupine-ts check', function () {
     const afterFailure = run(lines(...failed, ...read), '--model', 'register');
     assert.equal(afterFailure.status, 1);
     assert.match(afterFailure.stdout, /The only write of 7, by process 0, is recorded as failed/);
-    // Another violation, of another key, on the same line.
+    // A second violation, on another key but the same input line.
     const other: readonly Event[] = [
       [2, 'invoke', 'read', null, 'other'],
       [2, 'ok', 'read', 8, 'other'],
@@ -100,14 +101,14 @@ describe('porcupine-ts check', function () {
     assert.doesNotMatch(given.stdout, /--init/);
   });
 
-  it('2: unknown, when time is up', () => {
+  it('exits with 2 at the time limit', () => {
     const { status, stdout } = run(history(1), '--model', 'register', '--time-limit', '0.000001');
     assert.equal(status, 2);
     assert.match(stdout, /unknown/);
   });
 
-  it('2: unknown, when no answer could have been wrong, for every model', () => {
-    const silent: Readonly<Record<string, readonly [f: string, value: unknown]>> = {
+  it('exits with 2 for a vacuous history, with every model', () => {
+    const vacuous: Readonly<Record<string, readonly [f: string, value: unknown]>> = {
       register: ['write', 1],
       'cas-register': ['write', 1],
       kv: ['append', 'a'],
@@ -119,8 +120,8 @@ describe('porcupine-ts check', function () {
       stack: ['push', 1],
     };
     for (const model of modelNames) {
-      const [f, value] = silent[model] ?? assert.fail(`add a row for the model ${model}`);
-      // To get a lock is an answer that can be wrong.
+      const [f, value] = vacuous[model] ?? assert.fail(`add a row for the model ${model}`);
+      // A successful acquire could be illegal, so it would not be vacuous.
       const end = model === 'mutex' ? 'info' : 'ok';
       const { status, stdout } = run(
         lines([0, 'invoke', f, value, 'k'], [0, end, f, value, 'k']),
@@ -132,10 +133,11 @@ describe('porcupine-ts check', function () {
     }
   });
 
-  it('2: unknown, when the verdict depends on what came first within one tick', () => {
+  it('exits with 2 if the verdict depends on the order within one clock tick', () => {
     const at = (time: number, ...[process, type, f, value]: Event) =>
       `${JSON.stringify({ time, process, type, f, value })}\n`;
-    // Whatever one process did can be explained, what both did cannot: no order of events says what is known of both.
+    // Each process's program order is satisfiable alone, but not both, and no total order of events
+    // expresses just these two constraints.
     const text = [
       at(1, 0, 'invoke', 'write', 2),
       at(1, 1, 'invoke', 'write', 3),
@@ -151,14 +153,24 @@ describe('porcupine-ts check', function () {
     assert.match(stdout, /the clock is too coarse/);
   });
 
-  it('254: what cannot be used, and what is allowed instead', () => {
+  it('exits with 254 for invalid arguments, and lists the allowed values', () => {
     const refused: readonly (readonly [RegExp, string, ...string[]])[] = [
       [/--model is missing.*kv/, history(1)],
       [/--model toString/, history(1), '--model', 'toString'],
       [/--time-limit 0: allowed/, history(1), '--model', 'register', '--time-limit', '0'],
       [/Unknown option '--nope'/, history(1), '--model', 'register', '--nope'],
-      [/history\.jsonl:2: not a JSON object/, `${lines(asked)}\n{\n`, '--model', 'register'],
-      [/history\.jsonl:2: .*earlier one is open/, lines(asked, asked), '--model', 'register'],
+      [
+        /history\.jsonl:2: not a JSON object/,
+        `${lines(readInvocation)}\n{\n`,
+        '--model',
+        'register',
+      ],
+      [
+        /history\.jsonl:2: .*earlier one is open/,
+        lines(readInvocation, readInvocation),
+        '--model',
+        'register',
+      ],
       [/no operations/, '\n', '--model', 'register'],
       [/unknown format "xml"/, history(1), '--model', 'register', '--format', 'xml'],
       [
@@ -169,7 +181,7 @@ describe('porcupine-ts check', function () {
         '--visualize',
         join(folder, 'no', 'o'),
       ],
-      // Before the history is read.
+      // This is checked before the history is parsed.
       [/it is a folder/, '{', '--model', 'register', '--visualize', folder],
     ];
     for (const [message, text, ...more] of refused) {
@@ -183,8 +195,8 @@ describe('porcupine-ts check', function () {
 const read = (...events: readonly Event[]) =>
   parseHistory(lines(...events), { format: 'jsonl' }).history;
 
-describe('a history for models and pages', () => {
-  it('what never ended is unknown, what failed is left out, and names stay', () => {
+describe('translating a history', () => {
+  it('treats pending operations as indeterminate, drops failed ones, and keeps client names', () => {
     const history = read(
       [0, 'invoke', 'write', 1],
       ['anna', 'invoke', 'write', 2],
@@ -197,14 +209,14 @@ describe('a history for models and pages', () => {
       format: 'jsonl',
       warnings: [],
     } as const;
-    const judged = checkEvents(subject('register', undefined), events, 60_000);
+    const checked = checkEvents(subject('register', undefined), events, 60_000);
     assert.deepEqual(
-      judged.history.map(({ id, client, kind }) => [id, client, kind]),
+      checked.history.map(({ id, client, kind }) => [id, client, kind]),
       [[7, 'anna', 'unknown']],
     );
   });
 
-  it('what is by no client annotates: leaders until the next one, others a moment', () => {
+  it('turns non-client events into annotations: intervals for leaders, and instants otherwise', () => {
     const annotations = annotationsOf(
       read(['leaders', 'info', 'n1', 3], ['nemesis', 'info', 'cut'], ['leaders', 'info', 'n2', 4]),
     );
@@ -215,7 +227,7 @@ describe('a history for models and pages', () => {
     ]);
   });
 
-  it('each model reads its operations and refuses others', () => {
+  it("accepts only each model's own operations", () => {
     const translate = (model: string, init: unknown, ...events: readonly Event[]) =>
       pairs(read(...events)).map((pair) => {
         const { idle, ...translated } = subject(model, init).translate(pair);
@@ -268,8 +280,8 @@ describe('a history for models and pages', () => {
         },
       ],
     );
-    // Null is an answer where the object starts as null, else it says nothing.
-    const nothing: readonly Event[] = [asked, [1, 'ok', 'read', null]];
+    // A null read is a result if the initial value is null, and is ignored otherwise.
+    const nothing: readonly Event[] = [readInvocation, [1, 'ok', 'read', null]];
     assert.deepEqual(translate('register', 0, ...nothing), [undefined]);
     assert.equal(translate('register', undefined, ...nothing)[0] === undefined, false);
     for (const model of ['register', 'kv', 'multi-register', 'mutex']) {

@@ -14,7 +14,7 @@ interface Case {
   readonly expected: Known;
 }
 
-/** Per file. What is not decided by then is named; what is decided must be right. */
+/** Per file. Inconclusive files are listed, and all other verdicts must be correct. */
 const timeLimitMs = 2000;
 
 const verdicts = new Map<unknown, string>([
@@ -22,7 +22,7 @@ const verdicts = new Map<unknown, string>([
   [false, 'illegal'],
 ]);
 
-// The shape is the corpora's; a file that is not like that fails the test that reads it.
+// Not validated: a malformed file fails the test that reads it.
 const read = <T>(folder: string, part: string): T =>
   JSON.parse(readFileSync(join(folder, part, 'expected.json'), 'utf8')) as T;
 
@@ -50,19 +50,19 @@ const synthetic = (folder: string): Case[] =>
       expected,
     }));
 
-async function decides(folder: string, cases: readonly Case[]): Promise<void> {
+async function assertVerdicts(folder: string, cases: readonly Case[]): Promise<void> {
   assert.notEqual(cases.length, 0);
-  const undecided: string[] = [];
+  const inconclusive: string[] = [];
   for (const { file, model, init, expected } of cases) {
     const { history } = await readHistory(join(folder, file));
     const checker = linearizable({ model, ...(init === undefined ? {} : { init }) });
     const result = await checker.check({ history, timeLimitMs });
-    if (result.valid === 'unknown') undecided.push(file);
+    if (result.valid === 'unknown') inconclusive.push(file);
     else assert.equal(verdicts.get(result.valid), expected, file);
   }
-  // Being fast is for benchmarks to judge; being right is for this test.
-  if (undecided.length > 0) {
-    console.log(`      undecided within ${timeLimitMs} ms each: ${undecided.join(', ')}`);
+  // A timeout is not a failure: benchmarks cover speed.
+  if (inconclusive.length > 0) {
+    console.log(`      undecided within ${timeLimitMs} ms each: ${inconclusive.join(', ')}`);
   }
 }
 
@@ -72,9 +72,9 @@ describe('verdicts on recorded and generated histories', () => {
     folder = corpusFolder(this);
   });
 
-  it("porcupine's: etcd and key-value stores", () => decides(folder, porcupine(folder)));
+  it("porcupine's: etcd and key-value stores", () => assertVerdicts(folder, porcupine(folder)));
 
-  it("knossos': registers", () => decides(folder, knossos(folder)));
+  it("knossos': registers", () => assertVerdicts(folder, knossos(folder)));
 
-  it('synthetic ones that are hard', () => decides(folder, synthetic(folder))).timeout(0);
+  it('synthetic ones that are hard', () => assertVerdicts(folder, synthetic(folder))).timeout(0);
 });

@@ -1,4 +1,7 @@
-/** How much is done between two looks at the clock: counted, as busy machines make times mean little. */
+/**
+ * Bounds the work between two polls of the deadline. Counts calls, because times are unreliable on
+ * a busy machine.
+ */
 
 import assert from 'node:assert/strict';
 import { casRegister, check, type Model, type Operation } from '../../src/index.ts';
@@ -9,22 +12,22 @@ import { registerHistory } from '../support/generated.ts';
 type AnyModel = Model<unknown, unknown, unknown>;
 
 const operations = 20_000;
-/** A look costs less than a microsecond, what a model is asked mostly less than ten. */
+/** A poll takes under 1 µs, and a model call usually under 10 µs. */
 const mostCalls = 25_000;
-/** Turns of a loop that asks the model nothing take less. */
-const turnsPerLook = 10_000;
+/** Loop iterations without model calls are cheaper. */
+const iterationsPerPoll = 10_000;
 
-/** The same model; `asked` is called whenever it is. */
-function watched<Value extends object>(model: Value, asked: () => void): Value {
+/** Wraps a model, and calls `onCall` on every call to it. */
+function instrumented<Value extends object>(model: Value, onCall: () => void): Value {
   return new Proxy(model, {
     get(target, name): unknown {
       const value: unknown = Reflect.get(target, name);
       if (typeof value === 'object' && value !== null && name === 'shape') {
-        return watched(value, asked);
+        return instrumented(value, onCall);
       }
       if (typeof value !== 'function') return value;
       return (...args: readonly unknown[]): unknown => {
-        asked();
+        onCall();
         return Reflect.apply(value, target, args);
       };
     },
@@ -33,35 +36,35 @@ function watched<Value extends object>(model: Value, asked: () => void): Value {
 
 interface Counts {
   readonly verdict: string;
-  readonly looks: number;
-  /** The most that the model was asked between two looks, and after the last one if that said to stop. */
+  readonly polls: number;
+  /** The most model calls between two polls, and the calls after the poll that aborted. */
   readonly mostCalls: number;
   readonly callsAfterStop: number;
 }
 
-/** A signal that is asked at every look, and is aborted from one on. */
+/** Checks with a signal that counts polls, and aborts from poll `stopAt` on. */
 function counted(
   model: AnyModel,
   history: readonly Operation<unknown, unknown>[],
   stopAt = Infinity,
 ): Counts {
-  let [looks, calls, most] = [0, 0, 0];
+  let [polls, calls, most] = [0, 0, 0];
   const signal = {
     get aborted() {
-      looks += 1;
-      // Whoever is told to stop asks why.
-      if (looks <= stopAt) {
+      polls += 1;
+      // After an abort, the checker polls again to find the reason.
+      if (polls <= stopAt) {
         most = Math.max(most, calls);
         calls = 0;
       }
-      return looks >= stopAt;
+      return polls >= stopAt;
     },
   };
-  const asked = (): void => {
+  const onCall = (): void => {
     calls += 1;
   };
-  const { verdict } = check(watched(model, asked), history, { signal });
-  return { verdict, looks, mostCalls: Math.max(most, calls), callsAfterStop: calls };
+  const { verdict } = check(instrumented(model, onCall), history, { signal });
+  return { verdict, polls, mostCalls: Math.max(most, calls), callsAfterStop: calls };
 }
 
 interface Subject {
@@ -90,8 +93,8 @@ function subjects(): readonly Subject[] {
   return found;
 }
 
-describe('between two looks at the clock', function () {
-  // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
+describe('deadline polling', function () {
+  // These tests are synchronous: a timeout could not interrupt them, only fail on a slow machine.
   this.timeout(0);
 
   // The checker polls more often when the machine is slow. A frozen clock gives the fewest polls, and the same number in every run.
@@ -103,16 +106,16 @@ describe('between two looks at the clock', function () {
   });
 
   for (const { name, model, history } of subjects()) {
-    it(`a ${name} is not worked on for long`, () => {
+    it(`is frequent, and aborts promptly, for a ${name}`, () => {
       const all = counted(model, history);
       assert.notEqual(all.verdict, 'unknown');
       assert.ok(all.mostCalls <= mostCalls, `${all.mostCalls} calls of the model`);
-      const least = (10 * history.length) / turnsPerLook;
-      assert.ok(all.looks >= least, `${all.looks} looks`);
+      const least = (10 * history.length) / iterationsPerPoll;
+      assert.ok(all.polls >= least, `${all.polls} polls`);
       for (const share of [0.1, 0.5, 0.9]) {
-        const stopAt = Math.ceil(share * all.looks);
+        const stopAt = Math.ceil(share * all.polls);
         const stopped = counted(model, history, stopAt);
-        assert.notEqual(stopped.verdict, 'ok', `stopped at look ${stopAt} of ${all.looks}`);
+        assert.notEqual(stopped.verdict, 'ok', `stopped at poll ${stopAt} of ${all.polls}`);
         assert.ok(stopped.callsAfterStop <= 256, `${stopped.callsAfterStop} calls`);
       }
     });

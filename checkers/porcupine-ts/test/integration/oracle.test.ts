@@ -1,4 +1,7 @@
-/** Everything that `check` says, compared with the definition. The long form is `npm run test:oracle`. */
+/**
+ * Differential tests of `check` against a brute-force oracle. `npm run test:oracle` is the long
+ * version.
+ */
 
 import assert from 'node:assert/strict';
 import { mutex } from '../../src/index.ts';
@@ -15,11 +18,11 @@ const runsPerModel = 20_000 * factor;
 const fastRuns = 2000 * factor;
 const seed = Number(process.env['DISSENT_SEED'] ?? 1);
 
-/** Names of subjects by model: `set`, `set that grows`, ... are about one. */
+/** Subject names grouped by model: `set` and `set that grows` are one family. */
 const families = Map.groupBy(subjects.keys(), (name) => name.split(/,| with| that| by| down/)[0]);
 
-describe('check agrees with the definition on small random histories', function () {
-  // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
+describe('check agrees with brute force on small random histories', function () {
+  // These tests are synchronous: a timeout could not interrupt them, only fail on a slow machine.
   this.timeout(0);
 
   for (const [family, names] of families) {
@@ -34,32 +37,32 @@ describe('check agrees with the definition on small random histories', function 
   }
 });
 
-describe('the methods without search agree with the search', function () {
+describe('the fast paths agree with the general search', function () {
   this.timeout(0);
 
   for (const subject of fastSubjects) {
-    it(`about a ${subject}`, () => {
+    it(`on a ${subject}`, () => {
       const { ok, illegal } = mustAgree({ kind: 'fast', subject, seed, from: 0, to: fastRuns });
       assert.ok(Math.min(ok, illegal) > fastRuns / 10, `${ok} ok, ${illegal} illegal`);
     });
   }
 });
 
-describe('a walk through the events of a register agrees with the search', function () {
+describe('the register beam agrees with the general search', function () {
   this.timeout(0);
 
   for (const subject of walkSubjects) {
-    it(`about ${subject}`, () => {
+    it(`on ${subject}`, () => {
       const what = { kind: 'walk', subject, seed, from: 0, to: fastRuns } as const;
       const { ok, illegal, unsuited } = mustAgree(what);
       assert.ok(Math.min(ok, illegal) > fastRuns / 10, `${ok} ok, ${illegal} illegal`);
-      // Of histories this small it misses one in ten thousand, or it has become worse.
+      // The beam is incomplete, but misses only about 1 in 10 000 witnesses at this size.
       assert.ok(unsuited * 1000 <= ok, `${unsuited} missed, ${ok} found`);
     });
   }
 });
 
-describe('a search that knows the kind of object agrees with the definition where many outcomes are unknown', function () {
+describe('the field and subset-sum searches agree with brute force on many indeterminate operations', function () {
   this.timeout(0);
 
   for (const subject of knownSubjects) {
@@ -89,8 +92,8 @@ const about = {
   anyAnswer: () => nobody.answer,
 };
 
-describe('the comparison itself', () => {
-  it('finds a wrong verdict', () => {
+describe('the differential harness', () => {
+  it('detects a wrong verdict', () => {
     const model = { init: () => false, step: () => false };
     assert.throws(
       () => againstDefinition({ ...about, model }, [acquire(0), acquire(2)]),
@@ -98,7 +101,7 @@ describe('the comparison itself', () => {
     );
   });
 
-  it('finds a method without search that is wrong', () => {
+  it('detects a wrong fast path', () => {
     const shape = {
       kind: 'toggle' as const,
       initial: false,
@@ -111,7 +114,7 @@ describe('the comparison itself', () => {
     );
   });
 
-  it('says how to see a disagreement again, with the smallest history', () => {
+  it('shrinks a disagreement to a minimal history', () => {
     const judge = (history: readonly { readonly call: number }[]) => {
       if (history.filter(({ call }) => call > 3).length > 1) throw new Error('two late ones');
       return [];
@@ -126,16 +129,14 @@ describe('the comparison itself', () => {
   it('makes the same histories from the same seed', () => {
     const of = (seed: number): string =>
       subjects.get('queue')?.((subject) => {
-        const dice = random(seedOf(seed, 0));
-        return JSON.stringify(
-          Array.from({ length: 9 }, () => generate(subject, dice, small(dice))),
-        );
+        const rng = random(seedOf(seed, 0));
+        return JSON.stringify(Array.from({ length: 9 }, () => generate(subject, rng, small(rng))));
       }) ?? '';
     assert.equal(of(5), of(5));
     assert.notEqual(of(5), of(6));
   });
 
-  it('refuses a subject that it does not have', () => {
+  it('rejects an unknown subject', () => {
     const what = { kind: 'fast' as const, subject: 'deque', seed: 5, from: 0, to: 1 };
     assert.throws(() => campaign(what), /Allowed: register/);
   });

@@ -95,7 +95,7 @@ describe('the package', function () {
     rmSync(folder, { recursive: true });
   });
 
-  it('packing leaves the folder as it was', () => {
+  it('leaves the source folder unchanged when it is packed', () => {
     const copy = join(folder, 'repository', 'checkers', 'porcupine-ts');
     const source = new URL('../../package.json', import.meta.url);
     assert.equal(readFileSync(join(copy, 'package.json'), 'utf8'), readFileSync(source, 'utf8'));
@@ -103,7 +103,7 @@ describe('the package', function () {
     assert.equal(existsSync(join(copy, 'package.source.json')), false);
   });
 
-  it('holds JavaScript, types, a licence and a page about it, and nothing else', () => {
+  it('contains only JavaScript, types, a licence and documentation', () => {
     const installed = join(app, 'node_modules', 'porcupine-ts');
     const files = globSync('**/*', { cwd: installed, withFileTypes: true })
       .filter((entry) => entry.isFile())
@@ -122,13 +122,13 @@ describe('the package', function () {
     for (const target of targets) assert.ok(existsSync(join(installed, target)), target);
   });
 
-  it('is imported by the Node that runs the tests, threads included', () => {
+  it('works on the current Node, including worker threads', () => {
     assert.equal(mustRun(app, process.execPath, 'use.js'), 'illegal <!doctype html> ok illegal\n');
     const inline = ['--input-type=module', '-e', script.replace(/ {2}\(await.*here.*\n/, '')];
     assert.equal(mustRun(app, process.execPath, ...inline), 'illegal <!doctype html> ok\n');
   });
 
-  it('is imported by an older Node, threads included', function () {
+  it('works on an older Node, including worker threads', function () {
     const node = olderNode();
     if (node === undefined) {
       return skip(this, 'no Node 20 to 23 on PATH');
@@ -137,7 +137,7 @@ describe('the package', function () {
     assert.equal(mustRun(app, node, 'use.js'), 'illegal <!doctype html> ok illegal\n');
   });
 
-  it('has types, for every way in which they are looked for', () => {
+  it('has types under nodenext and bundler resolution', () => {
     writeFileSync(join(app, 'use.ts'), typed);
     const options = ['--noEmit', '--strict', '--skipLibCheck', 'false', '--types', ''];
     // Neither the types of Node nor those of a browser are needed.
@@ -166,7 +166,7 @@ describe('the package', function () {
     assert.match(readFileSync(join(app, 'out.html'), 'utf8'), /^<!doctype html>/);
   });
 
-  it('what is published points at what was built', () => {
+  it('has a published manifest that points to dist', () => {
     const { exports, sideEffects, scripts } = published({
       scripts: {},
       exports: { '.': './src/index.ts', './package.json': './package.json' },
@@ -208,7 +208,7 @@ describe('the package in Chromium', function () {
     if (folder !== '') rmSync(folder, { recursive: true });
   });
 
-  it('checks a history, in a worker too, and draws it', async () => {
+  it('checks a history, also in a web worker, and visualizes it', async () => {
     const { app } = packAndInstall(folder);
     writeFileSync(join(app, 'page.js'), inPage);
     writeFileSync(join(app, 'worker.js'), "import 'porcupine-ts/worker';\n");

@@ -1,4 +1,4 @@
-/** What the README says is what happens: its programs are run, its tables are complete. */
+/** Runs the README's examples, and checks that its tables are complete. */
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,10 @@ const index = readFileSync(path('../src/index.ts'), 'utf8');
 
 interface Program {
   readonly line: number;
-  /** A name for others to import it by, or `continued`, or `browser`, which cannot be run here; mostly nothing. */
+  /**
+   * The code fence's info string: a module name for other examples to import, `continued`,
+   * `browser` (not run here), or empty.
+   */
   readonly about: string;
   readonly text: string;
 }
@@ -30,9 +33,9 @@ const programs: readonly Program[] = [...readme.matchAll(/^```ts ?(.*)\n([\s\S]*
   }),
 );
 
-/** What a program says it prints: `console.log(...); // => this`. */
-const promised = (text: string): readonly string[] =>
-  [...text.matchAll(/\/\/ => (.*)$/gm)].map(({ 1: said = '' }) => said);
+/** An example's documented output: `console.log(...); // => this`. */
+const documentedOutput = (text: string): readonly string[] =>
+  [...text.matchAll(/\/\/ => (.*)$/gm)].map(({ 1: output = '' }) => output);
 
 const exported = [...index.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(
   ({ 1: names = '' }) =>
@@ -55,7 +58,7 @@ describe('the README', function () {
     rmSync(folder, { recursive: true });
   });
 
-  it('every program prints what it promises, and its types are right', () => {
+  it('has examples that type-check and print their documented output', () => {
     assert.ok(programs.length >= 8);
     let before = '';
     const files: string[] = [];
@@ -67,8 +70,11 @@ describe('the README', function () {
       files.push(file);
       writeFileSync(join(folder, file), before);
       const lines = mustRun(folder, process.execPath, file).split('\n').slice(0, -1);
-      assert.deepEqual(lines, promised(before), `README.md, line ${line}`);
-      assert.ok(about.endsWith('.ts') || promised(text).length > 0, `line ${line} prints nothing`);
+      assert.deepEqual(lines, documentedOutput(before), `README.md, line ${line}`);
+      assert.ok(
+        about.endsWith('.ts') || documentedOutput(text).length > 0,
+        `line ${line} prints nothing`,
+      );
     }
     const types = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
     const more = ['--allowImportingTsExtensions', '--skipLibCheck', '--types', 'node'];
@@ -92,7 +98,7 @@ describe('the README', function () {
     );
   });
 
-  it('the models that have a name for threads are those that are exported', () => {
+  it('exports exactly the models that workers can load by name', () => {
     const models = Object.entries(all)
       .filter(([name]) =>
         new RegExp(`export \\{[^}]*\\b${name}\\b[^}]*\\} from './models/`).test(index),

@@ -43,7 +43,7 @@ const read = (client: string, key: string, value: unknown, call: number, end: nu
   output: { kind: 'value', value },
   return: end,
 });
-const lost = (client: string, key: string, value: unknown, call: number): Op => ({
+const indeterminate = (client: string, key: string, value: unknown, call: number): Op => ({
   kind: 'unknown',
   client,
   input: { key, input: { kind: 'write', value } },
@@ -53,7 +53,7 @@ const lost = (client: string, key: string, value: unknown, call: number): Op => 
 const good: readonly Op[] = [
   write('anna', 'good', 1, 0, 10),
   read('ben', 'good', 1, 5, 12),
-  lost('anna', 'good', 2, 14),
+  indeterminate('anna', 'good', 2, 14),
   read('ben', 'good', 2, 20, 25),
 ];
 const stale: readonly Op[] = [
@@ -62,7 +62,7 @@ const stale: readonly Op[] = [
   read('ben', 'bad', 1, 40, 44),
 ];
 
-/** Writes one after the other and reads of them by others, all in order. */
+/** A linearizable history of sequential writes, each read by another client. */
 const long = (n: number, values = n): Op[] =>
   Array.from({ length: n }, (_, i) =>
     i % 2 === 0
@@ -77,16 +77,16 @@ const anInterval = fc.record({
 });
 
 describe('visualize', () => {
-  it('the viewer in the package is the one in its folder', () => {
+  it('ships a viewer bundle that matches its source', () => {
     assert.deepEqual({ ...built }, buildViewer());
   });
 
-  it('refuses a result of another history', () => {
+  it('rejects the result of a different history', () => {
     const result = check(model, good);
     assert.throws(() => visualize(model, structuredClone(good), result), RangeError);
   });
 
-  it('follows the states and says what the model refuses', () => {
+  it('records the state after each step, and the illegal operation', () => {
     const history = [...good, ...stale];
     const page = collect(model, history, check(model, history, { exhaustive: true }), {});
     assert.deepEqual(
@@ -108,8 +108,8 @@ describe('visualize', () => {
     assert.equal(ok?.return[2], null);
   });
 
-  it('says of what could come next what the model says to it', () => {
-    const history = [...stale, lost('cleo', 'bad', 7, 35), read('dora', 'bad', 2, 41, 45)];
+  it('marks each candidate for the next step as legal or illegal', () => {
+    const history = [...stale, indeterminate('cleo', 'bad', 7, 35), read('dora', 'bad', 2, 41, 45)];
     const page = collect(model, history, check(model, history), {});
     const [part] = page.parts;
     assert.deepEqual(
@@ -127,7 +127,7 @@ describe('visualize', () => {
     assert.deepEqual(fine.parts[0]?.orders[0]?.next, []);
   });
 
-  it('a state may be undefined', () => {
+  it('supports undefined as a state', () => {
     const box: Model<string | undefined, string | undefined, undefined> = {
       init: () => undefined,
       step: (_, input) => input,
@@ -146,7 +146,7 @@ describe('visualize', () => {
     );
   });
 
-  it('long states are shortened, and a model without words is shown as JSON', () => {
+  it('truncates long states, and falls back to JSON without `describe`', () => {
     const log: Model<string, string, undefined> = { init: () => '', step: (all, one) => all + one };
     const history = Array.from({ length: 50 }, (_, i) => ({
       kind: 'completed' as const,
@@ -160,7 +160,7 @@ describe('visualize', () => {
     assert.ok(page.texts.some((text) => text.includes(' more … ')));
   });
 
-  it('what lasts until the next of its row ends there, and is not shaded', () => {
+  it("ends an annotation with `end: 'next'` at the next in its row, without shading", () => {
     const annotations = [
       { row: 'leaders', text: 'n2', start: 20, end: 'next' },
       { row: 'faults', text: 'cut', start: 5, end: Infinity },
@@ -180,20 +180,20 @@ describe('visualize', () => {
     );
   });
 
-  it('outcomes that nobody knows and clients that are gone take no lanes', () => {
+  it('reuses the lanes of indeterminate operations and retired clients', () => {
     const laid = (history: readonly Op[]) => {
       const [part] = collect(model, history, check(model, history), {}).parts;
       assert.ok(part !== undefined);
       return layout(part, 'order');
     };
-    const retries = Array.from({ length: 300 }, (_, i) => lost('anna', 'k', i, i * 10));
+    const retries = Array.from({ length: 300 }, (_, i) => indeterminate('anna', 'k', i, i * 10));
     const one = laid(retries);
     assert.equal(one.lanes.length, 1);
     assert.equal(one.barEnd[0], one.start[1]);
     assert.equal(one.barEnd[299], Infinity);
     assert.equal(one.end[0], Infinity);
-    // Each client asks once and never learns: as in Jepsen, where another takes its place.
-    const retired = Array.from({ length: 300 }, (_, i) => lost(`p${i}`, 'k', i, i * 10));
+    // Each client retires after one indeterminate operation, as in Jepsen.
+    const retired = Array.from({ length: 300 }, (_, i) => indeterminate(`p${i}`, 'k', i, i * 10));
     assert.equal(laid(retired).lanes.length, 1);
     const crowd = retired.flatMap((op, i) => [
       op,
@@ -205,12 +205,12 @@ describe('visualize', () => {
       [...laneOf].filter((lane) => lanes[lane] === undefined),
       [],
     );
-    // Few clients have lanes of their own, however seldom they do something.
-    const few = Array.from({ length: 20 }, (_, i) => lost(`p${i}`, 'k', i, i * 10));
+    // With few clients, each gets its own lane however idle it is.
+    const few = Array.from({ length: 20 }, (_, i) => indeterminate(`p${i}`, 'k', i, i * 10));
     assert.equal(laid(few).lanes.length, 20);
   });
 
-  it('columns of numbers come back exactly, and short', () => {
+  it('encodes numeric columns losslessly and compactly', () => {
     const aNumber = fc.oneof(
       fc.integer({ min: -5, max: 5 }),
       fc.maxSafeInteger(),
@@ -232,7 +232,7 @@ describe('visualize', () => {
     assert.ok(JSON.stringify(repeated).length < 1100);
   });
 
-  it('a page whose values repeat takes less than 15 bytes for each operation', () => {
+  it('takes less than 15 bytes per operation if values repeat', () => {
     const history = long(20_000, 10);
     const clock = { unit: 'ms', of: (time: number) => time / 10 };
     const bytes = (all: readonly Op[]): number =>
@@ -240,7 +240,7 @@ describe('visualize', () => {
     assert.ok((bytes(history) - bytes([])) / history.length < 15);
   });
 
-  it('every moment lies in its interval and never before the one ahead of it', () => {
+  it('places linearization points in order, each within its interval', () => {
     const anything: Model<number, string, string> = { init: () => 0, step: () => 0 };
     const property = fc.property(fc.array(anInterval, { maxLength: 25 }), (intervals) => {
       const history = intervals.map(({ client, call, length }): Operation<string, string> => {
@@ -249,7 +249,7 @@ describe('visualize', () => {
           ? { ...called, kind: 'unknown' }
           : { ...called, kind: 'completed', output: 'y', return: call + length };
       });
-      // What nobody knows the end of gives way to what comes next in its lane.
+      // The bar of an indeterminate operation ends at the next operation in its lane.
       for (const part of collect(anything, history, check(anything, history), {}).parts) {
         const order = part.orders[0]?.operations ?? [];
         for (const axis of ['order', 'time'] as const) {
@@ -272,7 +272,7 @@ describe('visualize', () => {
   });
 });
 
-describe('a page of visualize in Chromium', function () {
+describe('the visualization in Chromium', function () {
   this.timeout(240_000);
   let folder = '';
   let browser: Browser | undefined;
@@ -285,7 +285,7 @@ describe('a page of visualize in Chromium', function () {
     rmSync(folder, { recursive: true });
   });
 
-  /** Opens from disk, and fails the test at its end for any complaint or request. */
+  /** Opens the page from disk. Any console error or network request fails the test. */
   async function open(html: string, use: (page: Page) => Promise<void>): Promise<void> {
     const file = join(folder, 'page.html');
     writeFileSync(file, html);
@@ -306,11 +306,11 @@ describe('a page of visualize in Chromium', function () {
 
   const of = (history: readonly Op[], more = {}): string =>
     visualize(model, history, check(model, history, { exhaustive: true }), more);
-  /** Waits until the details are about this operation. */
+  /** Waits until the details pane shows this operation. */
   const selected = (page: Page, label: string) =>
     page.locator('.details h2', { hasText: label }).waitFor();
 
-  it('shows the impossible operation first, and why', async () => {
+  it('opens at the blocked operation, and explains it', async () => {
     await open(of([...good, ...stale], { title: 'two keys' }), async (page) => {
       assert.match((await page.locator('h1').textContent()) ?? '', /Not linearizable two keys/);
       assert.match((await page.locator('.sentence').textContent()) ?? '', /^Key bad: .*held 2\.$/);
@@ -323,7 +323,7 @@ describe('a page of visualize in Chromium', function () {
     });
   });
 
-  it('shows the few operations that say it all, where such are known', async () => {
+  it('lists the conflicting operations if they are known', async () => {
     const result = check(model, stale);
     const partitions = result.partitions.map((part) =>
       part.verdict === 'illegal' ? { ...part, conflict: stale.slice(1) } : part,
@@ -339,7 +339,7 @@ describe('a page of visualize in Chromium', function () {
     });
   });
 
-  it('keys walk along the order, search and zoom', async () => {
+  it('supports stepping, searching and zooming by keyboard', async () => {
     await open(of([...good, ...stale]), async (page) => {
       await page.selectOption('select', '1');
       await page.locator('.steps').focus();
@@ -366,7 +366,7 @@ describe('a page of visualize in Chromium', function () {
     });
   });
 
-  it('a link shows the same key, operation and stretch', async () => {
+  it('restores the key, operation and time range from its URL', async () => {
     await open(of([...good, ...stale]), async (page) => {
       await page.selectOption('select', '1');
       await page.locator('.steps').focus();
@@ -379,7 +379,7 @@ describe('a page of visualize in Chromium', function () {
       await page.goto(url);
       await selected(page, 'write 1');
       assert.equal(await page.locator('select').inputValue(), '1');
-      // The address is written again, as what is looked at has it.
+      // The URL is regenerated from the current view.
       await page.evaluate("history.replaceState(null, '', '#')");
       await page.locator('h1').click();
       while (!page.url().includes('from=')) await page.waitForTimeout(20);
@@ -387,7 +387,7 @@ describe('a page of visualize in Chromium', function () {
     });
   });
 
-  it('works embedded in another page, where # alone would lead out of it', async () => {
+  it('updates its URL fragment inside an iframe without navigating away', async () => {
     const inner = of(stale).replaceAll('&', '&amp;').replaceAll('"', '&quot;');
     const html = `<!doctype html><iframe width="1200" height="800" srcdoc="${inner}"></iframe>`;
     await open(html, async (page) => {
@@ -406,7 +406,7 @@ describe('a page of visualize in Chromium', function () {
     });
   });
 
-  it('more rows of annotations than there is room for are scrolled to', async () => {
+  it('scrolls annotation rows that do not fit', async () => {
     const annotations = Array.from({ length: 30 }, (_, i) => ({
       row: `row ${i}`,
       text: `note ${i}`,
@@ -420,7 +420,7 @@ describe('a page of visualize in Chromium', function () {
         const box = await drawing.boundingBox();
         assert.ok(box !== null);
         await page.mouse.move(box.x + 20, box.y + 10);
-        // The window begins at the first call; every note is somewhere along its row.
+        // The view starts at the first call, so scan the row for its annotation.
         for (let x = 115; x < box.width; x += 4) {
           await page.mouse.move(box.x + x, box.y + 10);
           if (await tip.isVisible()) return tip.textContent();
@@ -435,12 +435,12 @@ describe('a page of visualize in Chromium', function () {
       assert.equal(await point(), 'row 5: note 5');
       await drawing.hover({ position: { x: 300, y: 20 } });
       await page.mouse.wheel(0, 10_000);
-      // Whoever sends a wheel's event is not told when it was handled. Never handled: this times out.
+      // Wheel events are handled asynchronously, so poll.
       while ((await point()) !== 'row 22: note 22') await drawn(page);
     });
   });
 
-  it('nothing in a history becomes part of the page', async () => {
+  it('escapes strings from the history', async () => {
     const history = [write(attack, attack, attack, 0, 1), read(attack, attack, 'b', 2, 3)];
     const annotations = [{ row: attack, text: attack, start: 0, end: 2 }];
     await open(of(history, { title: attack, annotations }), async (page) => {
@@ -450,7 +450,7 @@ describe('a page of visualize in Chromium', function () {
     });
   });
 
-  it('100 000 operations open, can be searched and redrawn', async () => {
+  it('opens, searches and redraws 100 000 operations', async () => {
     const history = long(100_000);
     await open(
       of(history, { annotations: [{ row: 'faults', text: 'cut', start: 50 }] }),
@@ -468,7 +468,7 @@ describe('a page of visualize in Chromium', function () {
     );
   });
 
-  it('a history without operations says so', async () => {
+  it('shows a message for an empty history', async () => {
     await open(of([]), async (page) => {
       assert.match((await page.locator('main').textContent()) ?? '', /no operations/);
     });

@@ -1,8 +1,11 @@
-/** The definition of linearizability, word for word: every choice of the optional operations, every order. For tiny histories. */
+/**
+ * Brute-force linearizability: tries every subset of the optional operations in every order. For
+ * tiny histories.
+ */
 
 import { illegal, type Model, type Operation } from '../../src/index.ts';
 
-/** An object that may do one of several things; a deterministic one does at most one. */
+/** A nondeterministic sequential specification. A deterministic one returns at most one state. */
 export interface Specification<State, Input, Output> {
   init(): readonly State[];
   step(state: State, input: Input, output: Output | undefined): readonly State[];
@@ -22,8 +25,9 @@ const returnOf = (op: Operation<unknown, unknown>): number =>
   op.kind === 'completed' ? op.return : Infinity;
 
 /**
- * Exponential, for up to 30 operations that it will never finish. Knows no partitions: the state must hold all keys.
- * `isRequired` says which completed operations must take effect; default: all.
+ * Exponential, and limited to 30 operations by its bit masks. It does not partition, so the state
+ * must hold all keys. `isRequired` selects the completed operations that must take effect; by
+ * default, all.
  */
 export function isLinearizable<State, Input, Output>(
   spec: Specification<State, Input, Output>,
@@ -31,7 +35,7 @@ export function isLinearizable<State, Input, Output>(
   isRequired: (op: Operation<Input, Output>) => boolean = () => true,
 ): boolean {
   const all = (1 << history.length) - 1;
-  /** Per operation: those that must be placed before it, if they are placed at all. */
+  /** For each operation, a bit mask of its real-time predecessors. */
   const before = history.map((op) =>
     history.reduce((mask, other, i) => (returnOf(other) < op.call ? mask | (1 << i) : mask), 0),
   );
@@ -39,7 +43,7 @@ export function isLinearizable<State, Input, Output>(
   for (const [i, op] of history.entries()) {
     if (op.kind === 'completed' && isRequired(op)) required |= 1 << i;
   }
-  /** `out`: placed, or too late to be placed. */
+  /** `out` holds the operations that are placed, or can no longer be. */
   const extend = (state: State, placed: number, out: number): boolean => {
     if ((required & ~placed) === 0) return true;
     for (const [i, op] of history.entries()) {

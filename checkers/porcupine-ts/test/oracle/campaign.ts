@@ -1,4 +1,4 @@
-/** Many histories of one subject; on the first disagreement the smallest one that still shows it. */
+/** Checks many random histories of one subject, and shrinks the first disagreement. */
 
 import type { Operation } from '../../src/index.ts';
 import { generate, larger, type Shape, small, troubled } from './generate.ts';
@@ -17,10 +17,10 @@ export type CampaignKind = 'definition' | 'fast' | 'walk' | 'known';
 
 export interface Campaign {
   readonly kind: CampaignKind;
-  /** A name of `subjects`. */
+  /** A key of `subjects`. */
   readonly subject: string;
   readonly seed: number;
-  /** Numbers of the histories: from .. to - 1. */
+  /** The histories to run: `from` to `to - 1`. */
   readonly from: number;
   readonly to: number;
 }
@@ -30,7 +30,7 @@ export type Counts = Record<FastCount, number>;
 export interface Failure {
   readonly run: number;
   readonly message: string;
-  /** The smallest history that shows it, as JSON. */
+  /** The shrunk history, as JSON. */
   readonly history: string;
 }
 
@@ -39,30 +39,32 @@ export interface CampaignResult {
   readonly failure?: Failure;
 }
 
-type Judge<Input, Output> = (history: readonly Operation<Input, Output>[]) => readonly FastCount[];
+type Comparison<Input, Output> = (
+  history: readonly Operation<Input, Output>[],
+) => readonly FastCount[];
 
-/** What is wrong with it; undefined if nothing is. Whatever else is thrown is wrong, too. */
-function complaint<Input, Output>(
-  judge: Judge<Input, Output>,
+/** The message of any error that the comparison throws, or undefined. */
+function failureOf<Input, Output>(
+  compare: Comparison<Input, Output>,
   history: readonly Operation<Input, Output>[],
 ): string | undefined {
   try {
-    judge(history);
+    compare(history);
     return undefined;
   } catch (error) {
     return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   }
 }
 
-/** Leaves out operations, then makes times small, as long as something is wrong. */
+/** Removes operations, then compresses times, as long as the comparison still fails. */
 export function shrunk<Input, Output>(
-  judge: Judge<Input, Output>,
+  compare: Comparison<Input, Output>,
   history: readonly Operation<Input, Output>[],
 ): readonly Operation<Input, Output>[] {
   let kept = history;
   for (let i = 0; i < kept.length; ) {
     const fewer = kept.toSpliced(i, 1);
-    if (complaint(judge, fewer) === undefined) i += 1;
+    if (failureOf(compare, fewer) === undefined) i += 1;
     else {
       kept = fewer;
       i = 0;
@@ -78,13 +80,13 @@ export function shrunk<Input, Output>(
       ? { ...op, call: of(op.call), return: of(op.return) }
       : { ...op, call: of(op.call) },
   );
-  return complaint(judge, renamed) === undefined ? kept : renamed;
+  return failureOf(compare, renamed) === undefined ? kept : renamed;
 }
 
 function judgeOf<State, Whole, Input, Output>(
   kind: CampaignKind,
   subject: Subject<State, Whole, Input, Output>,
-): Judge<Input, Output> {
+): Comparison<Input, Output> {
   if (kind === 'fast') return (history) => fastAgainstSearch(subject, history);
   if (kind === 'walk') return (history) => walkAgainstSearch(subject, history);
   if (kind === 'known') return (history) => knownAgainstDefinition(subject, history);
@@ -101,15 +103,15 @@ function run<State, Whole, Input, Output>(
   subject: Subject<State, Whole, Input, Output>,
 ): CampaignResult {
   const counts: Counts = { ok: 0, illegal: 0, unsuited: 0 };
-  const judge = judgeOf(kind, subject);
+  const compare = judgeOf(kind, subject);
   for (let n = from; n < to; n += 1) {
     const dice = random(seedOf(seed, n));
     const history = generate(subject, dice, shapeFor(kind, dice));
     try {
-      for (const counted of judge(history)) counts[counted] += 1;
+      for (const counted of compare(history)) counts[counted] += 1;
     } catch {
-      const smallest = shrunk(judge, history);
-      const message = complaint(judge, smallest) ?? 'it cannot be repeated';
+      const smallest = shrunk(compare, history);
+      const message = failureOf(compare, smallest) ?? 'it cannot be repeated';
       const failure = { run: n, message, history: JSON.stringify(smallest, undefined, 1) };
       return { counts, failure };
     }
@@ -128,7 +130,7 @@ export function campaign(what: Campaign): CampaignResult {
   return subject((one) => run(what, one));
 }
 
-/** For tests: throws Disagreement with the way back. */
+/** Throws Disagreement with the seed and the shrunk history. */
 export function mustAgree(what: Campaign): Counts {
   const { counts, failure } = campaign(what);
   if (failure === undefined) return counts;

@@ -1,21 +1,21 @@
-/** Small random histories: some that could be, some of those spoilt, some without any sense. */
+/** Small random histories: linearizable ones, mutations of those, and arbitrary ones. */
 
 import type { Operation } from '../../src/index.ts';
 import type { Random } from './random.ts';
 import type { Subject } from './subjects.ts';
 
 export interface Shape {
-  /** Most operations. */
+  /** The maximum number of operations. */
   readonly operations: number;
-  /** One operation in so many has an unknown outcome. */
+  /** One in this many operations is indeterminate. */
   readonly unknownIn: number;
-  /** Moments per operation: few make touching and equal intervals. */
+  /** Time units between operations. Small values give touching and equal intervals. */
   readonly spread: number;
-  /** How long an operation may last, in moments. */
+  /** The bound on an operation's duration, in time units. */
   readonly lasts: number;
 }
 
-/** As small as the oracle likes them. */
+/** Small enough for the brute-force oracle. */
 export const small = (random: Random): Shape => ({
   operations: 6,
   unknownIn: random.pick([3, 5, 100]),
@@ -23,7 +23,7 @@ export const small = (random: Random): Shape => ({
   lasts: random.pick([2, 4, 6]),
 });
 
-/** For the search. */
+/** For comparisons with the general search. */
 export const larger = (random: Random): Shape => ({
   operations: 12,
   unknownIn: random.pick([4, 10, 100]),
@@ -31,7 +31,7 @@ export const larger = (random: Random): Shape => ({
   lasts: random.pick([2, 5, 8]),
 });
 
-/** As after a partition: many outcomes are unknown. */
+/** Many indeterminate operations, as after a partition. */
 export const troubled = (random: Random): Shape => ({
   operations: 8,
   unknownIn: random.pick([2, 2, 3, 5]),
@@ -39,8 +39,10 @@ export const troubled = (random: Random): Shape => ({
   lasts: random.pick([2, 4, 6]),
 });
 
-/** What could have been: operations take effect one after the other, at moments inside of their intervals. */
-function plausible<State, Whole, Input, Output>(
+/**
+ * A linearizable history: a sequential execution, with an interval around each linearization point.
+ */
+function linearizableHistory<State, Whole, Input, Output>(
   subject: Subject<State, Whole, Input, Output>,
   random: Random,
   shape: Shape,
@@ -52,7 +54,7 @@ function plausible<State, Whole, Input, Output>(
     const input = subject.input(random, n);
     const output = subject.answer(state, input);
     const after = subject.whole.step(state, input, output);
-    // It failed: it did not happen, and is not there.
+    // A failed operation has no effect, and is omitted.
     if (after.length === 0 || random.oneIn(20)) continue;
     const moment = n * shape.spread;
     const call = moment - random.below(shape.lasts);
@@ -62,15 +64,15 @@ function plausible<State, Whole, Input, Output>(
       continue;
     }
     state = random.pick(after);
-    const told = random.oneIn(25) ? undefined : output;
+    const recorded = random.oneIn(25) ? undefined : output;
     const end = moment + random.below(shape.lasts);
-    history.push({ kind: 'completed', input, output: told, call, return: end });
+    history.push({ kind: 'completed', input, output: recorded, call, return: end });
   }
   return history;
 }
 
-/** One answer, one interval, or what one client asked, is another. */
-function spoilt<State, Whole, Input, Output>(
+/** Changes one operation's output, interval or input. */
+function mutated<State, Whole, Input, Output>(
   subject: Subject<State, Whole, Input, Output>,
   random: Random,
   history: readonly Operation<Input, Output>[],
@@ -87,8 +89,8 @@ function spoilt<State, Whole, Input, Output>(
   });
 }
 
-/** No sense in it. */
-function nonsense<State, Whole, Input, Output>(
+/** Independent random inputs, outputs and intervals. */
+function arbitraryHistory<State, Whole, Input, Output>(
   subject: Subject<State, Whole, Input, Output>,
   random: Random,
   shape: Shape,
@@ -103,17 +105,17 @@ function nonsense<State, Whole, Input, Output>(
   });
 }
 
-/** About half of them are linearizable. */
+/** About half of the generated histories are linearizable. */
 export function generate<State, Whole, Input, Output>(
   subject: Subject<State, Whole, Input, Output>,
   random: Random,
   shape: Shape,
 ): Operation<Input, Output>[] {
   const dice = random.below(12);
-  if (dice < 3) return nonsense(subject, random, shape);
-  let history = plausible(subject, random, shape);
+  if (dice < 3) return arbitraryHistory(subject, random, shape);
+  let history = linearizableHistory(subject, random, shape);
   for (let times = dice < 5 ? 0 : dice < 8 ? 2 : 3; times > 0; times -= 1) {
-    history = spoilt(subject, random, history);
+    history = mutated(subject, random, history);
   }
   return history;
 }

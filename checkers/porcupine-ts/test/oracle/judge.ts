@@ -1,4 +1,4 @@
-/** Compares everything that `check` says of a history with the definition. */
+/** Validates the verdicts and the evidence of `check` against the brute-force oracle. */
 
 import { sumDecision } from '../../src/collections/sums.ts';
 import { decideFast, type FastVerdict } from '../../src/fast-path.ts';
@@ -16,9 +16,9 @@ import { isLinearizable, specification } from './brute-force.ts';
 import type { Subject } from './subjects.ts';
 
 const memoryLimitBytes = 2 ** 29;
-const look = (): void => {};
+const noDeadline = (): void => {};
 
-/** Something that `check` said is not so. */
+/** A result differs from the oracle's. */
 export class Disagreement extends Error {
   override readonly name = 'Disagreement';
 }
@@ -32,7 +32,7 @@ const returnOf = (op: Operation<unknown, unknown>): number =>
 const outputOf = <Output>(op: Operation<unknown, Output>): Output | undefined =>
   op.kind === 'completed' ? op.output : undefined;
 
-/** The order respects real time, the model accepts it, and nothing is there twice. */
+/** The order must respect real time, be legal for the model, and have no duplicates. */
 export function demandAccepted<State, Input, Output>(
   model: Model<State, Input, Output>,
   order: readonly Operation<Input, Output>[],
@@ -70,7 +70,10 @@ const okEvidence = <State, Input, Output>(
   part: OkPartition<Input, Output>,
 ): void => demandWhole(model, part.operations, part.linearization);
 
-/** `blocked` is the first operation, by return, that cannot be held together with what returned before. */
+/**
+ * `blocked` must be the first operation, in return order, that cannot be linearized with all that
+ * returned before it.
+ */
 function illegalEvidence<State, Input, Output>(
   model: Model<State, Input, Output>,
   part: IllegalPartition<State, Input, Output>,
@@ -86,7 +89,7 @@ function illegalEvidence<State, Input, Output>(
   const spec = specification(model);
   const end = returnOf(blocked);
   const called = operations.filter((op) => op.call <= end);
-  // Equal returns are ordered, so the operations that are no later are known only up to ties.
+  // Ties in return time are broken arbitrarily, so check with and without the tied operations.
   demand(
     !isLinearizable(spec, called, (op) => returnOf(op) <= end),
     'the blocked operation can be held together with what returned before',
@@ -111,7 +114,7 @@ function evidence<State, Input, Output>(
   if (part.verdict === 'illegal') illegalEvidence(model, part);
 }
 
-/** What the methods without search say of one partition. */
+/** The fast paths' verdict on one partition, with its evidence validated. */
 export function fastVerdict<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -142,8 +145,8 @@ export function againstDefinition<State, Whole, Input, Output>(
   return expected === 'ok';
 }
 
-/** Whether a method without search must have an answer. */
-function isInClass<State, Input, Output>(
+/** Whether a fast path must be able to decide this history. */
+function mustHaveFastPath<State, Input, Output>(
   { shape }: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
 ): boolean {
@@ -155,7 +158,7 @@ function isInClass<State, Input, Output>(
   return new Set([...shape.initial, ...put]).size === shape.initial.length + put.length;
 }
 
-/** As if it had promised nothing. */
+/** The model without its hints. */
 export const bare = <State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> => ({
@@ -165,13 +168,13 @@ export const bare = <State, Input, Output>(
   ...(model.hash === undefined ? {} : { hash: model.hash.bind(model) }),
 });
 
-/** What the search says of every partition that knows nothing of the object: not even what can be found out about few states. */
+/** The general search's verdict on each partition, without declared or derived hints. */
 function searched<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
 ) {
-  return partitions(model, history, look).map(({ operations }) => {
-    const search = new Search(problem(bare(model), operations, look));
+  return partitions(model, history, noDeadline).map(({ operations }) => {
+    const search = new Search(problem(bare(model), operations, noDeadline));
     const verdict = search.run(Infinity, memoryLimitBytes);
     return { operations, verdict, blocked: verdict === 'illegal' ? search.blocked() : undefined };
   });
@@ -179,7 +182,7 @@ function searched<State, Input, Output>(
 
 export type FastCount = 'ok' | 'illegal' | 'unsuited';
 
-/** Compares what the methods without search say with the search. Throws Disagreement. */
+/** Compares the fast paths with the general search. Throws Disagreement. */
 export function fastAgainstSearch<State, Whole, Input, Output>(
   { model }: Subject<State, Whole, Input, Output>,
   history: readonly Operation<Input, Output>[],
@@ -187,7 +190,7 @@ export function fastAgainstSearch<State, Whole, Input, Output>(
   return searched(model, history).map((part) => {
     const fast = fastVerdict(model, part.operations);
     if (fast.kind === 'unsuited') {
-      demand(!isInClass(model, part.operations), 'no answer to a history of its class');
+      demand(!mustHaveFastPath(model, part.operations), 'no answer to a history of its class');
       return fast.kind;
     }
     demand(fast.kind === part.verdict, `${fast.kind} without search, ${part.verdict} with`);
@@ -202,7 +205,7 @@ export function fastAgainstSearch<State, Whole, Input, Output>(
   });
 }
 
-/** Compares what a walk through the events of a register finds with the search. Throws Disagreement. */
+/** Compares the register beam with the general search. Throws Disagreement. */
 export function walkAgainstSearch<State, Whole, Input, Output>(
   { model }: Subject<State, Whole, Input, Output>,
   history: readonly Operation<Input, Output>[],
@@ -220,15 +223,15 @@ export function walkAgainstSearch<State, Whole, Input, Output>(
   });
 }
 
-/** More are left to the search that knows no fields. */
+/** The field search's step budget. Harder histories are left to the general search. */
 const fieldSteps = 100_000;
 
-/** Whether a search for a witness finds one, which must be one. Throws Disagreement. */
+/** Whether the field beam finds a witness. Throws Disagreement if the witness is invalid. */
 function isFoundInFields<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
 ): boolean {
-  const p = problem(model, history, look);
+  const p = problem(model, history, noDeadline);
   const fields = layout(p);
   const beam = fields === undefined ? undefined : new FieldBeam(fields);
   if (beam?.run(fieldSteps, memoryLimitBytes) !== 'ok') return false;
@@ -237,17 +240,17 @@ function isFoundInFields<State, Input, Output>(
   return true;
 }
 
-/** Compares what a search that knows the kind of object says, without any other before it, with the definition. Throws Disagreement. */
+/** Compares the field or subset-sum search, run alone, with brute force. Throws Disagreement. */
 export function knownAgainstDefinition<State, Whole, Input, Output>(
   { model, whole }: Subject<State, Whole, Input, Output>,
   history: readonly Operation<Input, Output>[],
 ): readonly FastCount[] {
-  const p = problem(model, history, look);
+  const p = problem(model, history, noDeadline);
   const fields = fieldDecision(p);
   const decision = fields ?? sumDecision(p);
   if (decision === undefined) return ['unsuited'];
   const expected = isLinearizable(whole, history) ? 'ok' : 'illegal';
-  // It looks in vain for what there is only where it keeps too little, which small histories do not make it do.
+  // The beam misses a witness only if it prunes, which it does not on small histories.
   demand(
     fields === undefined || isFoundInFields(model, history) === (expected === 'ok'),
     `a witness, by definition ${expected}`,

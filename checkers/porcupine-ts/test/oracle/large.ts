@@ -1,4 +1,6 @@
-/** Long histories that are linearizable because they were made so, and the same with one thing that cannot be. */
+/**
+ * Long histories that are linearizable by construction, each with a variant that has one violation.
+ */
 
 import {
   type CounterInput,
@@ -18,7 +20,7 @@ import {
 } from '../../src/index.ts';
 import type { Random } from './random.ts';
 
-/** A model with its histories, whatever their types. */
+/** A model and its histories, with their types erased. */
 export interface Large {
   readonly model: Model<unknown, unknown, unknown>;
   readonly valid: readonly Operation<unknown, unknown>[];
@@ -26,9 +28,9 @@ export interface Large {
 }
 
 interface Clients {
-  /** Operations that overlap at any time. */
+  /** The concurrency. */
   readonly clients: number;
-  /** One of so many has an unknown outcome. */
+  /** One in this many operations is indeterminate. */
   readonly unknownIn: number;
 }
 
@@ -37,11 +39,13 @@ const clients: Clients = { clients: 10, unknownIn: 200 };
 interface Done<Input, Output> {
   readonly input: Input;
   readonly output: Output | undefined;
-  /** It may become one of unknown outcome. */
+  /** Whether the operation may be made indeterminate. */
   readonly mayBeUnknown?: boolean;
 }
 
-/** Gives each of these, which took effect in this order, an interval around its moment. */
+/**
+ * Turns a sequential execution into a history, with an interval around each linearization point.
+ */
 function intervals<Input, Output>(
   random: Random,
   steps: readonly Done<Input, Output>[],
@@ -58,8 +62,8 @@ function intervals<Input, Output>(
   });
 }
 
-/** The same with another answer at the operation nearest to the middle for which there is one that is wrong. */
-function spoil<Input, Output>(
+/** Replaces the output of the operation nearest the middle for which `wrong` returns one. */
+function withWrongOutput<Input, Output>(
   history: readonly Operation<Input, Output>[],
   wrong: (op: Operation<Input, Output>, n: number) => Output | undefined,
 ): Operation<Input, Output>[] {
@@ -76,7 +80,7 @@ function spoil<Input, Output>(
 const outputOf = <Output>(op: Operation<unknown, Output>): Output | undefined =>
   op.kind === 'completed' ? op.output : undefined;
 
-/** Puts and takes about `depth` deep; `takesLast` for a stack. */
+/** Puts and takes that keep about `depth` elements. `takesLast` selects LIFO order. */
 function buffer<Input>(
   random: Random,
   count: number,
@@ -106,7 +110,7 @@ function buffer<Input>(
   });
 }
 
-/** A value that comes much later. */
+/** Returns a value that is inserted only much later. */
 const early = (op: Operation<unknown, TakeOutput<number>>): TakeOutput<number> | undefined =>
   op.kind === 'completed' && op.output?.kind === 'value'
     ? { kind: 'value', value: op.output.value + 1000 }
@@ -130,14 +134,14 @@ function aQueue(random: Random, count: number): Large {
   const put = (value: number): QueueInput<number> => ({ kind: 'enqueue', value });
   const done = buffer<QueueInput<number>>(random, count, false, put, { kind: 'dequeue' });
   const valid = intervals(random, done);
-  return erased(queue<number>(), valid, spoil(valid, early));
+  return erased(queue<number>(), valid, withWrongOutput(valid, early));
 }
 
 function aStack(random: Random, count: number): Large {
   const put = (value: number): StackInput<number> => ({ kind: 'push', value });
   const done = buffer<StackInput<number>>(random, count, true, put, { kind: 'pop' });
   const valid = intervals(random, done);
-  return erased(stack<number>(), valid, spoil(valid, emptyTooSoon));
+  return erased(stack<number>(), valid, withWrongOutput(valid, emptyTooSoon));
 }
 
 function aSet(random: Random, count: number): Large {
@@ -158,10 +162,10 @@ function aSet(random: Random, count: number): Large {
     const output = outputOf(op);
     return output?.kind === 'contains' ? { ...output, contains: !output.contains } : undefined;
   };
-  return erased(set<number>(), valid, spoil(valid, wrong));
+  return erased(set<number>(), valid, withWrongOutput(valid, wrong));
 }
 
-/** Adds, and now and then a read of everything. */
+/** Adds, with occasional reads of the whole set. */
 function growingSet(random: Random, count: number): Large {
   const held: number[] = [];
   const done = Array.from({ length: count }, (_, n): Done<SetInput<number>, SetOutput<number>> => {
@@ -178,7 +182,7 @@ function growingSet(random: Random, count: number): Large {
       ? { ...output, elements: output.elements.slice(1) }
       : undefined;
   };
-  return erased(set<number>(), valid, spoil(valid, wrong));
+  return erased(set<number>(), valid, withWrongOutput(valid, wrong));
 }
 
 function aCounter(random: Random, count: number): Large {
@@ -193,12 +197,13 @@ function aCounter(random: Random, count: number): Large {
     const output = outputOf(op);
     return output === undefined ? undefined : output - 1000;
   };
-  return erased(counter(), valid, spoil(valid, wrong));
+  return erased(counter(), valid, withWrongOutput(valid, wrong));
 }
 
 function aMutex(random: Random, count: number): Large {
   const kinds = ['acquire', 'release'] as const;
-  // Broken: nobody releases it for a while, and yet one after the other gets it. Before, nobody may have released it twice.
+  // The illegal variant drops the releases in a range. No earlier release is indeterminate, or it
+  // could stand in for them.
   const from = count >> 1;
   const gap = 60;
   const done = Array.from({ length: count }, (_, n): Done<MutexInput, undefined> => {
@@ -210,7 +215,7 @@ function aMutex(random: Random, count: number): Large {
   return erased(mutex(), valid, broken);
 }
 
-/** By name: makes histories of `count` operations. */
+/** Generators of histories with `count` operations, by name. */
 export const large: ReadonlyMap<string, (random: Random, count: number) => Large> = new Map(
   Object.entries({
     queue: aQueue,

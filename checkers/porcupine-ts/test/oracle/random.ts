@@ -1,4 +1,4 @@
-/** Random numbers by seed, fast enough for millions of histories. */
+/** A seeded PRNG, fast enough for millions of histories. */
 
 export interface Random {
   /** 0 .. bound - 1. */
@@ -8,7 +8,7 @@ export interface Random {
   pick<T>(options: readonly T[]): T;
 }
 
-/** The same numbers for the same seed (SplitMix32, public domain). */
+/** SplitMix32 (public domain). */
 export function random(seed: number): Random {
   let state = seed | 0;
   const next = (): number => {
@@ -30,6 +30,6 @@ export function random(seed: number): Random {
   };
 }
 
-/** A seed of its own for each history of a campaign. */
+/** Derives the seed of one history of a campaign. */
 export const seedOf = (seed: number, run: number): number =>
   (Math.imul(seed, 0x2545f491) + Math.imul(run, 0x9e3779b1) + 1) | 0;

@@ -1,4 +1,4 @@
-/** What the campaigns are about: a model, what clients ask of it, and how it would answer. */
+/** The subjects of differential tests: models with generators of their inputs and outputs. */
 
 import {
   type CasRegisterInput,
@@ -36,17 +36,17 @@ import type { Random } from './random.ts';
 export interface Subject<State, Whole, Input, Output> {
   readonly name: string;
   readonly model: Model<State, Input, Output>;
-  /** The same object with all keys in one state, for those who know no partitions. */
+  /** The specification with all keys in one state, for the oracle, which does not partition. */
   readonly whole: Specification<Whole, Input, Output>;
-  /** What the n-th client asks. */
+  /** The input of the n-th operation. */
   input(random: Random, n: number): Input;
-  /** What the object answers; undefined where an operation has no answer. */
+  /** The correct output, or undefined if the operation has none. */
   answer(state: Whole, input: Input): Output | undefined;
-  /** Any answer, right or wrong. */
+  /** A random output, which may be wrong. */
   anyAnswer(random: Random, input: Input): Output | undefined;
 }
 
-/** Runs something with a subject whose types only it knows. */
+/** A subject with existential type parameters. */
 export type AnySubject = <Result>(use: UseSubject<Result>) => Result;
 export type UseSubject<Result> = <State, Whole, Input, Output>(
   subject: Subject<State, Whole, Input, Output>,
@@ -57,7 +57,7 @@ const erased =
   (use) =>
     use(subject);
 
-/** Mostly new values, now and then one that others use as well. */
+/** Mostly unique values, with occasional duplicates. */
 const newValue = (random: Random, n: number): number => (random.oneIn(6) ? random.below(3) : n + 1);
 const seenValue = (random: Random): number => random.below(7);
 
@@ -128,7 +128,10 @@ const kvSubject = erased<string, Texts, KvInput, KvOutput>({
   },
 });
 
-/** Parts that are no beginnings of each other, most of them used once; every unknown outcome can still be said. */
+/**
+ * A kv subject with prefix-free, mostly unique fragments, so that a read identifies its appends,
+ * even indeterminate ones.
+ */
 const spelledSubject = (name: string, init: string): AnySubject => {
   const model = kv(init);
   const letter = (random: Random): string => random.pick(['a', 'b', 'c', 'd', 'e', 'f']);
@@ -211,11 +214,11 @@ const mutexSubject = erased<boolean, boolean, MutexInput, undefined>({
 const elements = set<number>([7]);
 type Elements = SetState<number>;
 
-/** `told`: in how many of 8 cases an add or a remove says whether it made a difference. */
+/** `reporting` in 8 adds and removes return whether they changed the set. */
 const setSubject = (
   name: string,
   kinds: readonly SetInput<number>['kind'][],
-  told: number,
+  reporting: number,
 ): AnySubject =>
   erased<Elements, Elements, SetInput<number>, SetOutput<number>>({
     name,
@@ -229,7 +232,7 @@ const setSubject = (
       if (input.kind === 'read') return { kind: 'elements', elements: state.values() };
       const contains = state.has(input.value);
       if (input.kind === 'contains') return { kind: 'contains', contains };
-      const isTold = (state.size + input.value) % 8 < told;
+      const isTold = (state.size + input.value) % 8 < reporting;
       return isTold ? { kind: 'changed', changed: contains !== (input.kind === 'add') } : undefined;
     },
     anyAnswer: (random, input) => {
@@ -238,7 +241,9 @@ const setSubject = (
         return { kind: 'elements', elements: some };
       }
       if (input.kind === 'contains') return { kind: 'contains', contains: random.oneIn(2) };
-      return random.below(8) < told ? { kind: 'changed', changed: random.oneIn(2) } : undefined;
+      return random.below(8) < reporting
+        ? { kind: 'changed', changed: random.oneIn(2) }
+        : undefined;
     },
   });
 
@@ -287,8 +292,8 @@ const stackSubject = (name: string, init: readonly number[]): AnySubject => {
   });
 };
 
-/** A register that may lose a write: what a step leads to is not one state. */
-const forgetful: Specification<number, CasRegisterInput<number>, RegisterOutput<number>> = {
+/** A nondeterministic register that may lose a write. */
+const lossyRegister: Specification<number, CasRegisterInput<number>, RegisterOutput<number>> = {
   init: () => [0, 1],
   step: (state, input, output) => {
     if (input.kind === 'write') return [state, input.value];
@@ -304,8 +309,8 @@ const forgetfulSubject = erased<
   RegisterOutput<number>
 >({
   name: 'nondeterministic',
-  model: nondeterministic(forgetful),
-  whole: forgetful,
+  model: nondeterministic(lossyRegister),
+  whole: lossyRegister,
   input: (random) => {
     const dice = random.below(5);
     if (dice < 2) return { kind: 'read' };
@@ -316,7 +321,6 @@ const forgetfulSubject = erased<
   anyAnswer: (random, input) => (input.kind === 'read' ? valueOutput(random.below(4)) : undefined),
 });
 
-/** By name. */
 export const subjects: ReadonlyMap<string, AnySubject> = new Map(
   [
     casSubject('register', register(0), false),
@@ -345,7 +349,7 @@ export const subjects: ReadonlyMap<string, AnySubject> = new Map(
   ].map((subject) => [subject(({ name }) => name), subject]),
 );
 
-/** Those with a method that needs no search. */
+/** The subjects that have a fast path. */
 export const fastSubjects: readonly string[] = [...subjects.keys()].filter(
   (name) =>
     !name.startsWith('multi-register') &&
@@ -359,10 +363,10 @@ export const fastSubjects: readonly string[] = [...subjects.keys()].filter(
     ].includes(name),
 );
 
-/** Objects for which there is a search of their own: those that consist of fields, and counters. */
+/** The subjects with a specialized search: models with fields, and counters. */
 export const knownSubjects: readonly string[] = [...subjects.keys()].filter((name) =>
   /register|counter/.test(name),
 );
 
-/** Registers: what a walk is for. Those `in use` write few values again and again. */
+/** The subjects of the register beam. `registers in use` rewrites a few values repeatedly. */
 export const walkSubjects: readonly string[] = ['register', 'cas-register', 'registers in use'];

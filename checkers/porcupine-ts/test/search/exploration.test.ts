@@ -1,4 +1,7 @@
-/** Objects of few states: what is found out about them is so, and verdicts are those of the definition. */
+/**
+ * State-space exploration of small models: the derived hints are sound, and verdicts match brute
+ * force.
+ */
 
 import assert from 'node:assert/strict';
 import {
@@ -22,13 +25,13 @@ import { subjects } from '../oracle/subjects.ts';
 
 const runs = 300 * Number(process.env['DISSENT_FUZZ'] ?? 1);
 const memoryLimitBytes = 2 ** 28;
-const look = (): void => {};
+const noDeadline = (): void => {};
 
 type Input = CasRegisterInput<number>;
 const cas: Input = { kind: 'cas', from: 0, to: 1 };
 const swapped: RegisterOutput<number> = { kind: 'swapped', swapped: true };
 
-/** One after the other, each input with its output; without an output nobody knows what came of it. */
+/** A sequential history. Operations without an output are indeterminate. */
 const inOrder = <In, Out>(
   ...all: readonly { readonly input: In; readonly output?: Out }[]
 ): Operation<In, Out>[] =>
@@ -38,18 +41,18 @@ const inOrder = <In, Out>(
       : { kind: 'completed', input, output, call: 2 * i, return: 2 * i + 1 },
   );
 
-describe('an object of few states', () => {
+describe('a model with few states', () => {
   for (const [name, use] of subjects) {
-    it(`gets the verdicts of the definition, and those of the search: ${name}`, () =>
+    it(`gets the same verdicts as brute force and the general search: ${name}`, () =>
       use((subject) => {
         let known = 0;
         let registers = 0;
         for (let run = 0; run < runs; run += 1) {
-          const dice = random(seedOf(11, run));
+          const rng = random(seedOf(11, run));
           const isSmall = run % 2 === 0;
-          const history = generate(subject, dice, isSmall ? small(dice) : larger(dice));
-          for (const { operations } of partitions(subject.model, history, look)) {
-            const plain = problem(bare(subject.model), operations, look);
+          const history = generate(subject, rng, isSmall ? small(rng) : larger(rng));
+          for (const { operations } of partitions(subject.model, history, noDeadline)) {
+            const plain = problem(bare(subject.model), operations, noDeadline);
             const p = explored(plain);
             if (p === undefined) continue;
             known += 1;
@@ -66,7 +69,7 @@ describe('an object of few states', () => {
       }));
   }
 
-  it('is a register if that is what it does', () => {
+  it('is recognized as a register by its transitions', () => {
     const history = inOrder<Input, RegisterOutput<number>>(
       { input: { kind: 'write', value: 2 }, output: swapped },
       { input: cas },
@@ -74,9 +77,10 @@ describe('an object of few states', () => {
       { input: { kind: 'read' } },
       { input: { kind: 'cas', from: 2, to: 0 }, output: swapped },
     );
-    const p = explored(problem(bare(casRegister(0)), history, look));
+    const p = explored(problem(bare(casRegister(0)), history, noDeadline));
     const { from = [], to = [] } = p?.register ?? {};
-    // The unknown read does nothing, the unknown cas what it does if it changes anything.
+    // The indeterminate read is a no-op, and the indeterminate cas has the effect of a successful
+    // one.
     assert.deepEqual(
       [...(p?.effectOf ?? [])].map((e) => [from[e], to[e]]),
       [
@@ -90,7 +94,7 @@ describe('an object of few states', () => {
     assert.deepEqual([p?.required.length, p?.optional.length], [3, 1]);
   });
 
-  it('is no register if an operation is legal in two of three states', () => {
+  it('is not a register if an operation is legal in two of three states', () => {
     const modulo: Model<number, 'next' | 'not 0', boolean> = {
       init: () => 0,
       step: (state, input) => {
@@ -102,7 +106,7 @@ describe('an object of few states', () => {
       i % 2 === 0 ? ('next' as const) : ('not 0' as const),
     );
     const p = explored(
-      problem(modulo, inOrder(...all.map((input) => ({ input, output: true }))), look),
+      problem(modulo, inOrder(...all.map((input) => ({ input, output: true }))), noDeadline),
     );
     assert.deepEqual(
       [p?.register, [...(p?.readonly ?? [])], [...(p?.total ?? [])]],
@@ -110,8 +114,8 @@ describe('an object of few states', () => {
     );
   });
 
-  it('is searched as it is if it cannot bear to be asked everything', () => {
-    const careful: Model<number, 'open' | 'close', boolean> = {
+  it('falls back to the general search if it throws during exploration', () => {
+    const throwing: Model<number, 'open' | 'close', boolean> = {
       init: () => 0,
       step: (state, input) => {
         if (state > 0 && input === 'open') throw new Error('opened twice');
@@ -122,11 +126,11 @@ describe('an object of few states', () => {
       { input: 'open' as const, output: true },
       { input: 'close' as const, output: true },
     );
-    assert.equal(explored(problem(careful, history, look)), undefined);
-    assert.equal(check(careful, history).verdict, 'ok');
+    assert.equal(explored(problem(throwing, history, noDeadline)), undefined);
+    assert.equal(check(throwing, history).verdict, 'ok');
   });
 
-  it('is not gone through if its states are many', () => {
+  it('is not explored if it turns out to have many states', () => {
     let steps = 0;
     const sum: Model<number, number, boolean> = {
       init: () => 0,
@@ -138,7 +142,7 @@ describe('an object of few states', () => {
     const history = inOrder(
       ...Array.from({ length: 100 }, (_, input) => ({ input, output: true })),
     );
-    assert.equal(explored(problem(sum, history, look)), undefined);
+    assert.equal(explored(problem(sum, history, noDeadline)), undefined);
     assert.ok(steps < 10, `${steps} steps`);
   });
 });

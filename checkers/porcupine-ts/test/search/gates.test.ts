@@ -1,4 +1,7 @@
-/** Quiescent points: what a search remembers of them is enough, and sections can be decided one after the other. */
+/**
+ * Quiescent points split a history into sections that can be decided in turn, so the search needs
+ * to cache only there.
+ */
 
 import assert from 'node:assert/strict';
 import { canonical } from '../../src/canonical.ts';
@@ -14,22 +17,22 @@ import { subjects } from '../oracle/subjects.ts';
 
 const factor = Number(process.env['DISSENT_FUZZ'] ?? 1);
 const runs = 60 * factor;
-const look = (): void => {};
+const noDeadline = (): void => {};
 
-/** Verdict of a search that looks at its memory after every so many steps. */
+/** The verdict of a search that checks its memory limit every `everySteps` steps. */
 function searched<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
   memoryLimitBytes: number,
   everySteps: number,
 ): { readonly verdict: Progress; readonly steps: number } {
-  const search = new Search(problem(model, history, look), everySteps);
+  const search = new Search(problem(model, history, noDeadline), everySteps);
   let verdict = search.run(1000, memoryLimitBytes);
   while (verdict === 'paused') verdict = search.run(1000, memoryLimitBytes);
   return { verdict, steps: search.steps };
 }
 
-/** Every state in which these operations can leave the object, in every order that real time allows. By the definition. */
+/** The final states of all linearizations, by brute force. */
 function endStates<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
@@ -44,12 +47,14 @@ function endStates<State, Input, Output>(
   });
 }
 
-/** Section after section, with the set of states that can be reached. Only completed operations. */
+/**
+ * Decides section by section, carrying the set of reachable states. For completed operations only.
+ */
 function bySections<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
 ): { readonly verdict: 'ok' | 'illegal'; readonly sections: number } {
-  const p = problem(model, history, look);
+  const p = problem(model, history, noDeadline);
   const isGate = quiescentPoints(p);
   let states: readonly State[] = [model.init()];
   let sections = 0;
@@ -66,15 +71,15 @@ function bySections<State, Input, Output>(
 }
 
 describe('quiescent points', function () {
-  // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
+  // These tests are synchronous: a timeout could not interrupt them, only fail on a slow machine.
   this.timeout(0);
 
-  it('are where everything before has returned when anything after is called', () => {
+  it('are exactly where all earlier operations return before any later one is called', () => {
     let found = 0;
     for (let n = 0; n < 4 * runs; n += 1) {
       subjects.get('counter')?.((subject) => {
-        const dice = random(seedOf(5, n));
-        const p = problem(bare(subject.model), generate(subject, dice, larger(dice)), look);
+        const rng = random(seedOf(5, n));
+        const p = problem(bare(subject.model), generate(subject, rng, larger(rng)), noDeadline);
         const isGate = quiescentPoints(p);
         const order = [...p.required.keys()];
         for (let j = 1; j < order.length; j += 1) {
@@ -94,9 +99,9 @@ describe('quiescent points', function () {
       const counts = { ok: 0, illegal: 0, sections: 0 };
       for (let n = 0; n < runs; n += 1) {
         subjects.get(name)?.((subject) => {
-          const dice = random(seedOf(6, n));
-          const shape = { ...small(dice), operations: 9, spread: 3 };
-          const history = generate(subject, dice, shape).filter((op) => op.kind === 'completed');
+          const rng = random(seedOf(6, n));
+          const shape = { ...small(rng), operations: 9, spread: 3 };
+          const history = generate(subject, rng, shape).filter((op) => op.kind === 'completed');
           const [part] = check(subject.model, history, { ignoreHints: true }).partitions;
           if (part === undefined) return;
           const model = bare(subject.model);
@@ -109,11 +114,11 @@ describe('quiescent points', function () {
       assert.ok(Math.min(...Object.values(counts)) > runs / 10, JSON.stringify(counts));
     });
 
-    it(`and nothing else need be remembered of a ${name}, nor even they`, () => {
+    it(`may be evicted from the cache without changing verdicts on a ${name}`, () => {
       for (let n = 0; n < runs; n += 1) {
         subjects.get(name)?.((subject) => {
-          const dice = random(seedOf(7, n));
-          const history = generate(subject, dice, small(dice));
+          const rng = random(seedOf(7, n));
+          const history = generate(subject, rng, small(rng));
           const expected = isLinearizable(subject.whole, history) ? 'ok' : 'illegal';
           const one = bare(subject.model);
           const parts = check(subject.model, history, { ignoreHints: true }).partitions;
@@ -124,7 +129,7 @@ describe('quiescent points', function () {
     });
   }
 
-  it('keep a search with little memory from doing a section twice', () => {
+  it('keep a memory-limited search from repeating sections', () => {
     const sum: Model<number, number, number> = {
       init: () => 0,
       step: (state, delta, output) =>
@@ -146,8 +151,8 @@ describe('quiescent points', function () {
     history.push({ kind: 'completed', input: 0, output: -1, call: 1000, return: 1001 });
     const all = searched(sum, history, Infinity, 256);
     assert.equal(all.verdict, 'illegal');
-    // A third of what the search would like to have; enough for some sections.
-    const few = new Search(problem(sum, history, look));
+    // A third of the memory that the unlimited search uses, which is enough for a few sections.
+    const few = new Search(problem(sum, history, noDeadline));
     assert.equal(few.run(3 * all.steps, 600_000), 'illegal', `in ${3 * all.steps} steps`);
   });
 });

@@ -1,4 +1,7 @@
-/** Guesses about models that promise nothing: they may cost the witness, never the verdict. */
+/**
+ * The speculative search infers hints. A wrong inference may miss a witness, but never changes a
+ * verdict.
+ */
 
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
@@ -16,18 +19,21 @@ import { endless, log } from '../support/endless.ts';
 
 const factor = Number(process.env['DISSENT_FUZZ'] ?? 1);
 const memoryLimitBytes = 2 ** 28;
-const look = (): void => {};
+const noDeadline = (): void => {};
 
-/** The complete search makes so many steps before there is anything to guess from, then one for every ten of the other. */
-const impatient = { hardAfterSteps: -Infinity, stepsPerStep: 0.1 };
+/**
+ * Start speculating as early as possible, with ten speculative steps per step of the general
+ * search.
+ */
+const eager = { hardAfterSteps: -Infinity, stepsPerStep: 0.1 };
 
 function verdictOf<State, Input, Output>(
   p: Problem<State, Input, Output>,
-): { readonly verdict: 'ok' | 'illegal'; readonly hunches: boolean } {
+): { readonly verdict: 'ok' | 'illegal'; readonly speculationWon: boolean } {
   const plain = new Search(p);
   let expected = plain.run(1e6, memoryLimitBytes);
   while (expected === 'paused') expected = plain.run(1e6, memoryLimitBytes);
-  const portfolio = new Portfolio(p, impatient);
+  const portfolio = new Portfolio(p, eager);
   let verdict = portfolio.run(3, memoryLimitBytes);
   while (verdict === 'paused') verdict = portfolio.run(3, memoryLimitBytes);
   assert.equal(verdict, expected);
@@ -36,10 +42,10 @@ function verdictOf<State, Input, Output>(
     const placed = new Set(portfolio.order());
     assert.ok(p.operations.every((op) => op.kind === 'unknown' || placed.has(op)));
   }
-  return { verdict, hunches: portfolio.steps < plain.steps };
+  return { verdict, speculationWon: portfolio.steps < plain.steps };
 }
 
-/** As if it had promised nothing at all. */
+/** The model without its hints. */
 const bare = <State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> => ({
@@ -49,7 +55,7 @@ const bare = <State, Input, Output>(
   ...(model.hash === undefined ? {} : { hash: model.hash.bind(model) }),
 });
 
-/** As if it had not said what it is. */
+/** The model with its hints, but without its shape. */
 const shapeless = <State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Input, Output> => ({
@@ -62,8 +68,8 @@ const shapeless = <State, Input, Output>(
 
 type TrapInput = { readonly kind: 'put' | 'append' | 'read'; readonly value: string };
 
-/** Like a text, but in some states every operation may do something else. */
-const trapped = (trap: number): Model<string, TrapInput, string> => ({
+/** A string model that deviates in some states, to mislead the inference. */
+const misleading = (trap: number): Model<string, TrapInput, string> => ({
   init: () => '',
   step: (state, { kind, value }, output) => {
     const dice = (state.length * 7 + state.charCodeAt(0) * 3 + value.charCodeAt(0)) % 11;
@@ -94,7 +100,10 @@ function trappedHistory(dice: Random, model: Model<string, TrapInput, string>) {
   return history;
 }
 
-/** Appends of single letters by many clients, put off by no read until the end: only a look at what is read helps. */
+/**
+ * Concurrent appends of single letters that are read only afterwards. Tractable only with lookahead
+ * to the reads.
+ */
 const spelling = (letters: string, per: number): Operation<TrapInput, string>[] => {
   const history: Operation<TrapInput, string>[] = [];
   let text = '';
@@ -128,12 +137,12 @@ const text: Model<string, TrapInput, string> = {
 
 const alphabet = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 
-describe('a search that trusts guesses', function () {
-  // Nothing is waited for: a limit would end nothing, and only fail on a slow machine.
+describe('the speculative search', function () {
+  // These tests are synchronous: a timeout could not interrupt them, only fail on a slow machine.
   this.timeout(0);
 
   for (const name of subjects.keys()) {
-    it(`changes no verdict about a ${name}`, () => {
+    it(`changes no verdict on a ${name}`, () => {
       let ok = 0;
       for (let n = 0; n < 150 * factor; n += 1) {
         subjects.get(name)?.((subject) => {
@@ -142,7 +151,7 @@ describe('a search that trusts guesses', function () {
           const part = check(subject.model, history, { ignoreHints: true }).partitions[0];
           if (part === undefined) return;
           for (const model of [bare(subject.model), shapeless(subject.model)]) {
-            if (verdictOf(problem(model, part.operations, look)).verdict === 'ok') ok += 1;
+            if (verdictOf(problem(model, part.operations, noDeadline)).verdict === 'ok') ok += 1;
           }
         });
       }
@@ -150,19 +159,19 @@ describe('a search that trusts guesses', function () {
     });
   }
 
-  it('changes no verdict about a model that is not what it seems to be', () => {
-    const counts = { ok: 0, illegal: 0, hunches: 0 };
+  it('changes no verdict when the inferred hints are wrong', () => {
+    const counts = { ok: 0, illegal: 0, speculationWon: 0 };
     fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 2 ** 30 }),
         fc.integer({ min: 0, max: 4 }),
         (seed, trap) => {
-          const model = trapped(trap);
-          const { verdict, hunches } = verdictOf(
-            problem(model, trappedHistory(random(seed), model), look),
+          const model = misleading(trap);
+          const { verdict, speculationWon } = verdictOf(
+            problem(model, trappedHistory(random(seed), model), noDeadline),
           );
           counts[verdict] += 1;
-          if (hunches) counts.hunches += 1;
+          if (speculationWon) counts.speculationWon += 1;
         },
       ),
       { numRuns: 3000 * factor },
@@ -170,14 +179,14 @@ describe('a search that trusts guesses', function () {
     assert.ok(Math.min(counts.ok, counts.illegal) > 300 * factor, JSON.stringify(counts));
   });
 
-  it('sees where a text must go, though nobody told what a text is', () => {
+  it('infers prefix pruning for a string model without hints', () => {
     const history = spelling(alphabet, 13);
     const { verdict, steps } = check(text, history);
     assert.equal(verdict, 'ok');
     assert.ok(steps < 5000, `${steps} steps`);
   });
 
-  it('sees the same of lists', () => {
+  it('infers prefix pruning for a list model without hints', () => {
     const lists: Model<readonly string[], TrapInput, { readonly seen: readonly string[] }> = {
       init: () => [],
       step: (state, { kind, value }, output) => {
@@ -196,8 +205,8 @@ describe('a search that trusts guesses', function () {
     assert.ok(steps < 5000, `${steps} steps`);
   });
 
-  it('leaves it to the complete search when the model throws at what it did not expect', () => {
-    const p = problem({ ...log, init: () => '' }, endless('a', 6), look);
+  it('defers to the general search if the model throws', () => {
+    const p = problem({ ...log, init: () => '' }, endless('a', 6), noDeadline);
     const search = new Search(p);
     search.run(40, memoryLimitBytes);
     const throwing = { ...p, model: { ...p.model, step: () => assert.fail('never') } };
@@ -207,37 +216,38 @@ describe('a search that trusts guesses', function () {
     );
   });
 
-  it('gives up where no order is right', () => {
-    const p = problem(log, endless('a', 7), look);
+  it('gives up on an illegal history', () => {
+    const p = problem(log, endless('a', 7), noDeadline);
     const search = new Search(p);
     search.run(40, memoryLimitBytes);
-    const hunch = new SpeculativeSearch(p, search.transitions);
-    let end = hunch.run(100, memoryLimitBytes);
-    for (let i = 0; end === 'paused' && i < 1e4; i += 1) end = hunch.run(100, memoryLimitBytes);
+    const speculative = new SpeculativeSearch(p, search.transitions);
+    let end = speculative.run(100, memoryLimitBytes);
+    for (let i = 0; end === 'paused' && i < 1e4; i += 1)
+      end = speculative.run(100, memoryLimitBytes);
     assert.equal(end, 'failed');
   });
 });
 
-describe('a guess', () => {
-  it('says of every effect what it seems to be', () => {
+describe('hint inference', () => {
+  it('classifies every effect from its observed transitions', () => {
     const history = spelling('abcdef', 3);
     const put = { kind: 'put' as const, value: 'x' };
     history.push({ kind: 'completed', input: put, output: undefined, call: 0, return: 1e9 });
-    const p = problem(text, history, look);
+    const p = problem(text, history, noDeadline);
     const search = new Search(p);
     search.run(30, memoryLimitBytes);
     const guess = new HintInference(p, search.transitions);
     while (!guess.run(1));
-    const seems = guess.problem();
-    assert.ok(seems !== undefined);
+    const inferred = guess.problem();
+    assert.ok(inferred !== undefined);
     for (const [e, { kind }] of p.inputs.entries()) {
-      assert.equal(seems.blind[e], kind === 'put' ? 1 : 0, kind);
-      assert.equal(seems.total[e], kind === 'read' ? 0 : 1, kind);
-      assert.equal(seems.readonly[e], kind === 'read' ? 1 : 0, kind);
-      assert.equal(seems.growth?.jumps(e), kind === 'put');
+      assert.equal(inferred.blind[e], kind === 'put' ? 1 : 0, kind);
+      assert.equal(inferred.total[e], kind === 'read' ? 0 : 1, kind);
+      assert.equal(inferred.readonly[e], kind === 'read' ? 1 : 0, kind);
+      assert.equal(inferred.growth?.jumps(e), kind === 'put');
     }
     const firstRead = p.inputs.findIndex(({ kind }) => kind === 'read');
-    assert.equal(seems.growth?.leadsTo('c', firstRead), true);
-    assert.equal(seems.growth?.leadsTo('b', firstRead), false);
+    assert.equal(inferred.growth?.leadsTo('c', firstRead), true);
+    assert.equal(inferred.growth?.leadsTo('b', firstRead), false);
   });
 });

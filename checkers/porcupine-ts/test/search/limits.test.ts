@@ -1,4 +1,7 @@
-/** Whatever takes long looks at the clock: counted in looks, as busy machines make times mean little. */
+/**
+ * Every long computation polls the deadline. The tests count polls, because times are unreliable on
+ * a busy machine.
+ */
 
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
@@ -15,14 +18,14 @@ import { registerHistory } from '../support/generated.ts';
 
 const memoryLimitBytes = 2 ** 28;
 
-/** Counts looks, and throws at the n-th. */
-function clock(stopAt = Infinity): { readonly tick: () => void; readonly looks: () => number } {
-  let looks = 0;
+/** Counts polls, and throws at poll `stopAt`. */
+function clock(stopAt = Infinity): { readonly tick: () => void; readonly polls: () => number } {
+  let polls = 0;
   const tick = (): void => {
-    looks += 1;
-    if (looks >= stopAt) throw new OutOfTime();
+    polls += 1;
+    if (polls >= stopAt) throw new OutOfTime();
   };
-  return { tick, looks: () => looks };
+  return { tick, polls: () => polls };
 }
 
 const register = (operations: number, unknown = 0): Operation<never, never>[] =>
@@ -39,7 +42,7 @@ const register = (operations: number, unknown = 0): Operation<never, never>[] =>
 const layoutOf = (history: readonly Operation<never, never>[]): Layout =>
   layout(problem(casRegister(0), history, () => {})) as Layout;
 
-/** A log whose steps are slow on purpose: they count how often they are made. */
+/** A log model that counts its steps. */
 function counted(): { readonly model: typeof log; readonly steps: () => number } {
   let steps = 0;
   const model: typeof log = {
@@ -53,28 +56,28 @@ function counted(): { readonly model: typeof log; readonly steps: () => number }
 }
 
 describe('a limit', () => {
-  it('is looked at before every step of a slow model', () => {
+  it('is polled before every step of a slow model', () => {
     const { model, steps } = counted();
     const p = { ...problem(model, endless('a'), () => {}), tick: clock(1000).tick };
     assert.throws(() => new Search(p).run(1e6, memoryLimitBytes), OutOfTime);
-    // Preparing looks a few times, too.
+    // Preprocessing uses a few polls too.
     assert.ok(steps() < 1000 && steps() > 950, `${steps()} steps`);
   });
 
-  it('is looked at by the search that guesses, which takes it for no failure of its own', () => {
+  it('is polled by the speculative search, which does not swallow the timeout', () => {
     const { model, steps } = counted();
     const p = problem(model, endless('a'), () => {});
     const search = new Search(p);
     search.run(100, memoryLimitBytes);
     const before = steps();
-    const hunch = new SpeculativeSearch({ ...p, tick: clock(500).tick }, search.transitions);
+    const speculative = new SpeculativeSearch({ ...p, tick: clock(500).tick }, search.transitions);
     assert.throws(() => {
-      while (hunch.run(100, memoryLimitBytes) === 'paused');
+      while (speculative.run(100, memoryLimitBytes) === 'paused');
     }, OutOfTime);
     assert.ok(steps() - before < 500);
   });
 
-  it('that somebody else sets by throwing is told to whoever asked', () => {
+  it('can be imposed by throwing from onProgress, and the error reaches the caller', () => {
     const history = endless('a', 12);
     let isLate = false;
     const onProgress = (): void => {
@@ -85,24 +88,24 @@ describe('a limit', () => {
     assert.ok(isLate);
   });
 
-  it('is looked at by the beam, at every step', () => {
-    const { tick, looks } = clock();
+  it('is polled at every step of the beam', () => {
+    const { tick, polls } = clock();
     const fields = layoutOf(register(2000, 0.1));
     const beam = new FieldBeam({ ...fields, problem: { ...fields.problem, tick } });
     beam.run(500, memoryLimitBytes);
-    assert.ok(looks() >= beam.steps, `${looks()} looks in ${beam.steps} steps`);
+    assert.ok(polls() >= beam.steps, `${polls()} polls in ${beam.steps} steps`);
   });
 
-  it('is looked at again and again while a long history is prepared', () => {
+  it('is polled repeatedly while a long history is preprocessed', () => {
     const history = register(60_000).reverse();
     const opaque: Model<number, never, never> = {
       init: () => 0,
       step: (state) => state,
     };
     for (const model of [casRegister(0), opaque] as const) {
-      const { tick, looks } = clock();
+      const { tick, polls } = clock();
       problem<number, never, never>(model as typeof opaque, history, tick);
-      assert.ok(looks() > 20, `${looks()} looks`);
+      assert.ok(polls() > 20, `${polls()} polls`);
       for (const stopAt of [1, 5, 10, 15, 20]) {
         const stop = clock(stopAt).tick;
         assert.throws(() => problem(model as typeof opaque, history, stop), OutOfTime);
@@ -110,7 +113,7 @@ describe('a limit', () => {
     }
   });
 
-  it('leaves what was found until then', () => {
+  it('preserves the partial linearization found so far', () => {
     for (const stopAt of [20, 50, 1000, 5000]) {
       const p = { ...problem(log, endless('a'), () => {}), tick: clock(stopAt).tick };
       const search = new Search(p);
@@ -120,7 +123,7 @@ describe('a limit', () => {
     }
   });
 
-  it('counts the steps of the beam after its end, too', () => {
+  it("still counts the beam's steps after it has failed", () => {
     const fields = fieldDecision(problem(casRegister(0), register(2000, 0.1), () => {}));
     assert.ok(fields !== undefined);
     const stepsOfSlice = (): number => {
@@ -129,7 +132,7 @@ describe('a limit', () => {
       assert.ok(fields.steps >= before + 256, `${before} steps, then ${fields.steps}`);
       return fields.steps - before;
     };
-    // The beam adds four steps to each one of the complete search.
+    // The beam adds four steps to each one of the field search.
     while (stepsOfSlice() < 5 * 256);
     const beam = mock.method(FieldBeam.prototype, 'run', () => 'failed');
     try {
@@ -140,7 +143,7 @@ describe('a limit', () => {
     }
   });
 
-  it('of the memory stops the beam', () => {
+  it('on memory stops the beam', () => {
     const beam = new FieldBeam(layoutOf(register(5000, 0.1)));
     let end = beam.run(100, memoryLimitBytes);
     for (let i = 0; i < 20 && end === 'paused'; i += 1) end = beam.run(100, memoryLimitBytes);
@@ -148,7 +151,7 @@ describe('a limit', () => {
     assert.equal(beam.run(100, 1000), 'failed');
   });
 
-  it('stops a model that takes a millisecond for every step, soon', () => {
+  it('promptly stops a model that takes 1 ms per step', () => {
     const slow: typeof log = {
       init: () => log.init(),
       step: (state, input, output) => {
@@ -159,17 +162,17 @@ describe('a limit', () => {
     };
     const result = check(slow, endless('a'), { timeLimitMs: 100 });
     assert.equal(result.verdict, 'unknown');
-    // 256 steps of the search are far more than this. Busy machines only make it fewer.
+    // 256 steps would take far longer than the limit. A busy machine only lowers the count.
     assert.ok(result.steps < 256, `${result.steps} steps`);
   });
 });
 
 describe('a paced clock', () => {
-  it('looks at every call when calls are slow, and at few when they are quick', () => {
+  it('polls on every call when calls are slow, and rarely when they are fast', () => {
     const quick = clock();
     const tick = paced(quick.tick);
     for (let i = 0; i < 100_000; i += 1) tick();
-    assert.ok(quick.looks() < 20_000, `${quick.looks()} looks`);
+    assert.ok(quick.polls() < 20_000, `${quick.polls()} polls`);
     const slow = clock();
     const often = paced(slow.tick);
     for (let i = 0; i < 20; i += 1) {
@@ -177,6 +180,6 @@ describe('a paced clock', () => {
       while (performance.now() < end);
       often();
     }
-    assert.equal(slow.looks(), 20);
+    assert.equal(slow.polls(), 20);
   });
 });

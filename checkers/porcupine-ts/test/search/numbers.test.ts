@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { canonical } from '../../src/canonical.ts';
 import { StructuralIds } from '../../src/search/numbers.ts';
 
-const look = (): void => {};
+const noDeadline = (): void => {};
 
-/** Few different parts, so that equal values and almost equal ones are common. */
+/** A small alphabet, so that equal and nearly equal values are common. */
 const values = fc.letrec((tie) => ({
   value: fc.oneof(
     { depthSize: 'small', maxDepth: 3 },
@@ -19,14 +19,14 @@ const values = fc.letrec((tie) => ({
   ),
 })).value;
 
-describe('numbers of values', () => {
+describe('structural ids', () => {
   it('are equal only for equal values', () => {
-    const numbers = new StructuralIds(look, 8);
+    const ids = new StructuralIds(noDeadline, 8);
     const known = new Map<number, string>();
     fc.assert(
       fc.property(values, (value) => {
         const text = canonical(value);
-        const number = numbers.of(value);
+        const number = ids.of(value);
         assert.equal(known.get(number) ?? text, text);
         known.set(number, text);
       }),
@@ -38,26 +38,26 @@ describe('numbers of values', () => {
   it('are equal for copies', () => {
     fc.assert(
       fc.property(values, (value) => {
-        const numbers = new StructuralIds(look, 8);
-        numbers.of('something else');
-        assert.equal(numbers.of(value), numbers.of(structuredClone(value)));
+        const ids = new StructuralIds(noDeadline, 8);
+        ids.of('something else');
+        assert.equal(ids.of(value), ids.of(structuredClone(value)));
       }),
     );
   });
 
-  it('differ where a field without a name differs', () => {
-    const numbers = new StructuralIds(look, 8);
+  it('differ if a symbol-keyed field differs', () => {
+    const ids = new StructuralIds(noDeadline, 8);
     const field = Symbol('field');
-    assert.notEqual(numbers.of({ [field]: 1 }), numbers.of({ [field]: 2 }));
-    assert.notEqual(numbers.of({ [field]: 1 }), numbers.of({}));
+    assert.notEqual(ids.of({ [field]: 1 }), ids.of({ [field]: 2 }));
+    assert.notEqual(ids.of({ [field]: 1 }), ids.of({}));
   });
 
-  it('look at the clock within one large value', () => {
-    let looks = 0;
-    const numbers = new StructuralIds(() => {
-      looks += 1;
+  it('poll the deadline within one large value', () => {
+    let polls = 0;
+    const ids = new StructuralIds(() => {
+      polls += 1;
     }, 8);
-    numbers.of(Array.from({ length: 100_000 }, (_, i) => i));
-    assert.ok(looks >= 10, `${looks} looks`);
+    ids.of(Array.from({ length: 100_000 }, (_, i) => i));
+    assert.ok(polls >= 10, `${polls} polls`);
   });
 });

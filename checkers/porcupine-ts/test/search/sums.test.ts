@@ -1,4 +1,4 @@
-/** Counters to which many amounts were added, nobody knows which. */
+/** The subset-sum search, for counters with many indeterminate additions. */
 
 import assert from 'node:assert/strict';
 import { type CounterInput, check, counter, type Operation } from '../../src/index.ts';
@@ -6,18 +6,21 @@ import { random } from '../oracle/random.ts';
 
 type CounterOperation = Operation<CounterInput, number>;
 
-/** One client adds and reads; the requests of another have no answer, and every second one takes effect, late. */
-function troubled(seed: number, lost: number, least: number): readonly CounterOperation[] {
-  const dice = random(seed);
+/**
+ * One client adds and reads. Another's additions are indeterminate, and half of them take effect
+ * late.
+ */
+function counterHistory(seed: number, lost: number, least: number): readonly CounterOperation[] {
+  const rng = random(seed);
   const history: CounterOperation[] = [];
   const due: { readonly delta: number; readonly at: number }[] = [];
   let value = 0;
   for (let n = 0; n < 3 * lost; n += 1) {
     const call = 10 * n;
-    const delta = least + dice.below(1000);
+    const delta = least + rng.below(1000);
     if (n % 3 === 0) {
       history.push({ kind: 'unknown', input: { kind: 'add', delta }, call });
-      if (dice.oneIn(2)) due.push({ delta, at: n + dice.below(20) });
+      if (rng.oneIn(2)) due.push({ delta, at: n + rng.below(20) });
     } else if (n % 3 === 1) {
       value += delta;
       const input = { kind: 'add', delta } as const;
@@ -35,30 +38,30 @@ function troubled(seed: number, lost: number, least: number): readonly CounterOp
   return history;
 }
 
-describe('a counter to which many amounts may have been added', () => {
+describe('a counter with many indeterminate additions', () => {
   for (const [what, least] of [
     ['that only grows', 1],
     ['that goes up and down', -500],
   ] as const) {
-    it(`is decided, ${what}`, () => {
+    it(`is found linearizable, for one ${what}`, () => {
       for (const seed of [1, 2, 3, 4]) {
-        const history = troubled(seed, 60, least);
+        const history = counterHistory(seed, 60, least);
         const result = check(counter(), history);
         assert.equal(result.verdict, 'ok');
       }
     });
   }
 
-  it('is refused when a read saw less than what had to be there', () => {
-    const history = troubled(1, 20, 1);
+  it('is illegal if a read is below the lower bound', () => {
+    const history = counterHistory(1, 20, 1);
     const last = history.findLastIndex(
       ({ kind, input }) => kind === 'completed' && input.kind === 'read',
     );
-    const spoilt = history.map((op, i) =>
+    const corrupted = history.map((op, i) =>
       i === last && op.kind === 'completed' ? { ...op, output: (op.output ?? 0) - 5000 } : op,
     );
-    const [part] = check(counter(), spoilt).partitions;
+    const [part] = check(counter(), corrupted).partitions;
     assert.ok(part?.verdict === 'illegal');
-    assert.equal(part.blocked, spoilt[last]);
+    assert.equal(part.blocked, corrupted[last]);
   });
 });

@@ -1,4 +1,4 @@
-/** Small random histories, and what to run on them. */
+/** fast-check arbitraries for small histories, with their models. */
 
 import fc from 'fast-check';
 import {
@@ -21,7 +21,10 @@ import {
 
 export type Done<Input, Output> = readonly [input: Input, output: Output | undefined];
 
-/** Intervals over few moments, so that touching and equal ones are common; a quarter have unknown outcomes. */
+/**
+ * Few distinct times, so that touching and equal intervals are common. A quarter of the operations
+ * are indeterminate.
+ */
 export function histories<Input, Output>(
   done: fc.Arbitrary<Done<Input, Output>>,
   maxLength = 6,
@@ -89,7 +92,7 @@ export const wholeKv: Model<Readonly<Record<string, string>>, KvInput, KvOutput>
   },
 };
 
-/** A counter behind a class with its own equality, without any hint: what an opaque model of a user looks like. */
+/** An opaque counter state with custom equality and no hints, like a user's model. */
 class Count {
   readonly n: number;
   constructor(n: number) {

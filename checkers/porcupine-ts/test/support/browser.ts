@@ -1,10 +1,10 @@
-/** A headless Chromium for tests, where there is one. */
+/** Headless Chromium for tests. */
 
 import { existsSync } from 'node:fs';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { skip } from '../../../../test/support/skip.ts';
 
-/** Skips the test, saying why, when there is no Chromium: `CHROMIUM`, or where Debian puts it. */
+/** Launches `CHROMIUM`, or Debian's binary. Skips the test if it is missing. */
 export async function launch(test: Mocha.Context): Promise<Browser> {
   const executablePath = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
   if (!existsSync(executablePath)) {
@@ -19,7 +19,7 @@ export async function launch(test: Mocha.Context): Promise<Browser> {
   return chromium.launch({ executablePath, args });
 }
 
-/** Resolves when everything that was changed until now has been drawn, which pages do in one of the next frames. */
+/** Waits a few animation frames, so that pending changes are painted. */
 export async function drawn(page: Page): Promise<void> {
   for (let frames = 0; frames < 3; frames += 1) {
     await page.evaluate('new Promise((done) => requestAnimationFrame(done))');

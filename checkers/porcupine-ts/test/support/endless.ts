@@ -1,11 +1,14 @@
-/** A history that no search finishes: every order of its appends makes a text of its own, and none makes the one that is read. */
+/**
+ * An intractable history: every order of its appends gives a distinct state, and none matches the
+ * read.
+ */
 
 import { illegal, type Model, type Operation } from '../../src/index.ts';
 
 export type LogInput = { readonly key: string; readonly append?: number };
 export type LogOperation = Operation<LogInput, string>;
 
-/** A text per key that numbers are appended to; without any hint. */
+/** An append-only string per key, without hints. */
 export const log: Model<string, LogInput, string> = {
   init: () => '',
   step: (state, { append }, output) => {
@@ -15,7 +18,7 @@ export const log: Model<string, LogInput, string> = {
   partition: ({ key }) => key,
 };
 
-/** `appends` at once, and then a read of what was never there. */
+/** Concurrent appends, then an impossible read. */
 export const endless = (key: string, appends = 40): LogOperation[] => [
   ...Array.from({ length: appends }, (_, append): LogOperation => {
     return { kind: 'completed', input: { key, append }, output: undefined, call: 0, return: 10 };
@@ -23,7 +26,7 @@ export const endless = (key: string, appends = 40): LogOperation[] => [
   { kind: 'completed', input: { key }, output: 'never', call: 20, return: 30 },
 ];
 
-/** Appends and reads one after the other. */
+/** Sequential appends and reads. */
 export const orderly = (key: string, appends = 10): LogOperation[] => {
   let text = '';
   return Array.from({ length: appends }, (_, append): LogOperation[] => {
@@ -36,7 +39,7 @@ export const orderly = (key: string, appends = 10): LogOperation[] => {
   }).flat();
 };
 
-/** Reads what was never there, with nothing else going on. */
+/** A sequential history that ends in an impossible read. */
 export const wrong = (key: string): LogOperation[] => [
   ...orderly(key),
   { kind: 'completed', input: { key }, output: 'never', call: 1000, return: 1010 },

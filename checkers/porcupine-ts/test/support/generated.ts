@@ -1,6 +1,6 @@
 /**
- * Histories of one register or a store of texts, as clients of a real one could have recorded them, from a seed. What
- * `small` histories are for finding wrong verdicts, these are for finding slow ones.
+ * Seeded, realistic register histories. The `small` histories test correctness, and these test
+ * performance.
  */
 
 import type { CasRegisterInput, Operation, RegisterOutput } from '../../src/index.ts';
@@ -9,24 +9,26 @@ export interface Shape {
   readonly seed: number;
   readonly operations: number;
   readonly clients: number;
-  /** Values 0 .. values - 1 are written again and again; 0: every written value is new. */
+  /** Writes repeat the values 0 to `values - 1`. With 0, every value is unique. */
   readonly values: number;
-  /** Share of changes that write a new value nevertheless. Default 0. */
+  /** The fraction of updates that write a unique value anyway. Default 0. */
   readonly fresh?: number;
-  /** Shares; the rest is cas. */
+  /** The fractions of reads and writes. The rest are cas. */
   readonly read: number;
   readonly write: number;
-  /** Share of the changes of which nobody learns the outcome; half of them take effect, some much later. Default 0. */
+  /**
+   * The fraction of indeterminate updates. Half of them take effect, some much later. Default 0.
+   */
   readonly unknown?: number;
-  /** Mean pause of a client between two operations, in mean durations of an operation. Default 0.1. */
+  /** The mean think time, relative to the mean latency. Default 0.1. */
   readonly think?: number;
-  /** A read after this share of the history is made to see what cannot be there any more. Needs new values. */
+  /** Inserts a stale read after this fraction of the history. Needs unique values. */
   readonly staleAt?: number;
 }
 
 export type RegisterHistory = Operation<CasRegisterInput<number>, RegisterOutput<number>>[];
 
-/** Uniform in [0, 1). A counter, scrambled; the same numbers everywhere. */
+/** A portable counter-based PRNG, uniform in [0, 1). */
 export function random(seed: number): () => number {
   let counter = Math.imul(seed + 1, 0x9e3779b9);
   return () => {
@@ -37,14 +39,14 @@ export function random(seed: number): () => number {
   };
 }
 
-/** New values count up from here. */
+/** Unique values start here. */
 const firstNew = 1000;
 
 interface Planned {
   readonly client: number;
   readonly call: number;
   readonly return: number;
-  /** When it takes effect; Infinity for never. */
+  /** The linearization point, or Infinity if it never takes effect. */
   readonly effect: number;
   readonly f: 'read' | 'write' | 'cas';
   readonly isUnknown: boolean;
@@ -72,7 +74,7 @@ function plan(shape: Shape, next: () => number): Planned[] {
   return planned.sort((a, b) => a.effect - b.effect);
 }
 
-/** In the order of calls. Starts as 0. With `staleAt` it is not linearizable, otherwise it is. */
+/** Sorted by call, with initial value 0. Linearizable unless `staleAt` is set. */
 export function registerHistory(shape: Shape): RegisterHistory {
   const next = random(shape.seed);
   let held = 0;
@@ -112,7 +114,10 @@ export function registerHistory(shape: Shape): RegisterHistory {
   return shape.staleAt === undefined ? history : withStaleRead(history, shape.staleAt);
 }
 
-/** Makes a read see a value that was written once, and gone when an earlier read saw another one: illegal, whatever else there is. */
+/**
+ * Makes a read return a unique value that an earlier read already saw overwritten, which is always
+ * illegal.
+ */
 function withStaleRead(history: RegisterHistory, share: number): RegisterHistory {
   const start = Math.floor(share * history.length);
   for (let i = start; i < history.length; i += 1) {

@@ -1,4 +1,4 @@
-/** The package as a stranger gets it: packed by npm, installed in an empty folder. */
+/** Packs the package with npm, and installs it in an empty project. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const root = path('../../../..');
 
-/** As if nobody had started this from npm: it hands its own folders down. */
+/** Without the variables through which a parent npm passes down its own paths. */
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(
     ([name]) => !/^(npm_|INIT_CWD|NODE_OPTIONS|NODE_PATH)/i.test(name),
@@ -31,14 +31,14 @@ export function run(folder: string, command: string, ...args: readonly string[])
   return { status, stdout, stderr };
 }
 
-/** Throws an Error with all that was printed when the command fails. */
+/** Throws with the command's output if it fails. */
 export function mustRun(folder: string, command: string, ...args: readonly string[]): string {
   const { status, stdout, stderr } = run(folder, command, ...args);
   if (status === 0) return stdout;
   throw new Error(`${[command, ...args].join(' ')}: exit code ${status}\n${stdout}${stderr}`);
 }
 
-/** The Node of this machine, which is older than the one that runs the tests; undefined where there is none. */
+/** A Node 20 to 23 on PATH, if there is one. */
 export function olderNode(): string | undefined {
   return (process.env['PATH'] ?? '')
     .split(delimiter)
@@ -51,12 +51,12 @@ export function olderNode(): string | undefined {
     });
 }
 
-/** A compiler and a bundler, which the repository has and the installed package has no need of. */
+/** The path of one of the repository's development tools, which the installed package lacks. */
 export const tool = (name: string): string => join(root, 'node_modules', '.bin', name);
 
 /**
- * Packs in a copy, since packing rewrites package.json for a moment and others import the sources meanwhile; installs into
- * `folder/app`. Returns that folder and the tarball.
+ * Installs into `folder/app`, and returns that path and the tarball. Packs a copy, because packing
+ * temporarily rewrites package.json while other tests import the sources.
  */
 export function packAndInstall(folder: string): { readonly app: string; readonly tarball: string } {
   const copy = join(folder, 'repository', 'checkers', 'porcupine-ts');

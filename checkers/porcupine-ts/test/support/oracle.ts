@@ -1,4 +1,7 @@
-/** The definition of linearizability, word for word: every choice of the optional operations, every order. For tiny histories. */
+/**
+ * Brute-force linearizability: tries every subset of the optional operations in every order. For
+ * tiny histories.
+ */
 
 import { illegal, type Model, type Operation } from '../../src/index.ts';
 
@@ -7,7 +10,7 @@ export interface Placed<Input, Output> {
   readonly input: Input;
   readonly output: Output | undefined;
   readonly call: number;
-  /** Infinity: never. */
+  /** Infinity if it never returns. */
   readonly return: number;
   readonly optional: boolean;
 }
@@ -20,7 +23,7 @@ export const placed = <Input, Output>(op: Operation<Input, Output>): Placed<Inpu
   optional: op.kind === 'unknown',
 });
 
-/** Whether the rest can follow in this state. Optional operations may be left out at any point. */
+/** Whether `rest` is linearizable from this state. Optional operations may be omitted. */
 function extend<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
@@ -29,7 +32,7 @@ function extend<State, Input, Output>(
   if (rest.every((op) => op.optional)) return true;
   return rest.some((op, i) => {
     const others = rest.toSpliced(i, 1);
-    // An optional one that should have come first can be left out instead.
+    // Only required predecessors block an operation: optional ones can be dropped.
     if (others.some((other) => !other.optional && other.return < op.call)) return false;
     const after = model.step(state, op.input, op.output);
     const allowed = others.filter((other) => other.return >= op.call);
@@ -37,7 +40,10 @@ function extend<State, Input, Output>(
   });
 }
 
-/** Exponential. Ignores partitions, which is what makes it a check of them: the state of `model` must hold all keys. */
+/**
+ * Exponential. It does not partition, and so tests partitioning: the model's state must hold all
+ * keys.
+ */
 export const linearizable = <State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Placed<Input, Output>[],

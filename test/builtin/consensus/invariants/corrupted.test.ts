@@ -23,14 +23,14 @@ const corruptions: Readonly<Record<Algorithm, Readonly<Record<string, Corruption
       event.ev === 'append' && event.role === 'leader'
         ? { ...event, terms: event.terms.map((term) => term + 1) }
         : undefined,
-    'an append is left out': (event) => (event.ev === 'append' ? 'removed' : undefined),
-    'two commits in one step back': (event) =>
+    'an append is missing': (event) => (event.ev === 'append' ? 'removed' : undefined),
+    'the commit index decreases': (event) =>
       event.ev === 'commit' && event.index > 3 ? { ...event, index: event.index - 3 } : undefined,
-    'an acknowledgement waits for nothing': (event) =>
+    'an acknowledgement does not wait for its write': (event) =>
       event.ev === 'appendAcknowledged' && event.afterDurable > 1
         ? { ...event, afterDurable: 0 }
         : undefined,
-    'a leader of the same term': (event) =>
+    'a leader claims the previous term': (event) =>
       event.ev === 'becomeLeader' && event.term > 1
         ? { ...event, term: event.term - 1 }
         : undefined,
@@ -44,8 +44,8 @@ const corruptions: Readonly<Record<Algorithm, Readonly<Record<string, Corruption
         : undefined,
     'a slot is chosen by one acceptor': (event) =>
       event.ev === 'chosen' ? { ...event, quorum: event.quorum.slice(0, 1) } : undefined,
-    'a proposal is left out': (event) => (event.ev === 'proposed' ? 'removed' : undefined),
-    'an acceptance waits for nothing': (event) =>
+    'a proposal is missing': (event) => (event.ev === 'proposed' ? 'removed' : undefined),
+    'an acceptance does not wait for its write': (event) =>
       event.ev === 'acceptanceSent' && event.afterDurable > 1 && event.slots.length > 0
         ? { ...event, afterDurable: 0 }
         : undefined,
@@ -57,20 +57,20 @@ const corruptions: Readonly<Record<Algorithm, Readonly<Record<string, Corruption
 const common: Readonly<Record<string, Corruption>> = {
   'another command is applied': (event) =>
     event.ev === 'apply' ? { ...event, hash: event.hash ^ 1 } : undefined,
-  'an apply is left out': (event) => (event.ev === 'apply' ? 'removed' : undefined),
+  'an apply is missing': (event) => (event.ev === 'apply' ? 'removed' : undefined),
   'the same index is applied again': (event) =>
     event.ev === 'apply' && event.index > 1 ? { ...event, index: event.index - 1 } : undefined,
-  'a repetition counts as new': (event) =>
+  'a duplicate counts as new': (event) =>
     event.ev === 'apply' && event.repeated ? { ...event, repeated: false } : undefined,
-  'a client is told another result': (event) =>
+  'a client receives a different result': (event) =>
     event.ev === 'replied' && event.outcome === 'ok' && event.sequence !== undefined
       ? { ...event, result: event.result ^ 1 }
       : undefined,
-  'a read is answered as of the beginning': (event) =>
+  'a read is served from the initial state': (event) =>
     event.ev === 'readConfirmed' && event.readIndex > 0 ? { ...event, applied: 0 } : undefined,
-  'a read is confirmed by a round of before': (event) =>
+  'a read is confirmed by an earlier round': (event) =>
     event.ev === 'readConfirmed' ? { ...event, round: 0 } : undefined,
-  'written in a lower term': (event) =>
+  'the persisted term decreases': (event) =>
     event.ev === 'persist' && event.term > 1 ? { ...event, term: event.term - 1 } : undefined,
 };
 
@@ -85,13 +85,13 @@ function violations(algorithm: Algorithm, events: readonly Traced[]) {
  * information.
  */
 const mayBeHarmless = new Set([
-  'an append is left out',
-  'an apply is left out',
-  'written in a lower term',
-  'two commits in one step back',
-  'a proposal is left out',
-  'an acknowledgement waits for nothing',
-  'an acceptance waits for nothing',
+  'an append is missing',
+  'an apply is missing',
+  'the persisted term decreases',
+  'the commit index decreases',
+  'a proposal is missing',
+  'an acknowledgement does not wait for its write',
+  'an acceptance does not wait for its write',
 ]);
 
 for (const algorithm of ['raft', 'paxos'] as const) {

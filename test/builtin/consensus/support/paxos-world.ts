@@ -1,7 +1,7 @@
 /**
- * Several Multi-Paxos nodes without clocks, network or disks of their own: a seed decides which message arrives next, or is lost or doubled,
- * which write completes, who crashes with what on its disk, and what clients and operators ask for. What is decided is judged here by the
- * disks alone, with an arithmetic of its own.
+ * A random scheduler for Multi-Paxos nodes. The seed decides which message is delivered, lost or
+ * duplicated, which write completes, which node crashes with which writes, and what clients and
+ * operators request. An independent oracle checks each decision against the durable acceptances.
  */
 
 import assert from 'node:assert/strict';
@@ -32,9 +32,9 @@ type Send = Extract<WorldEffect, { readonly kind: 'send' }>;
 
 export interface WorldSetup {
   readonly seed: number;
-  /** At the start. */
+  /** The size of the initial configuration. */
   readonly members: number;
-  /** With those that are in no configuration yet. */
+  /** The total, including spares. */
   readonly nodes: number;
   readonly options: Partial<PaxosOptions>;
   readonly limits?: Partial<Limits>;
@@ -45,24 +45,24 @@ interface WorldNode {
   paxos: Algorithm<Message, DiskRecord, string> | undefined;
   incarnation: number;
   disk: DiskRecord[];
-  /** A new generation of the log that is being written beside the old one. */
+  /** A compacted log that has not yet replaced the old one. */
   compaction: DiskRecord[] | undefined;
   writes: Write[];
   durable: number;
   held: Send[];
-  /** What its machine has applied: the last index, and a text that stands for all commands up to there. */
+  /** The state machine: its last applied index, and a fingerprint of its commands. */
   applied: number;
   state: string;
-  /** Each open read, and the highest index that anybody had been told of when it came. */
+  /** For each pending read, the highest acknowledged index at its invocation. */
   reads: Map<number, number>;
-  isOut: boolean;
-  /** Turned off by its operator, with its disk. */
-  isGone: boolean;
+  isIsolated: boolean;
+  /** Decommissioned, with its disk. */
+  isDecommissioned: boolean;
 }
 
 const electionTimeoutMs = 100;
 
-/** Stands for a state that only these commands in this order lead to. */
+/** An order-dependent fingerprint of the applied commands. */
 const stateAfter = (before: string, value: string): string => `${before.slice(-12)}/${value}`;
 
 export class PaxosWorld {
@@ -76,17 +76,17 @@ export class PaxosWorld {
   #lastRequest = 0;
   readonly #invariants: Invariants;
   #seq = 0;
-  /** By index: what it holds for ever, and the state that it leads to. */
+  /** The decided value and the resulting state at each index. */
   readonly #decided: { readonly value: string; readonly state: string }[] = [
     { value: '', state: '' },
   ];
-  /** By the slot from which on they govern. */
+  /** The configurations, each with its first slot. */
   readonly #governing: { readonly from: number; readonly members: readonly NodeId[] }[];
-  /** By slot, ballot and value: who had it on disk at any time. */
+  /** The nodes that ever durably accepted, by slot, ballot and value. */
   readonly #accepted = new Map<number, Map<string, Set<NodeId>>>();
-  /** Requests for other members that may still come true. */
+  /** Membership changes that may still take effect. */
   readonly #changes = new Map<number, readonly NodeId[]>();
-  /** The highest index that a client knows of. */
+  /** The highest index acknowledged to a client. */
   #acknowledged = 0;
 
   constructor(setup: WorldSetup) {
@@ -107,14 +107,14 @@ export class PaxosWorld {
     return this.nodes.slice(0, this.#setup.members).map(({ id }) => id);
   }
 
-  /** The members that were decided last. */
+  /** The latest decided configuration. */
   get members(): readonly NodeId[] {
     return this.#governing.at(-1)?.members ?? [];
   }
 
-  /** All that were not turned off. */
+  /** The nodes that are not decommissioned. */
   get there(): readonly NodeId[] {
-    return this.nodes.filter(({ isGone }) => !isGone).map(({ id }) => id);
+    return this.nodes.filter(({ isDecommissioned }) => !isDecommissioned).map(({ id }) => id);
   }
 
   get decided(): number {
@@ -141,15 +141,15 @@ export class PaxosWorld {
     else if (dice < 979) this.crash(node);
     else if (dice < 990) this.#start(node);
     else if (dice < 993) this.#change();
-    else if (dice < 995) node.isOut = !node.isOut;
+    else if (dice < 995) node.isIsolated = !node.isIsolated;
     else if (dice < 996) this.#tick(2 * electionTimeoutMs);
     else this.#renamed(node);
   }
 
-  /** Nothing is lost any more, and time goes by as it should. */
+  /** Heals all nodes, and runs without faults for `ms`. */
   calm(ms: number): void {
     for (const node of this.nodes) {
-      node.isOut = false;
+      node.isIsolated = false;
       this.#start(node);
     }
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; ) {
@@ -176,14 +176,17 @@ export class PaxosWorld {
     this.#input(node, { kind: 'change', nowMs: this.nowMs, request, members });
   }
 
-  /** The operator was told that these can do without the others, and turns off whoever is not needed for anything else. */
+  /**
+   * Once a change is acknowledged, the operator decommissions the nodes that no current or pending
+   * configuration needs.
+   */
   #changed(request: number, members: readonly NodeId[]): void {
     this.#count('changed');
     this.#changes.delete(request);
     const needed = new Set([...members, ...this.members, ...[...this.#changes.values()].flat()]);
     for (const node of this.nodes) {
-      if (needed.has(node.id) || node.isGone || this.#random.below(3) === 0) continue;
-      node.isGone = true;
+      if (needed.has(node.id) || node.isDecommissioned || this.#random.below(3) === 0) continue;
+      node.isDecommissioned = true;
       node.paxos = undefined;
       this.#count('turned off');
     }
@@ -214,7 +217,7 @@ export class PaxosWorld {
   }
 
   #start(node: WorldNode): void {
-    if (node.paxos !== undefined || node.isGone) return;
+    if (node.paxos !== undefined || node.isDecommissioned) return;
     node.incarnation += 1;
     Object.assign(node, { compaction: undefined, writes: [], durable: 0, held: [] });
     Object.assign(node, { applied: 0, state: '', reads: new Map() });
@@ -311,7 +314,10 @@ export class PaxosWorld {
     this.#count(configuration === undefined ? 'acknowledged' : 'changed');
   }
 
-  /** The first to know. A majority of those who govern the slot must have accepted it in one ballot, on their disks. */
+  /**
+   * Records a new decision. A majority of the slot's configuration must have durably accepted it in
+   * one ballot.
+   */
   #decide(node: WorldNode, slot: number, value: string): void {
     assert.equal(slot, this.#decided.length);
     const { members } = this.#governing.findLast(({ from }) => from <= slot) ?? { members: [] };
@@ -334,14 +340,14 @@ export class PaxosWorld {
   #send(node: WorldNode, { to, message }: Send): void {
     this.#count(message.kind);
     this.#inFlight.push({ from: node.id, to, text: JSON.stringify(message) });
-    // A network that loses all this is no better than one that keeps it for ever.
+    // Bound the queue: dropping a message is equivalent to delaying it forever.
     if (this.#inFlight.length > 400) this.#inFlight.splice(this.#random.below(400), 1);
   }
 
   #deliver(): void {
     const { length } = this.#inFlight;
     if (length === 0) return;
-    // Mostly in order, now and then any of them.
+    // Mostly FIFO, with occasional reordering.
     const at = this.#random.below(4) === 0 ? this.#random.below(length) : 0;
     const message = this.#inFlight[at];
     if (message === undefined) return;
@@ -361,7 +367,7 @@ export class PaxosWorld {
   }): void {
     const sender = this.nodes.find(({ id }) => id === from);
     const node = this.nodes.find(({ id }) => id === to);
-    if (node === undefined || node.isOut || sender?.isOut === true) return;
+    if (node === undefined || node.isIsolated || sender?.isIsolated === true) return;
     const message = JSON.parse(text) as Message;
     this.#input(node, { kind: 'message', nowMs: this.nowMs, from, message });
   }
@@ -401,7 +407,7 @@ export class PaxosWorld {
     }
   }
 
-  /** The new generation is complete: from now on a restart finds it. */
+  /** The compacted log replaces the old one. */
   #renamed(node: WorldNode): void {
     if (node.compaction === undefined || node.paxos === undefined) return;
     node.disk = node.compaction;
@@ -447,6 +453,6 @@ const blank = (id: NodeId): WorldNode => ({
   applied: 0,
   state: '',
   reads: new Map(),
-  isOut: false,
-  isGone: false,
+  isIsolated: false,
+  isDecommissioned: false,
 });
