@@ -39,7 +39,8 @@ export const etcdSnapshotDivergence: KnownFinding = {
       url: 'https://github.com/etcd-io/etcd/pull/22314',
     },
   ],
-  anomalies: ['diverged-replicas'],
+  // The second if the member serves a write, with its old revision, before the workload ends.
+  anomalies: ['diverged-replicas', 'revision-decreased'],
   evidence: /rename of member\/snap\/\w+\.snap\.db to member\/snap\/db/,
   test: {
     system: 'etcd',
