@@ -10,7 +10,7 @@ const phase = (value) => ({ type: 'info', process: 'nemesis', f: 'phase', value 
 for (const [kind, checker, parse] of [
   ['register', rwRegister, registerSteps],
   ['collection', listAppend, (text) => steps(text.replaceAll('w', 'a'))],
-]) {
+] as const) {
   describe(`an indeterminate transaction on a ${kind}`, () => {
     it('has its recorded reads checked once it is known to have committed', async () => {
       for (const [texts, expected] of [
@@ -18,7 +18,7 @@ for (const [kind, checker, parse] of [
         [['wx1!', 'rx1wy1?', 'ry1wz1?', 'rz1'], 'G1a'],
         [['wx1!', 'rx1wy1?', 'ry_'], true],
         [['wx1', 'rx_wy1?', 'ry1'], true],
-      ]) {
+      ] as const) {
         const history = sequential(texts, parse).map((op) =>
           op.type === 'info' ? { ...op, value: parse(texts[op.index >> 1]) } : op,
         );
@@ -37,7 +37,7 @@ for (const [kind, checker, parse] of [
         ['rx1', 'rx1ry1', 'read-committed', 0],
         ['rx_', 'rx_ry_', 'read-committed', 0],
         ['rx1', 'rx_ry_', 'read-uncommitted', 0],
-      ]) {
+      ] as const) {
         const history = [
           ...sequential(['wx1wy1?', during], parse),
           ...['final', 'sweep', 'settled'].map(phase),

@@ -39,18 +39,18 @@ describe('transactions: histories listed by session', () => {
       [['rx1'], 'wx1wx2', 'G1b'],
       [['rx1ry_'], 'wx1wy1', 'fractured-read'],
       [['rx2'], 'wx1', 'garbage-read'],
-    ]) {
+    ] as const) {
       const texts = [...first, ...filler, last];
       for (const [kind, history] of [
         [registers, sequential(texts, registerSteps)],
         [listTransactions(), sequential(texts.map((text) => text.replaceAll('w', 'a')))],
-      ]) {
+      ] as const) {
         const result = check(history, 'causal', { kind, memoryLimitBytes: 10_000 });
         assert.ok(result.checkedOperations < filler.length);
         assert.equal(
           namesOf(result)[0] ?? result.limitedBy,
           expected ?? 'memory',
-          `${first} ${last}`,
+          [...first, last].join(' '),
         );
       }
     }
@@ -121,7 +121,7 @@ describe('transactions: histories listed by session', () => {
     [{ lag: 10 }, 'strong-session-SI', true],
     [{ lag: 10, losesUpdates: true }, 'strong-session-SI', false],
     [{ lag: 10, losesUpdates: true }, 'strong-session-prefix', true],
-  ]) {
+  ] as const) {
     it(`decides ${model} of ${JSON.stringify(store)} in a bounded number of steps`, () => {
       const execution = { transactions: 1000, sessions: 20, keys: 100, steps: 6, ...store };
       const history = plume(sessionsText(stream(1, 'sessions'), execution));
@@ -139,7 +139,7 @@ describe('transactions: histories listed by session', () => {
       ['w(3,10,0,1) w(3,11,0,2) r(3,11,1,3) r(3,10,1,3)', ['OTV-process'], /T3 read from/],
       ['w(3,10,0,1) w(3,11,0,2) r(3,10,1,3) r(3,11,1,3)', [], /^$/],
       ['w(3,10,0,1) r(3,0,0,2)', [], /^$/],
-    ]) {
+    ] as const) {
       const result = check(plume(text), 'strong-session-MAV');
       assert.deepEqual(namesOf(result), names);
       assert.match(result.anomalies[0]?.explanation ?? '', words);
@@ -154,7 +154,7 @@ describe('transactions: histories listed by session', () => {
       ['Prefix', 'prefix'],
       ['PL-2', 'monotonic-atomic-view'],
       ['strong-session-read-committed', 'monotonic-atomic-view'],
-    ]) {
+    ] as const) {
       const { warnings } = sessionOptions(
         { file: 'f', format: 'plume' },
         { consistencyModels: [name] },
