@@ -13,8 +13,8 @@ import { stream } from '#packages/core/random/random';
 import { objects } from '#test/checkers/unanswered/objects';
 import { registers, store } from '#test/checkers/unanswered/plans';
 import { type Plan, simulated } from '#test/checkers/unanswered/simulate';
-import { spoilt } from '#test/checkers/unanswered/spoil';
-import { spoiltStore } from '#test/checkers/unanswered/spoil-store';
+import { withAnomaly } from '#test/checkers/unanswered/spoil';
+import { withStoreAnomaly } from '#test/checkers/unanswered/spoil-store';
 
 const { values } = parseArgs({
   options: {
@@ -43,8 +43,8 @@ interface Bench {
   readonly broken: Readonly<Record<string, (history: History) => History>>;
 }
 
-const stale = (history: History): History => spoilt(history, false);
-const torn = (history: History): History => spoilt(history, true);
+const stale = (history: History): History => withAnomaly(history, false);
+const torn = (history: History): History => withAnomaly(history, true);
 
 const several = (name: string, together: number, values?: number): Bench => ({
   name,
@@ -58,8 +58,13 @@ const benches: readonly Bench[] = [
   several('five registers, values again', 1, 5),
   several('transactions on five registers', 3),
   several('transactions, values again', 3, 5),
-  { name: 'three stores', model: 'store', plan: () => store(3), broken: { stale: spoiltStore } },
-  { name: 'one store', model: 'store', plan: () => store(1), broken: { stale: spoiltStore } },
+  {
+    name: 'three stores',
+    model: 'store',
+    plan: () => store(3),
+    broken: { stale: withStoreAnomaly },
+  },
+  { name: 'one store', model: 'store', plan: () => store(1), broken: { stale: withStoreAnomaly } },
   ...Object.entries(objects).map(([model, plan]) => ({
     name: `three of ${model}`,
     model,

@@ -6,8 +6,8 @@ import type { History } from '#packages/core/history/operation';
 import { stream } from '#packages/core/random/random';
 import { registers, store } from './unanswered/plans.ts';
 import { simulated } from './unanswered/simulate.ts';
-import { spoilt } from './unanswered/spoil.ts';
-import { spoiltStore } from './unanswered/spoil-store.ts';
+import { withAnomaly } from './unanswered/spoil.ts';
+import { withStoreAnomaly } from './unanswered/spoil-store.ts';
 
 const size = { operations: 1000, unanswered: 100, clients: 10 };
 
@@ -22,8 +22,9 @@ describe('a history with many indeterminate operations', () => {
       const plan = registers({ names: 5, together });
       const valid = simulated(stream(together, 'unanswered'), plan, size);
       assert.equal(await verdictOf('multi-register', valid), true);
-      assert.equal(await verdictOf('multi-register', spoilt(valid, false)), false);
-      if (together > 1) assert.equal(await verdictOf('multi-register', spoilt(valid, true)), false);
+      assert.equal(await verdictOf('multi-register', withAnomaly(valid, false)), false);
+      if (together > 1)
+        assert.equal(await verdictOf('multi-register', withAnomaly(valid, true)), false);
     });
   }
 
@@ -31,12 +32,12 @@ describe('a history with many indeterminate operations', () => {
     const plan = registers({ names: 5, together: 3, values: 5 });
     const valid = simulated(stream(1, 'unanswered'), plan, { ...size, unanswered: 200 });
     assert.equal(await verdictOf('multi-register', valid), true);
-    assert.equal(await verdictOf('multi-register', spoilt(valid, false)), false);
+    assert.equal(await verdictOf('multi-register', withAnomaly(valid, false)), false);
   });
 
   it('gets a verdict for the store workload', async () => {
     const valid = simulated(stream(1, 'unanswered'), store(2), size);
     assert.equal(await verdictOf('store', valid), true);
-    assert.equal(await verdictOf('store', spoiltStore(valid)), false);
+    assert.equal(await verdictOf('store', withStoreAnomaly(valid)), false);
   });
 });

@@ -14,7 +14,7 @@ import {
   untilOk,
 } from '#packages/core/generator/index';
 import type { Operation } from '#packages/core/history/operation';
-import { deaf, forever, fs, invoked, timesMs } from './support.ts';
+import { alwaysPending, forever, fs, invoked, timesMs } from './support.ts';
 
 const fraction = (all: readonly string[], f: string): number =>
   all.filter((one) => one === f).length / all.length;
@@ -28,9 +28,9 @@ describe('mix', () => {
 
   it('is not blocked by a pending generator in any position', () => {
     for (const parts of [
-      [deaf(), limit(50, forever('r'))],
-      [limit(50, forever('r')), deaf()],
-      [deaf(), limit(50, forever('r')), deaf()],
+      [alwaysPending(), limit(50, forever('r'))],
+      [limit(50, forever('r')), alwaysPending()],
+      [alwaysPending(), limit(50, forever('r')), alwaysPending()],
     ]) {
       const run = simulate(shortestAny(mix(...parts), delay(1000, [{ f: 'x' }, { f: 'end' }])), {
         concurrency: 3,
@@ -41,7 +41,7 @@ describe('mix', () => {
 
   it('forwards events to its generators', () => {
     const received: Operation[] = [];
-    const source = limit(10, mix(deaf(received), forever('r')));
+    const source = limit(10, mix(alwaysPending(received), forever('r')));
     assert.equal(received.length, 0);
     const run = simulate(source);
     assert.equal(run.invocations.length, 10);
@@ -122,7 +122,7 @@ describe('anyOf', () => {
 
   it('forwards every event to every generator', () => {
     const received: Operation[] = [];
-    simulate(anyOf(deaf(received), phases(limit(4, forever('a')), { f: 'b' })), {
+    simulate(anyOf(alwaysPending(received), phases(limit(4, forever('a')), { f: 'b' })), {
       operationsMax: 5,
     });
     assert.deepEqual(

@@ -27,7 +27,7 @@ export const invoked = (source: Source, options?: SimulationOptions): readonly S
 export const forever = (f: string) => () => ({ f });
 
 /** A generator that is always pending and records the events it receives. */
-export function deaf(received: Operation[] = []): Generator {
+export function alwaysPending(received: Operation[] = []): Generator {
   const self: Generator = {
     next: () => pending(self),
     update(_context, event: Operation, _thread: Thread) {

@@ -15,7 +15,7 @@ import {
   reserve,
   simulate,
 } from '#packages/core/generator/index';
-import { deaf, forever, fs, invoked, spans, timesMs, values } from './support.ts';
+import { alwaysPending, forever, fs, invoked, spans, timesMs, values } from './support.ts';
 
 describe('clients and nemesis', () => {
   it('run only on their own threads', () => {
@@ -48,7 +48,11 @@ describe('clients and nemesis', () => {
   it("receive only their own threads' events", () => {
     const received: { process: unknown }[] = [];
     simulate(
-      anyOf(clients(deaf()), nemesis(deaf(received as never)), clients(limit(5, forever('c')))),
+      anyOf(
+        clients(alwaysPending()),
+        nemesis(alwaysPending(received as never)),
+        clients(limit(5, forever('c'))),
+      ),
       {
         nemesis: true,
         operationsMax: 5,

@@ -15,7 +15,7 @@ import {
   stagger,
   timeLimit,
 } from '#packages/core/generator/index';
-import { deaf, forever, fs, invoked, timesMs } from './support.ts';
+import { alwaysPending, forever, fs, invoked, timesMs } from './support.ts';
 
 describe('stagger', () => {
   it('maintains the rate for any number of threads', () => {
@@ -120,7 +120,7 @@ describe('timeLimit', () => {
   });
 
   it('ends a generator that is always pending', () => {
-    const source = phases(timeLimit(10, [{ f: 'a' }, deaf()]), { f: 'b' });
+    const source = phases(timeLimit(10, [{ f: 'a' }, alwaysPending()]), { f: 'b' });
     const [a, b] = invoked(source);
     assert.equal(a?.operation.time, 0);
     assert.equal(b?.operation.time, 10e6);

@@ -20,7 +20,7 @@ import { type Client, interpret } from '#src/run/interpreter/interpreter';
 import { RealTimeline } from '#src/run/interpreter/real-timeline';
 import { memoryRecorder, Recorder } from '#src/run/interpreter/recorder';
 import { skip } from '#test/support/skip';
-import { assertSound, imagine, lines, okAfter, run } from './support.ts';
+import { assertSound, fakeSystem, lines, okAfter, run } from './support.ts';
 
 const forever = (f: string) => () => ({ f });
 const never = Number.POSITIVE_INFINITY;
@@ -103,7 +103,7 @@ describe('the end of a run', () => {
 
   it('aborting interrupts sleeps, and an already aborted run invokes nothing', async () => {
     const aborting = new AbortController();
-    const system = imagine(okAfter(1));
+    const system = fakeSystem(okAfter(1));
     system.timeline.at(5e6, () => aborting.abort());
     const base = {
       concurrency: 2,

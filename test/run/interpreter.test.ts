@@ -26,7 +26,7 @@ import { stream } from '#packages/core/random/random';
 import { HistoryFile } from '#src/run/folder/history-file';
 import { type Client, interpret, type Progress } from '#src/run/interpreter/interpreter';
 import { memoryRecorder, Recorder } from '#src/run/interpreter/recorder';
-import { assertSound, imagine, lines, okAfter, run } from './support.ts';
+import { assertSound, fakeSystem, lines, okAfter, run } from './support.ts';
 import { VirtualTimeline } from './virtual-timeline.ts';
 
 const forever = (f: string) => () => ({ f });
@@ -231,7 +231,7 @@ describe('interpreter', () => {
 
   it('interleaves externally recorded events in time order', async () => {
     const recorder = memoryRecorder();
-    const system = imagine(okAfter(10));
+    const system = fakeSystem(okAfter(10));
     system.timeline.at(35e6, () => {
       recorder.record({ time: 35e6, type: 'info', process: 'nemesis', f: 'phase', value: 'x' });
     });
@@ -327,7 +327,7 @@ describe('processes', () => {
   });
 
   it('a result that is not JSON is indeterminate', async () => {
-    const system = imagine(() => ({ afterMs: 1, completion: { type: 'ok', value: 1n } }));
+    const system = fakeSystem(() => ({ afterMs: 1, completion: { type: 'ok', value: 1n } }));
     const recorder = new Recorder(new HistoryFile('/dev/null', openSync('/dev/null', 'w')));
     await system.timeline.runUntil(
       interpret({

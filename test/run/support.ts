@@ -17,7 +17,7 @@ export type Behaviour = (
   process: number,
 ) => { readonly afterMs: number; readonly completion: Completion | Error };
 
-export interface Imagined {
+export interface FakeSystem {
   readonly timeline: VirtualTimeline;
   readonly opened: { readonly process: number; readonly thread: number }[];
   readonly closed: number[];
@@ -28,7 +28,7 @@ export const okAfter =
   (afterMs: number): Behaviour =>
   (op) => ({ afterMs, completion: { type: 'ok', value: op.value } });
 
-export function imagine(behave: Behaviour): Imagined {
+export function fakeSystem(behave: Behaviour): FakeSystem {
   const timeline = new VirtualTimeline();
   const opened: { process: number; thread: number }[] = [];
   const closed: number[] = [];
@@ -53,7 +53,7 @@ export function imagine(behave: Behaviour): Imagined {
 
 export interface Ran {
   readonly history: History;
-  readonly system: Imagined;
+  readonly system: FakeSystem;
   readonly outcome: Awaited<ReturnType<typeof interpret>>;
 }
 
@@ -63,7 +63,7 @@ export async function run(
   behave: Behaviour,
   options: Partial<InterpreterOptions> = {},
 ): Promise<Ran> {
-  const system = imagine(behave);
+  const system = fakeSystem(behave);
   const recorder = options.recorder ?? memoryRecorder();
   const outcome = await system.timeline.runUntil(
     interpret({

@@ -30,7 +30,7 @@ const subsetSum: Model<number, { readonly add: number } | 'sum', number> = {
 /**
  * 40 indeterminate even additions and an odd sum: illegal, but only an exhaustive search can tell.
  */
-const hopeless: Operation<{ readonly add: number } | 'sum', number>[] = [
+const intractable: Operation<{ readonly add: number } | 'sum', number>[] = [
   ...Array.from({ length: 40 }, (_, i) => ({
     kind: 'unknown' as const,
     input: { add: 2 ** (i + 1) },
@@ -115,10 +115,10 @@ describe('check', () => {
 
   it('skips hard partitions after an illegal one, unless `exhaustive` is true', () => {
     const hard = keyed(subsetSum);
-    const under = (key: number, history: typeof hopeless) =>
+    const under = (key: number, history: typeof intractable) =>
       history.map((op) => ({ ...op, input: { key, input: op.input } }));
-    const few = hopeless.slice(-3);
-    const history = [...under(1, hopeless), ...under(2, few)];
+    const few = intractable.slice(-3);
+    const history = [...under(1, intractable), ...under(2, few)];
     const reasons = (exhaustive: boolean | 'cheap', timeLimitMs: number) =>
       check(hard, history, { exhaustive, timeLimitMs }).partitions.map((part) =>
         part.verdict === 'unknown' ? part.reason : part.verdict,
@@ -215,7 +215,7 @@ describe('check', () => {
   });
 
   it('returns unknown at the time limit, with its step count', () => {
-    const result = check(subsetSum, hopeless, { timeLimitMs: 150 });
+    const result = check(subsetSum, intractable, { timeLimitMs: 150 });
     // Generous, for busy machines: without the limit it would take years.
     assert.ok(result.elapsedMs < 5000, `${result.elapsedMs} ms`);
     assert.equal(result.verdict, 'unknown');
@@ -226,20 +226,20 @@ describe('check', () => {
   });
 
   it('returns unknown if the limit expires during preprocessing', () => {
-    const result = check(subsetSum, hopeless, { timeLimitMs: 1e-9 });
+    const result = check(subsetSum, intractable, { timeLimitMs: 1e-9 });
     assert.equal(result.verdict, 'unknown');
-    assert.equal(result.partitions[0]?.operations.length, hopeless.length);
+    assert.equal(result.partitions[0]?.operations.length, intractable.length);
   });
 
   it('gives the same verdict under a tiny memory limit', () => {
-    const few = hopeless.slice(0, 13).concat(hopeless.slice(-1));
+    const few = intractable.slice(0, 13).concat(intractable.slice(-1));
     assert.equal(check(subsetSum, few, { memoryLimitBytes: 2 ** 20 }).verdict, 'illegal');
     assert.equal(check(subsetSum, few).verdict, 'illegal');
   });
 
   it('reports progress', () => {
     const seen: number[] = [];
-    check(subsetSum, hopeless, {
+    check(subsetSum, intractable, {
       timeLimitMs: 400,
       onProgress: ({ steps, partitions, partitionsDecided }) => {
         assert.deepEqual([partitions, partitionsDecided], [1, 0]);

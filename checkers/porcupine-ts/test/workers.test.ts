@@ -63,15 +63,15 @@ describe('checkInWorkers', function () {
 
   it("returns the same results as check, with the caller's operation objects", async () => {
     const property = fc.asyncProperty(aHistory, async (history) => {
-      const there = await checkInWorkers(logs, history, { exhaustive: true, workers: 2 });
+      const inWorkers = await checkInWorkers(logs, history, { exhaustive: true, workers: 2 });
       const inProcess = check(log, history, { exhaustive: true });
-      const plain = ({ partitions, verdict, steps }: typeof there) => ({
+      const plain = ({ partitions, verdict, steps }: typeof inWorkers) => ({
         partitions,
         verdict,
         steps,
       });
-      assert.deepEqual(plain(there), plain(inProcess));
-      for (const part of there.partitions) {
+      assert.deepEqual(plain(inWorkers), plain(inProcess));
+      for (const part of inWorkers.partitions) {
         for (const op of part.operations) assert.ok(history.includes(op));
         if (part.verdict === 'ok') {
           for (const op of part.linearization) assert.ok(history.includes(op));

@@ -45,11 +45,11 @@ describe('large uncommitted entries', () => {
     leader.propose(count, command);
     const claim = { acceptedIn: 0, length: 0, decided: 0 };
     const { message } = leader
-      .hear(
+      .receive(
         members.find((one) => one !== id),
         { kind: 'prepare', ballot: leader.status.term + 1, ...claim },
       )
-      .find((said) => said.message.kind === 'promise');
+      .find((sent) => sent.message.kind === 'promise');
     assertFitsFrame(message, message.tail.entries);
   });
 

@@ -14,7 +14,7 @@ import {
   setStep,
   textStep,
 } from './sequential.ts';
-import { type Drawn, smallHistory, told } from './small.ts';
+import { type Drawn, formatHistory, smallHistory } from './small.ts';
 
 /** DISSENT_FUZZ multiplies the number of histories. */
 const runs = Math.ceil(400 * Number(process.env['DISSENT_FUZZ'] ?? 1));
@@ -157,7 +157,7 @@ describe('linearizability with an unknown initial state or repeated deliveries',
           const { valid } = checker.check({ history, timeLimitMs: 60_000 }) as CheckResult;
           // A vacuous history is inconclusive.
           if (valid === 'unknown') assert.ok(expected);
-          else assert.equal(valid, expected, `\n${told(history)}`);
+          else assert.equal(valid, expected, `\n${formatHistory(history)}`);
         }),
         { numRuns: runs, endOnFailure: true },
       );

@@ -4,7 +4,7 @@ import type { CheckResult } from '#checkers/checker';
 import { log } from '#checkers/log/log';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pick, type Random, stream } from '#packages/core/random/random';
-import { told } from './small.ts';
+import { formatHistory } from './small.ts';
 
 /** DISSENT_FUZZ multiplies the number of histories. */
 const runs = Math.ceil(500 * Number(process.env['DISSENT_FUZZ'] ?? 1));
@@ -168,7 +168,7 @@ describe('logs with consumer groups and assigned consumers', function () {
       fc.property(fc.integer(), (seed) => {
         const random = stream(seed, 'groups');
         const history = recorded(random, new Broker(random));
-        assert.notEqual(verdictOf(history).valid, false, told(history));
+        assert.notEqual(verdictOf(history).valid, false, formatHistory(history));
         const sent = history.filter(({ f, type }) => f === 'send' && type === 'ok');
         if (sent.length === 0) return;
         const [[, topic, [offset, value]]] = pick(random, sent).value as [
@@ -179,7 +179,7 @@ describe('logs with consumer groups and assigned consumers', function () {
         if (!isPassed) return;
         lost += 1;
         const { valid, anomalies } = verdictOf(broken);
-        assert.equal(valid, false, `${value} is lost:\n${told(broken)}`);
+        assert.equal(valid, false, `${value} is lost:\n${formatHistory(broken)}`);
         assert.ok(anomalies?.some(({ name }) => name === 'lost-write'));
       }),
       { numRuns: runs, endOnFailure: true },
@@ -206,12 +206,12 @@ describe('logs with consumer groups and assigned consumers', function () {
           ),
         );
         if (isSeen) found += 1;
-        assert.equal(verdictOf(history).valid === false, isSeen, told(history));
-        assert.notEqual(verdictOf(history, { init: first }).valid, false, told(history));
+        assert.equal(verdictOf(history).valid === false, isSeen, formatHistory(history));
+        assert.notEqual(verdictOf(history, { init: first }).valid, false, formatHistory(history));
         assert.notEqual(
           verdictOf(history, { initFromFirstRead: true }).valid,
           false,
-          told(history),
+          formatHistory(history),
         );
       }),
       { numRuns: runs, endOnFailure: true },

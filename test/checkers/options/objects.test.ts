@@ -14,7 +14,7 @@ import { type Pair, pairs } from '#packages/core/history/pairs';
 import { pick, type Random, stream } from '#packages/core/random/random';
 import { anyOrder, isCausal, type OracleAccess, onlyGrows, realtime } from '../claims/oracle.ts';
 import { lockOracle } from '../objects/oracles.ts';
-import { type Drawn, smallHistory, told } from './small.ts';
+import { type Drawn, formatHistory, smallHistory } from './small.ts';
 
 /** DISSENT_FUZZ multiplies the number of histories. */
 const runs = Math.ceil(500 * Number(process.env['DISSENT_FUZZ'] ?? 1));
@@ -467,7 +467,7 @@ describe('checker options against brute-force oracles', function () {
           }) as CheckResult;
           // Only a vacuous history may be inconclusive.
           const isVacuous = provesNothing ?? /written more than once/.test(reason);
-          assert.equal(isVacuous || valid, expected, `\n${told(history)}`);
+          assert.equal(isVacuous || valid, expected, `\n${formatHistory(history)}`);
           if (valid !== 'unknown') tally[valid ? 'right' : 'wrong'] += 1;
           // A witness must not contain synthetic operations for the initial state.
           for (const { operations } of anomalies ?? []) {

@@ -55,7 +55,7 @@ export function smallHistory(
   return lines;
 }
 
-export const told = (history: History): string =>
+export const formatHistory = (history: History): string =>
   history
     .map(
       ({ index, type, process, f, key, value }) =>

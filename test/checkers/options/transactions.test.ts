@@ -5,7 +5,7 @@ import { listAppend } from '#checkers/list-append';
 import { rwRegister } from '#checkers/rw-register';
 import type { History } from '#packages/core/history/operation';
 import { pick, type Random, stream } from '#packages/core/random/random';
-import { type Drawn, smallHistory, told } from './small.ts';
+import { type Drawn, formatHistory, smallHistory } from './small.ts';
 
 /** DISSENT_FUZZ multiplies the number of histories. */
 const runs = Math.ceil(300 * Number(process.env['DISSENT_FUZZ'] ?? 1));
@@ -73,9 +73,9 @@ function agree(
       const history = smallHistory(random, shape(random), draw(random));
       const later = withInitial(history, begin);
       const expected = await verdictOf(check({}), history);
-      assert.equal(await verdictOf(check({ init }), later), expected, told(later));
+      assert.equal(await verdictOf(check({ init }), later), expected, formatHistory(later));
       const asRead = await verdictOf(check({ initFromFirstRead: true }), later);
-      assert.equal(asRead, expected, told(later));
+      assert.equal(asRead, expected, formatHistory(later));
     }),
     { numRuns: runs, endOnFailure: true },
   );

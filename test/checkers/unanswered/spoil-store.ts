@@ -72,7 +72,7 @@ function withStaleRead(history: History, { name, sizeOf, cut }: Growing): Histor
  * Rolls back the first suitable list or lock read in the second half to less than an earlier read
  * returned.
  */
-export function spoiltStore(history: History): History {
+export function withStoreAnomaly(history: History): History {
   const found = withStaleRead(history, list) ?? withStaleRead(history, lock);
   if (found === undefined) throw new Error('no read can be corrupted');
   return found;

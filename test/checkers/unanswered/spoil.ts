@@ -62,7 +62,7 @@ const withResult = (history: History, read: Pair, name: string, value: unknown):
  * another transaction's writes (a fractured read). Otherwise it misses a write that had completed
  * or been observed long before (a stale read).
  */
-export function spoilt(history: History, torn: boolean): History {
+export function withAnomaly(history: History, torn: boolean): History {
   const all = [...pairs(history)];
   const writers = new Writers(all);
   const seen = new Map<string, number>();

@@ -48,7 +48,7 @@ class OmniPaxosScript extends RaftScript {
   }
 
   violated(): readonly string[] {
-    return this.judge().map(({ invariant }) => invariant);
+    return this.violations().map(({ invariant }) => invariant);
   }
 }
 

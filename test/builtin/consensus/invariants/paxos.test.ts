@@ -47,7 +47,7 @@ describe('invariants of Multi-Paxos', () => {
     script.commit('n2', 3);
     script.apply('n2', 1, { session: 1, sequence: 1 });
     script.apply('n2', 3);
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
   });
 
   it('an acceptance that a power loss discarded does not count towards a choice', () => {
@@ -69,9 +69,9 @@ describe('invariants of Multi-Paxos', () => {
       return script;
     };
     for (const exact of [true, false]) {
-      assert.deepEqual(lose(true).judge(exact), []);
+      assert.deepEqual(lose(true).violations(exact), []);
       const ids = lose(false)
-        .judge(exact)
+        .violations(exact)
         .map(({ invariant }) => invariant);
       assert.ok(ids.includes('I25'), ids.join());
     }
@@ -153,7 +153,7 @@ describe('invariants of Multi-Paxos', () => {
     script.accept('n4', 1, 1, 7);
     script.accept('n5', 1, 1, 7);
     const chosen = script.choose('n1', 1, 1, ['n4', 'n5']);
-    const both = script.judge();
+    const both = script.violations();
     assert.deepEqual(
       both.map(({ invariant }) => invariant),
       ['I23', 'I19'],
@@ -198,7 +198,7 @@ describe('invariants of Multi-Paxos', () => {
     const proposed = find(script, 'n1', 'proposed');
     script.commit('n2', 1);
     const other = script.apply('n2', 1, { hash: 8 });
-    assert.equal(script.judge()[0]?.invariant, 'I5', 'it differs from what n1 applied, too');
+    assert.equal(script.violations()[0]?.invariant, 'I5', 'it differs from what n1 applied, too');
     const first = new PaxosScript();
     for (const event of script.events) {
       if (event.ev !== 'apply' || event === other) first.events.push(event);
@@ -297,13 +297,13 @@ describe('invariants of Multi-Paxos', () => {
     Object.assign(script.node('n1'), { term: 0, vote: null });
     script.recovered('n1');
     script.ask('n1', 1);
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
   });
 
   it('I29: an unchosen slot is skipped or treated as decided', () => {
     const script = takeover();
     const adopted = script.adopt('n2', 2, ['n2', 'n3'], 1, 3);
-    const [violation] = script.judge();
+    const [violation] = script.violations();
     assert.equal(violation?.invariant, 'I29');
     assert.deepEqual(violation.events, [adopted]);
     const early = PaxosScript.running();
@@ -315,7 +315,7 @@ describe('invariants of Multi-Paxos', () => {
     const script = PaxosScript.running(3, 2);
     const open = script.propose('n1', 1, 2, 8);
     script.propose('n1', 1, 3, 9);
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
     assertBroken(script, 'I38', open, script.propose('n1', 1, 4, 9));
   });
 
@@ -340,7 +340,7 @@ describe('invariants of Multi-Paxos', () => {
     const adopted = find(early, 'n1', 'adopted');
     assertBroken(early, 'I23', adopted, early.propose('n1', 1, 3, 9));
     assert.match(
-      early.judge()[0].explanation,
+      early.violations()[0].explanation,
       /acceptors of slot 3 are \{n1, n3\} \(chosen in slot 2 for the slots from 3\), but n1 uses \{n1, n2, n3\}$/,
     );
     const script = changed();
@@ -350,7 +350,7 @@ describe('invariants of Multi-Paxos', () => {
     const proposed = script.propose('n1', 1, 3, 9);
     script.accept('n1', 1, 3, 9);
     script.accept('n2', 1, 3, 9);
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
     assertBroken(script, 'I23', proposed, script.choose('n1', 1, 3, ['n1', 'n2']));
   });
 
@@ -362,7 +362,7 @@ describe('invariants of Multi-Paxos', () => {
       script.emit('n1', { ev: 'roundStarted', term: 1, round: 1 });
       script.emit('n3', { ev: 'roundAnswered', term, to: 'n1', round: 1, accepted });
       const confirmed = script.emit('n1', { ev: 'readConfirmed', ...read, applied: 1 });
-      return script.judge().find(({ events }) => events.includes(confirmed))?.invariant;
+      return script.violations().find(({ events }) => events.includes(confirmed))?.invariant;
     };
     assert.equal(found(0), undefined);
     assert.equal(found(1), undefined);
@@ -430,10 +430,10 @@ describe('invariants of Multi-Paxos', () => {
       script.emit('n1', { ev: 'roundStarted', term: 1, round: 1 });
       before(script);
       script.emit('n2', { ev: 'roundAnswered', ...read, accepted });
-      return script.judge().map(({ invariant }) => invariant);
+      return script.violations().map(({ invariant }) => invariant);
     };
     const known = PaxosScript.running();
-    assert.deepEqual(known.judge(), []);
+    assert.deepEqual(known.violations(), []);
     assert.deepEqual(found(1), []);
     assert.deepEqual(found(0), ['I17']);
     // This also holds after a restart, because the acceptance is still on disk.

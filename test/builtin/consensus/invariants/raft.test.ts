@@ -46,7 +46,7 @@ describe('invariants of Raft', () => {
     script.apply('n2', 4, { session: 1, sequence: 1, repeated: true });
     script.commit('n1', 4, 'follower');
     assert.equal(n1.log.length, 4);
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
   });
 
   it('I1: two leaders in a term', () => {
@@ -145,7 +145,7 @@ describe('invariants of Raft', () => {
     script.commit('n4', 1);
     // The votes of term 1 arrive only now.
     script.lead('n1', 1);
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
   });
 
   it('I5: different commands applied, or different entries committed', () => {
@@ -246,7 +246,7 @@ describe('invariants of Raft', () => {
     const afterDurable = script.next('n2');
     script.emit('n2', { ev: 'appendAcknowledged', term: 1, leader: 'n1', index: 3, afterDurable });
     script.write('n2');
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
     // Two writes complete together, and the second truncates what the first appended.
     script.node('n2').term = 2;
     script.append('n1', 9);
@@ -264,7 +264,7 @@ describe('invariants of Raft', () => {
     script.emit('n2', { ev: 'conflictTruncated', term: 2, index: 4, count: 1, commit: 0 });
     script.emit('n2', { ...write, sequence: sequence + 2, lastIndex: 3 });
     script.emit('n2', { ev: 'durable', term: 2, sequence: sequence + 2, durableIndex: 3 });
-    assert.deepEqual(script.judge(), []);
+    assert.deepEqual(script.violations(), []);
   });
 
   it('I9: a restart loses the durable term, vote or log', () => {
@@ -298,7 +298,7 @@ describe('invariants of Raft', () => {
       script.restart('n2');
       if (!survives) script.node('n2').log.pop();
       script.recovered('n2');
-      assert.deepEqual(script.judge(), []);
+      assert.deepEqual(script.violations(), []);
     }
   });
 
@@ -371,7 +371,7 @@ describe('invariants of Raft', () => {
     again.elect('n1', 2, ['n3']);
     again.replicate('n1', 'n2');
     again.emit('n1', matched);
-    assert.deepEqual(again.judge(), []);
+    assert.deepEqual(again.violations(), []);
   });
 
   it('I14: a leader appends an entry of another term', () => {
@@ -431,7 +431,7 @@ describe('invariants of Raft', () => {
       for (let at = 1; at <= applied; at += 1) script.apply('n2', at);
       script.emit('n2', { ev: 'indexAsked', request: 4, reads: 2 });
       script.emit('n2', { ev: 'followerRead', request: 4, reads, index, applied });
-      return script.judge()[0]?.explanation;
+      return script.violations()[0]?.explanation;
     };
     assert.equal(explanationFor(2, 2, 2), undefined);
     assert.match(
@@ -454,7 +454,7 @@ describe('invariants of Raft', () => {
     const answer = { ev: 'roundAnswered', term: 2, to: 'n1', round: 2 } as const;
     const found = (script: RaftScript): unknown => {
       const confirmed = script.emit('n1', { ev: 'readConfirmed', ...read, applied: 2 });
-      return script.judge().find(({ events }) => events.includes(confirmed))?.invariant;
+      return script.violations().find(({ events }) => events.includes(confirmed))?.invariant;
     };
     const enough = asked(3);
     enough.emit('n3', answer);
@@ -486,7 +486,7 @@ describe('invariants of Raft', () => {
     assertBroken(script, 'I17', sent, script.emit('n2', { ...read, applied: 1 }));
     const early = RaftScript.running();
     early.emit('n1', { ...read, readIndex: 3, applied: 2 });
-    assert.equal(early.judge()[0]?.invariant, 'I17');
+    assert.equal(early.violations()[0]?.invariant, 'I17');
   });
 
   it("I18: a lease outlasts its majority's grants, or a node votes during a lease it granted", () => {
@@ -563,8 +563,8 @@ describe('invariants of Raft', () => {
     assertBroken(nothing.script, 'I20', undefined, nothing.second);
     const other = again({ repeated: true, result: 8, sequence: 1 });
     assertBroken(other.script, 'I20', find(other.script, 'n1', 'apply', 1), other.second);
-    assert.deepEqual(again({ repeated: true, result: 7, sequence: 1 }).script.judge(), []);
-    assert.deepEqual(again({ repeated: false, result: 7, sequence: 2 }).script.judge(), []);
+    assert.deepEqual(again({ repeated: true, result: 7, sequence: 1 }).script.violations(), []);
+    assert.deepEqual(again({ repeated: false, result: 7, sequence: 2 }).script.violations(), []);
   });
 
   it('I21: an index is skipped or applied twice', () => {
@@ -592,7 +592,7 @@ describe('invariants of Raft', () => {
     const once = twice.emit('n1', { ...refusal, ...command, handed: forwarding });
     twice.emit('n1', { ...refusal, ...command, handed: { ...forwarding, in: 2 } });
     twice.emit('n3', { ...refusal, ...command, handed: forwarding });
-    assert.deepEqual(twice.judge(), []);
+    assert.deepEqual(twice.violations(), []);
     assertBroken(
       twice,
       'I22',
@@ -603,9 +603,9 @@ describe('invariants of Raft', () => {
     const later = { handed: { ...forwarding, first: false } } as const;
     copy.emit('n1', { ...refusal, ...command, ...later, outcome: 'refused-later' });
     copy.emit('n1', { ...refusal, ...later, request: 7 });
-    assert.deepEqual(copy.judge(), []);
+    assert.deepEqual(copy.violations(), []);
     copy.emit('n1', { ...refusal, ...command, ...later, request: 8 });
-    assert.equal(copy.judge()[0]?.invariant, 'I22');
+    assert.equal(copy.violations()[0]?.invariant, 'I22');
   });
 
   it('I23: a leader with too few votes, or one vote counted twice', () => {

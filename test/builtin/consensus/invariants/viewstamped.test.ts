@@ -17,7 +17,7 @@ class ViewstampedScript extends RaftScript {
   }
 
   violated(): readonly string[] {
-    return this.judge().map(({ invariant }) => invariant);
+    return this.violations().map(({ invariant }) => invariant);
   }
 }
 

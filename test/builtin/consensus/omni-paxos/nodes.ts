@@ -15,7 +15,7 @@ type Message = OmniPaxosMessage<string>;
 type Written = OmniPaxosRecord<string>;
 type NodeEffect = Effect<Message, Written, string>;
 type Send = Extract<NodeEffect, { readonly kind: 'send' }>;
-export type Said = Pick<Send, 'to' | 'message'>;
+export type Sent = Pick<Send, 'to' | 'message'>;
 
 export class Node {
   /** How many more writes become durable before the next crash. */
@@ -65,22 +65,22 @@ export class Node {
     return this.status.configuration?.members;
   }
 
-  hear(from: NodeId, message: Message): readonly Said[] {
+  receive(from: NodeId, message: Message): readonly Sent[] {
     return this.take({ kind: 'message', nowMs: this.nowMs, from, message });
   }
 
-  tick(): readonly Said[] {
+  tick(): readonly Sent[] {
     return this.take({ kind: 'tick', nowMs: this.nowMs });
   }
 
-  propose(count: number, command: string): readonly Said[] {
+  propose(count: number, command: string): readonly Sent[] {
     return Array.from({ length: count }, (_, request) =>
       this.take({ kind: 'propose', nowMs: this.nowMs, request, command }),
     ).flat();
   }
 
   /** Runs one step, and returns the messages that are sent. */
-  take(input: Input<Message, string>): readonly Said[] {
+  take(input: Input<Message, string>): readonly Sent[] {
     const effects = this.#core.step(input);
     const sends = [...this.#held, ...effects.filter((effect) => effect.kind === 'send')];
     for (const effect of effects) {
@@ -114,9 +114,9 @@ export function run(nodes: Nodes, ms: number): void {
   }
 }
 
-export function deliver(nodes: Nodes, from: NodeId, sent: readonly Said[]) {
+export function deliver(nodes: Nodes, from: NodeId, sent: readonly Sent[]) {
   for (const { to, message } of sent) {
     const node = nodes[to];
-    if (node !== undefined) deliver(nodes, to, node.hear(from, message));
+    if (node !== undefined) deliver(nodes, to, node.receive(from, message));
   }
 }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { defaultInternalLimits } from '#src/builtin/consensus/limits';
 import type { Entry } from '#src/builtin/consensus/omni-paxos/messages';
-import { deliver, Node, run, type Said } from './nodes.ts';
+import { deliver, Node, run, type Sent } from './nodes.ts';
 
 /** The ballots of the second configuration start above this. */
 const baseBallot = 1e9;
@@ -16,18 +16,18 @@ describe('a node of Omni-Paxos that restarts', () => {
   it('recovers the configuration in which it promised, although it compacted at the stop-sign', () => {
     const node = new Node('n2', members);
     const ballot = 3;
-    node.hear('n1', { kind: 'prepare', ballot, acceptedIn: 0, length: 0, decided: 0 });
+    node.receive('n1', { kind: 'prepare', ballot, acceptedIn: 0, length: 0, decided: 0 });
     // Both the message and the completion of its write emit commits: the stop-sign must be left for the compaction step.
     const before = 2 * defaultInternalLimits.maxCommitsPerStep;
     const stopSign = { term: ballot, configuration: { members: ['n2', 'n3'] } };
     const entries = [...writes(before, ballot), stopSign];
     const decided = entries.length;
-    node.hear('n1', { kind: 'acceptSync', ballot, decided, after: 0, entries });
+    node.receive('n1', { kind: 'acceptSync', ballot, decided, after: 0, entries });
     assert.equal(node.applied.length, before);
     node.take({ kind: 'compact', nowMs: 0, index: before, state: 'state' });
     node.tick();
     const claim = { acceptedIn: baseBallot, length: decided, decided };
-    const sent = node.hear('n3', { kind: 'prepare', ballot: baseBallot + 3, ...claim });
+    const sent = node.receive('n3', { kind: 'prepare', ballot: baseBallot + 3, ...claim });
     assert.ok(sent.some(({ message }) => message.kind === 'promise'));
     node.restart();
     assert.deepEqual(node.members, ['n2', 'n3']);
@@ -75,15 +75,15 @@ describe('a node of Omni-Paxos that restarts', () => {
     const log = [...writes(5000, 3), stopSign, ...writes(5000, ballot)];
     const decided = log.length;
     const claim = { acceptedIn: ballot, length: decided, decided };
-    const asked = [...node.hear('n1', { kind: 'prepare', ballot, ...claim })];
-    const answer = ({ to, message }: Said): void => {
+    const asked = [...node.receive('n1', { kind: 'prepare', ballot, ...claim })];
+    const answer = ({ to, message }: Sent): void => {
       if (message.kind !== 'learn') return;
       const after = message.after ?? message.decided;
       const entries = log.slice(after, after + 256);
-      asked.push(...node.hear(to, { kind: 'learned', ballot, decided, after, entries }));
+      asked.push(...node.receive(to, { kind: 'learned', ballot, decided, after, entries }));
     };
     // Deliver an early segment last, so that all later ones wait for it.
-    const late: Said[] = [];
+    const late: Sent[] = [];
     for (let next = asked.shift(); next !== undefined; next = asked.shift()) {
       if (next.message.kind === 'learn' && next.message.after === 256) late.push(next);
       else answer(next);

@@ -11,7 +11,7 @@ export function assertBroken(
   first: Traced | undefined,
   second: Traced,
 ): void {
-  const violations = script.judge();
+  const violations = script.violations();
   const [violation] = violations;
   assert.equal(violation?.invariant, invariant, JSON.stringify(violations, null, 1));
   assert.deepEqual(violation.events, first === undefined ? [second] : [first, second]);
@@ -19,7 +19,7 @@ export function assertBroken(
 }
 
 export function violationOf(script: RaftScript | PaxosScript, invariant: string): Violation {
-  const found = script.judge().find((violation) => violation.invariant === invariant);
+  const found = script.violations().find((violation) => violation.invariant === invariant);
   assert.ok(found, invariant);
   return found;
 }

@@ -110,7 +110,7 @@ abstract class Script {
     node.applied = 0;
   }
 
-  judge(exact = true): readonly Violation[] {
+  violations(exact = true): readonly Violation[] {
     const { algorithm, members } = this;
     const invariants = createInvariants({ algorithm, members, exact });
     for (const event of this.events) invariants.observe(event);
