@@ -35,7 +35,7 @@ describe('reports: campaign report in a browser', function () {
       viewport: { width, height: 900 },
     });
 
-  it('says first what failed and how to see it again, and the downtime', async () => {
+  it('leads with the failures and their replay commands, and shows downtime', async () => {
     const page = await open(sample(), 1200);
     assert.match(await page.locator('h1').innerText(), /^Violation 2 failures in 16 real runs and/);
     const failures = page.locator('#failures .failure');

@@ -140,11 +140,11 @@ describe('disk faults on built-in nodes', function () {
           assert.equal(cluster.pid(leader), undefined);
         }
         await cluster.disks.release('disk');
-        assert.notEqual(cluster.pid(leader), undefined, 'nobody has started it again');
+        assert.notEqual(cluster.pid(leader), undefined, 'the node was not restarted');
         await leaderOf(cluster);
         using again = registerAt(cluster, leader);
         await again.write('key', 2);
-        assert.deepEqual(cluster.exits, [], 'what a fault did is told as a finding');
+        assert.deepEqual(cluster.exits, [], 'an injected crash was reported as unexpected');
       });
     });
   }
@@ -191,7 +191,7 @@ describe('disk faults on built-in nodes', function () {
         await cluster.processes.release('other');
         await leaderOf(cluster, 2);
         assert.equal(await register.read('key'), 19);
-        assert.deepEqual(cluster.exits, [], 'what a fault did is told as a finding');
+        assert.deepEqual(cluster.exits, [], 'an injected crash was reported as unexpected');
       });
     });
   }

@@ -148,11 +148,11 @@ describe('disk faults on uninstrumented programs', function () {
         assert.match(log, new RegExp(`^FATAL disk: .*${code}`, 'm'));
         assert.doesNotMatch(log, /injected/);
         await cluster.disks.release('disk');
-        assert.notEqual(cluster.pid(leader), undefined, 'nobody has started it again');
+        assert.notEqual(cluster.pid(leader), undefined, 'the node was not restarted');
         await leaderOf(cluster);
         using again = registerAt(cluster, leader);
         await again.write('key', 2);
-        assert.deepEqual(cluster.exits, [], 'what a fault did is told as a finding');
+        assert.deepEqual(cluster.exits, [], 'an injected crash was reported as unexpected');
       });
     });
   }
@@ -226,7 +226,7 @@ describe('disk faults on uninstrumented programs', function () {
           await leaderOf(cluster, 2);
           assert.equal(await register.read('key'), 19);
         }
-        assert.deepEqual(cluster.exits, [], 'what a fault did is told as a finding');
+        assert.deepEqual(cluster.exits, [], 'an injected crash was reported as unexpected');
       });
     });
   }

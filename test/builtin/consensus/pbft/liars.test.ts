@@ -29,18 +29,18 @@ async function run(chosen: readonly string[], liars: string, systemOptions = {},
         : [{ at: 400, for: 500, fault: { kind: 'pause' }, target: 'n1' }]),
     ],
   };
-  const told = new Map<string, number>();
+  const observed = new Map<string, number>();
   const nodes = new Set<string>();
   const { verdict, history } = await runSimulated(buildSpec(request, seed), {
     observe(event) {
       if (event.ev !== 'lied') return;
-      told.set(event.lie, (told.get(event.lie) ?? 0) + 1);
+      observed.set(event.lie, (observed.get(event.lie) ?? 0) + 1);
       nodes.add(event.node);
     },
   });
   return {
     verdict,
-    told,
+    observed,
     nodes: [...nodes],
     answered: history.filter(({ type }) => type === 'ok').length,
   };
@@ -49,17 +49,17 @@ async function run(chosen: readonly string[], liars: string, systemOptions = {},
 describe('pbft with Byzantine nodes', () => {
   for (const lie of lies) {
     it(`tolerates ${lie} by one node of four`, async () => {
-      const { verdict, told, answered } = await run([lie], 'n2');
+      const { verdict, observed, answered } = await run([lie], 'n2');
       assert.deepEqual(verdict, { kind: 'passed' });
-      assert.deepEqual([...told.keys()], [lie], 'it was told');
+      assert.deepEqual([...observed.keys()], [lie], 'the behaviour occurred');
       assert.ok(answered > 20, `${answered} answers`);
     });
   }
 
   it('tolerates all behaviours combined', async () => {
-    const { verdict, told } = await run(lies, 'n2');
+    const { verdict, observed } = await run(lies, 'n2');
     assert.deepEqual(verdict, { kind: 'passed' });
-    assert.ok(told.size > 10, [...told.keys()].join());
+    assert.ok(observed.size > 10, [...observed.keys()].join());
   });
 
   it('limits the fault to one node by default', async () => {

@@ -231,7 +231,7 @@ export class Cluster {
     this.#cuts.add(`${from}>${to}`);
   }
 
-  mend(from: NodeId, to: NodeId): void {
+  reconnect(from: NodeId, to: NodeId): void {
     this.#cuts.delete(`${from}>${to}`);
   }
 

@@ -98,8 +98,8 @@ function inject(cluster: Cluster, fault: Fault): () => void {
 function reconnectAll(cluster: Cluster, some: readonly string[]): void {
   for (const a of some) {
     for (const b of cluster.ids) {
-      cluster.mend(a, b);
-      cluster.mend(b, a);
+      cluster.reconnect(a, b);
+      cluster.reconnect(b, a);
     }
   }
 }

@@ -85,8 +85,8 @@ export class Turmoil {
     time.after(this.#random.below(6), () => this.#cluster.partition([id]));
     time.after(100 + this.#random.below(500), () => {
       for (const other of ids) {
-        this.#cluster.mend(id, other);
-        this.#cluster.mend(other, id);
+        this.#cluster.reconnect(id, other);
+        this.#cluster.reconnect(other, id);
       }
     });
   }

@@ -18,8 +18,8 @@ export function recordedTrace(algorithm: string, seed: number): readonly Traced[
   cluster.partition([leader]);
   cluster.run(600);
   cluster.heal();
-  for (const other of members) cluster.mend(leader, other);
-  for (const other of members) cluster.mend(other, leader);
+  for (const other of members) cluster.reconnect(leader, other);
+  for (const other of members) cluster.reconnect(other, leader);
   cluster.run(400);
   const next = cluster.leaders()[0] ?? 'n1';
   cluster.crash(next);
