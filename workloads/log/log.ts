@@ -79,6 +79,12 @@ const optionsSchema = keyedOptions(3, 120)
   })
   .extend(valueSizeOption)
   .extend(modelOptionSchemas<LogModelOptions>(logModelOptions))
+  // Clients read these options, so the implied ones are stored too.
+  .overwrite((one) =>
+    one.exactlyOnce === true
+      ? { consumers: 'subscribe' as const, transactions: true, ...one }
+      : one,
+  )
   .refine((options) => options.valueSize === undefined || !hasConsumers(options), {
     path: ['valueSize'],
     error: 'cannot be combined with consumers or transactions',

@@ -87,7 +87,8 @@ describe('log: consumers and transactions', () => {
     assert.throws(() => build('nats', { transactions: true }), /log and log-consumer, which nats/);
     assert.throws(() => build('raft', { consumers: 'assign' }), /log and log-consumer, which raft/);
     assert.throws(() => build('kafka', { consumers: 'assign', valueSize: 64 }), /valueSize/);
-    assert.throws(() => build('kafka', { transactions: true, exactlyOnce: true }), /subscribe/);
+    assert.equal(build('kafka', { exactlyOnce: true }).workloadOptions.consumers, 'subscribe');
+    assert.throws(() => build('kafka', { consumers: 'assign', exactlyOnce: true }), /subscribe/);
   });
 
   it('is generated only in hunts of systems with a consumer client', () => {
