@@ -10,7 +10,7 @@
  *     421 or 503: nothing happened.   409: the value was another one.   500: it may have happened.
  */
 
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { mkdir, open, readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 
@@ -34,11 +34,17 @@ const majority = Math.floor(names.length / 2) + 1;
 const registers = new Map();
 let highest = 0;
 await mkdir(options.data, { recursive: true });
-const log = await open(`${options.data}/log`, 'a+');
-const text = await readFile(log, 'utf8');
-// A last line without its end was never told to anybody.
+const path = `${options.data}/log`;
+// A power loss can cut the last append short, or leave zeros in it. That append was never acknowledged.
+const [text] = (await readFile(path, { encoding: 'utf8', flag: 'a+' })).split('\0', 1);
 const whole = text.slice(0, text.lastIndexOf('\n') + 1);
-await log.truncate(Buffer.byteLength(whole));
+// After a crash or a failed sync, the end of the log may be only in the page cache, so it is written again.
+await writeFile(`${path}.new`, whole, { flush: true });
+await rename(`${path}.new`, path);
+const directory = await open(options.data);
+await directory.sync();
+await directory.close();
+const log = await open(path, 'a');
 for (const line of whole.split('\n').slice(0, -1)) {
   const [key, register] = JSON.parse(line);
   registers.set(key, register);

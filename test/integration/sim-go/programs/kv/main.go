@@ -43,7 +43,7 @@ func open(path string) *store {
 	check(err)
 	text, err := io.ReadAll(file)
 	check(err)
-	// A power loss may have torn the last line.
+	text, _, _ = bytes.Cut(text, []byte{0}) // A power loss may have torn the last line.
 	text = text[:bytes.LastIndexByte(text, '\n')+1]
 	check(file.Truncate(int64(len(text))))
 	check(file.Sync())
