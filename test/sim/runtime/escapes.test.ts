@@ -16,6 +16,7 @@ const escapes = {
   'sqlite.DatabaseSync': "new (require('node:sqlite').DatabaseSync)(':memory:')",
   'cluster.fork': "require('cluster').fork()",
   'dgram.createSocket': "require('dgram').createSocket('udp4')",
+  'dns/promises.resolve4': "new (require('dns').promises.Resolver)().resolve4('n1')",
   'http2.createServer': "require('http2').createServer()",
   'tls.connect': "require('tls').connect(1, '127.0.0.1')",
   'the host 127.9.9.9 outside the cluster': "require('net').connect(1, '127.9.9.9')",

@@ -39,6 +39,10 @@ function lookup(host: string, options?: unknown): unknown {
 function dnsModule(): Exports {
   const promises = {
     ...refusingModule('dns/promises'),
+    // gRPC clients create one even for an IP address, and then never query it.
+    Resolver: function Resolver() {
+      return refusingModule('dns/promises');
+    },
     lookup: async (host: string, options?: unknown) => lookup(host, options),
   };
   const withCallback = (host: string, ...rest: unknown[]): void => {
