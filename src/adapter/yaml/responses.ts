@@ -9,7 +9,7 @@ export interface Response {
   /** The body. A gRPC message is converted to JSON. */
   readonly text: string | null;
   readonly isError: boolean;
-  header?(name: string): string | null | undefined;
+  readonly header?: (name: string) => string | null | undefined;
 }
 
 const excerptLength = 300;

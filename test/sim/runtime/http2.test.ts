@@ -22,7 +22,7 @@ function exchange(session, headers, body?) {
 for (const [name, connect] of [
   ['simulated', connectHttp2],
   ['native', connectNatively],
-]) {
+] as const) {
   describe(`the ${name} HTTP/2 client`, () => {
     const { listen } = testServers();
     async function sessionWith(onStream, options = {}) {

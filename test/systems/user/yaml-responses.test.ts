@@ -108,7 +108,7 @@ describe('the responses to a YAML client', () => {
         [307, '', { location: '/k', 'x-leader': 'http://127.0.0.1:7002/k' }],
         'n2',
       ],
-    ]) {
+    ] as const) {
       const client = await store({ refused: [503, 307], leader });
       await assert.rejects(client.next(...response).write('k', 1), { name: 'Refused', node });
     }
@@ -208,7 +208,7 @@ describe('the responses to a YAML client', () => {
       'read',
       /client\.refused/,
     ],
-  ]) {
+  ] as const) {
     it(`are indeterminate for ${cause}, and unexplained if that persists`, async () => {
       const client = await store(rules, formats);
       for (let i = 0; i < 9; i += 1) await assert.rejects(client[f]('k', 1), indeterminate);
