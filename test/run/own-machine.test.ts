@@ -70,7 +70,7 @@ describe('a custom state machine', function () {
       workload: undefined,
       nemesis: ['kill'],
       seed: 1,
-      runs: 12,
+      runs: 200,
       shard: { index: 1, of: 1 },
       failuresMax: 1,
       shrinkBudgetMs: 2000,

@@ -84,7 +84,7 @@ describe('components registered by one export line', function () {
       '--nemesis',
       'stutter',
       '--runs',
-      '100',
+      '1000',
       '--workers',
       '1',
       '--shrink-budget',

@@ -63,7 +63,7 @@ describe('triggers in simulated programs', function () {
 
   it('hunts draw disk triggers, and do not wait for those that never fire', async () => {
     const { system } = await probeTest();
-    const tests = [1, 2, 3, 4, 5, 6].map((seed) =>
+    const tests = Array.from({ length: 40 }, (_, seed) =>
       drawTest({ system, workload: 'register' }, seed),
     );
     assert.ok(tests.some(({ schedule }) => schedule.some(({ on }) => on?.disk !== undefined)));
