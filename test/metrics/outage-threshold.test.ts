@@ -59,7 +59,7 @@ describe('the outage threshold', () => {
     ['a slow start', (at) => (at < 3000 ? batches(500) : fast)(at), [fault(3000, 4000)]],
     ['a slow recovery', (at) => (at < 100 ? fast : batches(200))(at), [fault(100, 200)]],
     ['a fault from the start', batches(500), [fault(0, 10_000)]],
-  ]) {
+  ] as const) {
     it(`is not raised by ${name}`, () => {
       assert.equal(measured(respondsAt, faults).availability.windowMs, 100);
     });

@@ -37,7 +37,7 @@ async function excerptOf(
     if (lines.length > 4 * contextLines) first += lines.splice(0, 2 * contextLines).length;
     return number < line + contextLines;
   });
-  return { lines: Array.from(lines, (text = '') => text), first };
+  return { lines: Array.from(lines, (text: string | undefined) => text ?? ''), first };
 }
 
 const quoted = ({ message, from, to }: Panic, { first }: Excerpt) => ({
