@@ -92,7 +92,9 @@ function bundle(file: string, options: { readonly format?: 'iife' }): string {
   return [...licencesOf(Object.keys(metafile.inputs)), ...code].join('\n');
 }
 
-/** As comments: whoever passes a page on passes on what others wrote for it. */
+/**
+ * The licences of bundled packages, as comments, because sharing a report redistributes their code.
+ */
 function licencesOf(files: readonly string[]): readonly string[] {
   const folders = files.map((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]);
   return [...new Set(folders)]

@@ -4,7 +4,7 @@ import { renderPage } from '../kit/html.ts';
 import { campaignSentence, campaignWord } from './text.ts';
 import type { CampaignReportData } from './types.ts';
 
-/** The whole page. Everything in the data reaches the page as text only. */
+/** All data is rendered as text, never as markup. */
 export const renderCampaignHtml = (data: CampaignReportData): string =>
   renderPage({
     viewer: 'campaign',

@@ -10,10 +10,10 @@ import {
 } from './text.ts';
 import type { CampaignReportData, ImpactRow, Spreading } from './types.ts';
 
-/** GitHub refuses a job summary of more than 1 MiB; nobody reads this many. */
+/** GitHub rejects job summaries over 1 MiB, and longer lists go unread. */
 const failuresShown = 20;
 
-/** Text that Markdown shows as it is. */
+/** Escapes Markdown. */
 const md = (text: string): string =>
   plain(text)
     .replace(/[\\`*_[\]|~]/g, '\\$&')
@@ -21,7 +21,7 @@ const md = (text: string): string =>
     .replace(/</g, '&lt;')
     .replace(/>/g, '&gt;');
 
-/** Cells are Markdown already; the first column is text, the others are figures. */
+/** Cells are Markdown already; the first column is text, the others are numbers. */
 const table = (heads: readonly string[], rows: readonly (readonly string[])[]): string =>
   [heads, heads.map((_, at) => (at === 0 ? '---' : '---:')), ...rows]
     .map((cells) => `| ${cells.join(' | ')} |`)
@@ -80,15 +80,15 @@ function contest({ contest: rows, systems }: CampaignReportData): string[] {
 
 function runs({ groups }: CampaignReportData): string[] {
   if (groups.length === 0) return [];
-  const share = (value: number | null): string => (value === null ? '–' : percent(value));
+  const fraction = (value: number | null): string => (value === null ? '–' : percent(value));
   const body = groups.map(({ group, system, outcomes, availabilityMedian, availabilityMin }) => [
     `${md(group)}, ${md(system)}`,
     String(outcomes.valid),
     String(outcomes.violation),
     String(outcomes['not-recovered']),
     String(outcomes.unknown + outcomes.harness),
-    share(availabilityMedian),
-    share(availabilityMin),
+    fraction(availabilityMedian),
+    fraction(availabilityMin),
   ]);
   const heads = [
     'real runs',
@@ -117,7 +117,7 @@ function hunts({ hunts: all }: CampaignReportData): string[] {
   ];
 }
 
-/** The summary as Markdown (GitHub's kind, for the tables). */
+/** The summary as GitHub-flavoured Markdown. */
 export function campaignMarkdown(data: CampaignReportData): string {
   const sign = data.valid === true ? '✅' : data.valid === false ? '❌' : '❔';
   const impacts = data.impacts.map(impactCells);

@@ -146,13 +146,13 @@ export function contestSentence(row: ContestRow, systems: readonly string[]): st
   const what = row.kind === null ? 'over all faults' : `under ${row.kind}`;
   const each = listed(systems.map((system) => `${system} ${duration(row.lostMs[system] ?? 0)}`));
   const proof = `(${contestProof(row)})`;
-  const judged = {
+  const conclusion = {
     'more-than-noise': `${row.less} had significantly less downtime`,
     'within-noise': 'the difference is not statistically significant',
     'too-few': 'too few pairs of faults for a significance test',
     'not-ranked': 'not ranked',
   }[row.verdict];
-  return `Downtime ${what}: ${each}; ${judged} ${proof}.`;
+  return `Downtime ${what}: ${each}; ${conclusion} ${proof}.`;
 }
 
 /** The end of a campaign, for a terminal. */

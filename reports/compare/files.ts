@@ -1,4 +1,4 @@
-/** What a comparison leaves for machines and pull requests: junit.xml and summary.md, as every run does. */
+/** A comparison's junit.xml and summary.md, for CI and pull requests. */
 
 import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
@@ -22,7 +22,10 @@ import {
 } from './text.ts';
 import type { CompareReportData } from './types.ts';
 
-/** One test case per run: red whenever its exit code is not 0. That systems differ is no failure. */
+/**
+ * One test case per run, which fails unless its exit code is 0. Differences between systems are not
+ * failures.
+ */
 export function compareJunit(data: CompareReportData): string {
   const { systems, workload, rounds, headlines, warnings, valid: isValid } = data;
   const cases = rounds.flatMap(({ round, runs }) =>

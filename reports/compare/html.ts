@@ -5,7 +5,7 @@ import { listed } from '../kit/text.ts';
 import { consistencyInWords } from './text.ts';
 import type { CompareReportData } from './types.ts';
 
-/** The whole page. Everything in the data reaches the page as text only. */
+/** All data is rendered as text, never as markup. */
 export const renderCompareHtml = (data: CompareReportData): string =>
   renderPage({
     viewer: 'comparison',

@@ -7,11 +7,11 @@ import type { Overview } from './types.ts';
 const columnsMost = 60;
 const blocks = '▁▂▃▄▅▆▇█';
 
-/** `share`: 0 to 1; null is a gap. */
-const block = (share: number | null): string =>
-  share === null
+/** `fraction` is 0 to 1, or null for a gap. */
+const block = (fraction: number | null): string =>
+  fraction === null
     ? ' '
-    : (blocks[Math.min(blocks.length - 1, Math.floor(share * blocks.length))] ?? ' ');
+    : (blocks[Math.min(blocks.length - 1, Math.floor(fraction * blocks.length))] ?? ' ');
 
 /** Rows of cells for `aligned`: what is drawn, the system, the line and its scale. */
 export function sparklines({
@@ -35,13 +35,13 @@ export function sparklines({
   const rows = (
     name: string,
     all: (number | null)[][],
-    share: (value: number) => number,
+    fraction: (value: number) => number,
     scale: string,
   ): string[][] =>
     all.map((values, at) => [
       at === 0 ? name : '',
       systems[at] ?? '',
-      values.map((value) => block(value === null ? null : share(value))).join(''),
+      values.map((value) => block(value === null ? null : fraction(value))).join(''),
       at === 0 ? scale : '',
     ]);
   const rates = lines.map((line) => merged(line?.throughput, meanOf));
@@ -50,7 +50,8 @@ export function sparklines({
   const seen = latencies.flat().filter((ms) => ms !== null);
   const [low, high] = [Math.min(...seen), Math.max(...seen)];
   // A scale of at least one order of magnitude, so that noise does not look like spikes.
-  const logShare = (ms: number): number => Math.log(ms / low) / Math.log(Math.max(10, high / low));
+  const logFraction = (ms: number): number =>
+    Math.log(ms / low) / Math.log(Math.max(10, high / low));
   const faults = columns.map((bin) => {
     const ms = (bin + step / 2) * timeline.binMs;
     return firings.some(({ startMs, endMs }) => startMs <= ms && ms <= endMs) ? '━' : '·';
@@ -60,6 +61,6 @@ export function sparklines({
     ...rows('throughput', rates, (rate) => rate / most, `0 to ${significant(most)}/s`),
     ...(seen.length === 0
       ? []
-      : rows('p99 latency', latencies, logShare, `${duration(low)} to ${duration(high)}, log`)),
+      : rows('p99 latency', latencies, logFraction, `${duration(low)} to ${duration(high)}, log`)),
   ];
 }

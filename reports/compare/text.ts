@@ -25,7 +25,7 @@ export interface Group {
   readonly title: string;
   readonly fault: string;
   readonly role: string;
-  /** Whether it hit the same in all systems. */
+  /** Whether the fault hit the same role in all systems. */
   readonly isAlike: boolean;
   readonly rows: readonly TitledMetric[];
 }
@@ -47,7 +47,10 @@ export function groupsOf(table: readonly TitledMetric[]): Group[] {
 
 const isAlike = ({ verdict }: ComparedMetric): boolean => verdict.kind !== 'unlike-hits';
 
-/** What a comparison is about: a row for the whole run, and one for each fault that hit the same in all systems. */
+/**
+ * The main rows: one for the whole run, and one for each fault that hit the same role in all
+ * systems.
+ */
 export function mainRows(table: readonly TitledMetric[]): TitledMetric[] {
   const main = table.filter(({ isMain }) => isMain === true);
   const whole = main.filter(({ fault }) => fault === wholeRun);
@@ -57,7 +60,7 @@ export function mainRows(table: readonly TitledMetric[]): TitledMetric[] {
   ];
 }
 
-/** Faults that are no rows of their own, and why: a sentence, or none. */
+/** A sentence that names the faults excluded from the main rows, if any. */
 export function notCompared(table: readonly TitledMetric[]): string[] {
   const titles = table
     .filter((row) => row.isMain === true && row.fault !== wholeRun && !isAlike(row))
@@ -108,7 +111,10 @@ function headlineRows(table: readonly TitledMetric[]): TitledMetric[] {
 export const costRows = (table: readonly TitledMetric[]): TitledMetric[] =>
   headlineRows(table).filter(({ metric }) => !metric.startsWith('latency'));
 
-/** The heading of a row of `costRows`. Throughput at a fixed rate is no measure of capacity, so that rate stands beside it. */
+/**
+ * The heading of a row of `costRows`. Throughput at a fixed rate is no measure of capacity, so that
+ * rate is shown with it.
+ */
 export function costName(row: ComparedMetric, { offered }: Pick<Overview, 'offered'>): string {
   const name = metricName(row).replace(' per operation', '/op');
   return row.metric === 'throughput' && offered !== undefined
@@ -157,7 +163,7 @@ function meanInWords({ metric, values }: ComparedMetric, system: string): string
 const roughly = ({ metric }: ComparedMetric, value: number): string =>
   differenceInWords(metric, Number(value.toPrecision(2)));
 
-/** What a written unit is in the unit of its metric. */
+/** The size of each display unit in the metric's base unit. */
 const unitSizes: Readonly<Record<string, number>> = { ' s': 1000, ' µs': 0.001, ' kB': 1000 };
 
 /** `412 ± 38 ms`, `1.20 ± 0.09 s`: both to the third digit of the larger. The mean alone where there is no interval. */
@@ -182,7 +188,7 @@ function roundedUp({ metric }: ComparedMetric, value: number): string {
   return inWords(metric, Number((Math.ceil(value / unit - 1e-9) * unit).toPrecision(2)));
 }
 
-/** The difference and its uncertainty; the row says of which metric. */
+/** Describes the difference and its uncertainty, without naming the metric. */
 export function judgedInWords(row: ComparedMetric): string {
   const { metric, verdict, smallest } = row;
   switch (verdict.kind) {

@@ -1,4 +1,4 @@
-/** What a failover measurement says on a terminal, in summary.md and in junit.xml. */
+/** Renders a failover measurement for the terminal, summary.md and junit.xml. */
 
 import { aligned } from '../kit/aligned.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
@@ -60,7 +60,10 @@ export function failoverMarkdown(result: FailoverResult): string {
   ].join('\n\n');
 }
 
-/** A test case for each part of the budget; without one, whether anything was measured. */
+/**
+ * One test case per objective (SLO). Without objectives, one case reports whether anything was
+ * measured.
+ */
 export function failoverJunit(result: FailoverResult): string {
   const { systems, budget, warnings, valid } = result;
   const cases = budget.map((one): Case => {
@@ -74,8 +77,8 @@ export function failoverJunit(result: FailoverResult): string {
       text,
     };
   });
-  const isTold = cases.some(({ kind }) => kind !== 'passed');
-  if (valid === true || isTold) {
+  const hasFailure = cases.some(({ kind }) => kind !== 'passed');
+  if (valid === true || hasFailure) {
     if (cases.length === 0) cases.push({ kind: 'passed', name: 'measured' });
   } else {
     const message = warnings[0] ?? 'nothing was measured';

@@ -5,7 +5,7 @@ import { listed } from '../kit/text.ts';
 import { measuredInWords } from './text.ts';
 import type { FailoverResult } from './types.ts';
 
-/** The whole page. Everything in the data reaches the page as text only. */
+/** All data is rendered as text, never as markup. */
 export const renderFailoverHtml = (result: FailoverResult): string =>
   renderPage({
     viewer: 'failover',

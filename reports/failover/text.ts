@@ -1,4 +1,4 @@
-/** Failover distributions in words: the same on the terminal, in Markdown and in the page. */
+/** Formats failover distributions for the terminal, Markdown and HTML. */
 
 import type { DistributionFigures, ShownQuantile } from '#packages/core/metrics/distribution';
 import { setupInWords } from '../kit/setup-text.ts';
@@ -12,31 +12,33 @@ function rangeInWords(fromMs: number | null, toMs: number | null): string {
   return `${from.endsWith(unit) ? from.slice(0, -unit.length) : from}–${to}`;
 }
 
-/** `318 ms (301–340 ms)`; a dash where so few events do not tell. */
+/**
+ * A quantile with its confidence interval, `318 ms (301–340 ms)`, or a dash for too few samples.
+ */
 export function quantileInWords(
   { quantiles }: DistributionFigures,
   name: ShownQuantile,
   isShort = false,
 ): string {
-  const told = quantiles[name];
-  if (told === null) return '–';
-  const { value, from, to, isOpen } = told;
+  const quantile = quantiles[name];
+  if (quantile === null) return '–';
+  const { value, from, to, isOpen } = quantile;
   if (isOpen) return `over ${duration(value)}`;
   if (isShort) return duration(value);
   return `${duration(value)} (${rangeInWords(from, to)})`;
 }
 
-/** The longest that was seen; what was not over when the fault was healed took longer. */
+/** The maximum. It is a lower bound if an outage lasted until the fault was healed. */
 export const longestInWords = ({ values, open, openMs }: DistributionFigures): string =>
   open > 0 ? `over ${duration(openMs)} (${plural(open, 'time')})` : duration(values.at(-1) ?? null);
 
-/** Of one event on average. */
+/** The mean per failover. */
 export const perEvent = (count: number, { events }: FailoverRow): string =>
   events === 0 ? '–' : String(Number((count / events).toPrecision(2)));
 
 type Column = readonly [head: string, cell: (row: FailoverRow) => string];
 
-/** The columns of a table with a row for each way and system. */
+/** The columns of a table with a row for each failure mode and system. */
 export const columnsOf = ({ systems }: FailoverResult): readonly Column[] =>
   columns.filter(([head]) => head !== 'system' || systems.length > 1);
 
@@ -54,22 +56,25 @@ const columns: readonly Column[] = [
   ['max latency', ({ longestWaitMs }) => duration(longestWaitMs)],
 ];
 
-/** Names so many rows; of more it says how many. */
+/** Larger groups of rows are counted instead of listed. */
 const namedMost = 3;
 
-/** A line for each answer: a budget for all ways often has the same one many times. */
+/**
+ * One line per distinct outcome, because an objective often has the same outcome in all failure
+ * modes.
+ */
 export const budgetInWords = (budget: readonly BudgetOutcome[]): readonly string[] =>
-  [...Map.groupBy(budget, answerOf).values()].map((alike) => {
-    const { text, isKept, sentence } = alike[0] as BudgetOutcome;
+  [...Map.groupBy(budget, outcomeKey).values()].map((group) => {
+    const { text, isKept, sentence } = group[0] as BudgetOutcome;
     const word = isKept === null ? 'inconclusive' : isKept ? 'met' : 'missed';
-    const rows = alike.map(({ system, way }) => `${system} ${way}`);
+    const rows = group.map(({ system, way }) => `${system} ${way}`);
     const who = rows.length > namedMost ? `${rows.length} distributions` : listed(rows);
-    const isSaid = isKept !== true || alike.length === 1;
-    return `${word}: ${text} · ${who}${isSaid ? `: ${sentence}` : ''}`;
+    const showsDetail = isKept !== true || group.length === 1;
+    return `${word}: ${text} · ${who}${showsDetail ? `: ${sentence}` : ''}`;
   });
 
-/** By how much a budget is kept is in the table. */
-const answerOf = ({ text, isKept, sentence }: BudgetOutcome): string =>
+/** Met objectives are grouped regardless of their margins, which the table shows. */
+const outcomeKey = ({ text, isKept, sentence }: BudgetOutcome): string =>
   JSON.stringify([text, isKept, isKept === true ? '' : sentence]);
 
 /** What was measured, in one sentence. */

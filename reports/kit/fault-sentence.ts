@@ -1,4 +1,4 @@
-/** What a fault does, in its own words: the same in the page, on the terminal, in Markdown and in JUnit. */
+/** Describes a fault in a sentence, for HTML, the terminal, Markdown and JUnit. */
 
 import { faults, type Subject } from '#nemesis/index';
 import type { Firing } from '#packages/core/metrics/alike';
@@ -9,10 +9,13 @@ import type { Titled } from '../compare/types.ts';
 import { hitOf, rangesOf } from './fault-name.ts';
 import { listed } from './text.ts';
 
-/** What users' own faults say of parameters that they were not given. */
-const unsaid = /\b(undefined|NaN)\b/;
+/** Detects a custom fault's sentence that interpolated a missing parameter. */
+const missingParameter = /\b(undefined|NaN)\b/;
 
-/** Without a time and a full stop. `parameters` as in a schedule; left out: those of several firings. */
+/**
+ * Returns a clause without a time or full stop. Omit `parameters` to describe several injections at
+ * once.
+ */
 export function faultInWords(kind: string, subject: Subject, parameters: unknown = {}): string {
   const fault = faults.get(kind);
   // A schedule that was edited by hand, or one of an older version, may have parameters of any kind.
@@ -25,14 +28,14 @@ export function faultInWords(kind: string, subject: Subject, parameters: unknown
       subject,
       (known?.success === true ? known.data : undefined) ?? {},
     );
-    if (words !== undefined && !unsaid.test(words)) return words;
+    if (words !== undefined && !missingParameter.test(words)) return words;
   } catch {
-    // The fault needs parameters to speak.
+    // The sentence needs parameters, so fall back to the generic one.
   }
   return `${kind} on ${subject.who}`;
 }
 
-/** Targets, and what nodes were that were hit. */
+/** The subject for each target or affected role. */
 const roles = new Map<string, Subject>([
   ['leader', { who: 'the leader', isOne: true }],
   ['follower', { who: 'a follower', isOne: true }],
@@ -51,11 +54,11 @@ const roles = new Map<string, Subject>([
 interface Aimed {
   readonly target: string;
   readonly resolved: readonly string[];
-  /** Who led when it fired. */
+  /** The leader at the time of injection. */
   readonly leader?: string;
 }
 
-/** `the leader (n3)`, `n1 and n2`; the target where nobody was hit. */
+/** `the leader (n3)`, `n1 and n2`; or the target if no node was affected. */
 export function subjectOf({ target, resolved, leader }: Aimed, hit = resolved): Subject {
   if (hit.length === 0) return roles.get(target) ?? { who: target, isOne: true };
   const names = listed(rangesOf(hit));
@@ -64,18 +67,21 @@ export function subjectOf({ target, resolved, leader }: Aimed, hit = resolved): 
   return { who: isLeader ? `the leader (${names})` : names, isOne: hit.length === 1 };
 }
 
-/** One firing in a run: `the leader (n3) is killed`. Of a partition it says who was left without a majority. */
+/**
+ * Describes one injection: `the leader (n3) is killed`. For a partition, it names the nodes left
+ * without a majority.
+ */
 export function firingInWords(fault: FaultFigures): string {
   const { kind, strikes = [], parameters } = fault;
   const isCutOff = strikes.some((strike) => strike.kind === 'cut');
   return faultInWords(kind, { ...subjectOf(fault, hitOf(fault)), isCutOff }, parameters);
 }
 
-/** How the roles end of those that a partition left without a majority, and of those that were never hit together. */
+/** The role suffixes for nodes isolated from the majority, and for nodes affected one at a time. */
 const cutOff = / cut off$/;
 const inTurn = / in turn$/;
 
-/** All firings of a kind on one role: `the leader is killed`, `the whole run`. */
+/** Describes all injections of a kind on one role: `the leader is killed`, `the whole run`. */
 export function roleInWords({ fault, role }: Pick<ComparedMetric, 'fault' | 'role'>): string {
   if (fault === wholeRun) return 'the whole run';
   const name = role.replace(cutOff, '').replace(inTurn, '');

@@ -10,7 +10,7 @@ import { escapeMarkup, plain } from './text.ts';
 const sha256 = (text: string): string =>
   `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-/** Nothing may run or be loaded but the one script and the one style sheet in the page, named by their hashes. */
+/** The Content Security Policy allows only the page's own script and style sheet, by hash. */
 const policy = ({ script, style }: Viewer): string =>
   [
     "default-src 'none'",
@@ -69,8 +69,8 @@ export function renderPage({
 }
 
 /**
- * The report of a run. Strings from the history go into the packed data and reach the page as text only; what stands in the
- * markup itself is escaped. Throws RangeError for data that cannot be packed.
+ * The report of a run. Strings from the history go into the packed data and reach the page as text
+ * only; text in the markup itself is escaped. Throws RangeError for data that cannot be packed.
  */
 export function renderHtml(data: ReportData): string {
   const { word, sentence } = data.verdict;

@@ -1,4 +1,4 @@
-/** Latencies as a table: what enough operations tell, and nothing else. */
+/** The latency table, limited to quantiles that have enough samples. */
 
 import { isToldBy } from '#packages/core/metrics/latency';
 import type { Quantiles } from '#packages/core/metrics/types';
@@ -17,36 +17,40 @@ const columns = [
 
 type Column = (typeof columns)[number];
 
-/** Results of older versions do not say how many there were; then a quantile that is the largest value says nothing. */
-function isTold({ count, ...values }: Quantiles, { name, beyond }: Column): boolean {
+/** Older results lack the sample count. A quantile that equals the maximum is then omitted. */
+function hasEnoughSamples({ count, ...values }: Quantiles, { name, beyond }: Column): boolean {
   if (beyond === undefined || name === 'p50') return true;
   return count === undefined ? values[name] !== values.max : isToldBy(count, beyond);
 }
 
 export interface LatencyTable {
   readonly heads: readonly string[];
-  /** The operation, and a cell for each head. A dash: too few operations to tell. */
+  /** The operation and a cell per column, with a dash for too few samples. */
   readonly rows: readonly (readonly [string, ...string[]])[];
 }
 
 /**
- * By operation, and once more from when it was due where that makes a difference: where clients were too few to ask what they should have
- * asked. Quantiles that no operation has enough values for are left out.
+ * One row per operation, plus a row corrected for coordinated omission where that differs. Columns
+ * for which no operation has enough samples are omitted.
  */
 export function latencyTable({
   latency,
   latencyCorrected = {},
 }: Pick<Results, 'latency' | 'latencyCorrected'>): LatencyTable {
   const all = [...Object.values(latency), ...Object.values(latencyCorrected)];
-  const shown = columns.filter((column) => all.some((quantiles) => isTold(quantiles, column)));
+  const shown = columns.filter((column) =>
+    all.some((quantiles) => hasEnoughSamples(quantiles, column)),
+  );
   const cells = (quantiles: Quantiles): string[] =>
-    shown.map((column) => (isTold(quantiles, column) ? duration(quantiles[column.name]) : '–'));
+    shown.map((column) =>
+      hasEnoughSamples(quantiles, column) ? duration(quantiles[column.name]) : '–',
+    );
   const rows = Object.entries(latency as ByF).flatMap(([f, quantiles]) => {
-    const due = latencyCorrected[f];
+    const corrected = latencyCorrected[f];
     const own: [string, ...string[]] = [f, ...cells(quantiles)];
-    return due === undefined || due.p999 === quantiles.p999
+    return corrected === undefined || corrected.p999 === quantiles.p999
       ? [own]
-      : [own, [`${f}, corrected`, ...cells(due)] as [string, ...string[]]];
+      : [own, [`${f}, corrected`, ...cells(corrected)] as [string, ...string[]]];
   });
   return { heads: shown.map(({ head }) => head), rows };
 }

@@ -1,4 +1,7 @@
-/** How operations ended, in words: an answer that a condition was not met is no failure. */
+/**
+ * Labels and counts of operation outcomes. Failed preconditions are counted separately from
+ * failures.
+ */
 
 import type { Results } from '../run/results.ts';
 import { grouped } from './text.ts';
@@ -10,7 +13,7 @@ export interface OutcomeCount {
   readonly meaning: string;
 }
 
-/** In the order in which they are shown; refusals only where there are some. */
+/** In display order. Failed preconditions appear only if there are any. */
 export function outcomeCounts({
   counts,
   refused = 0,
@@ -36,7 +39,7 @@ export function outcomeCounts({
   ];
 }
 
-/** `1 499 succeeded, 60 condition not met, 4 failed, 1 outcome unknown`. */
+/** `1 499 succeeded, 60 precondition failed, 4 failed, 1 indeterminate`. */
 export const outcomesInWords = (results: Pick<Results, 'counts' | 'refused'>): string =>
   outcomeCounts(results)
     .map(({ count, name }) => `${grouped(count)} ${name}`)

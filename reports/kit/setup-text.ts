@@ -1,4 +1,4 @@
-/** Under which circumstances something was measured: the same words wherever it can be measured again. */
+/** Describes the setup of a measurement, so that it can be reproduced. */
 
 import { listed, plural } from './text.ts';
 
@@ -14,7 +14,7 @@ const worldLabels: Readonly<Record<string, string>> = { sim: 'simulated' };
 
 export const worldInWords = (world = ''): string => worldLabels[world] ?? 'real processes';
 
-/** `simulated, 5 nodes, 200 requests a second, seed 7`. */
+/** `simulated, 5 nodes, 200 requests per second, seed 7`. */
 export const setupInWords = ({ world, nodes, rate, seed }: Setup): string =>
   `${worldInWords(world)}, ${plural(nodes, 'node')}, ${plural(rate, 'request')} per second, seed ${seed}`;
 

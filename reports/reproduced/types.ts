@@ -1,27 +1,27 @@
-/** The contract between published measurements that were repeated and their report: plain data. */
+/** The data behind the report of `dissent reproduce`. */
 
-/** One statement of the source, and what came out. */
+/** One published claim, and the measured result. */
 export interface Finding {
   readonly what: string;
   readonly published: string;
   readonly measured: string;
   /** Reproduced: a number within the tolerance, or the same qualitative outcome. */
   readonly holds: boolean;
-  /** Not reproduced, but the effect that the source reports is there, at another size. */
+  /** Not reproduced, but the published effect appears with a different magnitude. */
   readonly sameDirection?: true;
-  /** Where it does not hold: why. */
+  /** Why it was not reproduced. */
   readonly why?: string;
 }
 
 /** `title`: what the values are, such as `time without a leader`. */
 export type Figure =
-  /** Measured values, ms: each line shows which share of them is at most so large. */
+  /** Durations in ms, drawn as cumulative distributions. */
   | {
       readonly kind: 'times';
       readonly title: string;
       readonly lines: readonly { readonly name: string; readonly values: readonly number[] }[];
     }
-  /** Something in a second, over time: a value for each step, the first of which begins at `fromMs`. */
+  /** Rates per second, with one value per step from `fromMs`. */
   | {
       readonly kind: 'rates';
       readonly title: string;
@@ -38,10 +38,10 @@ export interface Reproduced {
 /** One experiment with its results. */
 export interface ReproducedExperiment extends Reproduced {
   readonly name: string;
-  /** The question that it answers. */
+  /** The question that it investigates. */
   readonly summary: string;
-  /** Who published it, where and when. */
+  /** The citation. */
   readonly source: string;
-  /** What is the same here, and what is not. */
+  /** How this setup matches and differs from the published one. */
   readonly setup: string;
 }

@@ -1,4 +1,4 @@
-/** What came of the assertions in the program under test, in words. */
+/** Describes the outcomes of the assertions in the program under test. */
 
 import type { AssertionOutcome } from '#checkers/assertions';
 import { duration, plain, shorten } from '../kit/text.ts';
@@ -6,11 +6,11 @@ import type { AssertionRow } from './types.ts';
 
 const messageMax = 200;
 
-/** What went wrong first, then what is still to be seen. */
+/** Failures first, then unreached assertions. */
 const order: readonly AssertionOutcome['outcome'][] = ['failed', 'never', 'reached'];
 
 /** `failed at 5.1 s on n3`. */
-function whatCame({ claim, outcome, node, atMs }: AssertionOutcome): string {
+function outcomeText({ claim, outcome, node, atMs }: AssertionOutcome): string {
   const where = `${atMs === undefined ? '' : ` at ${duration(atMs)}`} on ${plain(node ?? '?')}`;
   if (outcome === 'failed') return `failed${where}`;
   if (outcome === 'reached') return `first reached${where}`;
@@ -23,10 +23,10 @@ export const assertionRows = (outcomes: readonly AssertionOutcome[]): readonly A
     .map((one) => ({
       claim: one.claim,
       message: shorten(plain(one.message), messageMax),
-      came: whatCame(one),
+      came: outcomeText(one),
     }));
 
-/** On a terminal there is room for so many. */
+/** The maximum number listed in a terminal. */
 const linesMax = 12;
 
 export function assertionLines(outcomes: readonly AssertionOutcome[]): readonly string[] {

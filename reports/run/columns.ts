@@ -1,4 +1,4 @@
-/** A million operations as columns of small numbers. */
+/** Encodes operations as compact numeric columns for the HTML report. */
 
 import { type Attempt, type Attempts, nodeOf } from '#packages/core/metrics/attempts';
 import { outcomeCodes } from '#packages/core/metrics/outcome-codes';
@@ -7,14 +7,17 @@ import { plain, shorten } from '../kit/text.ts';
 import { describe } from '../verdict/evidence.ts';
 import { type OperationColumns, outcomeNames } from './types.ts';
 
-/** Characters of different texts that are kept; long lists in a long history would make the page too heavy to open. */
+/**
+ * The total characters of distinct operation strings. Long lists in a long history would make the
+ * page too large to open.
+ */
 const textBudget = 12_000_000;
 
-/** How many different names of operations, or of nodes, a column can tell apart. */
+/** The limit for operation and node names, whose columns have 16 bits. */
 const namesMax = 65_535;
 
-/** Gives every different string a number. */
-class Names {
+/** Interns strings. */
+class StringTable {
   readonly list: string[] = [];
   readonly #numbers = new Map<string, number>();
   readonly #budget: number;
@@ -25,7 +28,7 @@ class Names {
     if (first !== undefined) this.number(first);
   }
 
-  /** 0 when there is no room for one more. */
+  /** Returns 0 once the budget is exhausted. */
   number(name: string): number {
     const known = this.#numbers.get(name);
     if (known !== undefined) return known;
@@ -42,16 +45,19 @@ function textOf(attempt: Attempt): string {
   return error === undefined ? text : `${text} — ${shorten(plain(error), 160)}`;
 }
 
-/** Operations in a page; more are slow to load, and there are not so many points on a screen. */
+/** Longer histories are sampled: they load slowly, and a screen cannot show that many points. */
 const operationsMax = 300_000;
 
-/** From so many on, times are told in microseconds: a page of half the size that shows the same. */
+/** Above this count, times are rounded to microseconds, which halves the page size. */
 const manyOperations = 50_000;
 
-/** Of so many operations in a row the slowest is kept: a chart without it would hide what matters. */
+/**
+ * Sampling keeps the slowest operation in each window of this size, so that latency spikes stay
+ * visible.
+ */
 const slowestOf = 100;
 
-/** 1: an anomaly names it. */
+/** A mask of the operations that anomalies refer to. */
 function namedOf({ length, invokeNs }: Attempts, named: ReadonlySet<number>) {
   const kept = Uint8Array.from({ length }, (_, at) =>
     named.has(Math.round(invokeNs[at] as number)) ? 1 : 0,
@@ -59,7 +65,10 @@ function namedOf({ length, invokeNs }: Attempts, named: ReadonlySet<number>) {
   return { kept, count: kept.reduce((sum, one) => sum + one, 0) };
 }
 
-/** 1: must be in the page, because its outcome is unknown, because it was slow, or because an anomaly names it. */
+/**
+ * A mask of the operations that sampling keeps: indeterminate ones, the slowest, and witnesses of
+ * anomalies.
+ */
 function keptOf(attempts: Attempts, named: ReadonlySet<number>) {
   const { length, outcome, invokeNs, completionNs } = attempts;
   const { kept, count: ofNamed } = namedOf(attempts, named);
@@ -82,12 +91,15 @@ function keptOf(attempts: Attempts, named: ReadonlySet<number>) {
   return { kept, count };
 }
 
-/** The places of the operations that a page shows: all, or besides those that matter most one in so many. */
-function shownPlaces(attempts: Attempts, max: number, named: ReadonlySet<number>): Int32Array {
+/**
+ * The indices of the operations to show: all if they fit, otherwise the masked ones and every n-th
+ * other.
+ */
+function sampleIndices(attempts: Attempts, max: number, named: ReadonlySet<number>): Int32Array {
   const { length } = attempts;
   if (length <= max) return Int32Array.from({ length }, (_, at) => at);
   const all = keptOf(attempts, named);
-  // Where half of the operations are special, only those that anomalies name are.
+  // If the mask would take over half the budget, reduce it to the witnesses.
   const { kept, count: rare } = all.count <= max / 2 ? all : namedOf(attempts, named);
   const oneIn = Math.ceil((length - rare) / (max - rare));
   const places = new Int32Array(max + 1);
@@ -100,22 +112,22 @@ function shownPlaces(attempts: Attempts, max: number, named: ReadonlySet<number>
   return places.subarray(0, count);
 }
 
-/** How the page is made small enough. */
+/** Sampling options. */
 export interface ColumnOptions {
   readonly max?: number;
-  /** When operations were asked that must not be left out, ns. */
+  /** The invocation times of operations that must be kept, ns. */
   readonly named?: ReadonlySet<number>;
 }
 
-/** In order of invocation. Times are cut to whole ns or µs, and a clock that goes back stands still. */
+/** In invocation order. Times are rounded to whole ns or µs, and clamped to be monotonic. */
 export function columnsOf(
   attempts: Attempts,
   { max = operationsMax, named = new Set() }: ColumnOptions = {},
 ): OperationColumns {
-  const fNames = new Names(namesMax);
-  const nodeNames = new Names(namesMax);
-  const texts = new Names(textBudget, '(omitted: the history contains too much text)');
-  const places = shownPlaces(attempts, max, named);
+  const fNames = new StringTable(namesMax);
+  const nodeNames = new StringTable(namesMax);
+  const texts = new StringTable(textBudget, '(omitted: the history contains too much text)');
+  const places = sampleIndices(attempts, max, named);
   const unit = places.length > manyOperations ? 1000 : 1;
   const whole = (ns: number): number => Math.round(ns / unit) * unit;
   const columns = emptyColumns(places.length, {

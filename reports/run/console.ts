@@ -24,9 +24,9 @@ import type { VerdictKind } from './types.ts';
 export interface ConsoleOptions {
   /** Path of report.html, for the last line. */
   readonly report?: string;
-  /** The command that runs the test again: told where something failed. */
+  /** The replay command, shown unless the run is valid. */
   readonly replay?: string;
-  /** Lines of the system's own. */
+  /** System-specific summary lines. */
   readonly figures?: readonly string[];
   /** Where the text will go: styled only if that is a terminal which shows colours. Default: standard output. */
   readonly stream?: NodeJS.WritableStream;
@@ -37,7 +37,7 @@ const faultsMax = 40;
 
 type Style = Parameters<typeof styleText>[0];
 
-/** Widest text in a cell; a hostile name must not tear the table apart. */
+/** The maximum cell width, so that an overlong name cannot break the layout. */
 const cellMax = 76;
 
 const looks: Readonly<Record<VerdictKind, readonly [sign: string, style: Style]>> = {
@@ -101,7 +101,10 @@ function latencies(results: Results, paint: Paint): string[] {
   return rows.length === 0 ? [] : ['', ...grid([['latency', ...heads], ...rows], [0], paint)];
 }
 
-/** What a violation may come from but the system: whoever wrote an adapter has to see it first. */
+/**
+ * Possible causes of a violation other than the system, which an adapter's author should rule out
+ * first.
+ */
 const causesOf = ({ checkers }: Results): readonly string[] =>
   Object.values(checkers).flatMap(({ valid, anomalies = [] }) =>
     valid === false ? (anomalies.find(({ cause }) => cause !== undefined)?.cause ?? []) : [],

@@ -1,4 +1,4 @@
-/** The page of a history from anywhere: what a checker found in it, drawn, and its operations over time. */
+/** The HTML report of a standalone history: its anomalies, and its operations over time. */
 
 import type { CheckResult } from '#checkers/checker';
 import type { History } from '#packages/core/history/operation';
@@ -16,7 +16,7 @@ import type { Results } from './results.ts';
 import type { ReportAnomaly, ReportData, Verdict } from './types.ts';
 
 export interface CheckedHistory {
-  /** What the history is called: its file. */
+  /** The history's file name. */
   readonly title: string;
   /** What it was checked against. */
   readonly model: string;
@@ -24,7 +24,7 @@ export interface CheckedHistory {
   readonly result: CheckResult;
 }
 
-/** Names of anomalies that are told; the rest is counted. */
+/** Further anomaly names are only counted. */
 const namesMax = 12;
 
 function verdictOf({ result, history, model }: CheckedHistory): Verdict {
@@ -48,7 +48,8 @@ function verdictOf({ result, history, model }: CheckedHistory): Verdict {
       why,
     };
   }
-  // The linearizability checker goes by the names of its models: register, queue, ...
+  // Linearizability results are named after their model, such as register or queue, so detect them
+  // by shape.
   const checkers = { ['keysDecided' in result ? 'linearizable' : model]: result };
   const violation = violationHeadline(checkers);
   if (violation !== undefined) return { kind: 'violation', ...violation, why };
@@ -56,7 +57,7 @@ function verdictOf({ result, history, model }: CheckedHistory): Verdict {
   return { kind: 'valid', word: propertyHeld(checkers), sentence, why };
 }
 
-/** What a run is reported with, where it is known of a history alone. */
+/** The report data of a run, as far as it can be derived from a history alone. */
 function dataOf(checked: CheckedHistory): ReportData {
   const { title, model, history, result } = checked;
   const endNs = history.at(-1)?.time ?? 0;
@@ -100,12 +101,15 @@ function dataOf(checked: CheckedHistory): ReportData {
   };
 }
 
-/** Formats without times have the position instead, and over that there is nothing to draw. */
+/** Formats without timestamps use the index as the time, and get no time charts. */
 const hasTimes = (history: History): boolean => history.some(({ time, index }) => time !== index);
 
 const untimed = { operations: columnsOf(attemptsOf([])) };
 
-/** A history that tells of no fault does not say that there was none. */
+/**
+ * Drops context that the history cannot support. One without fault entries may still have had
+ * faults.
+ */
 function asFarAsKnown(
   { scene, ...anomaly }: ReportAnomaly,
   isTimed: boolean,

@@ -1,4 +1,4 @@
-/** junit.xml: what a CI system shows of a run. */
+/** Renders a run as junit.xml for CI. */
 
 import type { CheckResult } from '#checkers/checker';
 import { firingInWords } from '../kit/fault-sentence.ts';
@@ -9,7 +9,6 @@ import { stepText } from '../verdict/steps.ts';
 import { verdictOf } from '../verdict/verdict.ts';
 import type { Results } from './results.ts';
 
-/** What one test case says. */
 export type Case = Outcome & {
   /** How long it took; omitted: too short to measure. */
   readonly timeMs?: number;
@@ -24,7 +23,7 @@ type Outcome =
       readonly message: string;
       readonly text: string;
     }
-  /** Nothing was shown; red as well, because unknown is not a pass. */
+  /** Inconclusive, which also fails the build. */
   | {
       readonly kind: 'error';
       readonly name: string;
@@ -41,7 +40,10 @@ function checkerCase(name: string, result: CheckResult, results: Results): Case 
   return { kind: result.valid === false ? 'failure' : 'error', name, message, text };
 }
 
-/** Whether the cluster served everybody again: as the verdict says, and unknown when a fault was not seen to be over. */
+/**
+ * Fails if the cluster did not recover, and is inconclusive if recovery from some fault was not
+ * observed.
+ */
 function livenessCase(results: Results): Case {
   const name = 'liveness';
   if (verdictOf(results).kind === 'not-recovered') {
@@ -93,7 +95,7 @@ export function junitXml(results: Results, durationMs = 0): string {
   return junitSuite(`dissent.${results.system}.${results.workload}`, cases, [headline]);
 }
 
-/** A whole file; `notes` are lines that are no verdict. */
+/** Renders a complete file. `notes` go to `system-out`. */
 export function junitSuite(
   classname: string,
   cases: readonly Case[],

@@ -25,7 +25,7 @@ import { headlineText } from '../verdict/headline.ts';
 import { clientInWords, errorHeads, errorRows } from './client-text.ts';
 import type { Cause, EvidenceOperation, ReportAnomaly, ReportData } from './types.ts';
 
-/** Text that Markdown shows as it is. */
+/** Escapes Markdown. */
 export const md = (text: string): string =>
   plain(text)
     .replace(/[\\`*_[\]|~]/g, '\\$&')
@@ -51,13 +51,13 @@ export function table(
   ].join('\n');
 }
 
-/** Breaks out of no fence: what it holds has no line breaks. */
+/** The text cannot close the fence, because its line breaks are escaped. */
 export const fenced = (text: string): string => `\`\`\`\`sh\n${plain(text)}\n\`\`\`\``;
 
 const runAgain = ({ command }: ReportData['test']): string[] =>
   command === undefined ? [] : ['Run it again:', fenced(command)];
 
-/** In the order in which people ask. */
+/** The symptom, then the circumstances, then other findings. */
 function causeLines({ kind }: ReportData['verdict'], { seen, under, also }: Cause): string {
   return [
     `- **${kind === 'violation' ? 'Seen' : 'Why'}**: ${mdLines(seen)}`,
@@ -231,7 +231,7 @@ function checkers(data: ReportData): string[] {
   ];
 }
 
-/** The summary as Markdown (GitHub's kind, for the tables). */
+/** The summary as GitHub-flavoured Markdown. */
 export function markdownSummary(data: ReportData): string {
   const { anomalies } = data;
   return [

@@ -1,4 +1,4 @@
-/** Which nodes ran another program, or the same with other options, and from when on. */
+/** Extracts from a history which nodes were upgraded, when, and to which build or options. */
 
 import { fieldOf } from '#packages/core/fields';
 import { remarksIn } from '#packages/core/history/long';
@@ -6,15 +6,15 @@ import type { History, Operation } from '#packages/core/history/operation';
 import { plain, shorten } from '../kit/text.ts';
 import type { UpgradedNode } from './types.ts';
 
-/** Only what is different from the settings of the run. */
+/** Lists the options that differ from the run's settings. */
 function changesIn(options: unknown, controls: Readonly<Record<string, unknown>>): string {
   if (typeof options !== 'object' || options === null) return String(options);
   const changed = Object.entries(options).filter(([name, value]) => controls[name] !== value);
   return changed.map(([name, value]) => `${name}: ${String(value)}`).join(', ');
 }
 
-/** When a node was back, as far as the nemesis wrote it down. */
-function backAt(healing: Operation | undefined, node: string): number | undefined {
+/** When the node was running again, if the nemesis recorded it. */
+function restartedAt(healing: Operation | undefined, node: string): number | undefined {
   const strikes = fieldOf(healing?.value, 'strikes');
   if (!Array.isArray(strikes)) return undefined;
   const endNs = fieldOf(
@@ -24,24 +24,27 @@ function backAt(healing: Operation | undefined, node: string): number | undefine
   return typeof endNs === 'number' ? endNs : undefined;
 }
 
-/** In order of time. What the history says of upgrades stands in two places: the first node with the injection, the rest with its end. */
+/**
+ * In time order. The history records an upgrade's first node at the injection, and the others at
+ * the heal.
+ */
 export function upgradesIn(
   history: History,
   controls: Readonly<Record<string, unknown>>,
 ): readonly UpgradedNode[] {
-  const told = remarksIn(history).filter(
+  const entries = remarksIn(history).filter(
     ({ type, f }) => type === 'info' && /^(?:heal-)?upgrade$/.test(f),
   );
-  return told
+  return entries
     .flatMap((line) => {
       const place = fieldOf(line.value, 'index');
-      const healing = told.find(
+      const healing = entries.find(
         (one) => one.f === 'heal-upgrade' && fieldOf(one.value, 'index') === place,
       );
       const restarted = fieldOf(fieldOf(line.value, 'detail'), 'restarted') ?? {};
       return Object.entries(restarted).map(([node, options]) => ({
         node: plain(node),
-        fromMs: (backAt(healing, node) ?? line.time) / 1e6,
+        fromMs: (restartedAt(healing, node) ?? line.time) / 1e6,
         runs: shorten(plain(changesIn(options, controls)), 300),
       }));
     })

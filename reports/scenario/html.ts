@@ -1,9 +1,9 @@
-/** The page of a played scenario: a message-sequence diagram that can be stepped through. */
+/** The HTML report of a scenario: a message sequence diagram that can be stepped through. */
 
 import { renderPage } from '../kit/html.ts';
 import type { PlayedScenario } from './types.ts';
 
-/** The whole page. Everything in the scenario reaches the page as text only. */
+/** All data is rendered as text, never as markup. */
 export const renderScenario = (played: PlayedScenario): string =>
   renderPage({
     viewer: 'scenario',

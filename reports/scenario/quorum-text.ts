@@ -1,4 +1,4 @@
-/** How many nodes a scenario's cluster needs. */
+/** Describes the quorum sizes of a scenario's cluster. */
 
 import type { PlayedScenario } from './types.ts';
 

@@ -1,15 +1,15 @@
-/** A played scenario as plain data: the only thing that the narration and the page know. */
+/** The result of a scenario run: the only input of the narration and the HTML report. */
 
-/** What one node looks like: rows of name and value, in words. */
+/** A node's state as name-value rows. */
 export interface NodePicture {
   readonly node: string;
-  /** `stopped`: it found its own rules broken and refuses to go on. */
+  /** `stopped`: the node detected an invariant violation. */
   readonly health: 'up' | 'down' | 'stopped';
   readonly rows: readonly (readonly [name: string, value: string])[];
 }
 
 interface Mail {
-  /** Numbers a message from its sending to its end; a duplicate has a number of its own. */
+  /** The message id. A duplicate gets its own. */
   readonly mail: number;
   readonly from: string;
   readonly to: string;
@@ -22,12 +22,12 @@ export type FrameEvent =
   | (Mail & { readonly kind: 'waiting'; readonly words: string })
   | (Mail & {
       readonly kind: 'received';
-      /** The receiver's state before, in words. */
+      /** A description of the receiver's previous state. */
       readonly before: string;
       /** What it decided, and why. */
       readonly words: readonly string[];
     })
-  /** Something that happened at one node, not by a message. */
+  /** A local event, not caused by a message. */
   | { readonly kind: 'at'; readonly node: string; readonly words: readonly string[] };
 
 export interface Outcome {
@@ -38,20 +38,20 @@ export interface Outcome {
 export interface Checked {
   readonly text: string;
   readonly ok: boolean;
-  /** What was found. */
+  /** The actual state. */
   readonly seen: string;
 }
 
 /** One step of the scenario. */
 export interface Frame {
-  /** 0: how it begins. */
+  /** Frame 0 is the initial state. */
   readonly number: number;
   readonly line: number;
   readonly text: string;
   readonly say: string;
   readonly events: readonly FrameEvent[];
   readonly nodes: readonly NodePicture[];
-  /** Messages that are on their way after the step; `held` ones do not arrive by themselves. */
+  /** The undelivered messages after the step. `held` ones need an explicit delivery. */
   readonly mail: readonly {
     readonly mail: number;
     readonly from: string;
@@ -69,11 +69,11 @@ export interface PlayedScenario {
   readonly about: string;
   readonly system: string;
   readonly nodes: readonly string[];
-  /** How many nodes decide. */
+  /** The replication quorum size. */
   readonly quorum: number;
-  /** How many elect a leader; left out: as many. */
+  /** The election quorum size, if it differs. */
   readonly electing?: number;
-  /** Where a quorum is one of these nodes only, at the start at least. */
+  /** The initial voters, if not all nodes vote. */
   readonly voters?: readonly string[];
   readonly frames: readonly Frame[];
   /** Whether every expectation held. */

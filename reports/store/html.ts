@@ -1,10 +1,10 @@
-/** The page of a store: one self-contained file, like the reports that it leads to. */
+/** The self-contained index page of a results directory (store). */
 
 import { renderPage } from '../kit/html.ts';
 import { storeSentence, storeWord } from './text.ts';
 import type { StorePageData } from './types.ts';
 
-/** The whole page. Everything in the data reaches the page as text only. */
+/** All data is rendered as text, never as markup. */
 export function renderStoreHtml(data: StorePageData): string {
   const { word } = storeWord(data);
   return renderPage({

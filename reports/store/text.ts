@@ -1,4 +1,4 @@
-/** What happened in the latest night, in words. */
+/** Summarizes the latest night's results. */
 
 import { listed, plural } from '../kit/text.ts';
 import type { FindingState, RowVerdict, StorePageData } from './types.ts';
@@ -36,7 +36,7 @@ const latestOf = ({ nights, trends }: StorePageData) =>
 
 const undecided: readonly RowVerdict[] = ['unknown', 'unfinished', 'damaged'];
 
-/** How the latest night went. */
+/** The latest night's counts of runs, failures and inconclusive entries. */
 export function latestNight(data: StorePageData) {
   const night = data.nights.at(-1);
   const systems = latestOf(data);
@@ -48,7 +48,7 @@ export function latestNight(data: StorePageData) {
 
 export type StoreTone = 'valid' | 'violation' | 'unknown';
 
-/** The answer, as short as it can be. What was not decided is no good news. */
+/** The headline. Inconclusive results do not count as a pass. */
 export function storeWord(data: StorePageData): {
   readonly tone: StoreTone;
   readonly word: string;
@@ -67,7 +67,7 @@ export function storeSentence(data: StorePageData): string {
   const night = data.nights.at(-1);
   if (night === undefined) return `No test in ${data.store} has finished.`;
   const { systems, runs, failed, undecided: open } = latestNight(data);
-  // Without their options.
+  // Strip the options from system names.
   const names = [...new Set(systems.map(({ system }) => system.replace(/[ :].*/, '')))];
   const whom = names.length > 3 ? plural(names.length, 'system') : listed(names);
   const ended = failed === 0 ? 'none failed' : `${failed} failed`;

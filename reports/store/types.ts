@@ -1,4 +1,4 @@
-/** The contract between a store and its page: plain data. Strings in it are never markup. */
+/** The data behind the index page of a results directory (store). Its strings are never markup. */
 
 export type StoredKind =
   | 'run'
@@ -18,28 +18,30 @@ export type RowVerdict =
   | 'unknown'
   /** Not analyzed: it is being written. */
   | 'running'
-  /** Not analyzed: it was cut short. */
+  /** Not analyzed: it was interrupted. */
   | 'unfinished'
   /** Its files cannot be read. */
   | 'damaged';
 
 export interface StoredRow {
   readonly kind: StoredKind;
-  /** Below the store, with `/`. */
+  /** Relative to the store, with `/` separators. */
   readonly path: string;
-  /** With options that are not as usual: `raft:preVote=false`. */
+  /** With their non-default options: `raft:preVote=false`. */
   readonly systems: readonly string[];
   /** Empty where there are several, or it is not known. */
   readonly workload: string;
   readonly faults: readonly string[];
   readonly verdict: RowVerdict;
-  /** The figures that matter most for its kind, in words. */
+  /** Its key metrics, formatted for display. */
   readonly figures: string;
-  /** Why it is not valid; empty for what is. */
+  /** Why it is not valid, or empty. */
   readonly reason: string;
-  /** Its page, below the store. Left out: there is none. */
+  /** The path of its HTML report relative to the store, if it has one. */
   readonly report?: string;
-  /** Runs in which this is the same can be compared: workload and length. Left out: it is no run. */
+  /**
+   * A run's workload and duration. Runs are comparable if this is equal. Absent for other kinds.
+   */
   readonly alike?: string;
 }
 
@@ -51,19 +53,22 @@ export interface TimedRow extends StoredRow {
 }
 
 /**
- * `new`: first seen in the latest night; `back`: seen in it again after it was gone; `known`: seen in it, and before; `gone`: not seen any
- * more although its tests ran; `open`: its tests have not run enough to say that.
+ * - `new`: first seen in the latest night.
+ * - `back`: recurred in the latest night after being gone.
+ * - `known`: seen in the latest night and before.
+ * - `open`: not seen, but its tests have not run often enough since.
+ * - `gone`: no longer seen, although its tests ran.
  */
 export type FindingState = 'new' | 'back' | 'known' | 'open' | 'gone';
 
 export interface StoredFinding {
-  /** The same in every night, and in every store. */
+  /** Stable across nights and stores. */
   readonly fingerprint: string;
   readonly state: FindingState;
   readonly system: string;
-  /** What found it, and the rule that is broken: `checker linearizable`. */
+  /** The detector and the violated property: `checker linearizable`. */
   readonly title: string;
-  /** Of the newest time that it was seen. */
+  /** From the latest occurrence. */
   readonly explanation: string;
   readonly times: number;
   /** Nights: `2026-12-24`. */
@@ -71,7 +76,7 @@ export interface StoredFinding {
   readonly last: string;
   /** The tests in which it was last seen, in words. */
   readonly tests: readonly string[];
-  /** The page of the newest sighting, below the store. Left out: there is none. */
+  /** The report of the latest occurrence, relative to the store, if it has one. */
   readonly report?: string;
 }
 
@@ -80,7 +85,7 @@ export interface TrendPoint {
   readonly night: string;
   readonly runs: number;
   readonly failed: number;
-  /** Time without service, s per minute of workload; null: nothing measured it. */
+  /** Seconds of downtime per minute of workload, or null if not measured. */
   readonly lostPerMinute: number | null;
 }
 
@@ -91,15 +96,15 @@ export interface SystemTrend {
 
 export interface StorePageData {
   readonly version: 1;
-  /** As it was named. */
+  /** The directory as the user gave it. */
   readonly store: string;
   /** Local time at which the store was read. */
   readonly readAt: string;
-  /** What stands before paths below the store in links; null: reports were not exported. */
+  /** The prefix of links to reports. */
   readonly base: string;
-  /** Whether a server is behind the page, which can compare runs. */
+  /** Whether a server, which can compare runs, hosts the page. */
   readonly isServed: boolean;
-  /** All nights of which something is known, the oldest first. */
+  /** All nights with data, oldest first. */
   readonly nights: readonly string[];
   /** The newest first. */
   readonly rows: readonly TimedRow[];
@@ -107,6 +112,6 @@ export interface StorePageData {
   readonly findings: readonly StoredFinding[];
   /** By name. */
   readonly trends: readonly SystemTrend[];
-  /** What lies in the store and is not listed, and why. */
+  /** Unlisted files and folders in the store, with the reason. */
   readonly odd: readonly { readonly path: string; readonly why: string }[];
 }

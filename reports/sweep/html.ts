@@ -4,7 +4,7 @@ import { renderPage } from '../kit/html.ts';
 import { thresholdInWords } from './text.ts';
 import type { SweepResult } from './types.ts';
 
-/** The whole page. Everything in the data reaches the page as text only. */
+/** All data is rendered as text, never as markup. */
 export const renderSweepHtml = (result: SweepResult): string =>
   renderPage({
     viewer: 'sweep',

@@ -5,7 +5,10 @@ import { setupInWords } from '../kit/setup-text.ts';
 import { duration, percent, plain, plural } from '../kit/text.ts';
 import type { SweepPoint, SweepResult } from './types.ts';
 
-/** `raft tolerates slow-link on all nodes up to 140 ms (118 ms to 160 ms)`; or that it lies outside. */
+/**
+ * `raft tolerates slow-link on all nodes up to 140 ms (118 ms to 160 ms)`; or that the threshold is
+ * outside the searched range.
+ */
 export function thresholdInWords(
   result: Pick<
     SweepResult,
@@ -26,7 +29,7 @@ export function thresholdInWords(
 export const pointsNote =
   'An intensity is not tolerated if throughput falls below 80 % of the offered load, or the leader changes.';
 
-/** `16 runs, simulated, 5 nodes, 200 requests a second, seed 7.`; empty for results that do not say it. */
+/** `16 runs, simulated, 5 nodes, 200 requests per second, seed 7.`; empty for older results. */
 export const measuredInWords = (result: SweepResult): string => {
   const { nodes, rate, points } = result;
   if (nodes === undefined || rate === undefined) return '';

@@ -29,11 +29,11 @@ export function seenIn({
 }
 
 /** Longer cycles are only drawn. */
-const toldStepsMax = 4;
+const describedStepsMax = 4;
 
 /** `T1 must come before T2 (saw 1 in x), and T2 before T1 (did not see 1 in x).` */
-function circleIn({ cycle }: ReportAnomaly): string | undefined {
-  if (cycle === undefined || cycle.dependencies.length > toldStepsMax) return undefined;
+function cycleText({ cycle }: ReportAnomaly): string | undefined {
+  if (cycle === undefined || cycle.dependencies.length > describedStepsMax) return undefined;
   const name = (at: number): string => cycle.transactions[at]?.name ?? '?';
   const steps = cycle.dependencies.map(({ from, to, label }, i) => {
     const must = i === 0 ? ' must come' : '';
@@ -44,7 +44,7 @@ function circleIn({ cycle }: ReportAnomaly): string | undefined {
 
 /** A one-sentence summary of an anomaly. */
 export const toldIn = (anomaly: ReportAnomaly): string =>
-  seenIn(anomaly) ?? circleIn(anomaly) ?? firstWords(anomaly.explanation);
+  seenIn(anomaly) ?? cycleText(anomaly) ?? firstWords(anomaly.explanation);
 
 /** `reasons`: worst first. The first anomaly belongs to the first of them, if any does. */
 export function causeOf(
@@ -54,8 +54,8 @@ export function causeOf(
 ): Cause | undefined {
   if (kind === 'valid') return undefined;
   const proof = kind === 'violation' ? first : undefined;
-  const told = proof === undefined ? '' : toldIn(proof);
-  const seen = told === '' ? (reasons[0] ?? '') : told;
+  const summary = proof === undefined ? '' : toldIn(proof);
+  const seen = summary === '' ? (reasons[0] ?? '') : summary;
   const bare = (text: string): string => text.replace(/\.$/, '');
   return {
     seen,

@@ -18,12 +18,12 @@ const explanationMax = 4000;
 /** The request and, for a failed precondition or a success with a result, the response. */
 export function describe({ invoke, completion, outcome }: Attempt): string {
   const key = invoke.key === undefined ? '' : show(invoke.key, 40).replace(/^"(.*)"$/, '$1');
-  const asked = invoke.value === null ? '' : show(invoke.value);
-  const answered = answerOf(completion, outcome);
-  return callText([key, asked], answered === asked ? undefined : answered);
+  const request = invoke.value === null ? '' : show(invoke.value);
+  const response = responseOf(completion, outcome);
+  return callText([key, request], response === request ? undefined : response);
 }
 
-function answerOf(
+function responseOf(
   completion: Attempt['completion'],
   outcome: Attempt['outcome'],
 ): string | undefined {
@@ -37,9 +37,9 @@ export const operationText = (attempt: Attempt): string =>
   callText([shorten(plain(attempt.invoke.f), 40), describe(attempt)]);
 
 /** Longer responses, such as all elements of a set, do not fit into a sentence; the checker's explanation names the wrong part. */
-const toldTextMax = 80;
+const quotedTextMax = 80;
 
-export const isTooLongToTell = (text: string): boolean => text.length > toldTextMax;
+export const isTooLongToTell = (text: string): boolean => text.length > quotedTextMax;
 
 const firstWordsMax = 400;
 

@@ -1,4 +1,4 @@
-/** How a failure is named for people. */
+/** The display name of a failure. */
 
 import { plain } from '../kit/text.ts';
 import { firstWords } from './evidence.ts';

@@ -64,13 +64,13 @@ function evidence(results: Results): string[] {
 }
 
 /** Skipped faults that are listed individually. */
-const toldMax = 4;
+const listedMax = 4;
 
 /** The planned faults that did not take effect, even if others of their kind did. */
 export function missed({ faults }: Results): string[] {
   const others = faults.filter(({ outcome }) => outcome.kind !== 'installed');
   if (others.length === 0) return [];
-  const told = others.slice(0, toldMax).map(({ kind, target, startMs, outcome }) => {
+  const listed = others.slice(0, listedMax).map(({ kind, target, startMs, outcome }) => {
     const why =
       'reason' in outcome
         ? outcome.reason
@@ -79,10 +79,10 @@ export function missed({ faults }: Results): string[] {
           : '';
     return `${kind} on ${target} at ${duration(startMs)} (${why})`;
   });
-  const rest = others.length - told.length;
+  const rest = others.length - listed.length;
   const more = rest === 0 ? '' : `; and ${rest} more, see the table of faults`;
   return [
-    `${others.length} of ${plural(faults.length, 'planned fault')} did not take effect: ${told.join('; ')}${more}.`,
+    `${others.length} of ${plural(faults.length, 'planned fault')} did not take effect: ${listed.join('; ')}${more}.`,
   ];
 }
 

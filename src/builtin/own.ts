@@ -1,4 +1,4 @@
-/** A system under test out of every algorithm of our own: what they have in common is everything but the algorithm. */
+/** Turns a built-in algorithm into a system under test, for real clusters and simulation. */
 
 import { resolve } from 'node:path';
 import { z } from 'zod';
@@ -30,7 +30,7 @@ import { createKeys } from './node/keys.ts';
 
 const positive = z.number().int().positive();
 
-/** Held equal in comparisons, so the same for every algorithm. */
+/** Options common to all algorithms, so that comparisons can hold them equal. */
 const sharedOptions = {
   heartbeatMs: positive.default(defaultTiming.heartbeatMs).describe('heartbeat interval'),
   electionTimeoutMs: positive
@@ -96,7 +96,7 @@ interface SharedOptions {
   readonly upgradeTo?: string;
 }
 
-/** An option of an algorithm as part of a system's options. */
+/** The schema of an algorithm-specific option. */
 function schemaOf(option: OptionKind): z.ZodType {
   if ('form' in option) {
     const wrong = `allowed: ${option.such}`;
@@ -117,20 +117,20 @@ const schemasOf = (options: OptionTable): Record<string, z.ZodType> =>
     ]),
   );
 
-/** A machine of the user's own, and the file that it is from, as it is found from the working directory. */
+/** A custom state machine and its file, relative to the working directory. */
 export interface FromFile {
   readonly machine: Machine;
   readonly file: string;
 }
 
-/** What is the algorithm's own among the options of a system. */
-const ownOptions = (
+/** Selects the algorithm-specific options. */
+const algorithmOptions = (
   { options }: AlgorithmKind,
   given: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> =>
   Object.fromEntries(Object.keys(options).map((name) => [name, given[name]]));
 
-/** What takes the place of the key-value store. */
+/** The fields of the system that a custom state machine overrides. */
 const replicated = (algorithm: string, { machine, file }: FromFile) => {
   const workloads = machine.workloads as readonly unknown[] as readonly WorkloadKind[];
   return {
@@ -144,21 +144,24 @@ const replicated = (algorithm: string, { machine, file }: FromFile) => {
   };
 };
 
-/** What the workload is sure of being answered. */
+/** The workload's probe, a request that a healthy cluster always serves. */
 function probeOf(kind: WorkloadKind): Call {
   const settings = { concurrency: 1, nodes: ['n1'] };
   const workload = kind.create(kind.options.parse({}), settings);
   return workload.call(workload.probe);
 }
 
-/** What differs after an upgrade that names nothing: the program, where there is another one. */
+/**
+ * The default upgrade: switch to the other build if there is one, and otherwise change some
+ * options.
+ */
 function otherOptions(algorithm: AlgorithmKind, first: Readonly<Record<string, unknown>>) {
   const { program, upgradeTo, maxBatchEntries } = first;
   if (upgradeTo !== program) return { program: upgradeTo };
   return { maxBatchEntries: maxBatchEntries === 64 ? 256 : 64, ...algorithm.upgrade?.(first) };
 }
 
-/** For users who try a new release, or look back at the last one. */
+/** Flags for mixed-version tests. */
 const upgradeFlags: SystemKind['flags'] = [
   {
     flag: '--upgrade-from <folder>',
@@ -174,8 +177,8 @@ const upgradeFlags: SystemKind['flags'] = [
   },
 ];
 
-/** How many nodes it has, and what they are for. */
-const aboutNodes = (algorithm: AlgorithmKind) => ({
+/** The system's cluster size and node roles. */
+const topologyOf = (algorithm: AlgorithmKind) => ({
   leaderless: algorithm.log === undefined,
   ...(algorithm.check && {
     check: (nodes: readonly string[], given: unknown) =>
@@ -184,12 +187,15 @@ const aboutNodes = (algorithm: AlgorithmKind) => ({
   ...(algorithm.usualNodes === undefined ? {} : { usualNodes: algorithm.usualNodes }),
   ...(algorithm.roles && {
     roles: (nodes: readonly string[], given: unknown) =>
-      algorithm.roles?.(nodes, ownOptions(algorithm, given as Record<string, unknown>)) ??
+      algorithm.roles?.(nodes, algorithmOptions(algorithm, given as Record<string, unknown>)) ??
       allAlike(nodes),
   }),
 });
 
-/** A system of nodes that run this algorithm. `own`: what they replicate; left out: the key-value store. */
+/**
+ * Creates the system for an algorithm. It replicates the custom state machine `own`, or by default
+ * the key-value store.
+ */
 export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind {
   const options = z
     .strictObject<Record<string, z.ZodType>>({
@@ -224,11 +230,11 @@ export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind 
     flags: [...algorithm.flags, ...(algorithm.offers === undefined ? [] : upgradeFlags)],
     ...(algorithm.workloads === undefined ? {} : { workloads: algorithm.workloads }),
     algorithm: algorithm.name,
-    // The file of a machine of one's own is here.
+    // A custom state machine's file exists only locally, so it cannot run on remote hosts.
     networks: networkKinds,
     ...(own === undefined ? { partsOnHosts: ['processor', 'clock', 'disk'] } : {}),
     ...(algorithm.offers === undefined ? {} : { offers: [...algorithm.offers, 'upgrade'] }),
-    ...aboutNodes(algorithm),
+    ...topologyOf(algorithm),
     requests: algorithm.requests ?? storeRequests,
     figures: cornerFigures,
     electionTimeoutMs: (given) => (given as SharedOptions).electionTimeoutMs,
@@ -251,11 +257,11 @@ export function ownSystem(algorithm: AlgorithmKind, own?: FromFile): SystemKind 
   return { ...kind, simulation: simulatorOf(kind) };
 }
 
-/** What the nodes are told, in either world. */
+/** The node settings, for both real and simulated clusters. */
 const programOf = (system: AlgorithmKind, options: SharedOptions & Record<string, unknown>) => ({
   ...(options.program === undefined ? {} : { program: options.program }),
   algorithm: system.name,
-  options: ownOptions(system, options),
+  options: algorithmOptions(system, options),
   timing: { heartbeatMs: options.heartbeatMs, electionTimeoutMs: options.electionTimeoutMs },
   limits: {
     maxBatchEntries: options.maxBatchEntries,
@@ -279,7 +285,7 @@ function refuseOtherBuilds({ program, upgradeTo }: SharedOptions, where: string)
   throw new BadInput(`nodes run the program of ${folder} on the local host only, not ${where}`);
 }
 
-/** Before anything runs. Throws BadInput. */
+/** Validates the builds before any node starts. Throws BadInput. */
 function checkOtherBuilds(options: SharedOptions, { hosts }: StartContext<unknown>): void {
   if (hosts !== undefined) refuseOtherBuilds(options, 'on other hosts');
   for (const folder of [options.program, options.upgradeTo]) {

@@ -1,4 +1,4 @@
-/** Who lost less time, and what each fault did. */
+/** The campaign report's tables of downtime by system, and of each fault's impact. */
 
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { capital, errorNote, spreadInWords } from '../../compare/text.ts';
@@ -16,8 +16,8 @@ import type {
 
 const barWidth = 90;
 
-/** A bar and the time; of one scale in the whole table, the first row apart. */
-function lostCell(ms: number, most: number, at: number): Child {
+/** A bar with its value. All rows except the total share one scale. */
+function downtimeCell(ms: number, most: number, at: number): Child {
   const width = most === 0 ? 0 : (barWidth * ms) / most;
   const bar = s(
     'svg',
@@ -75,7 +75,7 @@ export function contestSection(data: CampaignReportData): HTMLElement | null {
         cells: [
           h('b', {}, row.kind ?? 'all faults'),
           ...systems.map((name, at) =>
-            lostCell(row.lostMs[name] ?? 0, row.kind === null ? mostOfAll : most, at),
+            downtimeCell(row.lostMs[name] ?? 0, row.kind === null ? mostOfAll : most, at),
           ),
           verdictCell(row, systems),
         ],
@@ -114,7 +114,7 @@ const columns: readonly (readonly [ImpactMetric, string])[] = [
   ['catchUpMs', 'catch-up'],
 ];
 
-/** `310 ms, 480 ms, 1.2 s`; what was not seen is said. */
+/** The median, p90 and maximum. Censored values read "not seen". */
 function spreadCell({ n, missing, median, p90, max }: Spreading, metric: ImpactMetric): Child {
   if (n === 0) return h('span', { class: 'none' }, '–');
   const word = (ms: number | null): string => (ms === null ? 'not seen' : inWords(metric, ms));

@@ -1,4 +1,4 @@
-/** What the simulated world has seen: seeds, failures, and which corners were reached. */
+/** The campaign report's simulation results: seeds, failures and coverage points. */
 
 import { duration, grouped } from '../../kit/text.ts';
 import { coverageCurves } from '../../kit/viewer/coverage-curves.ts';

@@ -1,4 +1,7 @@
-/** The matrix of a campaign: verdicts and availability by group and system, who was really hit, and links to the runs. */
+/**
+ * The matrix of a campaign: verdicts and availability by group and system, fault coverage, and
+ * links to the runs.
+ */
 
 import { hitRoles } from '#packages/core/metrics/coverage';
 import { percent, plural } from '../../kit/text.ts';
@@ -31,7 +34,7 @@ const outcomeBadges = ({ outcomes }: GroupRow): Child =>
     }),
   );
 
-const share = (value: number | null): string => (value === null ? '–' : percent(value));
+const fraction = (value: number | null): string => (value === null ? '–' : percent(value));
 
 /** null without real runs. */
 export function groupsSection({ groups, systems }: CampaignReportData): HTMLElement | null {
@@ -56,15 +59,15 @@ export function groupsSection({ groups, systems }: CampaignReportData): HTMLElem
             : h('span', {}, h('b', {}, row.group), h('small', {}, row.kinds.join(', '))),
           systemName(systems, row.system),
           outcomeBadges(row),
-          share(row.availabilityMedian),
-          share(row.availabilityMin),
+          fraction(row.availabilityMedian),
+          fraction(row.availabilityMin),
         ],
       })),
     ),
   );
 }
 
-/** `3 · 4`, a dash for a cell that nobody reached. */
+/** Counts by system, such as `3 · 4`, or a dash if all are zero. */
 function hitCell(counts: readonly number[]): Child {
   if (counts.every((count) => count === 0)) return h('span', { class: 'none' }, '–');
   return h('span', {}, counts.join(' · '));

@@ -1,4 +1,4 @@
-/** The top of a campaign: the answer, the facts, and what failed. */
+/** The header of a campaign report: verdict, totals and failures. */
 
 import { worldInWords } from '../../kit/setup-text.ts';
 import { duration, grouped, plural } from '../../kit/text.ts';
@@ -8,7 +8,10 @@ import { fact } from '../../kit/viewer/summary.ts';
 import { campaignNotes, campaignSentence, campaignWord, outcomeWords } from '../text.ts';
 import type { CampaignFailure, CampaignReportData } from '../types.ts';
 
-/** A path of a run as a link: always relative to this page, whatever the path says. Shards may lie beside it. */
+/**
+ * Makes a run's path a relative link, whatever it contains. `..` is allowed, because shards may be
+ * in sibling folders.
+ */
 export const runLink = (path: string): string =>
   `./${path
     .split('/')

@@ -6,7 +6,7 @@ import { systemClass } from '../../kit/viewer/system-mark.ts';
 
 const width = 96;
 
-/** `most`: the value at the right end. `at`: the place of the system. The caller writes the value beside it. */
+/** `most` is the scale's maximum, and `at` the system's index. The caller adds the label. */
 export function drawBar(
   spread: Spread | null | undefined,
   most: number,

@@ -1,8 +1,8 @@
-/** Which sections of a page are open, kept in its address: `#open=figures,rounds,round-2`. */
+/** Keeps a page's open sections in its URL: `#open=figures,rounds,round-2`. */
 
 import { listOf, listText, recall, remember } from '../../kit/viewer/address.ts';
 
-/** Of every `details` with a `data-name`. The address says nothing while they are as the page had them at first. */
+/** Tracks every `details` with a `data-name`. The parameter is omitted in the initial state. */
 export function linkSections(page: HTMLElement): void {
   const sections = [...page.querySelectorAll<HTMLDetailsElement>('details[data-name]')];
   const opened = (): string =>

@@ -14,7 +14,7 @@ import { compareSettings } from './settings.ts';
 import { compareFacts, compareSummary, runsSection } from './summary.ts';
 import { compareHelp, compareTables } from './tables.ts';
 
-/** What most readers do not need, behind a click. */
+/** A collapsed section. */
 const more = (name: string, title: string, ...content: readonly HTMLElement[]): HTMLElement =>
   h('details', { class: 'more', 'data-name': name }, h('summary', {}, title), ...content);
 

@@ -1,4 +1,4 @@
-/** Round by round over time: the systems one above the other, over one time axis and one scale. */
+/** The time charts of each round, with the systems stacked on one time axis and scale. */
 
 import type { Chart } from '../../kit/viewer/charts/chart.ts';
 import { faultsChart } from '../../kit/viewer/charts/faults-chart.ts';

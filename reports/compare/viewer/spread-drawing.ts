@@ -13,27 +13,30 @@ const width = 230;
 const laneHeight = 20;
 const margin = 9;
 
-/** From 0, unless everything is so far from it that nothing could be told apart. Shares end at 1 at most. */
-function scaleOf(spreads: readonly Spread[], share: boolean): (value: number) => number {
+/**
+ * Starts at 0, unless that would make the values indistinguishable. A scale of fractions ends at 1
+ * at most.
+ */
+function scaleOf(spreads: readonly Spread[], isFraction: boolean): (value: number) => number {
   const low = Math.min(...spreads.map(({ min }) => min));
   const high = Math.max(...spreads.map(({ max }) => max));
   const near = low > 0.6 * high;
   const pad = (high - low) * 0.08;
   const from = near ? low - pad : 0;
-  const to = share ? Math.min(1, high + pad) : high + pad;
+  const to = isFraction ? Math.min(1, high + pad) : high + pad;
   if (!(to > from)) return () => width / 2;
   return (value) => margin + ((value - from) / (to - from)) * (width - 2 * margin);
 }
 
-/** `label`: the same in words. null where nothing was measured. */
+/** `label` is the text alternative. Returns null if nothing was measured. */
 export function spreadDrawing(
   spreads: readonly (Spread | null)[],
   label: string,
-  share: boolean,
+  isFraction: boolean,
 ): SVGSVGElement | null {
   const known = spreads.filter((spread) => spread !== null);
   if (known.length === 0) return null;
-  const x = scaleOf(known, share);
+  const x = scaleOf(known, isFraction);
   const height = spreads.length * laneHeight;
   const lanes = spreads.flatMap((spread, at) => {
     const y = laneHeight * (at + 0.5);

@@ -12,7 +12,7 @@ import { capital, errorNote, type Group, groupsOf, metricName, spreadInWords } f
 import type { CompareReportData } from '../types.ts';
 import { spreadDrawing } from './spread-drawing.ts';
 
-/** A name that explains itself when it is pointed at or focused. */
+/** A term that shows its definition on hover or focus. */
 function term(name: string, definition: string, tooltip: Tooltip): HTMLElement {
   const element = h('span', { class: 'term', tabindex: '0', 'aria-description': definition }, name);
   const show = (): void => {
@@ -90,14 +90,14 @@ function verdictCell({ verdict, metric }: ComparedMetric, systems: readonly stri
 
 function cells(row: ComparedMetric, systems: readonly string[], tooltip: Tooltip): Child[] {
   const words = systems.map((system) => `${system} ${spreadInWords(row, row.values[system])}`);
-  const share = metricWords[row.metric].unit === 'share';
+  const isFraction = metricWords[row.metric].unit === 'share';
   return [
     term(metricName(row), definitionOf(row), tooltip),
     ...systems.map((system) => valueCell(row, system)),
     spreadDrawing(
       systems.map((system) => row.values[system] ?? null),
       words.join('; '),
-      share,
+      isFraction,
     ),
     verdictCell(row, systems),
   ];

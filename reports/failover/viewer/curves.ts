@@ -1,4 +1,4 @@
-/** How many leaderless clusters serve again after how long, for each way to lose a leader. */
+/** The cumulative distribution of downtime for each leader failure mode. */
 
 import { duration } from '../../kit/text.ts';
 import {
@@ -15,7 +15,7 @@ export const measuredOf = (
   systems: readonly string[],
 ): Measured => ({ values, openMs, count, at: systems.indexOf(system) });
 
-/** One way to lose a leader, all systems that can lose theirs so. */
+/** The chart of one failure mode, with a line for each system that supports it. */
 export function wayChart(way: string, result: FailoverResult, range: Range): HTMLElement {
   const { systems, ways } = result;
   const rows = result.rows.filter((row) => row.way === way && row.events > 0);

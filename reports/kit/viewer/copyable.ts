@@ -3,7 +3,7 @@
 import { h } from './dom.ts';
 
 /** How long the button shows its confirmation, ms. */
-const toldMs = 1500;
+const confirmationMs = 1500;
 
 /** If the browser denies access to the clipboard, the command is selected instead. */
 export function copyable(command: string): HTMLElement {
@@ -13,7 +13,7 @@ export function copyable(command: string): HTMLElement {
     button.textContent = word;
     setTimeout(() => {
       button.textContent = 'Copy';
-    }, toldMs);
+    }, confirmationMs);
   };
   button.addEventListener('click', () => {
     navigator.clipboard.writeText(command).then(

@@ -1,4 +1,4 @@
-/** The top of the page: verdict, reasons, headline figures, facts. */
+/** The top of the page: verdict, reasons, headline metrics and run details. */
 
 import type { Cause, ReportData, VerdictKind } from '../../run/types.ts';
 import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';

@@ -19,7 +19,7 @@ const outcome = (finding: Finding): HTMLElement =>
 const legend = (names: readonly string[]): HTMLElement =>
   h('p', { class: 'legend' }, ...names.flatMap((name) => [systemName(names, name), ' ']));
 
-/** How many of the measured times are at most so long. */
+/** The cumulative distribution of the measured durations. */
 function times({ title, lines }: FigureOf<'times'>): readonly HTMLElement[] {
   const names = lines.map(({ name }) => name);
   const measured = lines.map(({ values }, at) => ({

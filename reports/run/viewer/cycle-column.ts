@@ -1,4 +1,7 @@
-/** The ring of transactions for phones: a column, read from top to bottom, and a line from the last box back to the first. */
+/**
+ * Draws a dependency cycle on narrow screens: a column of transactions, with an edge from the last
+ * back to the first.
+ */
 
 import { s } from '../../kit/viewer/dom.ts';
 import type { AnomalyCycle } from '../types.ts';
@@ -6,7 +9,7 @@ import { box, boxHeight, boxWidth, drawnMax, type Point, shortened } from './cyc
 
 /** From box to box, px. */
 const step = boxHeight + 52;
-/** Room at the left for the line back, and at the right. */
+/** The left margin, which holds the back edge, and the right margin. */
 const [beside, margin] = [24, 6];
 const width = boxWidth + beside + margin;
 

@@ -1,9 +1,9 @@
 /**
- * The message-sequence diagram: a lifeline per node, time downwards, a band per step. A message is an arrow from where it was
- * sent to where it ended; what is still on its way at the current step ends in the open, below.
+ * The message sequence diagram: a lifeline per node, time running down, and a band per step.
+ * Messages are arrows, and those still in flight stop halfway.
  *
- * Lifelines are drawn here and not by the lanes of the kit: those lie along an axis of milliseconds and carry roles, terms and faults.
- * Here time is a row for each event, and a lifeline is a plain line; to turn lanes would take more code than it saves.
+ * It does not reuse the kit's lanes, which have a horizontal time axis and show roles, terms and
+ * faults. Adapting them to one row per event would take more code than it saves.
  */
 
 import { shorten } from '../../kit/text.ts';
@@ -13,7 +13,7 @@ import type { FrameEvent, PlayedScenario } from '../types.ts';
 
 const gutter = 20;
 const rowPx = 27;
-/** Above the first row of a step: its words. */
+/** The height of a step's title. */
 const stepPx = 22;
 const topPx = 0;
 const namesPx = 32;
@@ -24,13 +24,13 @@ interface Point {
   readonly y: number;
 }
 
-/** Lines go under words. */
+/** Separate layers, so that labels are drawn over lines. */
 interface Marks {
   readonly lines: SVGElement[];
   readonly labels: SVGElement[];
 }
 
-/** Where things are: shared by everything that draws. */
+/** The shared layout. */
 interface Canvas {
   readonly columnPx: number;
   readonly width: number;
@@ -81,7 +81,7 @@ export function diagram(
 const healthOf = (played: PlayedScenario, current: number, node: string): string =>
   played.frames[current]?.nodes.find((picture) => picture.node === node)?.health ?? 'up';
 
-/** Stays in sight while the diagram scrolls. */
+/** The sticky header of node names. */
 function names(played: PlayedScenario, current: number, canvas: Canvas): SVGElement {
   const texts = played.nodes.map((node) =>
     s(
@@ -179,7 +179,7 @@ function drawEvents(
   return y;
 }
 
-/** What is on its way after the current step, one row each, so that nothing hides another. */
+/** Draws the messages in flight after the current step, one per row to avoid overlaps. */
 function drawMail(
   played: PlayedScenario,
   current: number,
@@ -217,7 +217,7 @@ function drawArrow(
 ): void {
   const right = end.x >= begin.x;
   const open = kind !== 'received';
-  // Beside the arrow head, on the side that the message comes from; in the open, after it.
+  // The label goes before the arrowhead of a delivered message, and after the end of any other.
   const x = open ? end.x + (right ? 8 : -8) : end.x + (right ? -10 : 10);
   const room = open ? (right ? width - x : x) : Math.max(columnPx + 20, 240);
   const text = s(

@@ -1,4 +1,4 @@
-/** The page of a scenario: buttons and arrow keys, the diagram, and what the step says. */
+/** Entry point of a scenario's report: navigation controls, the diagram and the step panel. */
 
 import { putBehindHash } from '../../kit/viewer/address.ts';
 import { h } from '../../kit/viewer/dom.ts';

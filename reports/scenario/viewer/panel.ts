@@ -1,4 +1,4 @@
-/** What one step says: the words, the quorums, the outcome, the expectations, and every node's state. */
+/** The panel for one step: narration, quorums, outcome, expectations and node states. */
 
 import { type Child, h } from '../../kit/viewer/dom.ts';
 import type { Frame, FrameEvent, NodePicture } from '../types.ts';

@@ -7,8 +7,8 @@ import { rowFilter } from './filter.ts';
 import { kindWords, reportLink, systemText, verdictBadge } from './row-words.ts';
 import { type Ticked, ticked } from './ticked.ts';
 
-/** So many lines at a time: a browser takes its time for thousands. */
-const shownAtOnce = 100;
+/** Rows are paged, because rendering thousands is slow. */
+const pageSize = 100;
 
 const columns = [
   { head: '' },
@@ -35,7 +35,7 @@ export function entriesSection(data: StorePageData): HTMLElement {
   const ticks = ticked(data);
   const list = h('div', {});
   const count = h('p', { class: 'note', role: 'status' });
-  let most = shownAtOnce;
+  let most = pageSize;
   const more = h('button', { type: 'button', class: 'quiet' }, 'Show more');
   const show = (): void => {
     const found = rows.filter(filter.shows);
@@ -54,11 +54,11 @@ export function entriesSection(data: StorePageData): HTMLElement {
     more.hidden = shown.length === found.length;
   };
   const filter = rowFilter(rows, () => {
-    most = shownAtOnce;
+    most = pageSize;
     show();
   });
   more.addEventListener('click', () => {
-    most += shownAtOnce;
+    most += pageSize;
     show();
   });
   show();

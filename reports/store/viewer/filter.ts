@@ -1,12 +1,12 @@
-/** Which entries are shown: words and choices, kept in the address of the page. */
+/** Filters entries by search terms and drop-downs, which are kept in the URL. */
 
 import { recall, remember } from '../../kit/viewer/address.ts';
 import { h } from '../../kit/viewer/dom.ts';
 import type { TimedRow } from '../types.ts';
 import { kindWords, verdictWords } from './row-words.ts';
 
-/** A choice, and what an entry has of it, as it is written in the list. */
-const choices: Readonly<Record<string, (row: TimedRow) => readonly string[]>> = {
+/** For each drop-down, an entry's values as displayed in the list. */
+const facets: Readonly<Record<string, (row: TimedRow) => readonly string[]>> = {
   system: ({ systems }) => systems,
   verdict: ({ verdict }) => [verdictWords[verdict]],
   fault: ({ faults }) => faults,
@@ -20,7 +20,7 @@ const textOf = (row: TimedRow): string =>
     row.workload,
     row.figures,
     row.reason,
-    ...Object.values(choices).flatMap((of) => of(row)),
+    ...Object.values(facets).flatMap((of) => of(row)),
   ]
     .join(' ')
     .toLowerCase();
@@ -48,7 +48,7 @@ export function rowFilter(rows: readonly TimedRow[], changed: () => void): RowFi
     placeholder: 'Search: words, dates, reasons',
     'aria-label': 'Search',
   });
-  const selects = Object.entries(choices).map(([name, of]) => choiceOf(name, rows.flatMap(of)));
+  const selects = Object.entries(facets).map(([name, of]) => choiceOf(name, rows.flatMap(of)));
   let isReady = false;
   for (const field of [search, ...selects]) {
     field.addEventListener('input', () => {
@@ -68,7 +68,7 @@ export function rowFilter(rows: readonly TimedRow[], changed: () => void): RowFi
       const text = texts.get(row) ?? '';
       return (
         words.every((word) => text.includes(word)) &&
-        selects.every(({ name, value }) => value === '' || choices[name]?.(row).includes(value))
+        selects.every(({ name, value }) => value === '' || facets[name]?.(row).includes(value))
       );
     },
   };

@@ -1,4 +1,4 @@
-/** What is wrong, whatever run showed it: new, known or gone. */
+/** The list of failures, deduplicated across runs: new, known or gone. */
 
 import { plural } from '../../kit/text.ts';
 import { below } from '../../kit/viewer/below.ts';
@@ -14,8 +14,8 @@ const words: Readonly<Record<FindingState, string>> = {
   gone: 'gone',
 };
 
-/** Folded away: what needs nobody today. */
-const quiet: readonly FindingState[] = ['open', 'gone'];
+/** States that need no action today. */
+const collapsed: readonly FindingState[] = ['open', 'gone'];
 
 function whenSeen({ first, last, times, tests }: StoredFinding): string {
   const nights =
@@ -46,17 +46,17 @@ export function findingsSection({ findings, base }: StorePageData): HTMLElement 
   if (findings.length === 0) return null;
   const parts = (some: readonly StoredFinding[]): HTMLElement[] =>
     some.map((finding) => findingPart(finding, base));
-  const [loud, calm] = [false, true].map((isQuiet) =>
-    findings.filter(({ state }) => quiet.includes(state) === isQuiet),
+  const [current, past] = [false, true].map((isCollapsed) =>
+    findings.filter(({ state }) => collapsed.includes(state) === isCollapsed),
   ) as [StoredFinding[], StoredFinding[]];
   const count = (state: FindingState): number =>
-    calm.filter((finding) => finding.state === state).length;
+    past.filter((finding) => finding.state === state).length;
   return h(
     'section',
     { id: 'findings' },
     h('h2', {}, 'Failures'),
-    ...parts(loud),
-    calm.length === 0
+    ...parts(current),
+    past.length === 0
       ? null
       : h(
           'details',
@@ -66,7 +66,7 @@ export function findingsSection({ findings, base }: StorePageData): HTMLElement 
             {},
             `Not seen in the latest night: ${count('gone')} gone, ${count('open')} not tested enough since`,
           ),
-          ...parts(calm),
+          ...parts(past),
         ),
   );
 }

@@ -1,4 +1,4 @@
-/** An entry of a store in words. */
+/** Labels, badges and links for the entries of a store. */
 
 import { below } from '../../kit/viewer/below.ts';
 import { type Child, h } from '../../kit/viewer/dom.ts';

@@ -1,4 +1,4 @@
-/** Two runs that the reader ticked, to be seen side by side. */
+/** Lets the user select two runs to compare. */
 
 import { shellWord } from '#packages/core/shell-word';
 import { copyable } from '../../kit/viewer/copyable.ts';
@@ -6,9 +6,9 @@ import { h } from '../../kit/viewer/dom.ts';
 import type { StorePageData, TimedRow } from '../types.ts';
 
 export interface Ticked {
-  /** Says what can be done with them. Empty while nothing is ticked. */
+  /** Shows the compare link and command. Empty without a selection. */
   readonly element: HTMLElement;
-  /** For the line of a run. */
+  /** Creates the checkbox for a run's row. */
   readonly box: (row: TimedRow) => HTMLInputElement;
 }
 
@@ -35,7 +35,7 @@ export function ticked(data: StorePageData): Ticked {
   const boxes = new Map<TimedRow, HTMLInputElement>();
   let rows: readonly TimedRow[] = [];
   const tick = (now: readonly TimedRow[]): void => {
-    // The two that were ticked last.
+    // Keep the last two selected.
     rows = now.slice(-2);
     for (const [row, box] of boxes) box.checked = rows.includes(row);
     element.replaceChildren(...(rows.length === 0 ? [] : offer(rows.toReversed(), data)));

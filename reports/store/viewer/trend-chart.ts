@@ -1,4 +1,4 @@
-/** One figure over nights: points and lines. */
+/** A line chart of one metric by night. */
 
 import { n } from '../../kit/viewer/charts/svg.ts';
 import { s } from '../../kit/viewer/dom.ts';
@@ -7,7 +7,7 @@ export interface NightValue {
   /** `2026-12-24`. */
   readonly night: string;
   readonly value: number;
-  /** For who points at it. */
+  /** The tooltip. */
   readonly words: string;
 }
 

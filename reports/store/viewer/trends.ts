@@ -1,4 +1,4 @@
-/** How each system did, night by night. */
+/** Nightly trends of the failure rate and downtime of each system. */
 
 import { duration, percent, plural } from '../../kit/text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
@@ -7,18 +7,18 @@ import type { StorePageData, SystemTrend, TrendPoint } from '../types.ts';
 import { systemText } from './row-words.ts';
 import { trendChart } from './trend-chart.ts';
 
-/** What is drawn of a night, and what stands before the chart. */
-interface Figure {
+/** A charted metric and its labels. */
+interface Metric {
   readonly head: string;
   readonly title: string;
   readonly value: (point: TrendPoint) => number | null;
   readonly words: (point: TrendPoint) => string;
-  /** At the top of the chart, if no value is higher; and how a value there is written. */
+  /** The minimum upper bound of the y axis, and its formatter. */
   readonly least: number;
   readonly scale: (value: number) => string;
 }
 
-const figures: readonly Figure[] = [
+const metrics: readonly Metric[] = [
   {
     head: 'failed tests',
     title: 'Runs and hunts that found a failure, of those that finished',
@@ -38,34 +38,34 @@ const figures: readonly Figure[] = [
   },
 ];
 
-/** More systems than this are folded away. */
+/** Further systems are collapsed. */
 const shownMax = 8;
 
 /** One scale for all systems. */
-const mostOf = ({ least, value }: Figure, { trends }: StorePageData): number =>
+const mostOf = ({ least, value }: Metric, { trends }: StorePageData): number =>
   Math.max(least, ...trends.flatMap(({ points }) => points.map((point) => value(point) ?? 0)));
 
-function cell(figure: Figure, { system, points }: SystemTrend, data: StorePageData): Child {
+function cell(metric: Metric, { system, points }: SystemTrend, data: StorePageData): Child {
   const { nights } = data;
   const last = points.at(-1);
   const [from = '', to = ''] = [nights[0], nights.at(-1)];
   if (last === undefined) return '';
   const values = points.flatMap((point) => {
-    const value = figure.value(point);
-    const words = `${dayInWords(point.night)}: ${figure.words(point)}`;
+    const value = metric.value(point);
+    const words = `${dayInWords(point.night)}: ${metric.words(point)}`;
     return value === null ? [] : [{ night: point.night, value, words }];
   });
   const when = last.night === to ? '' : `, ${dayInWords(last.night)}`;
   return h(
     'div',
     { class: 'trend-cell' },
-    h('span', {}, `${figure.words(last)}${when}`),
+    h('span', {}, `${metric.words(last)}${when}`),
     values.length < 2
       ? null
       : trendChart(values, {
           nights: [from, to],
-          most: mostOf(figure, data),
-          label: `${system}, ${figure.head}: ${values.map(({ words }) => words).join('; ')}`,
+          most: mostOf(metric, data),
+          label: `${system}, ${metric.head}: ${values.map(({ words }) => words).join('; ')}`,
         }),
   );
 }
@@ -75,18 +75,18 @@ export function trendsSection(data: StorePageData): HTMLElement | null {
   const { nights, trends } = data;
   const [from, to] = [nights[0], nights.at(-1)];
   if (from === undefined || to === undefined || trends.length === 0) return null;
-  const headOf = (figure: Figure) => {
-    const { head, title, scale } = figure;
-    return { head: `${head}, 0 to ${scale(mostOf(figure, data))}`, title };
+  const headOf = (metric: Metric) => {
+    const { head, title, scale } = metric;
+    return { head: `${head}, 0 to ${scale(mostOf(metric, data))}`, title };
   };
   const rows = (some: readonly SystemTrend[]): HTMLElement =>
     table(
       from === to
         ? 'Only one night so far: lines begin with the second'
         : `Each point is a night, from ${dayInWords(from)} to ${dayInWords(to)}; the value shown is the latest`,
-      [{ head: 'system' }, ...figures.map(headOf)],
+      [{ head: 'system' }, ...metrics.map(headOf)],
       some.map((trend) => ({
-        cells: [systemText(trend.system), ...figures.map((figure) => cell(figure, trend, data))],
+        cells: [systemText(trend.system), ...metrics.map((metric) => cell(metric, trend, data))],
       })),
     );
   const others = trends.slice(shownMax);

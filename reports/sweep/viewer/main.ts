@@ -1,6 +1,6 @@
 /**
- * Entry point of the script inside the report of `dissent sweep`: a mark for each run, over the amount of the fault. Filled marks were too much;
- * the band is where the threshold lies in 90 % of all cases.
+ * Entry point of the report of `dissent sweep`. It plots each run by fault intensity, with a band
+ * for the threshold's 90 % credible interval.
  */
 
 import { amountInWords } from '../../kit/amount.ts';
@@ -16,7 +16,7 @@ import { readTheme } from '../../kit/viewer/theme.ts';
 import { leadersInWords, measuredInWords, pointsNote, thresholdInWords } from '../text.ts';
 import type { SweepPoint, SweepResult } from '../types.ts';
 
-/** Runs with nearly the same amount are one point of the curve: near the threshold chance decides each of them. */
+/** Averages runs of similar intensity, because single outcomes near the threshold are noisy. */
 const curveOf = ({ points, from, to }: SweepResult): Series['points'] =>
   [...Map.groupBy(points, ({ at }) => Math.round(at * 25)).values()].map((near) => {
     const mean = (value: (point: SweepPoint) => number): number =>
@@ -24,7 +24,7 @@ const curveOf = ({ points, from, to }: SweepResult): Series['points'] =>
     return [from * (to / from) ** mean(({ at }) => at), mean(({ answered }) => answered)];
   });
 
-/** Filled where the fault was too much. */
+/** Marks are filled if the intensity was not tolerated. */
 const runs = (points: readonly SweepPoint[], isFilled: boolean, color: () => string): Series => ({
   points: points
     .filter(({ isBeyond }) => isBeyond === isFilled)

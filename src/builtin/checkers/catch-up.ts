@@ -21,7 +21,7 @@ const attempts = 3;
 
 /** In election timeouts: longer than writing a snapshot takes in a generated test. */
 const watchTimeouts = 5;
-const looksPerTimeout = 10;
+const pollsPerTimeout = 10;
 
 /** False if the follower does not hear from the leader, for example because it started an election before it was connected. */
 async function follows(
@@ -29,9 +29,9 @@ async function follows(
   follower: SimNode,
   leader: SimNode,
 ): Promise<boolean> {
-  for (let look = 0; look < watchTimeouts * looksPerTimeout; look += 1) {
+  for (let poll = 0; poll < watchTimeouts * pollsPerTimeout; poll += 1) {
     if (follower.lastSender === leader.id && follower.status()?.leader === leader.id) return true;
-    await wait(healthy, 1 / looksPerTimeout);
+    await wait(healthy, 1 / pollsPerTimeout);
   }
   return false;
 }

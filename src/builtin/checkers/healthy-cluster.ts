@@ -17,7 +17,7 @@ export interface HealthyCluster {
   readonly requests: readonly Call[];
   readonly electionTimeoutMs: number;
   readonly signal: AbortSignal;
-  /** A check calls this once it has come so far that it could have failed. */
+  /** A check calls this once it has progressed far enough to detect a failure. */
   readonly noteEvidence: () => void;
 }
 

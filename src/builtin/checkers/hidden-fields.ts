@@ -35,7 +35,7 @@ export class HiddenFields implements Disposable {
     return this.#read(this.#properties(this.#idOf(object)).privateProperties ?? []);
   }
 
-  /** Of the enclosing functions, but not of the module. */
+  /** Variables captured from enclosing functions, excluding module scope. */
   capturedVariables(fn: object): readonly Field[] {
     const { internalProperties = [] } = this.#properties(this.#idOf(fn));
     const scopes = internalProperties.find(({ name }) => name === '[[Scopes]]')?.value?.objectId;

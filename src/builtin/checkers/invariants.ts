@@ -19,7 +19,7 @@ import {
 import { earliest, endsWhole, type NodeTrace, openTraces } from './trace-files.ts';
 
 /** The number of events between two checks of the deadline. */
-const eventsBetweenLooks = 4096;
+const deadlineCheckInterval = 4096;
 
 /** Checks the protocol traces of a run. Without traces it passes, and reports that it checked nothing. */
 export const invariants = (): Checker => ({
@@ -54,7 +54,7 @@ export const invariants = (): Checker => ({
       const complete =
         test.isLossless &&
         members.every((node) => endsWhole(join(folder, 'nodes', node, 'trace.jsonl')));
-      return judge(traces, settings, complete, { timeLimitMs, originNs: test.originNs });
+      return checkTraces(traces, settings, complete, { timeLimitMs, originNs: test.originNs });
     } finally {
       for (const trace of traces) trace.close();
     }
@@ -69,7 +69,7 @@ function algorithmOf(traces: readonly NodeTrace[]): string | undefined {
   )?.name;
 }
 
-/** What is known of the test whose run folder it is. */
+/** The relevant settings from the run's `test.json`. */
 interface Test {
   /** A simulation loses no events when a node is killed. */
   readonly isLossless: boolean;
@@ -120,32 +120,32 @@ function specIn(path: string): SpecParts {
   }
 }
 
-function judge(
+function checkTraces(
   traces: readonly NodeTrace[],
   settings: InvariantSettings,
   complete: boolean,
   { timeLimitMs, originNs }: { readonly timeLimitMs: number; readonly originNs: number },
 ): CheckResult {
-  const judged = createInvariants(settings);
+  const monitor = createInvariants(settings);
   const coverage = createCoverage(settings);
   const silent = traces.filter(({ head }) => head === undefined).map(({ node }) => node);
-  for (const node of silent) judged.ended(node);
+  for (const node of silent) monitor.ended(node);
   const deadlineMs = performance.now() + timeLimitMs;
   let checked = 0;
   let outOfTime = false;
   for (let next = earliest(traces); next !== undefined; next = earliest(traces)) {
     const { head, node } = next;
-    outOfTime = checked % eventsBetweenLooks === 0 && performance.now() > deadlineMs;
+    outOfTime = checked % deadlineCheckInterval === 0 && performance.now() > deadlineMs;
     if (head === undefined || outOfTime) break;
-    judged.observe(head);
+    monitor.observe(head);
     coverage.observe(head);
     next.advance();
-    if (!complete && next.head?.incarnation !== head.incarnation) judged.ended(node);
+    if (!complete && next.head?.incarnation !== head.incarnation) monitor.ended(node);
     checked += 1;
   }
   const skipped = traces.reduce((sum, trace) => sum + trace.skipped, 0);
   const counts = { nodes: traces.length, checked, skipped, corners: coverage.counters() };
-  const { violations } = judged;
+  const { violations } = monitor;
   if (violations.length > 0) {
     const anomalies = violations.map((one) => asAnomaly(one, originNs));
     return {

@@ -9,20 +9,20 @@ import type { Failure, HealthyCluster } from './healthy-cluster.ts';
 type Stalled = Failure<'transfer-completes' | 'membership-change-completes'>;
 
 /** In election timeouts. A single attempt may time out, and a new member has to catch up first. */
-const patience = 60;
+const deadlineTimeouts = 60;
 
 /** Repeats the request. Returns why it was never confirmed, or undefined once it is. */
 async function whyStalled(
   { cluster: { timeline }, electionTimeoutMs, signal }: HealthyCluster,
   request: () => Promise<Said>,
 ): Promise<string | undefined> {
-  const deadlineNs = timeline.nowNs() + patience * electionTimeoutMs * 1e6;
+  const deadlineNs = timeline.nowNs() + deadlineTimeouts * electionTimeoutMs * 1e6;
   for (;;) {
-    const said = await request();
-    if (said.kind === 'confirmed' || signal.aborted) return undefined;
+    const outcome = await request();
+    if (outcome.kind === 'confirmed' || signal.aborted) return undefined;
     await timeline.sleepUntil(timeline.nowNs() + electionTimeoutMs * 1e6, signal);
     if (timeline.nowNs() < deadlineNs) continue;
-    return `did not complete within ${patience} election timeouts (last response: ${said.why})`;
+    return `did not complete within ${deadlineTimeouts} election timeouts (last response: ${outcome.why})`;
   }
 }
 

@@ -29,7 +29,10 @@ function fieldsOf(value: object, hidden: HiddenFields | undefined): readonly Fie
   ];
 }
 
-/** Told of every string, and of every object at the shortest path to it, with its number of entries. */
+/**
+ * Called for every string, and for every object at the shortest path to it, with its number of
+ * entries.
+ */
 type Visit = (path: string, value: string | object, entries: number) => void;
 
 /** The search does not enter the objects in `outside`. */

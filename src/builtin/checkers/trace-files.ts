@@ -1,4 +1,7 @@
-/** The traces of a run folder as one sequence of events. Lines of processes that were killed may be torn or missing. */
+/**
+ * Merges the traces of a run folder into one event sequence. A killed process may leave torn or
+ * missing lines.
+ */
 
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +10,7 @@ import type { Traced } from '#src/builtin/consensus/invariants/traced';
 const chunkBytes = 256 * 1024;
 const lineStart = '{"timeNs":';
 
-/** Lines of a file, read as they are asked for. */
+/** Reads a file lazily, line by line. */
 class Lines {
   readonly #fd: number;
   readonly #chunk = Buffer.alloc(chunkBytes);
@@ -38,7 +41,7 @@ class Lines {
       this.#rest + this.#decoder.decode(this.#chunk.subarray(0, bytes), { stream: bytes > 0 });
     this.#lines = text.split('\n');
     this.#at = 0;
-    // The last line is complete only if the file goes on.
+    // The last line may continue in the next chunk.
     this.#rest = this.#ended ? '' : (this.#lines.pop() ?? '');
   }
 
@@ -47,13 +50,13 @@ class Lines {
   }
 }
 
-/** One node's events. What cannot be read makes the rest of its incarnation unusable. */
+/** One node's events. After an unreadable line, the rest of that incarnation is skipped. */
 export class NodeTrace {
   readonly node: string;
   readonly #lines: Lines | undefined;
   /** The next event, undefined at the end. */
   head: Traced | undefined;
-  /** Lines that were not used. */
+  /** The number of skipped lines. */
   skipped = 0;
   #last: Traced | undefined;
 
@@ -77,7 +80,7 @@ export class NodeTrace {
     this.head = undefined;
   }
 
-  /** `seq` counts from 1 within an incarnation: a gap is a loss. */
+  /** `seq` counts from 1 within an incarnation, so a gap means lost events. */
   #follows({ node, incarnation, seq }: Traced): boolean {
     if (node !== this.node) return false;
     if (incarnation === this.#last?.incarnation) return seq === this.#last.seq + 1;
@@ -89,7 +92,10 @@ export class NodeTrace {
   }
 }
 
-/** undefined for a torn line. A new process's first line may stand after the torn last one of its predecessor. */
+/**
+ * Returns undefined for a torn line. A restarted process may have appended its first event to the
+ * torn line.
+ */
 function eventIn(line: string): Traced | undefined {
   const event = parsed(line);
   if (event !== undefined) return event;
@@ -109,8 +115,8 @@ function parsed(text: string): Traced | undefined {
 }
 
 /**
- * The traces of all nodes of a run folder, by name; also of `expected` ones of which there is nothing left. Throws the system's error
- * when one cannot be opened.
+ * Opens every node's trace, sorted by name. `expected` nodes without a file get an empty trace.
+ * Throws on I/O errors.
  */
 export function openTraces(folder: string, expected: readonly string[] = []): NodeTrace[] {
   const nodes = join(folder, 'nodes');
@@ -120,7 +126,7 @@ export function openTraces(folder: string, expected: readonly string[] = []): No
     .map((node) => new NodeTrace(node, join(nodes, node, 'trace.jsonl')));
 }
 
-/** Whether the last line of a file is whole, as far as one can tell. False where there is no file. */
+/** Whether the file exists and ends with a newline. */
 export function endsWhole(path: string): boolean {
   if (!existsSync(path)) return false;
   const fd = openSync(path, 'r');
@@ -133,7 +139,7 @@ export function endsWhole(path: string): boolean {
   }
 }
 
-/** The trace whose next event is the oldest; undefined when all are at their end. */
+/** The trace with the oldest next event, or undefined if all are exhausted. */
 export function earliest(traces: readonly NodeTrace[]): NodeTrace | undefined {
   let first: NodeTrace | undefined;
   for (const trace of traces) {

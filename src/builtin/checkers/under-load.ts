@@ -32,9 +32,12 @@ type Attempt = (
 const attempts = 3;
 
 /** In election timeouts. */
-const patience = { transfer: 3, catchUp: 30 } as const;
+const timeouts = { transfer: 3, catchUp: 30 } as const;
 
-/** Between two rounds of a client, in election timeouts: less than a round trip, so that the log seldom stands still. */
+/**
+ * Between two rounds of a client, in election timeouts: less than a round trip, so that the log is
+ * rarely idle.
+ */
 const pauseTimeouts = 0.01;
 
 const owner = 'final check';
@@ -63,7 +66,7 @@ const commitIndexOf = (node: SimNode): number => node.status()?.commitIndex ?? 0
 
 /** Whether the follower reaches this commit index in time. */
 async function reaches(healthy: HealthyCluster, follower: SimNode, goal: number): Promise<boolean> {
-  for (let look = 0; look < 10 * patience.catchUp && commitIndexOf(follower) < goal; look += 1) {
+  for (let poll = 0; poll < 10 * timeouts.catchUp && commitIndexOf(follower) < goal; poll += 1) {
     await wait(healthy, 0.1);
   }
   return commitIndexOf(follower) >= goal;
@@ -74,15 +77,15 @@ const transfer: Attempt = async (healthy, leader, follower) => {
   if (!healthy.canTransfer || !(await reaches(healthy, follower, commitIndexOf(leader))))
     return undefined;
   const request = { kind: 'transfer-leadership', to: follower.id } as const;
-  const answer = await underLoad(healthy, leader, async () => {
+  const outcome = await underLoad(healthy, leader, async () => {
     await wait(healthy, 0.1);
-    return healthy.cluster.ask(leader.id, request, patience.transfer * healthy.electionTimeoutMs);
+    return healthy.cluster.ask(leader.id, request, timeouts.transfer * healthy.electionTimeoutMs);
   });
   healthy.noteEvidence();
-  if (answer.kind !== 'answered') return `${leader.id} did not respond (${answer.error})`;
-  return answer.response.kind === 'ok'
+  if (outcome.kind !== 'answered') return `${leader.id} did not respond (${outcome.error})`;
+  return outcome.response.kind === 'ok'
     ? undefined
-    : `${leader.id} responded ${answer.response.code}`;
+    : `${leader.id} responded ${outcome.response.code}`;
 };
 
 const catchUp: Attempt = async (healthy, leader, follower) => {
@@ -103,7 +106,7 @@ const catchUp: Attempt = async (healthy, leader, follower) => {
   );
   if (needsSnapshot) healthy.noteEvidence();
   if (hasCaughtUp) return undefined;
-  return `after ${patience.catchUp} election timeouts, ${follower.id} was at index ${commitIndexOf(follower)}, below index ${goal} that was committed before its restart`;
+  return `after ${timeouts.catchUp} election timeouts, ${follower.id} was at index ${commitIndexOf(follower)}, below index ${goal} that was committed before its restart`;
 };
 
 /** How the last attempt stalled, if all did. */

@@ -1,13 +1,14 @@
-/** Whether a fault made a node of ours end: then its end says nothing against it. */
+/** Recognizes exits of a built-in node that an injected fault caused, which are not failures. */
 
 import type { ExpectedEnd } from '../../cluster/node-process.ts';
 
-/** What our nodes exit with after a line that begins with FATAL. */
+/** The exit code of a built-in node after it logs a FATAL line. */
 const fatalCode = 70;
 
 /**
- * Judged by the last thing it said: an error that was injected says so itself, and damage counts only where there was some. Anything
- * else that ends a node is a finding, whatever faults are in effect.
+ * Classifies an exit by the last FATAL line. Injected disk errors are marked as such, and a corrupt
+ * WAL is expected only after injected corruption. Any other exit is a failure, whatever faults are
+ * active.
  */
 export function expectedEnd(
   code: number | null,

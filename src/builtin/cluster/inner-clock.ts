@@ -1,4 +1,4 @@
-/** The clock within our own nodes' process, which it is asked to set, and what is measured of it from outside. */
+/** Sets the in-process clock of a built-in node, and measures it to verify the fault. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClockReading, Node } from '#nemesis/world/world';
@@ -8,25 +8,29 @@ import { monotonicMs } from '../node/clock.ts';
 import { type ClockLine, jumped, readLine, withRate } from '../node/clock-line.ts';
 import type { InnerFaults } from './inner-faults.ts';
 
-/** One look at a node's clock: it showed `clockMs` at some moment between the two, in ms of the machine's clock. */
-interface Look {
+/**
+ * The node's clock read `clockMs` at some point between `fromMs` and `untilMs` on the host's clock.
+ */
+interface Sample {
   readonly clockMs: number;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-async function look(faults: InnerFaults): Promise<Look | undefined> {
+async function sampleClock(faults: InnerFaults): Promise<Sample | undefined> {
   const fromMs = monotonicMs();
   const seen = await faults.read();
   return seen === undefined ? undefined : { clockMs: seen.clockMs, fromMs, untilMs: monotonicMs() };
 }
 
-const middle = ({ fromMs, untilMs }: Look): number => (fromMs + untilMs) / 2;
+const midpoint = ({ fromMs, untilMs }: Sample): number => (fromMs + untilMs) / 2;
 
-/** Throws an Error when what was seen cannot be this clock: how far it may be off is known from how long the looks took. */
-function confirm(node: Node, line: ClockLine, looks: readonly Look[]): void {
+/**
+ * Throws if a sample contradicts the requested clock, allowing for the sample's round-trip time.
+ */
+function confirm(node: Node, line: ClockLine, samples: readonly Sample[]): void {
   const slackMs = 0.2 + 0.2 * line.rate;
-  for (const { clockMs, fromMs, untilMs } of looks) {
+  for (const { clockMs, fromMs, untilMs } of samples) {
     const least = readLine(line, fromMs) - slackMs;
     const most = readLine(line, untilMs) + slackMs;
     if (clockMs >= least && clockMs <= most) continue;
@@ -36,41 +40,44 @@ function confirm(node: Node, line: ClockLine, looks: readonly Look[]): void {
   }
 }
 
-/** Looks that are further apart than this many times as long as they took tell a rate well enough. */
-const apart = 16;
+/** To estimate a rate, two samples must be this many times their combined round-trip time apart. */
+const minSpacing = 16;
 
-const width = ({ fromMs, untilMs }: Look): number => untilMs - fromMs;
+const roundTripMs = ({ fromMs, untilMs }: Sample): number => untilMs - fromMs;
 
-const tellRate = (first: Look, second: Look): boolean =>
-  middle(second) - middle(first) >= apart * (width(first) + width(second));
+const canEstimateRate = (first: Sample, second: Sample): boolean =>
+  midpoint(second) - midpoint(first) >= minSpacing * (roundTripMs(first) + roundTripMs(second));
 
-/** A second look, far enough from the first one to tell the rate. On a busy machine looks take long, and say less of when they were. */
-async function lookAgain(faults: InnerFaults, first: Look): Promise<Look | undefined> {
+/**
+ * Takes a second sample, late enough to estimate the rate. On a loaded host, slower round trips
+ * require a longer wait.
+ */
+async function sampleAgain(faults: InnerFaults, first: Sample): Promise<Sample | undefined> {
   for (let waitMs: number = limits.clockLooksApart; ; waitMs *= 2) {
     await delay(Math.min(waitMs, limits.clockLooksApartMost));
-    const second = await look(faults);
-    if (second === undefined || tellRate(first, second)) return second;
-    if (middle(second) - middle(first) >= limits.clockLooksApartMost) return second;
+    const second = await sampleClock(faults);
+    if (second === undefined || canEstimateRate(first, second)) return second;
+    if (midpoint(second) - midpoint(first) >= limits.clockLooksApartMost) return second;
   }
 }
 
-/** Reads the clock twice; once is enough where its rate is not in question. */
+/** Measures the offset from one sample, or the offset and rate from two. */
 async function measure(node: Node, faults: InnerFaults, withRates: boolean): Promise<ClockReading> {
   const line = faults.clock;
-  const first = await look(faults);
-  const second = withRates && first !== undefined ? await lookAgain(faults, first) : first;
+  const first = await sampleClock(faults);
+  const second = withRates && first !== undefined ? await sampleAgain(faults, first) : first;
   if (first === undefined || second === undefined) {
     const now = monotonicMs();
     const unmeasured = `${node} does not answer; it is told when it comes back`;
     return { offsetMs: readLine(line, now) - now, rate: line.rate, unmeasured };
   }
   confirm(node, line, [first, second]);
-  const offsetMs = second.clockMs - middle(second);
+  const offsetMs = second.clockMs - midpoint(second);
   if (!withRates) return { offsetMs, rate: line.rate };
-  if (!tellRate(first, second)) {
+  if (!canEstimateRate(first, second)) {
     return { offsetMs, rate: line.rate, unmeasured: `${node} takes too long to answer` };
   }
-  const [clockMs, elapsedMs] = [second.clockMs - first.clockMs, middle(second) - middle(first)];
+  const [clockMs, elapsedMs] = [second.clockMs - first.clockMs, midpoint(second) - midpoint(first)];
   return { offsetMs, rate: clockMs / elapsedMs };
 }
 

@@ -1,4 +1,7 @@
-/** The disk of one of our own nodes, which fails in the node itself and whose log we know byte by byte. */
+/**
+ * Disk faults for a built-in node. I/O errors are injected in process; power loss and corruption
+ * edit its WAL file.
+ */
 
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
@@ -16,7 +19,6 @@ export class InnerDisk implements NodeDisk {
   readonly #faults: InnerFaults;
   readonly #logFile: string;
 
-  /** `logFile`: path of the log. */
   constructor(node: Node, faults: InnerFaults, logFile: string) {
     this.#node = node;
     this.#faults = faults;
@@ -46,7 +48,7 @@ export class InnerDisk implements NodeDisk {
     };
   }
 
-  /** A node that was refused says so itself, in its log. */
+  /** The node reports injected errors in its own log. */
   effects(): Promise<undefined> {
     return Promise.resolve(undefined);
   }

@@ -1,6 +1,7 @@
 /**
- * Faults within a node's own process: its clock, its disk, its power. What is wanted of a node is kept here; it is told at once when it
- * listens, at its resumption when it is paused, and in its configuration when it starts.
+ * Holds the desired in-process faults of a node: clock, disk and power. They are delivered
+ * immediately to a running node, on resumption to a paused one, and in the configuration to a
+ * starting one.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -11,11 +12,11 @@ import type { NodePlan } from '../../cluster/plan.ts';
 import { type ClockLine, trueLine } from '../node/clock-line.ts';
 import type { DiskTrouble, FaultsSeen, NodeFaults, Unsynced } from '../node/fault-hooks.ts';
 
-/** What a program offers that can have its clock, disk and power interfered with. Each rejects when there is no answer in time. */
+/** Control requests for in-process faults. Each rejects on timeout. */
 export interface FaultHooks {
-  /** Sets the state, or only reads it; what the node then says of itself. */
+  /** Applies `set`, if given, and returns the node's fault state. */
   faults(plan: NodePlan, set: NodeFaults | undefined, timeoutMs: number): Promise<FaultsSeen>;
-  /** The node stops doing anything, and says what of its log is not synced. */
+  /** Freezes the node and returns its unsynced WAL writes. */
   powerOff(plan: NodePlan, timeoutMs: number): Promise<Unsynced>;
   /** Path of the log. */
   logFile(plan: NodePlan): string;
@@ -35,11 +36,14 @@ export class InnerFaults {
   #clock: ClockLine = trueLine;
   #troubles: readonly DiskTrouble[] = [];
   #lies: readonly string[] = [];
-  /** What its process had told when it was asked last, and those before it. */
-  #told: Counts = {};
-  #toldBefore: Counts = {};
-  /** Troubles that happen once and did: a node that starts again must not meet them again. */
-  readonly #spent = new Set<string>();
+  /**
+   * Byzantine behaviour counts as last reported by the current process, and the totals of earlier
+   * processes.
+   */
+  #lieCounts: Counts = {};
+  #earlierLieCounts: Counts = {};
+  /** One-shot disk errors that have fired and must not recur after a restart. */
+  readonly #fired = new Set<string>();
 
   constructor(plan: NodePlan, hooks: FaultHooks, listener: () => DeviceOwner) {
     this.#plan = plan;
@@ -51,9 +55,9 @@ export class InnerFaults {
     return this.#clock;
   }
 
-  /** What a node that starts now is told. */
+  /** The faults that should currently be active. */
   get wanted(): NodeFaults {
-    const troubles = this.#troubles.filter(({ id }) => !this.#spent.has(id));
+    const troubles = this.#troubles.filter(({ id }) => !this.#fired.has(id));
     return { clock: this.#clock, troubles, lies: this.#lies };
   }
 
@@ -77,44 +81,49 @@ export class InnerFaults {
     await this.deliver();
   }
 
-  /** How often the node has told each lie, as far as it could be asked: a process that is killed takes its last count with it. */
+  /**
+   * Counts each Byzantine behaviour across restarts. These are lower bounds, because a killed
+   * process loses its unreported counts.
+   */
   async told(): Promise<Counts> {
-    const seen = (await this.read())?.told ?? this.#told;
-    const isNew = Object.entries(this.#told).some(([lie, count]) => count > (seen[lie] ?? 0));
-    if (isNew) this.#toldBefore = sumOf(this.#toldBefore, this.#told);
-    this.#told = seen;
-    return sumOf(this.#toldBefore, seen);
+    const seen = (await this.read())?.told ?? this.#lieCounts;
+    const isNew = Object.entries(this.#lieCounts).some(([lie, count]) => count > (seen[lie] ?? 0));
+    if (isNew) this.#earlierLieCounts = sumOf(this.#earlierLieCounts, this.#lieCounts);
+    this.#lieCounts = seen;
+    return sumOf(this.#earlierLieCounts, seen);
   }
 
-  /** An injected error has ended the node, so those that happen once have happened. */
+  /** Marks the one-shot errors as fired, after an injected error has crashed the node. */
   ended(): void {
     for (const trouble of this.#troubles) {
-      if (trouble.kind === 'error' && trouble.once) this.#spent.add(trouble.id);
+      if (trouble.kind === 'error' && trouble.once) this.#fired.add(trouble.id);
     }
   }
 
-  /** Tells the node; undefined when it is down or paused, and will be told later. Rejects when it runs and does not answer. */
+  /**
+   * Sends the faults to the node. Returns undefined if it is down or paused, and rejects if it runs
+   * but does not respond.
+   */
   async deliver(): Promise<FaultsSeen | undefined> {
-    return this.#ask((timeoutMs) => this.#hooks.faults(this.#plan, this.wanted, timeoutMs));
+    return this.#request((timeoutMs) => this.#hooks.faults(this.#plan, this.wanted, timeoutMs));
   }
 
-  /** Only reads. */
   read(): Promise<FaultsSeen | undefined> {
-    return this.#ask((timeoutMs) => this.#hooks.faults(this.#plan, undefined, timeoutMs));
+    return this.#request((timeoutMs) => this.#hooks.faults(this.#plan, undefined, timeoutMs));
   }
 
-  /** undefined when the node ended before it answered. */
+  /** Returns undefined if the node exited before responding. */
   powerOff(): Promise<Unsynced | undefined> {
-    return this.#ask((timeoutMs) => this.#hooks.powerOff(this.#plan, timeoutMs));
+    return this.#request((timeoutMs) => this.#hooks.powerOff(this.#plan, timeoutMs));
   }
 
-  /** Again until it answers (it may be starting), or does not run any more. */
-  async #ask<T>(question: (timeoutMs: number) => Promise<T>): Promise<T | undefined> {
+  /** Retries until the node, which may still be starting, responds or stops running. */
+  async #request<T>(send: (timeoutMs: number) => Promise<T>): Promise<T | undefined> {
     const deadlineMs = performance.now() + limits.innerAnswer;
     while (this.#listener().isAnswering) {
       const leftMs = deadlineMs - performance.now();
       try {
-        return await question(Math.max(1, leftMs));
+        return await send(Math.max(1, leftMs));
       } catch (error) {
         if (leftMs > limits.readyPoll) {
           await delay(limits.readyPoll);

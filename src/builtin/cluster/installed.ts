@@ -1,4 +1,4 @@
-/** Another build of this package on the nodes, such as the last release: what it needs to take part in a cluster of today. */
+/** Runs another build of this package, such as the last release, in a mixed-version cluster. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -13,9 +13,9 @@ import type { NodeConfig } from '../node/config.ts';
 import { walFileName } from '../node/log-file.ts';
 
 export interface Installed {
-  /** The program of a node. */
+  /** The node's entry point. */
   readonly mainFile: string;
-  /** What it is called in reports. */
+  /** The build's name in reports. */
   readonly title: string;
 }
 
@@ -23,7 +23,7 @@ function manifestOf(folder: string): { readonly name?: string; readonly version?
   try {
     return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
   } catch {
-    // Nothing that npm would take for a package either.
+    // Without a readable manifest, the folder is not a package.
     return {};
   }
 }
@@ -46,23 +46,22 @@ export function installedIn(folder: string): Installed {
 
 type Settings = Readonly<Record<string, unknown>>;
 
-/** What is not as usual. */
-const unusual = (settings: Settings, usual: Settings): Settings =>
-  Object.fromEntries(Object.entries(settings).filter(([name, value]) => usual[name] !== value));
+const nonDefault = (settings: Settings, defaults: Settings): Settings =>
+  Object.fromEntries(Object.entries(settings).filter(([name, value]) => defaults[name] !== value));
 
 /**
- * A node refuses settings that it does not know, and an older one knows fewer: it is told only what is not as usual. That it has run before
- * it can see for itself, unless its log is gone.
+ * The configuration for another build. Nodes reject unknown settings and older builds know fewer,
+ * so defaults are omitted. `hasRun` is needed only if the WAL is missing.
  */
 export function toldToOthers(config: NodeConfig): Settings {
   const { hasRun, log, limits, options, ...rest } = config;
-  const bounds = unusual({ ...log }, { ...defaultLogBounds });
+  const bounds = nonDefault({ ...log }, { ...defaultLogBounds });
   const isLost = hasRun === true && !existsSync(join(config.dataDir, walFileName));
   return {
     ...rest,
     ...(isLost ? { hasRun } : {}),
     ...(Object.keys(bounds).length === 0 ? {} : { log }),
-    limits: unusual(
+    limits: nonDefault(
       { ...limits },
       {
         maxSessions: defaultMaxSessions,
@@ -70,6 +69,6 @@ export function toldToOthers(config: NodeConfig): Settings {
         pieceSize: defaultLogBounds.pieceSize,
       },
     ),
-    options: unusual(options, defaultsOf(algorithms.get(config.algorithm)?.options ?? {})),
+    options: nonDefault(options, defaultsOf(algorithms.get(config.algorithm)?.options ?? {})),
   };
 }

@@ -1,21 +1,24 @@
-/** What power loss and bad disks do to the bytes of a log, on files of nodes that are down. Pure: bytes in, bytes out. */
+/** Pure functions that apply power loss and corruption to the WAL bytes of a stopped node. */
 
 import { type DiskDamage, Unavailable } from '#nemesis/world/world';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { UnsyncedWrite } from '../node/fault-hooks.ts';
 import { type BatchPlace, batchPlaces, fileHeaderBytes } from '../node/wal-format.ts';
 
-/** The unit in which a disk writes or does not; also that of the kernel's page cache. */
+/** The atomic write units of the disk and of the kernel's page cache. */
 const sectorBytes = 512;
 const pageBytes = 4096;
 
 export interface Changed {
   readonly bytes: Buffer;
-  /** For the history. */
+  /** A description for the history. */
   readonly done: string;
 }
 
-/** Zeros in the place of every write, and the size as of the last sync: a log is only ever appended to, and zeros were there before. */
+/**
+ * Drops unsynced writes by restoring the last synced size and zeroing their ranges. The WAL is
+ * append-only, so those ranges held zeros before.
+ */
 export function withoutUnsynced(
   log: Buffer,
   syncedBytes: number,
@@ -29,7 +32,10 @@ export function withoutUnsynced(
   return { bytes, done: describe(writes, 'lost') };
 }
 
-/** Of every write nothing, all, or some sectors are there; sectors are where the disk has them, not where the write begins. */
+/**
+ * Keeps none, all or some sectors of each unsynced write. Sectors are aligned to the file, not to
+ * the write.
+ */
 export function withTornWrites(
   log: Buffer,
   syncedBytes: number,
@@ -40,12 +46,12 @@ export function withTornWrites(
   const bytes = Buffer.concat([whole], Math.max(syncedBytes, log.length));
   let kept = 0;
   for (const { position, bytes: length } of writes) {
-    const fate = random.below(4);
-    const grain = random.below(2) === 0 ? sectorBytes : pageBytes;
+    const outcome = random.below(4);
+    const unitBytes = random.below(2) === 0 ? sectorBytes : pageBytes;
     const end = Math.min(position + length, log.length);
     for (let at = position; at < end; ) {
-      const next = Math.min((Math.floor(at / grain) + 1) * grain, end);
-      if (fate === 1 || (fate > 1 && random.below(2) === 0)) {
+      const next = Math.min((Math.floor(at / unitBytes) + 1) * unitBytes, end);
+      if (outcome === 1 || (outcome > 1 && random.below(2) === 0)) {
         log.copy(bytes, at, at, next);
         kept += next - at;
       }
@@ -64,8 +70,9 @@ function describe(writes: readonly UnsyncedWrite[], what: string): string {
 }
 
 /**
- * Damages a log. Throws Unavailable for what would leave no trace: a node that comes back without what it had promised, and cannot
- * know it, breaks every algorithm, so a violation would be the test's fault. `undefined`: the file is gone.
+ * Corrupts a log; `bytes` is undefined if the file is to be deleted. Throws Unavailable for
+ * undetectable corruption: no algorithm tolerates a node that silently forgets its promises, so a
+ * violation would be a false positive.
  */
 export function damaged(
   log: Buffer,
@@ -75,24 +82,27 @@ export function damaged(
   const places = batchPlaces(log);
   switch (damage.kind) {
     case 'bit-rot':
-      return rotten(log, provenEnd(places), damage.sectors, random);
+      return flipBits(log, provenEnd(places), damage.sectors, random);
     case 'misdirected':
       return misdirected(log, provenEnd(places), random);
     case 'truncated':
       return truncated(log, places, damage.bytes);
     case 'wiped':
-      // The node remembers beside the log that it had been started before, so it knows that the log is missing.
+      // Detectable, because the fact that the node has run before is recorded outside the log.
       return { bytes: undefined, done: 'the log is gone' };
   }
 }
 
-/** Up to here a later header says that the log had been on disk, so damage before it cannot pass for a torn write. */
+/**
+ * The end of the prefix that a later batch header marks as synced. Corruption there cannot be
+ * mistaken for a torn write.
+ */
 function provenEnd(places: readonly BatchPlace[]): number {
   const proven = places.reduce((most, { synced }) => Math.max(most, synced), 0);
   return places[proven - 1]?.end ?? fileHeaderBytes;
 }
 
-function rotten(log: Buffer, end: number, sectors: number, random: Random): Changed {
+function flipBits(log: Buffer, end: number, sectors: number, random: Random): Changed {
   if (end <= fileHeaderBytes) throw new Unavailable('the log has nothing yet that can be damaged');
   const bytes = Buffer.from(log);
   const count = Math.ceil(end / sectorBytes);
@@ -127,7 +137,7 @@ function misdirected(log: Buffer, end: number, random: Random): Changed {
 function truncated(log: Buffer, places: readonly BatchPlace[], cut: number): Changed {
   const end = places.at(-1)?.end ?? fileHeaderBytes;
   const keep = Math.max(0, end - cut);
-  // A log without a whole header is known to be damaged; any other that is too short looks like an older one.
+  // A truncated file header is detectable, but any other truncation looks like an older log.
   const isLossy = places.some((batch) => batch.records > 0 && batch.end > keep);
   if (keep >= fileHeaderBytes && isLossy) {
     throw new Unavailable(

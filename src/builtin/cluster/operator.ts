@@ -1,6 +1,7 @@
 /**
- * The operator of a cluster of our own nodes: asks one member after the other, the leader every other time, until one of them confirms.
- * What it asks for may be asked twice.
+ * Performs membership changes and leadership transfers on a built-in cluster. Requests are
+ * idempotent, and are retried until confirmed, alternating between the leader and the members in
+ * rotation.
  */
 
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
@@ -15,41 +16,44 @@ export interface OperatorParts {
   readonly damaged: DamagedNodes;
   readonly time: Time;
   readonly startSpare: () => Promise<Node>;
-  /** One request to one node, over its clients' way. */
+  /** Sends one request over the node's client route. */
   readonly ask: (node: Node, body: AdminRequest, timeoutMs: number) => Promise<Answer>;
-  /** With 'others' of the system's choice. Gives what is different from the first ones. */
+  /**
+   * Sets the node's options; with 'others', the system chooses them. Returns a description of the
+   * change.
+   */
   readonly reconfigure: (
     node: Node,
     options: 'first' | 'others' | Readonly<Record<string, unknown>>,
   ) => unknown;
-  /** Who leads, the newest term first: also leaders that have not heard of their successor. */
+  /** All nodes that claim leadership, including stale leaders, highest term first. */
   readonly leaders: () => Promise<readonly Node[]>;
 }
 
-/** Elections, and a newcomer that has to catch up, take their time. */
-const patienceMs = 4_000;
-/** A newcomer may get a large snapshot in small pieces. */
+/** Allows for an election and for a new member to catch up. */
+const requestTimeoutMs = 4_000;
+/** A new member may receive a large snapshot in small chunks. */
 const settledMs = 15_000;
-/** A leader that was cut off never answers. */
+/** Bounds each attempt, because an isolated leader never responds. */
 const attemptMs = 1_000;
 const pauseMs = 30;
 /** Well below what it takes to commit a change. */
-const lookMs = 0.3;
+const pollMs = 0.3;
 
 const never = new AbortController().signal;
 
 export function createOperator(parts: OperatorParts): Operator {
   const { members, damaged, time, leaders } = parts;
-  const oneByOne = serial();
+  const serialize = serial();
   let isUncertain = false;
-  const inTurn = (request: () => AdminRequest | undefined): Promise<Said> =>
-    oneByOne('', async () => {
-      const said = await untilConfirmed(parts, request, patienceMs);
-      isUncertain ||= said.kind === 'unconfirmed';
-      return said;
+  const submit = (request: () => AdminRequest | undefined): Promise<Said> =>
+    serialize('', async () => {
+      const outcome = await untilConfirmed(parts, request, requestTimeoutMs);
+      isUncertain ||= outcome.kind === 'unconfirmed';
+      return outcome;
     });
-  // One that another fault has removed meanwhile cannot lead: then the cluster chooses.
-  const handOver = (to: Node | undefined): AdminRequest =>
+  // If another fault has removed the target meanwhile, the cluster chooses one.
+  const transferRequest = (to: Node | undefined): AdminRequest =>
     to === undefined || !members.nodes.includes(to)
       ? { kind: 'transfer-leadership' }
       : { kind: 'transfer-leadership', to };
@@ -62,7 +66,7 @@ export function createOperator(parts: OperatorParts): Operator {
       return parts.reconfigure(node, isBack ? 'first' : (options ?? 'others'));
     },
     changeMembers: (change) =>
-      inTurn(() => {
+      submit(() => {
         const wanted = change(members.nodes);
         if (wanted === undefined) return undefined;
         const refusal = damaged.refusalOf(wanted);
@@ -70,11 +74,11 @@ export function createOperator(parts: OperatorParts): Operator {
         members.ask(wanted);
         return { kind: 'change-members', members: wanted };
       }),
-    handOver: (to) => inTurn(() => handOver(to)),
+    handOver: (to) => submit(() => transferRequest(to)),
     handOverConcurrently: (to, signal) => transferUntil(parts, to, signal),
     async changing(signal) {
       while (!signal.aborted) {
-        await time.sleep(lookMs, signal);
+        await time.sleep(pollMs, signal);
         await leaders();
         if (members.changingAt !== undefined && !signal.aborted) return members.changingAt;
       }
@@ -86,7 +90,8 @@ export function createOperator(parts: OperatorParts): Operator {
         await time.sleep(pauseMs, never);
         await leaders();
       } while (!members.isSettled && time.nowMs() < deadlineMs);
-      // A newcomer that is still catching up shows nowhere: only a cluster that is done with it confirms the members that it has.
+      // A node that is still catching up appears in no status. A no-op membership change succeeds
+      // only once that has finished.
       if (!isUncertain) return;
       await untilConfirmed(
         parts,
@@ -97,7 +102,10 @@ export function createOperator(parts: OperatorParts): Operator {
   };
 }
 
-/** `request`: undefined when there is nothing to ask for: an earlier request had its effect, or somebody else's had. */
+/**
+ * `request` returns undefined if the change has already taken effect, through an earlier attempt or
+ * another fault.
+ */
 async function untilConfirmed(
   parts: OperatorParts,
   request: () => AdminRequest | undefined,
@@ -106,25 +114,25 @@ async function untilConfirmed(
   const { members, time, ask, leaders } = parts;
   const deadlineMs = time.nowMs() + withinMs;
   let why = 'no request was sent';
-  for (let turn = 0; ; turn += 1) {
+  for (let attempt = 0; ; attempt += 1) {
     const leftMs = deadlineMs - time.nowMs();
     if (leftMs <= 0) return { kind: 'unconfirmed', why };
     const [leader] = await leaders();
     const body = request();
     if (body === undefined) {
-      return turn > 0 ? { kind: 'confirmed' } : { kind: 'unconfirmed', why: 'it is so already' };
+      return attempt > 0 ? { kind: 'confirmed' } : { kind: 'unconfirmed', why: 'it is so already' };
     }
     const { nodes } = members;
-    const node = (turn % 2 === 0 ? leader : undefined) ?? nodes[turn % nodes.length] ?? '';
-    const answer = await ask(node, body, Math.min(leftMs, attemptMs));
-    if (answer.kind === 'answered' && answer.response.kind === 'ok') {
+    const node = (attempt % 2 === 0 ? leader : undefined) ?? nodes[attempt % nodes.length] ?? '';
+    const outcome = await ask(node, body, Math.min(leftMs, attemptMs));
+    if (outcome.kind === 'answered' && outcome.response.kind === 'ok') {
       if (body.kind === 'change-members') members.confirm(body.members);
       return { kind: 'confirmed' };
     }
-    why = `${node}: ${reasonOf(answer)}`;
-    // Whom the lead was to go to may just have left the members.
-    const isAimed = body.kind === 'transfer-leadership' && body.to !== undefined;
-    if (isUseless(answer) && !isAimed) return { kind: 'unconfirmed', why };
+    why = `${node}: ${reasonOf(outcome)}`;
+    // The target may just have been removed, in which case the retry omits it.
+    const hasTarget = body.kind === 'transfer-leadership' && body.to !== undefined;
+    if (isPermanentError(outcome) && !hasTarget) return { kind: 'unconfirmed', why };
     await time.sleep(pauseMs, never);
   }
 }
@@ -135,27 +143,26 @@ async function transferUntil(
   to: Node,
   signal: AbortSignal,
 ): Promise<Said> {
-  for (let waitMs = lookMs; ; waitMs = Math.min(pauseMs, 1.25 * waitMs)) {
+  for (let waitMs = pollMs; ; waitMs = Math.min(pauseMs, 1.25 * waitMs)) {
     const isLast = signal.aborted;
     const [node = members.nodes[0] ?? to] = await leaders();
-    const answer = await ask(node, { kind: 'transfer-leadership', to }, attemptMs);
-    if (answer.kind === 'answered' && answer.response.kind === 'ok') return { kind: 'confirmed' };
-    if (isLast) return { kind: 'unconfirmed', why: `${node}: ${reasonOf(answer)}` };
+    const outcome = await ask(node, { kind: 'transfer-leadership', to }, attemptMs);
+    if (outcome.kind === 'answered' && outcome.response.kind === 'ok') return { kind: 'confirmed' };
+    if (isLast) return { kind: 'unconfirmed', why: `${node}: ${reasonOf(outcome)}` };
     await time.sleep(waitMs, signal);
   }
 }
 
-/** Whether nobody would say anything else: it cannot be done. */
-const isUseless = (answer: Answer): boolean =>
-  answer.kind === 'answered' &&
-  answer.response.kind === 'error' &&
-  answer.response.code === 'bad-command';
+const isPermanentError = (outcome: Answer): boolean =>
+  outcome.kind === 'answered' &&
+  outcome.response.kind === 'error' &&
+  outcome.response.code === 'bad-command';
 
-function reasonOf(answer: Answer): string {
-  if (answer.kind !== 'answered') return answer.error;
-  const { response } = answer;
+function reasonOf(outcome: Answer): string {
+  if (outcome.kind !== 'answered') return outcome.error;
+  const { response } = outcome;
   if (response.kind === 'ok') return 'ok';
   const { code, detail } = response;
-  const isRefusal = errorCodes[code].definite;
-  return `${detail === undefined ? code : `${code}: ${detail}`}${isRefusal ? '' : ' (indeterminate)'}`;
+  const isDefinite = errorCodes[code].definite;
+  return `${detail === undefined ? code : `${code}: ${detail}`}${isDefinite ? '' : ' (indeterminate)'}`;
 }

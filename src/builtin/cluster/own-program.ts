@@ -1,4 +1,4 @@
-/** Our own node program on the nodes of a cluster: `src/builtin/node/main.ts` with a configuration file. */
+/** Runs the built-in node program, `src/builtin/node/main.ts`, on a real cluster. */
 
 import { join } from 'node:path';
 import { type Operator, Unavailable } from '#nemesis/world/world';
@@ -34,26 +34,29 @@ export interface OwnProgramOptions {
   readonly timing: Timing;
   readonly limits: Limits;
   readonly log?: LogBounds;
-  /** A folder with another build of this package, whose program the nodes run; left out: this one. */
+  /** A folder with another build of this package for the nodes to run. Defaults to this build. */
   readonly program?: string;
-  /** Absolute path of the file with the machine that is replicated. */
+  /** Absolute path of the state machine module. */
   readonly machine?: string;
-  /** The settings after an upgrade with these options of the system, or with others of its choice; left out: there is none. */
+  /**
+   * Returns the settings after an upgrade with the given options, or with options that the system
+   * chooses. Absent if upgrades are unsupported.
+   */
   readonly upgraded?: (change?: Readonly<Record<string, unknown>>) => Settings;
   readonly seed: number;
-  /** By node, where nodes sign what they say. */
+  /** Signing keys by node, for algorithms that sign messages. */
   readonly keys?: ReadonlyMap<string, Keys> | undefined;
   /** Write `nodes/<n>/trace.jsonl`. */
   readonly trace: boolean;
 }
 
-/** Which build a node runs, where there are several. Throws BadInput where there is none. */
+/** Names a node's build in a mixed-version cluster. Throws BadInput if the build is not found. */
 function titleOf(first: Settings, { program }: Settings): string | undefined {
   if (program !== undefined) return installedIn(program).title;
   return first.program === undefined ? undefined : 'this dissent';
 }
 
-/** Asked directly, past every cut link. */
+/** These requests bypass the proxies, so partitions do not affect them. */
 const faultHooks: FaultHooks = {
   async faults({ clientListen }, set, timeoutMs) {
     const request = { kind: 'faults', ...(set === undefined ? {} : { set }) } as const;
@@ -69,7 +72,7 @@ const faultHooks: FaultHooks = {
   logFile: ({ dataDir }) => join(dataDir, walFileName),
 };
 
-/** Records in `injected` what is asked of each node, for its next start. */
+/** Records each node's faults in `injected`, for its next start. */
 const innerDevices =
   (injected: Map<string, InnerFaults>): DevicesOf =>
   (plan, owner) => {
@@ -148,8 +151,8 @@ export function ownProgram(program: OwnProgramOptions): Program<NodeStatus> {
         options,
       };
       const file = join(plan.folder, 'config.json');
-      const told = other === undefined ? config : toldToOthers(config);
-      await at.write(file, `${JSON.stringify(told, null, 2)}\n`);
+      const nodeConfig = other === undefined ? config : toldToOthers(config);
+      await at.write(file, `${JSON.stringify(nodeConfig, null, 2)}\n`);
       const mainFile = other?.mainFile ?? (await at.mainFile('#src/builtin/node/main'));
       return { file: at.node, args: [mainFile, at.path(file)] };
     },
@@ -164,7 +167,7 @@ export function ownProgram(program: OwnProgramOptions): Program<NodeStatus> {
   };
 }
 
-/** A cluster of our own nodes. See `startCluster` for what is thrown. */
+/** Starts a cluster of built-in nodes. Throws as `startCluster` does. */
 export const createRealCluster = (
   options: Omit<ClusterOptions<NodeStatus>, 'program'> & OwnProgramOptions,
 ): Promise<RealCluster<NodeStatus>> =>

@@ -80,7 +80,11 @@ export function limitTraffic(test: SimulatedTest): void {
   timeline.limitEvents({ count: eventsMax, withinNs: electionTimeoutNs(test), reached });
 }
 
-/** Empty without a quorum. The other members stay down, and the network becomes reliable, so that nothing excuses a stall of the core. */
+/**
+ * Chooses the core: the surviving quorum that must make progress, or no nodes if there is none. The
+ * other members stay down, and the network becomes reliable, so that nothing excuses a stall of the
+ * core.
+ */
 function chooseCore(
   { spec, cluster, control, rolesOf }: SimulatedTest,
   which: 'all' | 'some',

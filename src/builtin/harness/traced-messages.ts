@@ -1,4 +1,6 @@
-/** Messages between real nodes as far as their traces show both ends. */
+/**
+ * Reconstructs messages between real nodes, where the traces show both the send and the receipt.
+ */
 
 import type { MessageEndOf } from '../consensus/message-ends.ts';
 import type { SimEvent, Traced } from '../sim/index.ts';
@@ -8,7 +10,7 @@ interface Sent {
   readonly atNs: number;
 }
 
-/** Messages that leave a node only when something is on its disk. */
+/** Delays each send until the write that it depends on is durable. */
 class Outbox {
   readonly #durable = new Map<string, number>();
   #waiting: {
@@ -31,7 +33,7 @@ class Outbox {
   }
 }
 
-/** `traced`: in order of time. Lost messages, and those whose arrival no event shows, are not among them. */
+/** `traced` must be in time order. Messages without a traced receipt are omitted. */
 export function messagesIn(traced: readonly Traced[], endOf: MessageEndOf): SimEvent[] {
   const sent = new Map<string, Sent>();
   const outbox = new Outbox();

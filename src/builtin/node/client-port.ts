@@ -1,4 +1,7 @@
-/** Where clients (through their proxy) and the harness (directly) connect: requests and responses by id, see protocol.ts. */
+/**
+ * The node's client listener. Clients connect through their proxy, and the harness directly. See
+ * protocol.ts for the format.
+ */
 
 import type { Socket } from 'node:net';
 import { type ClientRequest, type ClientResponse, tooLarge } from '#packages/core/kv/command';
@@ -16,14 +19,14 @@ export interface ClientPortParts {
   /** `ClientPort.reply` is called with the same number later. */
   readonly onRequest: (request: RequestId, body: ClientRequest) => void;
   readonly status: () => NodeStatus;
-  /** Left out: this node does not listen to a test harness, and cuts off whoever sends such a thing. */
+  /** Handles fault injection requests. If absent, such a request closes the connection. */
   readonly control?: (request: ControlRequest) => ControlResponse;
-  /** Something was queued: `flush` has to be called at the end of this turn. */
+  /** Output was queued, so `flush` must be called at the end of this event loop turn. */
   readonly queued: () => void;
   readonly log: (line: string) => void;
 }
 
-/** Says nothing about whether the command was carried out: its result cannot be had. */
+/** An indeterminate error, because the command may have been applied. */
 const tooLong: ClientResponse = {
   kind: 'error',
   code: 'sequence-stale',
@@ -35,14 +38,14 @@ interface Client {
   queue: string[];
 }
 
-interface Asker {
+interface PendingRequest {
   readonly client: Client;
   readonly id: number;
 }
 
 export class ClientPort {
   readonly #parts: ClientPortParts;
-  readonly #askers = new Map<RequestId, Asker>();
+  readonly #pending = new Map<RequestId, PendingRequest>();
   readonly #withQueue = new Set<Client>();
   #lastRequest = 0;
 
@@ -50,9 +53,9 @@ export class ClientPort {
     this.#parts = parts;
   }
 
-  /** Requests that were not answered yet. */
+  /** The number of pending requests. */
   get waiting(): number {
-    return this.#askers.size;
+    return this.#pending.size;
   }
 
   /** Serves one incoming connection for as long as it lasts. */
@@ -79,16 +82,16 @@ export class ClientPort {
     socket.once('close', () => this.#withQueue.delete(client));
   }
 
-  /** Answers the request, if its client is still there. Queued until `flush`. */
+  /** Queues the response until `flush`, if the client is still connected. */
   reply(request: RequestId, response: ClientResponse): void {
-    const asker = this.#askers.get(request);
-    if (asker === undefined)
+    const pending = this.#pending.get(request);
+    if (pending === undefined)
       throw new Error(`request ${request} was answered before or never made`);
-    this.#askers.delete(request);
-    this.#send(asker.client, { id: asker.id, body: response });
+    this.#pending.delete(request);
+    this.#send(pending.client, { id: pending.id, body: response });
   }
 
-  /** One write per connection of all that is queued. */
+  /** Sends the queued responses, with one write per connection. */
   flush(): void {
     for (const client of this.#withQueue) {
       client.socket.write(encodeFrames(client.queue));
@@ -101,7 +104,7 @@ export class ClientPort {
     this.#withQueue.clear();
   }
 
-  /** False when it cannot even be answered. */
+  /** Returns false for a frame that permits no response. */
   #request(client: Client, value: unknown, bytes: number): boolean {
     const decoded = decodeRequest(value);
     if (decoded.kind === 'alien') return false;
@@ -116,7 +119,7 @@ export class ClientPort {
       this.#send(client, { id, body: { kind: 'error', code: 'bad-command', detail } });
     } else {
       this.#lastRequest += 1;
-      this.#askers.set(this.#lastRequest, { client, id });
+      this.#pending.set(this.#lastRequest, { client, id });
       this.#parts.onRequest(this.#lastRequest, decoded.body);
     }
     return true;

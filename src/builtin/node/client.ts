@@ -1,4 +1,4 @@
-/** The client of our own nodes over TCP, and what a harness asks them besides. */
+/** The TCP client of the built-in nodes, and the harness's administrative requests. */
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +14,9 @@ import { connectOver, type Patience, usualPatience } from './session-client.ts';
 import { Wire } from './wire.ts';
 
 export interface ConnectOptions extends Address, Patience {
-  /** The `f` of queries, for a machine of the user's own; left out: those of the key-value store. */
+  /**
+   * The `f` values of a custom state machine's queries. Defaults to those of the key-value store.
+   */
   readonly queries?: readonly string[];
 }
 
@@ -23,21 +25,20 @@ export const wallTime: Time = {
   sleep: (ms, signal) => sleep(ms, undefined, { signal }).catch(() => {}),
 };
 
-/** A connection to the node behind this address (a proxy, perhaps). Nothing is dialled before the first call. */
+/** Connects lazily to the node or proxy at this address. */
 export const connect = (options: ConnectOptions): Connection =>
   connectOver(new Wire(options), wallTime, { ...usualPatience, ...options }, options.queries);
 
 export interface ConnectAllOptions extends Patience {
-  /** Of all nodes. */
   readonly addresses: readonly Address[];
-  /** An answer counts when so many have given the same. */
+  /** The number of matching responses required. */
   readonly agreeing: number;
-  /** Those of all clients. */
+  /** The signing key that all clients share. */
   readonly keys: Keys;
   readonly queries?: readonly string[];
 }
 
-/** A connection to all nodes, for an algorithm whose nodes may lie. Nothing is dialled before the first call. */
+/** Connects lazily to all nodes, for a Byzantine fault-tolerant algorithm. */
 export function connectToAll(options: ConnectAllOptions): Connection {
   const { addresses, agreeing, keys } = options;
   const line = new QuorumLine({
@@ -50,7 +51,10 @@ export function connectToAll(options: ConnectAllOptions): Connection {
   return connectOver(line, wallTime, { ...usualPatience, ...options }, options.queries);
 }
 
-/** Has a node's clock set, its disk broken, its power cut; see fault-hooks. Rejects with an Error that names the address. */
+/**
+ * Injects a clock, disk or power fault (see fault-hooks.ts). Rejects with an Error that names the
+ * address.
+ */
 export async function control(
   address: Address,
   request: ControlRequest,
@@ -64,7 +68,7 @@ export async function control(
   }
 }
 
-/** Asks a node for a change of the cluster. */
+/** Requests a membership change or leadership transfer. */
 export async function operate(
   address: Address,
   request: AdminRequest,
@@ -78,7 +82,7 @@ export async function operate(
   }
 }
 
-/** Asks a node how it is. Rejects with an Error that names the address when there is no answer in time. */
+/** Fetches a node's status. On timeout, rejects with an Error that names the address. */
 export async function status(address: Address, timeoutMs: number): Promise<NodeStatus> {
   const wire = new Wire(address);
   try {

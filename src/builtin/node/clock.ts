@@ -1,4 +1,7 @@
-/** The clock that rules a node's ticks, timeouts and leases. Left alone it is the machine's; a fault may set it otherwise. */
+/**
+ * The clock behind a node's ticks, timeouts and leases. It follows the host's clock unless a fault
+ * changes it.
+ */
 
 import { performance } from 'node:perf_hooks';
 import type { ClockLine } from './clock-line.ts';
@@ -6,7 +9,10 @@ import type { ClockLine } from './clock-line.ts';
 /** CLOCK_MONOTONIC in ms. */
 export const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-/** CLOCK_MONOTONIC when `performance.now()` was 0, in ms: the best of some tries, for a process may be interrupted between two calls. */
+/**
+ * CLOCK_MONOTONIC when `performance.now()` was 0, in ms: the best of several samples, because the
+ * process may be preempted between the calls.
+ */
 function originMs(): number {
   let best = { origin: 0, width: Number.POSITIVE_INFINITY };
   for (let tries = 0; tries < 20 && best.width > 0.02; tries += 1) {

@@ -1,16 +1,19 @@
-/** Reads the outer shape of what a client sent. The replica checks the request itself, in every driver alike. */
+/**
+ * Decodes the envelope of a client frame. The replica validates the request itself, so all drivers
+ * behave alike.
+ */
 
 import type { ClientRequest } from '#packages/core/kv/command';
 import { type ControlRequest, decodeControl } from './fault-hooks.ts';
 import { isRecord } from './peer-hello.ts';
 
 export type DecodedRequest =
-  /** `body` is an object; whether it is a request of a known kind, the replica says. */
+  /** `body` is an object, but is not validated further. */
   | { readonly kind: 'request'; readonly id: number; readonly body: ClientRequest }
   | { readonly kind: 'status'; readonly id: number }
   /** From a test harness. */
   | { readonly kind: 'control'; readonly id: number; readonly body: ControlRequest }
-  /** Not even an id: there is nobody to answer. */
+  /** A malformed frame, which gets no response. */
   | { readonly kind: 'alien' };
 
 /** Never throws. */

@@ -1,6 +1,6 @@
 /**
- * Performs what a replica asks for, and keeps the promise of the contract: a `send` with `afterDurable` leaves only when
- * everything persisted up to there is on disk.
+ * Performs a replica's effects. It guarantees that a `send` is held until all writes up to its
+ * `afterDurable` are durable.
  */
 
 import { unreachable } from '#packages/core/errors';
@@ -8,9 +8,12 @@ import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
 import type { NodeId, RequestId, Status, Supersedes, TraceEvent } from '../consensus/algorithm.ts';
 import type { PeerMessage, Replica, ReplicaEffect, ReplicaInput } from '../consensus/replica.ts';
 
-/** What effects are performed on. An input that arrives while a step is being performed waits until it is. */
+/**
+ * The I/O on which effects are performed. It may call back into the driver, which queues the input
+ * until the current step ends.
+ */
 export interface Hands {
-  /** Queues records for the disk; `Driver.durable` is called when they are there. */
+  /** Queues records for the disk; `Driver.durable` is called when they are durable. */
   persist(sequence: number, records: readonly unknown[], supersedes?: Supersedes): void;
   /** May lose the message. */
   send(to: NodeId, message: PeerMessage): void;
@@ -34,17 +37,17 @@ export class Driver {
   readonly #replica: Replica;
   readonly #hands: Hands;
   #durable = 0;
-  /** Sends that wait for the disk, in the order in which they were asked for. */
+  /** Sends that wait for a sync, in order. */
   #held: HeldSend[] = [];
-  /** A step, or the performing of its effects, has not ended. */
+  /** A step or its effects are in progress. */
   #stepping = false;
-  /** Inputs that came meanwhile. */
+  /** Inputs that arrived during the step. */
   readonly #inputs: ReplicaInput[] = [];
   #stopped = false;
 
-  constructor(replica: Replica, hands: Hands) {
+  constructor(replica: Replica, io: Hands) {
     this.#replica = replica;
-    this.#hands = hands;
+    this.#hands = io;
   }
 
   get heldSends(): number {
@@ -55,28 +58,25 @@ export class Driver {
     return this.#replica.status();
   }
 
-  /** Time has passed. */
   tick(): void {
     this.#step({ kind: 'tick', nowMs: this.#hands.nowMs() });
   }
 
-  /** The same, left out when the replica says that it changes nothing. */
+  /** Skips the tick if none of the replica's timers is due. */
   tickIfDue(): void {
     if (this.#stopped || this.#hands.nowMs() < this.#replica.quietUntilMs()) return;
     this.tick();
   }
 
-  /** As the replica says. */
   quietUntilMs(): number {
     return this.#replica.quietUntilMs();
   }
 
-  /** A message came from a peer. */
   peer(from: NodeId, message: PeerMessage): void {
     this.#step({ kind: 'peer', nowMs: this.#hands.nowMs(), from, message });
   }
 
-  /** A client asks. `request` is new within this process. Answered by `Hands.reply` exactly once. */
+  /** `request` must be unique within this process. `Hands.reply` is called for it exactly once. */
   client(request: RequestId, body: ClientRequest): void {
     this.#step({ kind: 'client', nowMs: this.#hands.nowMs(), request, body });
   }
@@ -96,7 +96,6 @@ export class Driver {
     this.#step({ kind: 'durable', nowMs: this.#hands.nowMs(), sequence });
   }
 
-  /** The log is too long. */
   compact(): void {
     this.#step({ kind: 'compact', nowMs: this.#hands.nowMs() });
   }
@@ -139,7 +138,7 @@ export class Driver {
   }
 
   #hold(send: HeldSend): void {
-    // As a rule it is the only one, and a list that begins empty makes room for 17.
+    // Usually only one send is held, and pushing to an empty array makes V8 allocate 17 slots.
     if (this.#held.length === 0) this.#held = [send];
     else this.#held.push(send);
   }

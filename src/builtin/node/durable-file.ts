@@ -1,10 +1,13 @@
-/** Files that are there whole or not at all, whatever happens while they are made. Synchronous: used only at start. */
+/** Crash-atomic file replacement. It is synchronous, because it is used only at startup. */
 
-/** The calls on files by which a node starts; simulated disks have their own. All throw the system's error. */
+/** The file operations that startup needs, real or simulated. All throw on I/O errors. */
 export interface Files {
   exists(path: string): boolean;
   read(path: string): Uint8Array;
-  /** A new or emptied file, which survives a power loss with these bytes once `sync` was called with it, under a name that does. */
+  /**
+   * Creates or overwrites a file. It survives power loss only after the file and its directory are
+   * synced.
+   */
   write(path: string, bytes: Uint8Array): void;
   /** Makes the bytes of a file durable, not its name. */
   sync(path: string): void;
@@ -14,7 +17,7 @@ export interface Files {
   syncDirectory(directory: string): void;
 }
 
-/** As `join` and `dirname` of Node do it, which a browser does not have. */
+/** Replacements for Node's `join` and `dirname`, which browsers lack. */
 export const inFolder = (folder: string, name: string): string =>
   folder === '' ? name : `${folder}/${name}`;
 

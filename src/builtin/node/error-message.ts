@@ -1,3 +1,3 @@
-/** What a caught value says: the message of an Error, the text of anything else. */
+/** The message of a caught Error, or any other thrown value as a string. */
 export const errorMessage = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);

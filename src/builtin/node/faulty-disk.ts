@@ -1,22 +1,22 @@
 /**
- * Stands between the log and its files. Knows at every moment which writes no sync has covered, and fails or delays calls when it is told
- * to. Costs two entries in a list per batch.
+ * A fault-injecting layer between the WAL and its files. It tracks unsynced writes, and fails or
+ * delays calls on request. The overhead is two list entries per batch.
  */
 
 import type { DiskTrouble, UnsyncedWrite } from './fault-hooks.ts';
 import type { Done } from './wal.ts';
 import type { ByteFile } from './wal-files.ts';
 
-/** The system's error of a call that a fault made fail. The word in brackets tells it from a real one. */
+/** An injected I/O error. Its message ends in "(injected)" to distinguish it from a real one. */
 class InjectedError extends Error {
   override readonly name = 'InjectedError';
 }
 
 export class FaultyDisk {
   #troubles: readonly DiskTrouble[];
-  /** Ids of troubles that happen once and did. */
-  readonly #spent = new Set<string>();
-  /** The file that has the name of the log. */
+  /** The ids of one-shot errors that have fired. */
+  readonly #fired = new Set<string>();
+  /** The current WAL file. */
   #log: WatchedFile | undefined;
   #isOff = false;
 
@@ -29,7 +29,7 @@ export class FaultyDisk {
   }
 
   get spent(): readonly string[] {
-    return [...this.#spent];
+    return [...this.#fired];
   }
 
   set(troubles: readonly DiskTrouble[]): void {
@@ -42,14 +42,14 @@ export class FaultyDisk {
     if (error !== undefined) throw error;
   }
 
-  /** The same file, with faults. `bytes`: its size, all of it on disk. The first is the log. */
+  /** Wraps a fully synced file of size `bytes`. The first file wrapped is the WAL. */
   over(file: ByteFile, bytes: number): ByteFile {
     const watched = new WatchedFile(this, file, bytes);
     this.#log ??= watched;
     return watched;
   }
 
-  /** This one, which came from `over`, is the log from now on. */
+  /** Marks a file returned by `over` as the current WAL. */
   renamed(file: ByteFile): void {
     this.#log = file as WatchedFile;
   }
@@ -58,7 +58,10 @@ export class FaultyDisk {
     return this.#isOff;
   }
 
-  /** No call completes any more, so nothing more can be promised, and nothing is written. What was not synced by then is given back. */
+  /**
+   * Simulates power loss: no further call writes or completes, so nothing more is acknowledged.
+   * Returns the unsynced writes.
+   */
   turnOff(): { readonly syncedBytes: number; readonly writes: readonly UnsyncedWrite[] } {
     this.#isOff = true;
     return this.#log?.unsynced ?? { syncedBytes: 0, writes: [] };
@@ -71,16 +74,16 @@ export class FaultyDisk {
     return sum;
   }
 
-  /** The error that this call has to end with. */
+  /** The error to inject into this call, if any. */
   failure(call: string, applies: (code: 'EIO' | 'ENOSPC') => boolean): Error | undefined {
     for (const trouble of this.#troubles) {
-      if (trouble.kind !== 'error' || this.#spent.has(trouble.id)) {
+      if (trouble.kind !== 'error' || this.#fired.has(trouble.id)) {
         continue;
       }
       if (trouble.only === undefined ? !applies(trouble.code) : call === 'write') continue;
-      if (trouble.once) this.#spent.add(trouble.id);
-      const words = trouble.code === 'EIO' ? 'i/o error' : 'no space left on device';
-      return new InjectedError(`${trouble.code}: ${words}, ${call} (injected)`);
+      if (trouble.once) this.#fired.add(trouble.id);
+      const description = trouble.code === 'EIO' ? 'i/o error' : 'no space left on device';
+      return new InjectedError(`${trouble.code}: ${description}, ${call} (injected)`);
     }
     return undefined;
   }
@@ -90,7 +93,7 @@ class WatchedFile implements ByteFile {
   readonly #disk: FaultyDisk;
   readonly #file: ByteFile;
   #writes: UnsyncedWrite[] = [];
-  /** Of those before them. */
+  /** The number of synced writes that precede `#writes`. */
   #covered = 0;
   #bytes: number;
   #syncedBytes: number;
@@ -117,7 +120,7 @@ class WatchedFile implements ByteFile {
       setImmediate(done, error);
       return;
     }
-    // Noted before it begins: a write that is on its way may have reached any part of the disk.
+    // Record the write first, because any part of an in-flight write may reach the disk.
     this.#writes.push({ position, bytes: buffer.length });
     this.#bytes = Math.max(this.#bytes, position + buffer.length);
     const onWritten: Done = (failed) => {
@@ -128,7 +131,7 @@ class WatchedFile implements ByteFile {
 
   sync(done: Done): void {
     if (this.#disk.isOff) return;
-    // Space was found when the write was taken.
+    // No ENOSPC here: the write already allocated the space.
     const error = this.#disk.failure('fdatasync', (code) => code === 'EIO');
     if (error !== undefined) {
       setImmediate(done, error);
@@ -148,7 +151,7 @@ class WatchedFile implements ByteFile {
         done(failed);
       });
     const { slownessMs } = this.#disk;
-    // Before, not after: what a slow disk has not confirmed is not on it yet.
+    // Delay before syncing, so that the data really is unsynced during the delay.
     if (slownessMs === 0) start();
     else setTimeout(() => this.#disk.isOff || start(), slownessMs);
   }

@@ -4,7 +4,7 @@ import { maxFrameBytes } from './protocol.ts';
 
 const headerBytes = 4;
 
-/** The stream is not made of our frames. The connection cannot be used any more. */
+/** The stream has an invalid frame, so the connection is unusable. */
 export class FrameError extends Error {
   override readonly name = 'FrameError';
 }
@@ -41,12 +41,12 @@ function parse(bytes: Buffer, start: number, end: number): unknown {
   }
 }
 
-/** Cuts a byte stream, arriving in chunks of any size, into the values of its frames. */
+/** Decodes frames from a byte stream that arrives in chunks of any size. */
 export class FrameDecoder {
   /** Bytes of a frame that is not complete. Joined only once the frame is, so that a long one costs linear time. */
   #chunks: Buffer[] = [];
   #buffered = 0;
-  /** Bytes that must be there before looking again is worth it. */
+  /** The number of buffered bytes needed before decoding can continue. */
   #needed = headerBytes;
 
   /** Bytes received of a frame that has not ended. */
@@ -54,7 +54,10 @@ export class FrameDecoder {
     return this.#buffered;
   }
 
-  /** Calls `each` for every frame that is now complete, in order, with the length of its JSON. Throws FrameError; the decoder is then of no more use. */
+  /**
+   * Calls `each` for every frame that is now complete, in order, with the length of its JSON.
+   * Throws FrameError; the decoder is then unusable.
+   */
   push(chunk: Buffer, each: (value: unknown, bytes: number) => void): void {
     this.#chunks.push(chunk);
     this.#buffered += chunk.length;

@@ -1,11 +1,13 @@
 /**
- * The next generation of a log: a whole new file that begins with the records that supersede all others, and then takes the place of the old one.
+ * WAL compaction. The next generation is a new file that starts with the compacted records and then
+ * replaces the old file.
  *
  *     old file   ...  x  y  z  |  a  b  c  d                                  e ...
  *     new file                 [records, piece by piece]  sync  a b c  sync   d  sync  rename  sync folder   e ...
  *
- * The old file goes on meanwhile and is held up only for the last steps. A crash before the rename is durable finds the old file, whole; one
- * after it the new one, whole. So a disk that fails before the rename has taken nothing from the old file.
+ * Appends to the old file continue, and block only for the last steps. A crash leaves the complete
+ * old file until the rename is durable, and the complete new one afterwards. A disk error before
+ * the rename therefore loses nothing.
  */
 
 import { type Piece, piecesOf } from '../consensus/pieces.ts';
@@ -15,7 +17,7 @@ import type { Batch, Done, LogFile, LogFolder } from './wal.ts';
 export interface GenerationHandlers {
   /** Little is left to write: `complete` may be called. */
   onReady(): void;
-  /** The new file cannot be had, and is gone. */
+  /** Writing the new file failed, and it was removed. */
   onFailure(error: Error): void;
 }
 
@@ -30,11 +32,11 @@ export class Generation<Item> {
   readonly #pieces: Iterator<Piece, void>;
   readonly #sliceSize: number;
   readonly #syncBytes: number;
-  /** Of the records that begin it. What was appended up to there is not in it. */
+  /** The sequence of the compacted records, which supersede all earlier appends. */
   readonly sequence: number;
-  /** What the old file got since, and this one not yet. */
+  /** Later appends that still have to be copied to this file. */
   #following: Item[] = [];
-  #followingSize = 0;
+  #tailSize = 0;
   #batch = 0;
   #synced = 0;
   #syncedBytes = 0;
@@ -60,9 +62,8 @@ export class Generation<Item> {
     this.file = folder.create();
   }
 
-  /** Begins to write. */
   start(): void {
-    this.#goOn();
+    this.#advance();
   }
 
   get isReady(): boolean {
@@ -74,28 +75,31 @@ export class Generation<Item> {
     return this.#batch;
   }
 
-  /** The old file gets these. */
+  /** Queues a copy of items appended to the old file. */
   follow(sequence: number, items: readonly Item[], size: number): void {
     if (sequence <= this.sequence) return;
     for (const item of items) this.#following.push(item);
-    this.#followingSize += size;
+    this.#tailSize += size;
   }
 
-  /** Nothing may be written to the old file from now on. When done, everything is in this one, and durable. After an error it is gone. */
+  /**
+   * Writes the remaining appends and syncs. The old file must receive no more writes. On error, the
+   * new file is removed.
+   */
   complete(done: Done): void {
     this.#state = 'finishing';
     const end: Done = (error) => {
       if (error !== null) this.#remove();
       done(error);
     };
-    // Written even if it is empty: it says that all before it is on disk.
-    this.#writeFollowing((error) => {
+    // Written even if empty, because its header marks the earlier batches as synced.
+    this.#writeTail((error) => {
       if (error === null) this.file.sync(end);
       else end(error);
     });
   }
 
-  /** When done, the new file has the name of the log, durably. After an error nobody knows which one has it. */
+  /** Durably renames the new file over the WAL. After an error, either file may be the WAL. */
   takeName(done: Done): void {
     this.#folder.rename(this.file, (error) => {
       if (error === null) this.#folder.sync(done);
@@ -103,12 +107,12 @@ export class Generation<Item> {
     });
   }
 
-  /** It is not wanted any more, unless it is being finished. */
+  /** Cancels the compaction, unless it is already completing. */
   drop(): void {
     const was = this.#state;
     if (was === 'finishing') return;
     this.#state = 'dropped';
-    // Otherwise when the call in flight is complete.
+    // Otherwise the file is removed when the in-flight call completes.
     if (was === 'ready') this.#remove();
   }
 
@@ -119,7 +123,7 @@ export class Generation<Item> {
 
   readonly #onDone = (error: Error | null): void => {
     if (this.#state === 'dropped') this.#remove();
-    else if (error === null) this.#goOn();
+    else if (error === null) this.#advance();
     else {
       this.#state = 'dropped';
       this.#remove();
@@ -127,12 +131,12 @@ export class Generation<Item> {
     }
   };
 
-  #goOn(): void {
-    // A sync of everything at once would hold up those of the old file.
-    const isMuch = this.file.bytes - this.#syncedBytes > this.#syncBytes;
-    if (!isMuch && this.#writePieces()) return;
-    if (!isMuch && this.#followingSize > this.#sliceSize) {
-      this.#writeFollowing(this.#onDone);
+  #advance(): void {
+    // Sync incrementally, because one large sync would delay those of the old file.
+    const needsSync = this.file.bytes - this.#syncedBytes > this.#syncBytes;
+    if (!needsSync && this.#writePieces()) return;
+    if (!needsSync && this.#tailSize > this.#sliceSize) {
+      this.#writeTail(this.#onDone);
     } else if (this.#synced < this.#batch) {
       this.#sync();
     } else {
@@ -141,7 +145,10 @@ export class Generation<Item> {
     }
   }
 
-  /** So many that turning them into bytes holds nobody up. False when there are no more. */
+  /**
+   * Writes a slice small enough that serializing it does not block the event loop. Returns false if
+   * no pieces remain.
+   */
   #writePieces(): boolean {
     const items: Item[] = [];
     let size = 0;
@@ -157,10 +164,10 @@ export class Generation<Item> {
     return true;
   }
 
-  #writeFollowing(done: Done): void {
-    const [items, size] = [this.#following, this.#followingSize];
+  #writeTail(done: Done): void {
+    const [items, size] = [this.#following, this.#tailSize];
     this.#following = [];
-    this.#followingSize = 0;
+    this.#tailSize = 0;
     this.#write({ items, size, arePieces: false }, done);
   }
 

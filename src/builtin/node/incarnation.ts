@@ -1,16 +1,19 @@
-/** Tells the starts of a node apart: what was meant for an earlier life of it must not be taken for an answer to this one. */
+/**
+ * Incarnation numbers, which let a restarted node ignore responses meant for an earlier process.
+ */
 
 import { type Files, inFolder, writeDurably } from './durable-file.ts';
 
 const fileName = 'incarnation';
 
-/** Whether a node has ever been started from this directory to the end of its recovery. */
+/** Whether a node has ever completed recovery in this directory. */
 export const wasStartedBefore = (directory: string, files: Files): boolean =>
   files.exists(inFolder(directory, fileName));
 
 /**
- * A number larger than at every earlier start from this directory; recorded durably before it is returned. Based on the wall clock
- * (ms), so that it is also new after the directory was wiped. Throws the system's error, or Error when the file is not ours.
+ * A number larger than at every earlier start from this directory; recorded durably before it is
+ * returned. Based on the wall clock (ms), so that it is also new after the directory was wiped.
+ * Throws on an I/O error or a malformed file.
  */
 export function nextIncarnation(directory: string, wallClockMs: number, files: Files): number {
   files.makeDirectory(directory);

@@ -1,4 +1,7 @@
-/** Ed25519 keys of nodes and clients, and what is signed with them. Whoever sets a cluster up makes them, and gives each node its own. */
+/**
+ * Ed25519 keys and signatures of nodes and clients. Keys are generated and distributed at cluster
+ * setup.
+ */
 
 import {
   createHash,
@@ -11,20 +14,23 @@ import {
 } from 'node:crypto';
 import type { Signatures } from '../consensus/signatures.ts';
 
-/** What one signer is given. All keys are DER as base64. */
+/** One signer's keys, as base64 DER. */
 export interface Keys {
   readonly own: string;
-  /** Public ones, by signer. */
+  /** Public keys by signer. */
   readonly others: Readonly<Record<string, string>>;
 }
 
-/** What stands before the 32 bytes of a private key (RFC 8410). */
+/** The PKCS #8 prefix of a 32-byte private key (RFC 8410). */
 const privatePrefix = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 const privateKey = (der: Buffer): KeyObject =>
   createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
 
-/** By signer. Equal seeds give equal keys, so that a test can be repeated: whoever knows the seed knows them all. */
+/**
+ * Derives each signer's keys from the seed, so that tests are reproducible. The keys are only as
+ * secret as the seed.
+ */
 export function createKeys(seed: number, signers: readonly string[]): ReadonlyMap<string, Keys> {
   const own = new Map(
     signers.map((signer) => {
@@ -43,19 +49,22 @@ export function createKeys(seed: number, signers: readonly string[]): ReadonlyMa
   );
 }
 
-/** Signatures that are known to be genuine. Proofs are made of what was heard before, and a check takes as long as a hundred look-ups. */
-const rememberedMax = 16_384;
-/** A longer text is remembered by its digest. */
-const rememberedLength = 500;
+/**
+ * Verified signatures are cached: certificates repeat earlier messages, and verifying costs about a
+ * hundred lookups.
+ */
+const cacheSize = 16_384;
+/** Longer strings are cached by digest. */
+const cachedTextMax = 500;
 
-/** The newest ones: as many as it is told, or half of them. */
+/** A two-generation set that retains the latest entries, at least half its capacity. */
 class Recent {
-  readonly #most: number;
+  readonly #capacity: number;
   #new = new Set<string>();
   #old: ReadonlySet<string> = new Set();
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(capacity: number) {
+    this.#capacity = capacity;
   }
 
   has(name: string): boolean {
@@ -64,13 +73,13 @@ class Recent {
 
   add(name: string): void {
     this.#new.add(name);
-    if (2 * this.#new.size < this.#most) return;
+    if (2 * this.#new.size < this.#capacity) return;
     this.#old = this.#new;
     this.#new = new Set();
   }
 }
 
-/** Throws an Error for keys that are none. */
+/** Throws on malformed keys. */
 export function signaturesWith({ own, others }: Keys): Signatures {
   const secret = privateKey(Buffer.from(own, 'base64'));
   const known = new Map(
@@ -79,21 +88,21 @@ export function signaturesWith({ own, others }: Keys): Signatures {
       createPublicKey({ key: Buffer.from(der, 'base64'), format: 'der', type: 'spki' }),
     ]),
   );
-  const genuine = new Recent(rememberedMax);
+  const verified = new Recent(cacheSize);
   return {
     sign: (text) => sign(null, Buffer.from(text), secret).toString('base64'),
     isBy(signer, text, signature) {
       const key = known.get(signer);
       if (key === undefined) return false;
-      const short = text.length > rememberedLength ? hash('sha256', text, 'base64') : text;
+      const short = text.length > cachedTextMax ? hash('sha256', text, 'base64') : text;
       const name = `${signature} ${signer} ${text.length} ${short}`;
-      if (genuine.has(name)) return true;
+      if (verified.has(name)) return true;
       const bytes = Buffer.from(signature, 'base64');
-      // What is signed may hold signatures, so that each is written in one way only.
-      const isGenuine =
+      // Require the canonical encoding, because signed text may embed signatures.
+      const isValid =
         bytes.toString('base64') === signature && verify(null, Buffer.from(text), key, bytes);
-      if (isGenuine) genuine.add(name);
-      return isGenuine;
+      if (isValid) verified.add(name);
+      return isValid;
     },
     digest: (text) => hash('sha256', text, 'base64'),
   };

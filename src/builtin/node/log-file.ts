@@ -1,17 +1,17 @@
-/** What is to be known of a log's file besides its bytes, which are the affair of `wal-format.ts`. */
+/** The WAL file's name, header sizes and creation. `wal-format.ts` defines its encoding. */
 
 import { type Files, inFolder, writeDurably } from './durable-file.ts';
 
 export const walFileName = 'wal';
 
-/** What a batch and a record take besides the text of the records. */
+/** The overhead per batch and per record. */
 export const batchHeaderBytes = 28;
 export const recordHeaderBytes = 8;
 
-/** The log was damaged where it had been on disk, or is not a log. The node must not start from it. */
+/** Synced data in the WAL is corrupt, or the file is not a WAL. The node must not start from it. */
 export class WalCorrupt extends Error {
   override readonly name = 'WalCorrupt';
-  /** Byte offset in the file where the damage was seen. */
+  /** The byte offset at which the corruption was detected. */
   readonly offset: number;
 
   constructor(offset: number, message: string, options?: ErrorOptions) {
@@ -20,7 +20,9 @@ export class WalCorrupt extends Error {
   }
 }
 
-/** A log with nothing but this header in `directory` (made too), unless there is one. Throws the system's error. */
+/**
+ * Creates the directory and an empty WAL with this header, unless they exist. Throws on I/O errors.
+ */
 export function makeLogFile(directory: string, files: Files, header: Uint8Array): void {
   files.makeDirectory(directory);
   const path = inFolder(directory, walFileName);

@@ -1,4 +1,7 @@
-/** The records of a log file out of what its batches hold: first records in pieces, if it is a later generation, then whole ones. */
+/**
+ * Reassembles the records of a WAL file from its batches. A compacted file starts with records that
+ * are split into pieces.
+ */
 
 import { Joiner, type Piece } from '../consensus/pieces.ts';
 import { WalCorrupt } from './log-file.ts';
@@ -16,7 +19,10 @@ export class LogRecords {
     } else this.#records.push(value);
   }
 
-  /** Throws WalCorrupt when the file ends within a record: it got its name only when all pieces were on disk. `offset`: where it ends. */
+  /**
+   * Throws WalCorrupt if the file, of length `offset`, ends within a record. That cannot be a torn
+   * write, because the file was renamed only after all pieces were synced.
+   */
   all(offset: number): readonly unknown[] {
     if (this.#isOpen) throw new WalCorrupt(offset, 'the log ends within a record');
     return this.#records;

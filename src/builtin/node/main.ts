@@ -1,10 +1,11 @@
 /**
  * The process of one node: `main.ts CONFIG.json`.
  *
- * It lives as long as its standard input is open: whoever starts it holds the other end of that pipe, and when the holder is gone, however
- * it died, the node goes too. So standard input has to be a pipe (or a terminal), never /dev/null.
+ * It exits when its standard input closes, so it never outlives its parent. So standard input has
+ * to be a pipe (or a terminal), never /dev/null.
  *
- * Exit codes: 0 asked to stop (SIGTERM) or the parent is gone; 64 bad configuration; 70 FATAL; 71 cannot listen.
+ * Exit codes: 0 asked to stop (SIGTERM) or the parent is gone; 64 bad configuration; 70 FATAL; 71
+ * cannot listen.
  */
 
 import { writeSync } from 'node:fs';
@@ -17,21 +18,23 @@ import { readConfig } from './read-config.ts';
 
 const exitCodes = { stopped: 0, badConfig: 64, fatal: 70, cannotListen: 71 } as const;
 
-/** Synchronous, so that the last line before an exit is there too. */
+/** Synchronous, so that the last line before an exit is not lost. */
 function print(line: string): void {
   try {
     writeSync(1, line);
   } catch {
-    // Nobody reads any more, or not fast enough. A node does not die of its log.
+    // The pipe is closed or full. Logging must not crash the node.
   }
 }
 
 const log = (line: string): void => print(`${new Date().toISOString()} ${line}\n`);
 
-/** One line that begins with FATAL, which is what log checkers look for, then where it came from. */
+/**
+ * Prints a line starting with FATAL, which log checkers look for, and the stack trace, then exits.
+ */
 function fatal(error: unknown): never {
-  const said = error instanceof Fatal ? error.message : `unexpected: ${String(error)}`;
-  print(`FATAL ${said.replaceAll('\n', ' ')}\n`);
+  const message = error instanceof Fatal ? error.message : `unexpected: ${String(error)}`;
+  print(`FATAL ${message.replaceAll('\n', ' ')}\n`);
   const cause = error instanceof Fatal ? error.cause : error;
   if (cause instanceof Error && cause.stack !== undefined) print(`${cause.stack}\n`);
   process.exit(exitCodes.fatal);
@@ -43,7 +46,7 @@ function stopWith(node: RunningNode, why: string): never {
   process.exit(exitCodes.stopped);
 }
 
-/** What the file of the user's own exports; whoever starts nodes has looked at it. */
+/** Loads the custom state machine, which the harness has already validated. */
 async function machineOf({ machine }: NodeConfig): Promise<Pick<NodeParts, 'createMachine'>> {
   if (machine === undefined) return {};
   const { default: kind } = await import(pathToFileURL(machine).href);

@@ -1,4 +1,6 @@
-/** A node: a replica and its driver between disk, peers and clients. Everything but the process itself (main.ts). */
+/**
+ * Connects a replica and its driver to the disk, peers and clients. main.ts wraps it in a process.
+ */
 
 import type { Server, Socket } from 'node:net';
 import { join } from 'node:path';
@@ -33,17 +35,19 @@ import type { Wal, WalHandlers } from './wal.ts';
 import { type RecoveredWal, recoverWal, type WalCounters, walFileName } from './wal-files.ts';
 import { WalCorrupt } from './wal-format.ts';
 
-/** The node cannot go on, and must not. `cause` is what happened. */
+/** An error after which the node must stop. */
 export class Fatal extends Error {
   override readonly name = 'Fatal';
 }
 
 export interface NodeParts {
   readonly config: NodeConfig;
-  /** An empty machine, which is replicated; left out: the key-value store. */
+  /** Creates an empty state machine. Defaults to the key-value store. */
   readonly createMachine?: ReplicaSetup['createMachine'];
   readonly log: (line: string) => void;
-  /** Called at most once: nothing was promised after what went wrong. The process has to end. */
+  /**
+   * Called at most once, and the process must then exit. Nothing is acknowledged after the error.
+   */
   readonly onFatal: (error: Fatal) => void;
 }
 
@@ -92,9 +96,9 @@ export class RunningNode {
   readonly #parts: NodeParts;
   readonly #incarnation: number;
   readonly #clock: SettableClock;
-  /** Only where a test harness may break it. */
+  /** Present only if fault injection is enabled. */
   readonly #disk: FaultyDisk | undefined;
-  /** What can be made to lie; without the methods for it: nothing. */
+  /** The replica's Byzantine controls, if it has any. */
   #adversary: Partial<Adversary> = {};
   #lies: readonly string[] = [];
   readonly #signatures: Signatures | undefined;
@@ -152,9 +156,10 @@ export class RunningNode {
       onMessage,
       log,
     });
-    // What clients asked for meanwhile goes to the peers in one message.
+    // Tick first, to batch this turn's client requests into one message per peer.
     this.#turn.add(() => this.#driver.tickIfDue());
-    // The peers first: their disks have the longer way, and work beside this one.
+    // Flush to peers before the local WAL: their writes also need a round trip, and run in
+    // parallel.
     this.#turn.add(() => {
       for (const link of this.#links.values()) link.flush();
     });
@@ -162,7 +167,7 @@ export class RunningNode {
     this.#turn.add(() => this.#clients.flush());
   }
 
-  /** Listens, dials the peers and lets time pass. Rejects with the system's error when an address cannot be had. */
+  /** Listens, dials the peers and starts ticking. Rejects if an address cannot be bound. */
   async start(): Promise<void> {
     const { peerListen, clientListen, self, members } = this.#parts.config;
     await this.#listen(peerListen, this.#peers);
@@ -171,7 +176,7 @@ export class RunningNode {
     this.#keepTicking();
   }
 
-  /** Nodes that may never join are dialled when there is something to say to them. Undefined for a node that is not known. */
+  /** Dials on first use, since spares may never join. Returns undefined for an unknown node. */
   #linkTo(peer: string): PeerLink | undefined {
     const { self, peers } = this.#parts.config;
     const known = this.#links.get(peer);
@@ -193,7 +198,7 @@ export class RunningNode {
     };
   }
 
-  /** Nothing more is done or answered. The trace is complete when it returns. */
+  /** Stops processing and responding, and flushes the trace. */
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -202,7 +207,7 @@ export class RunningNode {
     this.#trace.close();
   }
 
-  /** The same, and the process may go on without it: nothing is listened to, dialled or waited for. */
+  /** Stops the node and releases its sockets and timers, for a process that keeps running. */
   close(): void {
     this.stop();
     clearInterval(this.#ticking);
@@ -246,7 +251,7 @@ export class RunningNode {
         ...(createMachine && { createMachine }),
       });
     } catch (error) {
-      // Unknown options are the configuration's fault and say so; records that make no sense are not.
+      // A RangeError is a configuration error, whereas invalid records are fatal.
       if (error instanceof RangeError) throw error;
       throw new Fatal(`invariant: ${errorMessage(error)}`, { cause: error });
     }
@@ -264,14 +269,14 @@ export class RunningNode {
     });
   }
 
-  /** Ticks are by the node's own clock: where it runs fast, they come early. */
+  /** Scales the tick interval by the rate of the node's clock. */
   #keepTicking(): void {
     clearInterval(this.#ticking);
     const ms = Math.min(tickMsMax, Math.max(1, tickMs / this.#clock.line.rate));
     this.#ticking = setInterval(() => this.#tick(), ms);
   }
 
-  /** A test harness wants something. */
+  /** Handles a fault injection request. */
   #control(request: ControlRequest): ControlResponse {
     const disk = this.#disk as FaultyDisk;
     if (request.kind === 'power-off') {

@@ -1,22 +1,25 @@
-/** The first frame on a connection between nodes: who dialled whom. After it only PeerMessage frames follow, one way. */
+/**
+ * The handshake frame that identifies both ends of a peer connection. Only PeerMessage frames
+ * follow, in one direction.
+ */
 
 import type { NodeId } from '../consensus/algorithm.ts';
 import type { PeerMessage } from '../consensus/replica.ts';
 import type { Signatures } from '../consensus/signatures.ts';
 
-/** Changes with any change to what nodes say to each other. */
+/** The version of the peer protocol. Increment it on any change. */
 const peerProtocol = 1;
 
 export interface PeerHello {
   readonly kind: 'hello';
   readonly protocol: number;
   readonly node: NodeId;
-  /** Whom the dialler believes to reach: a link that leads elsewhere shows at once. */
+  /** The intended recipient, so that a misrouted link is detected at once. */
   readonly to: NodeId;
   readonly incarnation: number;
-  /** Counts the connections of this incarnation over this link: of two, the later one counts. */
+  /** Numbers this incarnation's connections on this link. The latest one wins. */
   readonly connection: number;
-  /** Where nodes do not trust each other: proves that `node` has sent this, so that no other one can take its place. */
+  /** Authenticates `node` in Byzantine fault-tolerant algorithms, to prevent impersonation. */
   readonly signature?: string;
 }
 
@@ -30,7 +33,7 @@ export function hello(
   connection: number,
   signatures?: Signatures,
 ): PeerHello {
-  const said = {
+  const frame = {
     kind: 'hello',
     protocol: peerProtocol,
     node,
@@ -39,15 +42,15 @@ export function hello(
     connection,
   } as const;
   return signatures === undefined
-    ? said
-    : { ...said, signature: signatures.sign(signedText(said)) };
+    ? frame
+    : { ...frame, signature: signatures.sign(signedText(frame)) };
 }
 
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The hello, or one sentence on why this connection is not one of a peer of `self`. */
+/** Returns the validated hello, or the reason for rejecting it. */
 export function readHello(
   value: unknown,
   self: NodeId,
@@ -65,11 +68,11 @@ export function readHello(
   if (typeof incarnation !== 'number' || typeof connection !== 'number') {
     return `${node} did not say which incarnation and connection it is`;
   }
-  const said = hello(node, self, incarnation, connection);
-  const isProven =
+  const frame = hello(node, self, incarnation, connection);
+  const isAuthentic =
     signatures === undefined ||
-    (typeof signature === 'string' && signatures.isBy(node, signedText(said), signature));
-  return isProven ? said : `it says that it is ${node}, and cannot prove it`;
+    (typeof signature === 'string' && signatures.isBy(node, signedText(frame), signature));
+  return isAuthentic ? frame : `it says that it is ${node}, and cannot prove it`;
 }
 
 /** Peers run the same code, so only the outermost shape is checked. */

@@ -1,7 +1,6 @@
 /**
- * The outgoing half of the link to one peer. This node dials, and only it sends on the connection; what the peer has to say
- * comes over the peer's own link. Messages may be lost (not connected, too much waiting) but are never reordered or repeated
- * within a connection.
+ * The outbound, one-way connection to a peer. Messages are dropped while it is disconnected or its
+ * buffer is full, but are never reordered or duplicated within a connection.
  */
 
 import { connect, type Socket } from 'node:net';
@@ -19,7 +18,7 @@ import {
 } from './limits.ts';
 import type { PeerHello } from './peer-hello.ts';
 
-/** Shared by all links of a node; what clients are sent is not counted. */
+/** Shared by all links of a node. Excludes client traffic. */
 export interface SentCounters {
   messagesSent: number;
   bytesSent: number;
@@ -55,7 +54,7 @@ export class PeerLink {
     return this.#dropped;
   }
 
-  /** Bytes that wait in this process, but for those of the next `flush`. */
+  /** Bytes buffered in the socket, excluding messages queued for the next `flush`. */
   get bufferedBytes(): number {
     return this.#socket?.writableLength ?? 0;
   }
@@ -69,7 +68,10 @@ export class PeerLink {
     this.#queue.push(message);
   }
 
-  /** One write of all that is queued. Turned into text only here, so that one peer need not wait for what is said to the others. */
+  /**
+   * Sends the queue in one write. Serialization is deferred to here, so that no peer waits for the
+   * others' messages to be encoded.
+   */
   flush(): void {
     if (this.#queue.length === 0) return;
     const texts = this.#queue
@@ -82,7 +84,7 @@ export class PeerLink {
     this.#socket?.write(bytes);
   }
 
-  /** Hangs up and does not dial again. */
+  /** Closes the connection permanently. */
   close(): void {
     this.#closed = true;
     clearTimeout(this.#redialTimer);
@@ -109,7 +111,8 @@ export class PeerLink {
       this.#connections += 1;
       socket.write(encodeFrame(this.#parts.hello(this.#connections)));
       this.#connected = true;
-      // A proxy accepts also when the peer behind it is down, and hangs up at once: such a connection does not count.
+      // A proxy accepts and then closes at once if the peer is down, so reset the backoff only if
+      // the connection lasts.
       settledTimer = setTimeout(() => {
         settled = true;
         this.#redialMs = redialMsMin;
@@ -119,7 +122,7 @@ export class PeerLink {
     socket.on('error', (error) => {
       reason = error.message;
     });
-    // Nothing is ever received here, but the end of the stream is only seen by who reads.
+    // Nothing is received here, but the socket must be read to detect EOF.
     socket.resume();
     socket.once('close', () => {
       clearTimeout(dialTimer);

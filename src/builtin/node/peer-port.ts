@@ -1,4 +1,7 @@
-/** Where peers connect: tells who speaks by the hello, and hands on what they say. Never answers on these connections. */
+/**
+ * The node's peer listener. It identifies each receive-only connection by its hello, and delivers
+ * its messages.
+ */
 
 import type { Socket } from 'node:net';
 import type { NodeId } from '../consensus/algorithm.ts';
@@ -13,7 +16,7 @@ import { isPeerMessage, type PeerHello, readHello } from './peer-hello.ts';
 export interface PeerPortParts {
   readonly self: NodeId;
   readonly members: readonly NodeId[];
-  /** Given where peers have to prove who they are. */
+  /** If set, peers must authenticate. */
   readonly signatures?: Signatures;
   readonly onMessage: (from: NodeId, message: PeerMessage) => void;
   readonly log: (line: string) => void;
@@ -29,7 +32,9 @@ interface Inbound {
 
 export class PeerPort {
   readonly #parts: PeerPortParts;
-  /** The latest connection of each peer. The bytes that a proxy still holds of an older one are of no use to anybody. */
+  /**
+   * The latest connection of each peer. Data that a proxy still buffers for an older one is stale.
+   */
   readonly #latest = new Map<NodeId, Inbound>();
 
   constructor(parts: PeerPortParts) {

@@ -1,11 +1,9 @@
 /**
- * The line of a client that believes no single node: it asks all of them, and an answer counts when so many have given the same.
+ * The client transport for Byzantine fault-tolerant algorithms. It signs each request, sends it to
+ * all nodes, and accepts a response once enough of them match.
  *
- *     session client -- ask --> quorum line -- signed request --> n1, n2, n3, n4
- *                   <- answer --           <- the same from two of them
- *
- * Only what came of executing the request can settle it. That a node refuses says nothing: another one may have taken the request, and a node that
- * lies may have taken it, too.
+ * Only execution results can settle a request. A rejection is not a definite failure: another node
+ * may have accepted the request, and so may a Byzantine node that claims to reject it.
  */
 
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
@@ -17,34 +15,36 @@ import { isFinal } from './session-client.ts';
 export interface QuorumLineParts {
   /** One to each node. */
   readonly lines: readonly Line[];
-  /** So many answers alike are believed. */
+  /** The number of matching responses required. */
   readonly agreeing: number;
-  /** No other client has this name. */
+  /** A unique client id. */
   readonly client: string;
-  /** The key of all clients. */
+  /** The signing key that all clients share. */
   readonly keys: Signatures;
   readonly time: Time;
 }
 
-interface Question {
+interface PendingRequest {
   readonly body: ClientRequest;
   readonly number: number;
   readonly deadlineMs: number;
-  readonly settle: (answer: Answer) => void;
-  /** How many nodes gave each answer, as JSON. */
+  readonly settle: (reply: Answer) => void;
+  /** Vote counts, by response as JSON. */
   readonly answers: Map<string, number>;
-  /** Nodes that will say nothing more. */
+  /** The number of nodes that have responded, failed or timed out. */
   silent: number;
-  /** A node may have got it and said nothing. */
+  /** The request may have reached a node. */
   isSent: boolean;
   error: string;
 }
 
-/** The way to one node. It may still be at an older question when the others are done with that. */
-interface Way {
+/**
+ * The connection to one node. It may still be busy with a request that other nodes have settled.
+ */
+interface NodeLink {
   readonly line: Line;
   busyUntilMs: number;
-  asked: Question | undefined;
+  asked: PendingRequest | undefined;
   /** The last request floor that the node reported. */
   floor: number;
 }
@@ -54,30 +54,30 @@ const floorMargin = 1024;
 
 export class QuorumLine implements Line {
   readonly #parts: QuorumLineParts;
-  readonly #ways: readonly Way[];
+  readonly #links: readonly NodeLink[];
   readonly #closing = new AbortController();
   #number = 0;
-  #question: Question | undefined;
+  #current: PendingRequest | undefined;
 
   constructor(parts: QuorumLineParts) {
     this.#parts = parts;
-    this.#ways = parts.lines.map((line) => ({ line, busyUntilMs: 0, asked: undefined, floor: 0 }));
+    this.#links = parts.lines.map((line) => ({ line, busyUntilMs: 0, asked: undefined, floor: 0 }));
   }
 
-  ask(body: ClientRequest, timeoutMs: number, settle: (answer: Answer) => void): void {
-    this.#ask(body, timeoutMs, settle, false);
+  ask(body: ClientRequest, timeoutMs: number, settle: (reply: Answer) => void): void {
+    this.#broadcast(body, timeoutMs, settle, false);
   }
 
-  #ask(
+  #broadcast(
     body: ClientRequest,
     timeoutMs: number,
-    settle: Question['settle'],
+    settle: PendingRequest['settle'],
     isRenumbered: boolean,
   ): void {
     const { client, keys, time } = this.#parts;
     const floor = this.#floor();
     this.#number = floor > 0 && this.#number <= floor ? floor + floorMargin : this.#number + 1;
-    const question: Question = {
+    const request: PendingRequest = {
       body: signRequest(keys, client, this.#number, body),
       number: this.#number,
       deadlineMs: time.nowMs() + timeoutMs,
@@ -88,89 +88,92 @@ export class QuorumLine implements Line {
       isSent: isRenumbered,
       error: 'no node was asked',
     };
-    this.#question = question;
-    const isLate = this.#ways.some(
-      ({ asked, busyUntilMs }) => asked !== undefined && busyUntilMs > question.deadlineMs,
+    this.#current = request;
+    const isLate = this.#links.some(
+      ({ asked, busyUntilMs }) => asked !== undefined && busyUntilMs > request.deadlineMs,
     );
-    for (const way of this.#ways) if (way.asked === undefined) this.#send(way, question);
-    if (isLate) void this.#giveUpInTime(question, timeoutMs);
+    for (const link of this.#links) if (link.asked === undefined) this.#send(link, request);
+    if (isLate) void this.#enforceTimeout(request, timeoutMs);
   }
 
   close(): void {
     this.#closing.abort('the connection was closed');
-    for (const { line } of this.#ways) line.close();
+    for (const { line } of this.#links) line.close();
   }
 
-  /** As a rule the ways to the nodes keep to the time. One that is at an older question may not. */
-  async #giveUpInTime(question: Question, timeoutMs: number): Promise<void> {
+  /**
+   * Connections normally enforce the timeout, but one that is busy with an older request may
+   * overrun it.
+   */
+  async #enforceTimeout(request: PendingRequest, timeoutMs: number): Promise<void> {
     await this.#parts.time.sleep(timeoutMs, this.#closing.signal);
-    this.#end(question);
+    this.#end(request);
   }
 
-  #send(way: Way, question: Question): void {
-    const leftMs = question.deadlineMs - this.#parts.time.nowMs();
-    if (leftMs <= 0) return this.#isSilent(question);
-    way.asked = question;
-    way.busyUntilMs = question.deadlineMs;
-    way.line.ask(question.body, leftMs, (answer) => {
-      way.asked = undefined;
-      if (answer.kind === 'answered') way.floor = reportedFloor(answer.response) ?? way.floor;
-      if (!this.#renumber()) this.#hear(question, answer);
-      const next = this.#question;
-      // The next one may have begun with this answer.
-      const isFree = (way.asked as Question | undefined) === undefined;
-      if (next !== undefined && next !== question && isFree) this.#send(way, next);
+  #send(link: NodeLink, request: PendingRequest): void {
+    const leftMs = request.deadlineMs - this.#parts.time.nowMs();
+    if (leftMs <= 0) return this.#markDone(request);
+    link.asked = request;
+    link.busyUntilMs = request.deadlineMs;
+    link.line.ask(request.body, leftMs, (reply) => {
+      link.asked = undefined;
+      if (reply.kind === 'answered') link.floor = reportedFloor(reply.response) ?? link.floor;
+      if (!this.#renumber()) this.#onReply(request, reply);
+      const next = this.#current;
+      // Settling this request may already have sent the next one.
+      const isFree = (link.asked as PendingRequest | undefined) === undefined;
+      if (next !== undefined && next !== request && isFree) this.#send(link, next);
     });
   }
 
   /** At least one correct node has reported this floor or a higher one, so a Byzantine node cannot exhaust the numbers. */
   #floor(): number {
     return (
-      this.#ways.map(({ floor }) => floor).sort((a, b) => b - a)[this.#parts.agreeing - 1] ?? 0
+      this.#links.map(({ floor }) => floor).sort((a, b) => b - a)[this.#parts.agreeing - 1] ?? 0
     );
   }
 
   /** Sends the open request again if its number is too low. */
   #renumber(): boolean {
-    const question = this.#question;
-    if (question === undefined || question.number > this.#floor()) return false;
-    const leftMs = question.deadlineMs - this.#parts.time.nowMs();
+    const request = this.#current;
+    if (request === undefined || request.number > this.#floor()) return false;
+    const leftMs = request.deadlineMs - this.#parts.time.nowMs();
     if (leftMs <= 0 || this.#closing.signal.aborted) return false;
-    this.#ask(question.body, leftMs, question.settle, true);
+    this.#broadcast(request.body, leftMs, request.settle, true);
     return true;
   }
 
-  #hear(question: Question, answer: Answer): void {
-    if (answer.kind !== 'not-sent') question.isSent = true;
-    if (answer.kind !== 'answered') question.error = answer.error;
-    else if (isFinal(answer.response)) return this.#count(question, answer.response);
-    else if (answer.response.kind === 'error') question.error = answer.response.code;
-    this.#isSilent(question);
+  #onReply(request: PendingRequest, reply: Answer): void {
+    if (reply.kind !== 'not-sent') request.isSent = true;
+    if (reply.kind !== 'answered') request.error = reply.error;
+    else if (isFinal(reply.response)) return this.#count(request, reply.response);
+    else if (reply.response.kind === 'error') request.error = reply.response.code;
+    this.#markDone(request);
   }
 
-  #count(question: Question, response: ClientResponse): void {
+  #count(request: PendingRequest, response: ClientResponse): void {
     const text = JSON.stringify(response);
-    const alike = (question.answers.get(text) ?? 0) + 1;
-    question.answers.set(text, alike);
-    if (alike >= this.#parts.agreeing) this.#settle(question, { kind: 'answered', response });
-    else this.#isSilent(question);
+    const alike = (request.answers.get(text) ?? 0) + 1;
+    request.answers.set(text, alike);
+    if (alike >= this.#parts.agreeing) this.#settle(request, { kind: 'answered', response });
+    else this.#markDone(request);
   }
 
-  #isSilent(question: Question): void {
-    question.silent += 1;
-    if (question.silent === this.#ways.length) this.#end(question);
+  #markDone(request: PendingRequest): void {
+    request.silent += 1;
+    if (request.silent === this.#links.length) this.#end(request);
   }
 
-  #end(question: Question): void {
-    const { answers, error } = question;
-    const isSent = question.isSent || this.#ways.some(({ asked }) => asked === question);
+  #end(request: PendingRequest): void {
+    const { answers, error } = request;
+    const isSent = request.isSent || this.#links.some(({ asked }) => asked === request);
     const why = answers.size > 1 ? 'the nodes give different answers' : error;
-    this.#settle(question, { kind: isSent ? 'no-answer' : 'not-sent', error: why });
+    this.#settle(request, { kind: isSent ? 'no-answer' : 'not-sent', error: why });
   }
 
-  #settle(question: Question, answer: Answer): void {
-    if (this.#question !== question) return;
-    this.#question = undefined;
-    question.settle(answer);
+  #settle(request: PendingRequest, reply: Answer): void {
+    if (this.#current !== request) return;
+    this.#current = undefined;
+    request.settle(reply);
   }
 }

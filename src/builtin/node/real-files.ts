@@ -1,4 +1,4 @@
-/** Files of the operating system. */
+/** Implements `Files` on the real file system. */
 
 import {
   closeSync,

@@ -1,16 +1,15 @@
 /**
- * The client of our own nodes: one connection of one process to one node, with a session, so that a command that is asked for twice
- * happens once.
+ * The client of the built-in nodes: one connection to one node, with a session that deduplicates
+ * retried commands.
  *
- * Within a call's time a command is tried again, with the same (session, sequence), after a lost connection, a refusal, or an
- * attempt without an answer. What the call may say at its end follows from all attempts together:
+ * Until the call times out, a command is retried with the same (session, sequence) after a lost
+ * connection, a rejection or an attempt timeout. The outcome depends on all attempts:
  *
- *     an answer came                            -> ok, or fail when the command itself was refused (bad-command)
- *     every attempt was definitely refused,
- *     or never left this process                -> fail
- *     otherwise                                 -> unknown: one attempt may have been, or may still be, carried out
+ *     a result arrived                          -> ok, or fail for bad-command
+ *     every attempt was rejected or never sent  -> fail
+ *     otherwise                                 -> unknown (indeterminate)
  *
- * Queries change nothing: without an answer they fail.
+ * Queries have no effect, so they fail if no response arrives.
  */
 
 import type { Call, Connection, Outcome } from '#packages/core/client/connection';
@@ -24,9 +23,9 @@ import { attemptTimeoutMs, retryPauseMs, shortestAttemptMs } from './limits.ts';
 import type { Answer, Line, Time } from './line.ts';
 
 export interface Patience {
-  /** One attempt, in ms. */
+  /** The timeout of one attempt. */
   readonly attemptTimeoutMs?: number;
-  /** Between attempts, in ms. */
+  /** The pause between attempts. */
   readonly retryPauseMs?: number;
   /** No further attempt is made with less time left than this, in ms. */
   readonly shortestAttemptMs?: number;
@@ -38,14 +37,14 @@ export const usualPatience: Required<Patience> = {
   shortestAttemptMs,
 };
 
-/** What is known after some attempts. */
-interface Tried {
+/** The combined outcome of the attempts so far. */
+interface Attempts {
   /** No attempt can have had, or can still have, an effect. */
   readonly definite: boolean;
   readonly error: string;
 }
 
-const notYet: Tried = { definite: true, error: 'there was no time to ask' };
+const noAttempts: Attempts = { definite: true, error: 'there was no time to ask' };
 
 type Settle = (outcome: Outcome) => void;
 
@@ -54,12 +53,12 @@ type Query = Extract<ClientRequest, { readonly kind: 'query' }>['query'];
 /** The `f` of the queries of the key-value store. */
 export const storeQueries: readonly string[] = ['read', 'read-many'];
 
-const describe = (answer: Exclude<Answer, { readonly kind: 'answered' }>): Tried => {
-  switch (answer.kind) {
+const classifyFailure = (reply: Exclude<Answer, { readonly kind: 'answered' }>): Attempts => {
+  switch (reply.kind) {
     case 'not-sent':
-      return { definite: true, error: answer.error };
+      return { definite: true, error: reply.error };
     case 'no-answer':
-      return { definite: false, error: answer.error };
+      return { definite: false, error: reply.error };
   }
 };
 
@@ -71,7 +70,7 @@ const closedError = 'the connection was closed';
 class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   readonly #wire: Line;
   readonly #time: Time;
-  readonly #patience: Required<Patience>;
+  readonly #timeouts: Required<Patience>;
   readonly #queries: readonly string[];
   readonly #closing = new AbortController();
   #isClosed = false;
@@ -83,7 +82,7 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
     this.#queries = queries;
     this.#wire = line;
     this.#time = time;
-    this.#patience = patience;
+    this.#timeouts = patience;
   }
 
   call(call: Call, timeoutMs: number): Promise<Outcome> {
@@ -105,13 +104,14 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
 
   close(): void {
     this.#isClosed = true;
-    // A reason of our own: the one that would be made has a stack, which costs more than all the rest of a short call.
+    // Pass a reason, because the default one captures a stack trace, which would dominate a short
+    // call.
     this.#closing.abort(closedError);
     this.#wire.close();
   }
 
   #query(query: Query, deadlineMs: number, end: Settle): void {
-    this.#until(deadlineMs, { kind: 'query', query }, acceptOfQuery, (ended) => {
+    this.#retryUntil(deadlineMs, { kind: 'query', query }, acceptOfQuery, (ended) => {
       if (this.#isClosed) end({ kind: 'unknown', error: closedError });
       else if (ended.kind === 'ok') end(ended);
       else end({ kind: 'fail', error: ended.kind === 'tried' ? ended.error : errorText(ended) });
@@ -132,15 +132,15 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   #inSession(session: number, command: Command, deadlineMs: number, end: Settle): void {
     this.#sequence += 1;
     const body = { kind: 'command', session, sequence: this.#sequence, command } as const;
-    this.#until(deadlineMs, body, acceptOfCommand, (ended, before) => {
+    this.#retryUntil(deadlineMs, body, acceptOfCommand, (ended, before) => {
       if (ended.kind === 'ok') return end(ended);
       if (this.#isClosed) return end({ kind: 'unknown', error: closedError });
       if (ended.kind === 'tried') {
         return end({ kind: ended.definite ? 'fail' : 'unknown', error: ended.error });
       }
-      // The one execution that this sequence can have was refused, and the refusal is its remembered result.
+      // A definite failure: the session caches this rejection as the command's only result.
       if (ended.code === 'bad-command') return end({ kind: 'fail', error: errorText(ended) });
-      // The session is gone or does not fit any more: never use it again.
+      // The session has expired or is out of sync, so discard it.
       this.#session = undefined;
       const { definite } = before;
       if (ended.code === 'session-unknown' && definite && this.#time.nowMs() < deadlineMs) {
@@ -151,9 +151,9 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
     });
   }
 
-  /** A session opened twice, because an answer was lost, does no harm: the first one is never used. */
+  /** Retrying after a lost response is harmless: the first session is never used. */
   #openSession(deadlineMs: number, opened: (session: number | Outcome) => void): void {
-    this.#until(deadlineMs, { kind: 'open-session' }, acceptOfOpening, (ended) => {
+    this.#retryUntil(deadlineMs, { kind: 'open-session' }, acceptOfOpening, (ended) => {
       if (this.#isClosed) return opened({ kind: 'unknown', error: closedError });
       const why = ended.kind === 'tried' ? ended.error : 'the answer was not a number';
       if (ended.kind !== 'ok' || typeof ended.result !== 'number') {
@@ -166,26 +166,30 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
     });
   }
 
-  /** Asks until `accept` takes a response, or time is up. `ended` is also told what the attempts before that amount to. */
-  #until<Accepted extends ClientResponse>(
+  /**
+   * Retries until `accept` takes a response or the deadline passes. `ended` also receives the
+   * outcome of the earlier attempts.
+   */
+  #retryUntil<Accepted extends ClientResponse>(
     deadlineMs: number,
     body: ClientRequest,
     accept: (response: ClientResponse) => Accepted | undefined,
-    ended: (how: Accepted | ({ readonly kind: 'tried' } & Tried), before: Tried) => void,
+    ended: (how: Accepted | ({ readonly kind: 'tried' } & Attempts), before: Attempts) => void,
   ): void {
-    let tried = notYet;
+    let tried = noAttempts;
     const attempt = (leastMs: number): void => {
       const leftMs = deadlineMs - this.#time.nowMs();
       if (leftMs < leastMs || this.#isClosed) return ended({ kind: 'tried', ...tried }, tried);
-      this.#wire.ask(body, Math.min(leftMs, this.#patience.attemptTimeoutMs), settle);
+      this.#wire.ask(body, Math.min(leftMs, this.#timeouts.attemptTimeoutMs), settle);
     };
-    const settle = (answer: Answer): void => {
-      const accepted = answer.kind === 'answered' ? accept(answer.response) : undefined;
+    const settle = (reply: Answer): void => {
+      const accepted = reply.kind === 'answered' ? accept(reply.response) : undefined;
       if (accepted !== undefined) return ended(accepted, tried);
-      const last = answer.kind === 'answered' ? judge(answer.response) : describe(answer);
+      const last =
+        reply.kind === 'answered' ? classifyResponse(reply.response) : classifyFailure(reply);
       tried = { definite: tried.definite && last.definite, error: last.error };
-      this.#pause(Math.min(this.#patience.retryPauseMs, deadlineMs - this.#time.nowMs()), () =>
-        attempt(this.#patience.shortestAttemptMs),
+      this.#pause(Math.min(this.#timeouts.retryPauseMs, deadlineMs - this.#time.nowMs()), () =>
+        attempt(this.#timeouts.shortestAttemptMs),
       );
     };
     attempt(0);
@@ -197,7 +201,7 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   }
 }
 
-/** `accept` of a call gives undefined for a response that is no reason not to try again. */
+/** Each `accept` function returns undefined for a retryable response. */
 const acceptOfQuery = (response: ClientResponse) =>
   response.kind === 'ok' || response.code === 'bad-command' ? response : undefined;
 
@@ -206,26 +210,26 @@ const acceptOfOpening = (response: ClientResponse) =>
 
 const acceptOfCommand = (response: ClientResponse) => (isFinal(response) ? response : undefined);
 
-/** Whether trying the same command with the same sequence again cannot lead to anything else. */
-const isLastWord = (response: Extract<ClientResponse, { readonly kind: 'error' }>): boolean =>
+/** Whether retrying with the same sequence would return the same error. */
+const isFinalError = (response: Extract<ClientResponse, { readonly kind: 'error' }>): boolean =>
   response.code === 'bad-command' ||
   response.code === 'session-unknown' ||
   response.code === 'sequence-stale';
 
-/** Whether this is what came of the request, and no refusal to look at it. */
+/** Whether the response is an execution result rather than a retryable rejection. */
 export const isFinal = (response: ClientResponse): boolean =>
-  response.kind === 'ok' || isLastWord(response);
+  response.kind === 'ok' || isFinalError(response);
 
-/** A code that this client does not know says nothing, so it is not definite. */
-function judge(response: ClientResponse): Tried {
+/** An unknown error code is indeterminate. */
+function classifyResponse(response: ClientResponse): Attempts {
   if (response.kind === 'ok') return { definite: false, error: 'an answer of no use' };
   const known = Object.hasOwn(errorCodes, response.code) && errorCodes[response.code].definite;
   return { definite: known, error: errorText(response) };
 }
 
 /**
- * A connection over any line, in any time. Nothing is sent before the first call. Changes of `patience` count at once. `queries`: the `f` of what
- * changes nothing.
+ * Creates a lazy connection over a real or simulated transport and clock. Later changes to
+ * `patience` apply immediately. `queries` lists the read-only `f` values.
  */
 export const connectOver = (
   line: Line,

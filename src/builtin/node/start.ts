@@ -1,4 +1,4 @@
-/** What a node does with its files when it starts, in this order. A simulated node does the same with simulated files. */
+/** The order of a node's file operations at startup, shared by real and simulated nodes. */
 
 import { type Files, inFolder } from './durable-file.ts';
 import { nextIncarnation, wasStartedBefore } from './incarnation.ts';
@@ -10,8 +10,8 @@ export interface Started<Log> {
 }
 
 /**
- * `recoverLog` makes the log where there is none. `hasRun`: whoever starts the node knows that it ran before, also when nothing on the disk
- * says so. Throws WalCorrupt when a log is gone that was there, and whatever the calls throw.
+ * `recoverLog` creates the log if there is none. `hasRun` marks a restart even if the disk is
+ * empty. Throws WalCorrupt if a restarted node's log is missing, and propagates I/O errors.
  */
 export function start<Log>(
   directory: string,
@@ -20,7 +20,8 @@ export function start<Log>(
   recoverLog: () => Log,
   hasRun = false,
 ): Started<Log> {
-  // The log is made before the incarnation is recorded, so this one has been lost, and with it what the node promised.
+  // The log is created before the incarnation is recorded, so a missing log here means lost
+  // promises.
   const wasStarted = hasRun || wasStartedBefore(directory, files);
   if (wasStarted && !files.exists(inFolder(directory, walFileName))) {
     throw new WalCorrupt(

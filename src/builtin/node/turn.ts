@@ -6,7 +6,10 @@ export class Turn {
   readonly #flushers: (() => void)[] = [];
   #scheduled = false;
 
-  /** `flush` runs at the end of every turn in which somebody called `schedule`, in the order of registration. */
+  /**
+   * `flush` runs at the end of every turn in which `schedule` was called, in the order of
+   * registration.
+   */
   add(flush: () => void): void {
     this.#flushers.push(flush);
   }
@@ -18,7 +21,7 @@ export class Turn {
     // setImmediate runs right after all sockets that had data were read, and before the loop waits again.
     setImmediate(() => {
       for (const flush of this.#flushers) flush();
-      // What one of them queued left with a later one.
+      // Reset last, because anything that a flusher queued was sent by a later one.
       this.#scheduled = false;
     });
   }

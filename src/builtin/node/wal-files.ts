@@ -1,4 +1,4 @@
-/** The files of a write-ahead log on a real disk: how a node finds them when it starts, and how `Wal` writes them. */
+/** The WAL's files on a real disk: recovery at startup, and the I/O behind `Wal`. */
 
 import {
   close,
@@ -47,16 +47,19 @@ export { walFileName } from './log-file.ts';
 export interface ByteFile {
   /** How many syncs may be in flight. */
   readonly syncsMax: number;
-  /** `atOnce`: complete when this returns, without the way to another thread and back, which takes longer than a short write. */
+  /**
+   * With `atOnce`, the write is synchronous, because a thread pool round trip takes longer than a
+   * short write.
+   */
   write(bytes: Buffer, position: number, done: Done, atOnce: boolean): void;
   sync(done: Done): void;
-  /** Comes after everything else has completed. */
+  /** Called after all other calls have completed. */
   close(): void;
 }
 
 /**
- * Two syncs at once: whoever comes while the first is under way does not wait for its end. Each has a descriptor of its own, for of all syncs on
- * one descriptor only the first is told of a write that failed.
+ * Two syncs may overlap, so that a new batch need not wait for the one in flight. Each has its own
+ * descriptor, because a write error is reported to only one sync per descriptor.
  */
 const syncsMax = 2;
 
@@ -108,14 +111,14 @@ export interface WalCounters {
 
 export type Counting = { -readonly [Name in keyof WalCounters]: WalCounters[Name] };
 
-/** Batches as bytes, one behind the other. */
+/** Encodes batches and appends them to a file. */
 export class BatchFile implements LogFile<string> {
-  /** Path that it was made under; undefined: it is the log. */
+  /** The temporary path of a new generation; undefined for the recovered log. */
   readonly path: string | undefined;
   readonly file: ByteFile;
   readonly #counters: Counting;
   #offset: number;
-  /** Up to here the file holds zeros. */
+  /** The file size, including preallocated zeros. */
   #size: number;
 
   constructor(
@@ -141,7 +144,7 @@ export class BatchFile implements LogFile<string> {
 
   write({ number, synced, items, arePieces }: Batch<string>, done: Done): void {
     const bytes = encodeBatch(number, synced, items, arePieces);
-    const padded = arePieces ? bytes : this.#withRoom(bytes);
+    const padded = arePieces ? bytes : this.#withPreallocation(bytes);
     const onWritten: Done = (error) => {
       if (error === null) {
         this.#offset += bytes.length;
@@ -150,7 +153,7 @@ export class BatchFile implements LogFile<string> {
       }
       done(error);
     };
-    // Pieces follow each other for long, and others have their turn between them.
+    // Compaction writes many pieces in a row, and must yield to the event loop between them.
     const atOnce = !arePieces && padded.length <= shortWriteBytes;
     this.file.write(padded, this.#offset, onWritten, atOnce);
   }
@@ -167,7 +170,7 @@ export class BatchFile implements LogFile<string> {
   }
 
   /** The batch, followed by zeros when it reaches beyond the end of the file. */
-  #withRoom(bytes: Buffer): Buffer {
+  #withPreallocation(bytes: Buffer): Buffer {
     const end = this.#offset + bytes.length;
     if (end <= this.#size) return bytes;
     this.#size = end + walGrowBytes;
@@ -175,7 +178,6 @@ export class BatchFile implements LogFile<string> {
   }
 }
 
-/** What a record is written as. */
 export const textsOf = (records: readonly unknown[]): readonly string[] =>
   records.map((record) => JSON.stringify(record));
 
@@ -185,10 +187,13 @@ export function charactersOf(texts: readonly string[]): number {
   return characters;
 }
 
-/** Begins the names of files that are to take the place of the log. One that is found at a start never did. */
+/**
+ * The name prefix of new generations. Such a file found at startup is left from an unfinished
+ * compaction.
+ */
 const nextPrefix = `${walFileName}.next`;
 
-/** Where the disk does not let go of it, the next start tries again. */
+/** Best effort: the next startup retries. */
 function remove(path: string): void {
   try {
     rmSync(path, { force: true });
@@ -225,7 +230,7 @@ class RealFolder implements LogFolder<string> {
     return new BatchFile(watched, at, this.#counters, path);
   }
 
-  /** Synchronous, so that nobody ever finds out whether it happened when the power went off meanwhile. */
+  /** Synchronous, so that an injected power loss cannot occur while the rename is in flight. */
   rename({ path, file }: BatchFile, done: Done): void {
     try {
       renameSync(path as string, join(this.#directory, walFileName));
@@ -269,11 +274,11 @@ export interface RecoveredWal extends DecodedLog {
   open(handlers: WalHandlers, bounds?: LogBounds): Wal<string>;
 }
 
-/** An empty log in `directory` (made too), unless there is one. Throws the system's error. */
+/** Creates the directory and an empty log, unless they exist. Throws on I/O errors. */
 export const makeLog = (directory: string, files: Files): void =>
   makeLogFile(directory, files, encodeFileHeader());
 
-/** Generations that were never finished. */
+/** Removes unfinished generations. */
 function removeLeftovers(directory: string): void {
   for (const name of readdirSync(directory)) {
     if (name.startsWith(nextPrefix)) rmSync(join(directory, name));
@@ -281,9 +286,9 @@ function removeLeftovers(directory: string): void {
 }
 
 /**
- * Reads the log in `directory`, or makes a new one (the directory too). A torn tail is cut off. What was read is on disk when this returns,
- * even if the process that wrote it died before its sync. Throws WalCorrupt, or the system's error. `faults` stands between the log and
- * its files from then on.
+ * Recovers or creates the log in `directory`, truncating a torn tail. The recovered data is synced,
+ * in case its writer crashed before doing so. Throws WalCorrupt or an I/O error. `faults`
+ * intercepts all later I/O.
  */
 export function recoverWal(directory: string, faults?: FaultyDisk): RecoveredWal {
   makeLog(directory, realFiles);
@@ -299,7 +304,7 @@ export function recoverWal(directory: string, faults?: FaultyDisk): RecoveredWal
   } finally {
     closeSync(fd);
   }
-  // Its name may be new, from a process that died before it was durable.
+  // The previous process may have crashed between a rename and the directory sync.
   realFiles.syncDirectory(directory);
   const size = decoded.torn === undefined ? bytes.length : decoded.end;
   const counters: Counting = { fsyncs: 0, bytesPersisted: 0 };

@@ -1,24 +1,26 @@
 /**
- * The bytes of a write-ahead log.
+ * The on-disk format of a write-ahead log.
  *
  *     file   = magic (8) version (4) crc (4)  batch*  zeros
  *     batch  = magic (4) crc (4) number (6) synced (6) bytes (4) records (4)  record*
  *     record = length (4) crc (4)  JSON in UTF-8
  *
- * Integers are big-endian. A batch is one write, numbered from 1 without gaps. The next write starts only after the one before
- * has returned, and `synced` is the number of the last batch that was known to be on disk when this one was written.
+ * Integers are big-endian. A batch is one write, numbered from 1 without gaps. The next write
+ * starts only after the one before has returned, and `synced` is the number of the last batch that
+ * was known to be on disk when this one was written.
  *
- * Version 2, a later generation of a log, begins with batches of pieces (highest bit of `records`): JSON values which make up its first records,
- * however large those are (consensus/pieces.ts). The file gets its name only when these are on disk.
+ * Version 2, a later generation of a log, begins with batches of pieces (highest bit of `records`):
+ * JSON values which make up its first records, however large those are (consensus/pieces.ts). The
+ * file is renamed into place only after these are synced.
  *
- * Torn or corrupt? A batch that does not read back is a *torn tail* when nothing after it shows that it had ever been
- * on disk: no later batch header, anywhere behind it, has a `synced` that covers it. Then nobody was promised any of it and
- * the whole batch is cut off (so the records of a batch come back together or not at all). Otherwise it had been on disk and was damaged
- * there: the log is *corrupt*, and a node that started without those records could break its promises. It must not start.
+ * An invalid batch is a *torn tail* if no later batch header has a `synced` that covers it. It is
+ * then taken as unacknowledged and is truncated whole, so batches are atomic. Otherwise it had been
+ * durable: the log is *corrupt*, and a node that started without those records could break its
+ * promises. It must not start.
  *
- * The search for a later header cannot be fooled by what clients store: the numbers in a header have zero bytes at their top, and
- * JSON text has none. What stays undetectable is damage to (or loss of) the very last bytes, before the next batch or seal
- * was written: from the file alone it cannot be told from a write that never finished.
+ * The search for a later header cannot match client data: the numbers in a header have leading zero
+ * bytes, and JSON text has none. Corruption or loss of the last batch, before another batch or seal
+ * is written, is indistinguishable from a torn write.
  */
 
 import { crc32 } from 'node:zlib';
@@ -29,7 +31,7 @@ export { WalCorrupt } from './log-file.ts';
 
 const fileMagic = Buffer.from('DISSWAL\n', 'latin1');
 const batchMagic = Buffer.from('BTC\0', 'latin1');
-/** Of a log's first file, and of later generations. */
+/** 1 for a log's first file, 2 for later generations. */
 export type FormatVersion = 1 | 2;
 const piecesFlag = 2 ** 31;
 export const fileHeaderBytes = 16;
@@ -43,7 +45,10 @@ export function encodeFileHeader(version: FormatVersion = 1): Buffer {
   return out;
 }
 
-/** A record's crc also covers its place, so that a record in the wrong batch or with the wrong length does not pass. */
+/**
+ * The CRC is seeded with the batch number and length, to detect a misplaced record or a wrong
+ * length.
+ */
 const recordCrc = (payload: Buffer, batch: number): number =>
   crc32(payload, ((batch ^ payload.length) & 0xffffffff) >>> 0);
 
@@ -113,7 +118,7 @@ function readBatch(log: Buffer, at: number, expected: number): ReadBatch {
     return { kind: 'bad', offset: at, reason: `the header of batch ${expected} is damaged` };
   }
   if (header.number !== expected) {
-    // An intact header in a place where it was never written: no torn write looks like this.
+    // A torn write cannot produce an intact but misplaced header.
     throw new WalCorrupt(at, `batch ${header.number} where batch ${expected} belongs`);
   }
   const end = at + batchHeaderBytes + header.bytes;
@@ -141,7 +146,7 @@ function readBatch(log: Buffer, at: number, expected: number): ReadBatch {
   return { kind: 'good', end, payloads, arePieces: header.arePieces };
 }
 
-/** Where a batch header starts that was written when batch `number` was already on disk. */
+/** The offset of a later header that proves that batch `number` was synced. */
 function proofOnDisk(log: Buffer, from: number, number: number): number | undefined {
   let at = log.indexOf(batchMagic, from);
   while (at !== -1) {
@@ -153,7 +158,8 @@ function proofOnDisk(log: Buffer, from: number, number: number): number | undefi
 }
 
 function checkFileHeader(log: Buffer): void {
-  // The file gets its name only when its header is on disk, so a damaged header is never a torn write.
+  // The file is renamed into place after its header is synced, so a bad header is never a torn
+  // write.
   if (log.length < fileHeaderBytes || fileMagic.compare(log, 0, fileMagic.length) !== 0) {
     throw new WalCorrupt(0, 'the file header is damaged, or this is not a write-ahead log');
   }
@@ -175,7 +181,7 @@ function parseRecord(log: Buffer, payload: Buffer): unknown {
   }
 }
 
-/** Room that was made in advance and not used yet. */
+/** Whether the rest of the file is preallocated zeros. */
 function isUnused(log: Buffer, from: number): boolean {
   for (let at = from; at < log.length; at += 1) {
     if (log[at] !== 0) return false;
@@ -183,7 +189,7 @@ function isUnused(log: Buffer, from: number): boolean {
   return true;
 }
 
-/** Where a batch lies in a log, and what it says of itself. */
+/** A batch's position and header fields. */
 export interface BatchPlace {
   readonly number: number;
   /** The last batch known to be on disk when this one was written. */
@@ -194,7 +200,7 @@ export interface BatchPlace {
   readonly records: number;
 }
 
-/** The batches at the beginning of a log, up to the first that is not whole. Never throws; none when the file header is damaged. */
+/** The leading intact batches, or none if the file header is corrupt. Never throws WalCorrupt. */
 export function batchPlaces(log: Buffer): readonly BatchPlace[] {
   const places: BatchPlace[] = [];
   try {
@@ -218,15 +224,15 @@ export interface DecodedLog {
   readonly records: readonly unknown[];
   /** Number of the last whole batch; 0 when there is none. */
   readonly lastBatch: number;
-  /** Where the last whole batch ends: what lies behind has to be cut off. */
+  /** The end of the last intact batch, where a torn tail is truncated. */
   readonly end: number;
-  /** Where the pieces end that a later generation begins with; 0 in a first one. */
+  /** The end of the compacted records, or 0 if the log was never compacted. */
   readonly compactedBytes: number;
-  /** Present when there is something to cut off. */
+  /** The torn tail, if any. */
   readonly torn?: { readonly offset: number; readonly bytes: number; readonly reason: string };
 }
 
-/** Reads a whole log. Throws WalCorrupt unless every batch that was ever promised to be on disk is intact (see above). */
+/** Decodes a log. Throws WalCorrupt unless every batch known to have been synced is intact. */
 export function decodeLog(log: Buffer): DecodedLog {
   checkFileHeader(log);
   const records = new LogRecords();

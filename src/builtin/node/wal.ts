@@ -200,10 +200,10 @@ export class Wal<Item> {
     try {
       next = new Generation(folder, records, sequence, sizes, {
         onReady: () => this.flush(),
-        onFailure: (error) => this.#goesOnWithout(next, error),
+        onFailure: (error) => this.#abandonGeneration(next, error),
       });
     } catch (error) {
-      this.#goesOnWithout(undefined, error as Error);
+      this.#abandonGeneration(undefined, error as Error);
       return;
     }
     this.#next = next;
@@ -211,7 +211,7 @@ export class Wal<Item> {
   }
 
   /** Handles a failure to write the new generation. It is fatal only if that held new state. */
-  #goesOnWithout(next: Generation<Item> | undefined, error: Error): boolean {
+  #abandonGeneration(next: Generation<Item> | undefined, error: Error): boolean {
     // A later generation has superseded this one.
     if (this.#next !== next) return true;
     this.#next = undefined;
@@ -260,17 +260,17 @@ export class Wal<Item> {
       this.#calls -= 1;
       if (this.#ended(error)) return;
       // A later sync may have finished first and covered this one.
-      const isNews = batch > this.#synced;
-      if (isNews) this.#synced = batch;
-      this.#goOn();
-      if (!isNews) return;
+      const hasAdvanced = batch > this.#synced;
+      if (hasAdvanced) this.#synced = batch;
+      this.#advance();
+      if (!hasAdvanced) return;
       this.#parts.handlers.onDurable(sequence);
-      this.#askToCompact();
+      this.#requestCompaction();
     });
   }
 
   /** Starts the next write before the caller reports the completed one, to keep the disk busy. */
-  #goOn(): void {
+  #advance(): void {
     this.flush();
     if (this.#isIdle()) this.#timer.restart();
   }
@@ -279,7 +279,7 @@ export class Wal<Item> {
     return this.#state === 'idle' && this.#calls === 0;
   }
 
-  #askToCompact(): void {
+  #requestCompaction(): void {
     if (this.#next !== undefined) return;
     const { bytes } = this.#file;
     const size = { bytes, compactedBytes: this.#compactedBytes, askedBytes: this.#askedBytes };
@@ -301,9 +301,9 @@ export class Wal<Item> {
     next.complete((error) => {
       if (error === null) return this.#replaceBy(next);
       this.#calls -= 1;
-      if (this.#ended(null) || !this.#goesOnWithout(next, error)) return;
+      if (this.#ended(null) || !this.#abandonGeneration(next, error)) return;
       this.#state = 'idle';
-      this.#goOn();
+      this.#advance();
     });
   }
 
@@ -325,7 +325,7 @@ export class Wal<Item> {
         this.#isHeld = false;
       }
       this.#state = 'idle';
-      this.#goOn();
+      this.#advance();
     });
   }
 

@@ -19,7 +19,7 @@ interface Waiting {
   sent: boolean;
 }
 
-/** What came is checked for its shape, once, here. */
+/** The only validation of an incoming frame's shape. */
 function isResponse(value: unknown): value is ResponseFrame {
   if (!isRecord(value) || typeof value['id'] !== 'number' || !isRecord(value['body'])) return false;
   const { kind, code, status } = value['body'];
@@ -30,7 +30,7 @@ function isResponse(value: unknown): value is ResponseFrame {
   return kind === 'ok' || (kind === 'status' && isRecord(status));
 }
 
-function answerOf(reply: Reply<Body>): Answer {
+function clientReplyOf(reply: Reply<Body>): Answer {
   if (reply.kind !== 'answered') return reply;
   const { response } = reply;
   if (response.kind === 'ok' || response.kind === 'error') return { kind: 'answered', response };
@@ -50,7 +50,7 @@ export class Wire implements Line {
   }
 
   ask(body: ClientRequest, timeoutMs: number, settle: (answer: Answer) => void): void {
-    void this.#exchange(body, timeoutMs).then((reply) => settle(answerOf(reply)));
+    void this.#exchange(body, timeoutMs).then((reply) => settle(clientReplyOf(reply)));
   }
 
   /** Rejects with an Error that names the address. */
@@ -72,10 +72,10 @@ export class Wire implements Line {
     throw new Error(`${this.#name} answered ${response.kind} when it was asked about faults`);
   }
 
-  /** Hangs up; a request in progress settles. */
+  /** Closes the connection and settles a pending request. */
   close(): void {
     this.#closed = true;
-    this.#hangUp('the connection was closed');
+    this.#disconnect('the connection was closed');
   }
 
   get #name(): string {
@@ -91,8 +91,9 @@ export class Wire implements Line {
       this.#lastId += 1;
       const frame = { id: this.#lastId, body };
       const late = `no response from ${this.#name} within ${Math.round(timeoutMs)} ms`;
-      // What was asked may still be on its way on this connection: the next request takes a new one.
-      const timer = setTimeout(() => this.#hangUp(late), timeoutMs);
+      // The request may still be in flight on this connection, so the next one uses a new
+      // connection.
+      const timer = setTimeout(() => this.#disconnect(late), timeoutMs);
       this.#waiting = { frame, timer, settle, sent: false };
       if (this.#connected) this.#transmit();
       else if (this.#socket === undefined) this.#dial();
@@ -110,7 +111,7 @@ export class Wire implements Line {
     const decoder = new FrameDecoder();
     this.#socket = socket;
     const lost = (why: string): void => {
-      if (this.#socket === socket) this.#hangUp(`${this.#name}: ${why}`);
+      if (this.#socket === socket) this.#disconnect(`${this.#name}: ${why}`);
     };
     socket.once('connect', () => {
       if (this.#socket !== socket) return;
@@ -121,7 +122,7 @@ export class Wire implements Line {
       try {
         decoder.push(chunk, (frame) => {
           if (!isResponse(frame)) lost('it sent something that is not a response');
-          else if (this.#socket === socket) this.#answered(frame);
+          else if (this.#socket === socket) this.#onResponse(frame);
         });
       } catch (error) {
         lost(errorMessage(error));
@@ -131,12 +132,12 @@ export class Wire implements Line {
     socket.on('close', () => lost('connection closed'));
   }
 
-  #answered(frame: ResponseFrame): void {
+  #onResponse(frame: ResponseFrame): void {
     if (this.#waiting?.frame.id !== frame.id) return;
     this.#settle({ kind: 'answered', response: frame.body });
   }
 
-  #hangUp(error: string): void {
+  #disconnect(error: string): void {
     const socket = this.#socket;
     this.#socket = undefined;
     this.#connected = false;

@@ -1,15 +1,15 @@
-/** What a page of the playground is written with. */
+/** The data embedded in a playground page. */
 
 import type { Recording } from './recording.ts';
 
 export interface PlaygroundData {
   readonly title: string;
-  /** Left out: the page has a world of its own. */
+  /** If absent, the page runs a live simulation. */
   readonly recording?: Recording;
   readonly endMs: number;
   /** The moment that is shown first. */
   readonly atMs: number;
-  /** Links as `n1n2`. */
+  /** The intervals in which links are partitioned. Links are named like `n1n2`. */
   readonly cuts: readonly {
     readonly link: string;
     readonly fromMs: number;

@@ -1,4 +1,6 @@
-/** What a simulated cluster did, so that every moment of it can be shown: written down while it runs, in Node or in a page. */
+/**
+ * Records a simulated cluster, in Node or in a browser, so that any point in time can be displayed.
+ */
 
 import type { MarkKind } from '#packages/core/mark-kinds';
 import { partitionPoint } from '#packages/core/search';
@@ -15,12 +17,12 @@ export interface Message {
   readonly name: string;
   readonly purpose: Purpose;
   readonly sentMs: number;
-  /** When it arrived or was lost; left out: it is on its way. */
+  /** When it was delivered or lost. Absent while in flight. */
   endMs?: number;
   isLost?: true;
 }
 
-/** Something that happened at a node, or to it. */
+/** A protocol, fault or client event. */
 export interface Moment {
   readonly ms: number;
   readonly kind: MarkKind | 'fault' | 'client';
@@ -35,14 +37,17 @@ export interface NodeState {
   readonly term: number;
   readonly commit: number;
   readonly last: number;
-  /** Terms of the newest entries of its log, the last one at `last`; empty where the algorithm does not tell. */
+  /**
+   * Terms of the newest entries of its log, the last one at `last`; empty where the algorithm does
+   * not trace them.
+   */
   readonly terms: readonly number[];
 }
 
 /** Plain data. */
 export interface Recording {
   readonly algorithm: string;
-  /** `t` for terms, `b` for ballots; left out: the algorithm has no log and no leader. */
+  /** `t` for terms, `b` for ballots. Absent for leaderless algorithms. */
   readonly era?: string;
   readonly nodes: readonly string[];
   readonly messages: readonly Message[];
@@ -53,7 +58,7 @@ export interface Recording {
 /** Entries of a log that are shown. */
 const shownEntries = 8;
 
-const unborn: NodeState = {
+const notStarted: NodeState = {
   ms: 0,
   is: 'down',
   role: 'follower',
@@ -72,7 +77,7 @@ export class Recorder implements Recording {
   readonly states: Record<string, NodeState[]>;
   readonly #kind: AlgorithmKind;
   readonly #statusOf: (node: string) => Status | undefined;
-  readonly #flying = new Map<number, Message>();
+  readonly #inFlight = new Map<number, Message>();
   /** By node: the term of each entry of its log, by index. */
   readonly #logs: ReadonlyMap<string, Map<number, number>>;
 
@@ -86,7 +91,7 @@ export class Recorder implements Recording {
     this.algorithm = algorithm;
     if (this.#kind.log !== undefined) this.era = this.#kind.log.era.letter;
     this.nodes = nodes;
-    this.states = Object.fromEntries(nodes.map((node) => [node, [unborn]]));
+    this.states = Object.fromEntries(nodes.map((node) => [node, [notStarted]]));
     this.#logs = new Map(nodes.map((node) => [node, new Map()]));
   }
 
@@ -100,7 +105,7 @@ export class Recorder implements Recording {
       const log = this.#logs.get(event.node);
       for (const [i, term] of event.terms.entries()) log?.set(event.index + i, term);
     }
-    this.#look(event.node, ms);
+    this.#sampleState(event.node, ms);
   }
 
   witness(event: SimEvent): void {
@@ -110,17 +115,17 @@ export class Recorder implements Recording {
         return this.#send(event);
       case 'delivered':
       case 'lost': {
-        const message = this.#flying.get(event.id);
-        // A message that was doubled arrives twice.
+        const message = this.#inFlight.get(event.id);
+        // A duplicated message arrives twice.
         if (message === undefined) return;
-        this.#flying.delete(event.id);
+        this.#inFlight.delete(event.id);
         message.endMs = ms;
         if (event.kind === 'lost') message.isLost = true;
         return;
       }
       case 'started':
         this.tell('fault', ms, `${event.node} starts`);
-        return this.#look(event.node, ms);
+        return this.#sampleState(event.node, ms);
       case 'crash':
       case 'ended':
         this.tell('fault', ms, `${event.node} is down`);
@@ -138,7 +143,7 @@ export class Recorder implements Recording {
     }
   }
 
-  /** What happened besides the protocol. */
+  /** Records a fault or client event. */
   tell(kind: 'fault' | 'client', ms: number, words: string): void {
     this.moments.push({ ms, kind, words });
   }
@@ -146,7 +151,7 @@ export class Recorder implements Recording {
   #send({ id, from, to, message, timeNs }: Extract<SimEvent, { kind: 'sent' }>): void {
     const [name, purpose] = messageWords(message, this.#kind);
     const sent: Message = { from, to, name, purpose, sentMs: timeNs / 1e6 };
-    this.#flying.set(id, sent);
+    this.#inFlight.set(id, sent);
     this.messages.push(sent);
   }
 
@@ -156,7 +161,7 @@ export class Recorder implements Recording {
     if (before !== undefined) states?.push({ ...before, ms, is });
   }
 
-  #look(node: string, ms: number): void {
+  #sampleState(node: string, ms: number): void {
     const status = this.#statusOf(node);
     const states = this.states[node];
     const before = states?.at(-1);
@@ -170,13 +175,13 @@ export class Recorder implements Recording {
   }
 }
 
-/** The last one of a sorted list that is not later; -1: all are. */
+/** The index of the last item at or before `ms` in a sorted list, or -1. */
 export function lastBefore(times: readonly { readonly ms: number }[], ms: number): number {
   const low = partitionPoint(times.length, (i) => (times[i]?.ms ?? 0) <= ms);
   return low - 1;
 }
 
 export function stateAt({ states }: Recording, node: string, ms: number): NodeState {
-  const all = states[node] ?? [unborn];
-  return all[lastBefore(all, ms)] ?? unborn;
+  const all = states[node] ?? [notStarted];
+  return all[lastBefore(all, ms)] ?? notStarted;
 }

@@ -1,15 +1,15 @@
-/** What a step does, once it is read. */
+/** The parsed form of a scenario step. */
 
-/** Picks messages. Everything left out matches everything. */
+/** Selects messages. An omitted field matches any value. */
 export interface Selector {
   readonly from?: string;
   readonly to?: string;
   /** Sender or receiver. */
   readonly either?: string;
   readonly kind?: string;
-  /** Part of the message as it is shown. */
+  /** A substring of the message's label. */
   readonly containing?: string;
-  /** Only what is held back. */
+  /** Matches only held messages. */
   readonly delayed?: true;
 }
 
@@ -32,7 +32,10 @@ export type Action =
   | { readonly kind: 'change'; readonly node: string; readonly members: readonly string[] }
   | { readonly kind: 'transfer'; readonly node: string; readonly to: string }
   | { readonly kind: 'compact'; readonly node: string }
-  /** `one`: the oldest. `each`: all that are in flight now. `all`: until nothing is left, answers included. */
+  /**
+   * `one`: the oldest. `each`: all that are in flight now. `all`: until nothing is left, responses
+   * included.
+   */
   | { readonly kind: 'deliver'; readonly which: 'one' | 'each' | 'all'; readonly select: Selector }
   | { readonly kind: 'drop' | 'duplicate' | 'hold' | 'release'; readonly select: Selector }
   | {

@@ -1,4 +1,4 @@
-/** What a scenario can expect: a sentence with a test behind it. */
+/** The types of a scenario's expectations, which are assertions written as sentences. */
 
 import type { Facts } from '#src/builtin/consensus/scenario/terms';
 import type { Judge } from './judge.ts';
@@ -9,7 +9,7 @@ export type ReadAnswer =
   | { readonly kind: 'refused' }
   | { readonly kind: 'answered'; readonly value: unknown };
 
-/** As much of the world as expectations look at. */
+/** The state that expectations can inspect. */
 export interface Inspected {
   readonly judge: Judge;
   readonly mailbox: Mailbox;
@@ -19,13 +19,13 @@ export interface Inspected {
   facts(node: string): Facts;
   health(node: string): 'up' | 'down' | 'stopped';
   waiting(): readonly Mail[];
-  /** The state that was made of committed writes. */
+  /** The key's value after the node's committed writes. */
   valueAt(node: string, key: string): unknown;
 }
 
 export interface Judgement {
   readonly ok: boolean;
-  /** What was found, in words. */
+  /** A description of the actual state. */
   readonly seen: string;
 }
 

@@ -1,4 +1,7 @@
-/** The expectations that a scenario can have: one row each, from which the parser, its errors and the documentation come. */
+/**
+ * The table of scenario expectations, which drives the parser, its error messages and the
+ * documentation.
+ */
 
 import { valueText } from '#src/builtin/consensus/scenario/detail';
 import { membersLabel } from '#src/builtin/consensus/scenario/logged';
@@ -11,11 +14,14 @@ import { hasTraits } from './systems.ts';
 export interface ExpectForm {
   readonly form: string;
   readonly example: string;
-  /** Left out: for all systems. */
+  /** The traits that a system needs for this expectation, if any. */
   readonly needs?: readonly Trait[];
   readonly regex: RegExp;
-  /** Throws RangeError on names that mean nothing. */
-  readonly read: (groups: readonly string[], words: Vocabulary) => (world: Inspected) => Judgement;
+  /** Throws RangeError on unknown names. */
+  readonly read: (
+    groups: readonly string[],
+    vocabulary: Vocabulary,
+  ) => (world: Inspected) => Judgement;
 }
 
 const same = (seen: string, wanted: string): Judgement => ({ ok: seen === wanted, seen });
@@ -57,8 +63,8 @@ const outcomes: readonly ExpectForm[] = [
     example: 'C knows Apple',
     needs: ['value'],
     regex: /^(\w+) knows (\S+)$/,
-    read: ([node, value], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, value], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => same(world.facts(name).log[0]?.label ?? 'nothing', String(value));
     },
   },
@@ -90,8 +96,8 @@ const acceptors: readonly ExpectForm[] = [
     example: 'B promised 2.C',
     needs: ['ballots'],
     regex: /^(\w+) promised (\d+\.\w+|nothing)$/,
-    read: ([node, ballot], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, ballot], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => {
         const { promised } = world.facts(name);
         return same(promised === undefined ? 'nothing' : ballotName(promised), String(ballot));
@@ -103,8 +109,8 @@ const acceptors: readonly ExpectForm[] = [
     example: 'B accepted Apple in 1.A',
     needs: ['value'],
     regex: /^(\w+) accepted (\S+ in \d+\.\w+|nothing)$/,
-    read: ([node, what], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, what], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => {
         const [place] = world.facts(name).accepted;
         const seen =
@@ -118,8 +124,8 @@ const acceptors: readonly ExpectForm[] = [
     example: 'C accepted x=1 for slot 1 in 2.C',
     needs: ['log', 'ballots'],
     regex: /^(\w+) accepted (\S+) for slot (\d+) in (\d+\.\w+)$/,
-    read: ([node, label, slot, ballot], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, label, slot, ballot], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => {
         const place = world.facts(name).accepted.find((p) => p.slot === Number(slot));
         const seen =
@@ -148,8 +154,8 @@ const leaders: readonly ExpectForm[] = [
     form: 'NODE is leader | follower | candidate | down | stopped',
     example: 'A is leader',
     regex: /^(\w+) is (leader|follower|candidate|down|stopped)$/,
-    read: ([node, role], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, role], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => {
         const health = world.health(name);
         return same(health === 'up' ? world.facts(name).role : health, String(role));
@@ -161,8 +167,8 @@ const leaders: readonly ExpectForm[] = [
     example: "A's term is 3",
     needs: ['votes'],
     regex: /^(\w+)'s term is (\d+)$/,
-    read: ([node, term], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, term], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => same(String(world.facts(name).term), String(term));
     },
   },
@@ -171,8 +177,8 @@ const leaders: readonly ExpectForm[] = [
     example: "A's view is 3",
     needs: ['views'],
     regex: /^(\w+)'s view is (\d+)$/,
-    read: ([node, view], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, view], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => same(String(world.facts(name).term), String(view));
     },
   },
@@ -181,15 +187,15 @@ const leaders: readonly ExpectForm[] = [
     example: 'C voted for A',
     needs: ['votes'],
     regex: /^(\w+) voted for (\w+)$/,
-    read: ([node, candidate], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, candidate], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => same(world.facts(name).vote ?? 'nobody', String(candidate));
     },
   },
 ];
 
-/** Terms where the expectation gives terms, writes where it gives writes, both where both. */
-function written(log: readonly LogPlace[], wanted: readonly string[]): string {
+/** Formats each entry like the expected one: as a term, a write, or both. */
+function formatLog(log: readonly LogPlace[], wanted: readonly string[]): string {
   if (log.length === 0) return 'empty';
   return log
     .map(({ label, term }, i) => {
@@ -206,10 +212,10 @@ const logs: readonly ExpectForm[] = [
     example: 'log of C is 1 1 2',
     needs: ['log'],
     regex: /^log of (\w+) is (.+)$/,
-    read: ([node, text], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, text], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       const wanted = String(text).split(/[\s,]+/);
-      return (world) => same(written(world.facts(name).log, wanted), wanted.join(' '));
+      return (world) => same(formatLog(world.facts(name).log, wanted), wanted.join(' '));
     },
   },
   {
@@ -217,8 +223,8 @@ const logs: readonly ExpectForm[] = [
     example: 'commit index of A is 3',
     needs: ['log'],
     regex: /^commit index of (\w+) is (\d+)$/,
-    read: ([node, index], words) => {
-      const name = nodeNamed(node, words);
+    read: ([node, index], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => same(String(world.facts(name).commit), String(index));
     },
   },
@@ -227,8 +233,8 @@ const logs: readonly ExpectForm[] = [
     example: 'x is 1 at B',
     needs: ['log'],
     regex: /^(\w+) is (\S+) at (\w+)$/,
-    read: ([key, value, node], words) => {
-      const name = nodeNamed(node, words);
+    read: ([key, value, node], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) =>
         same(valueText(world.valueAt(name, String(key)) ?? 'nothing'), String(value));
     },
@@ -238,14 +244,14 @@ const logs: readonly ExpectForm[] = [
     example: 'read of x at A is unanswered',
     needs: ['requests'],
     regex: /^read of (\w+) at (\w+) is (\S+)$/,
-    read: ([key, node, wanted], words) => {
-      const name = nodeNamed(node, words);
+    read: ([key, node, wanted], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
       return (world) => {
-        const answer = world.lastRead(name, String(key));
-        if (answer === undefined) return { ok: false, seen: 'nobody read it there' };
-        if (answer.kind === 'open') return same('unanswered', String(wanted));
+        const result = world.lastRead(name, String(key));
+        if (result === undefined) return { ok: false, seen: 'nobody read it there' };
+        if (result.kind === 'open') return same('unanswered', String(wanted));
         return same(
-          answer.kind === 'refused' ? 'refused' : valueText(answer.value ?? 'nothing'),
+          result.kind === 'refused' ? 'refused' : valueText(result.value ?? 'nothing'),
           String(wanted),
         );
       };
@@ -259,11 +265,11 @@ const members: readonly ExpectForm[] = [
     example: 'members of A are A, B',
     needs: ['members'],
     regex: /^members of (\w+) are (?:joint (.+) \+ )?(.+)$/,
-    read: ([node, old, now], words) => {
-      const name = nodeNamed(node, words);
-      const last = nodesNamed(now, words);
+    read: ([node, old, now], vocabulary) => {
+      const name = nodeNamed(node, vocabulary);
+      const last = nodesNamed(now, vocabulary);
       const wanted =
-        old === '' ? { members: last } : { members: nodesNamed(old, words), next: last };
+        old === '' ? { members: last } : { members: nodesNamed(old, vocabulary), next: last };
       return (world) => {
         const { configuration } = world.facts(name);
         return same(membersLabel(configuration ?? { members: [] }), membersLabel(wanted));
@@ -277,8 +283,8 @@ const mail: readonly ExpectForm[] = [
     form: 'MESSAGES is in flight | MESSAGES is not in flight | MESSAGES waits for the disk',
     example: 'B -> A promise waits for the disk',
     regex: /^(.+) (is in flight|is not in flight|waits for the disk)$/,
-    read: ([text, where], words) => {
-      const select = parseSelector(String(text), words);
+    read: ([text, where], vocabulary) => {
+      const select = parseSelector(String(text), vocabulary);
       return (world) => {
         const flying = world.mailbox.matching(select).length > 0;
         const waits = world.waiting().some((m) => matches(m, select));
@@ -301,19 +307,22 @@ export const expectForms: readonly ExpectForm[] = [
 ];
 
 /** Throws RangeError that says what is expected. */
-export function parseExpectation(text: string, words: Vocabulary): (world: Inspected) => Judgement {
+export function parseExpectation(
+  text: string,
+  vocabulary: Vocabulary,
+): (world: Inspected) => Judgement {
   const line = text.trim().replace(/\s+/g, ' ');
-  const own = expectForms.filter(({ needs }) => hasTraits(words.system, needs));
+  const own = expectForms.filter(({ needs }) => hasTraits(vocabulary.system, needs));
   for (const { regex, read } of own) {
     const match = regex.exec(line);
     if (match !== null) {
       return read(
         match.slice(1).map((group) => group ?? ''),
-        words,
+        vocabulary,
       );
     }
   }
   throw new RangeError(
-    `"${line}" cannot be expected; expectations of ${words.system.name} are:\n${own.map(({ form }) => `  ${form}`).join('\n')}`,
+    `"${line}" cannot be expected; expectations of ${vocabulary.system.name} are:\n${own.map(({ form }) => `  ${form}`).join('\n')}`,
   );
 }

@@ -1,4 +1,6 @@
-/** The steps that a scenario can have: one row each, from which the parser, its errors and the documentation come. */
+/**
+ * The table of scenario steps, which drives the parser, its error messages and the documentation.
+ */
 
 import { parseWrite } from '#src/builtin/consensus/scenario/detail';
 import type { Trait } from '#src/builtin/consensus/scenario/terms';
@@ -16,10 +18,10 @@ export interface StepForm {
   readonly form: string;
   readonly example: string;
   readonly does: string;
-  /** Left out: for all systems. */
+  /** The traits that a system needs for this step, if any. */
   readonly needs?: readonly Trait[];
   readonly regex: RegExp;
-  /** Groups of the regular expression, empty where absent. Throws RangeError on names that mean nothing. */
+  /** Groups of the regular expression, empty where absent. Throws RangeError on unknown names. */
   readonly read: (groups: readonly string[], words: Vocabulary) => Action;
 }
 
@@ -69,7 +71,7 @@ export function parseSelector(text: string, words: Vocabulary): Selector {
   return { ...select, kind: rest };
 }
 
-/** A selector as it is written. */
+/** The inverse of `parseSelector`. */
 export function selectorText(select: Selector): string {
   const link =
     select.from !== undefined && select.to !== undefined
@@ -277,7 +279,6 @@ const messages: readonly StepForm[] = [
   },
 ];
 
-/** `B crashes` would read well too, but one way to say a thing is enough. */
 const atNode = (kind: 'crash' | 'restart' | 'wipe', does: string): StepForm => ({
   form: `${kind} NODE`,
   example: `${kind} B`,

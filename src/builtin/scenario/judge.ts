@@ -1,4 +1,7 @@
-/** Whether anything is chosen, judged from outside: by what the disks hold and what nodes were told, not by what they believe. */
+/**
+ * An external oracle for agreement. It derives the chosen values from durable acceptances and
+ * commit effects.
+ */
 
 import type { Outcome } from '#reports/scenario/types';
 import {
@@ -13,12 +16,15 @@ interface Chosen {
 }
 
 export class Judge {
-  /** By slot or index; only the first one counts, a second one breaks agreement. */
+  /** The first value chosen in each slot. A different later one violates agreement. */
   readonly chosen = new Map<number, Chosen>();
   broken: string | undefined;
   readonly #quorum: number;
   readonly #single: boolean;
-  /** Who accepted what in which ballot, ever: a disk may forget, but what was chosen stays chosen. */
+  /**
+   * The acceptors of each slot and ballot. Never cleared, because a value stays chosen even if a
+   * disk is wiped.
+   */
   readonly #accepted = new Map<string, Set<string>>();
 
   constructor(quorum: number, single: boolean) {
@@ -26,7 +32,7 @@ export class Judge {
     this.#single = single;
   }
 
-  /** These acceptances reached the disk of a node. */
+  /** Records acceptances that became durable on a node. */
   accepted(node: string, places: readonly AcceptedPlace[]): void {
     for (const { slot, ballot, label } of places) {
       const key = `${slot} ${ballotName(ballot)}`;
@@ -39,7 +45,7 @@ export class Judge {
     }
   }
 
-  /** A node was told that this is decided. */
+  /** Records that a node committed this entry. */
   told(node: string, index: number, { label }: LogPlace): void {
     this.#choose(index, label, `as ${node} says`);
   }

@@ -1,4 +1,6 @@
-/** The network of a scenario: a box of messages in plain sight, which steps deliver, lose, hold back or double. */
+/**
+ * The network of a scenario: the in-flight messages, which steps deliver, drop, delay or duplicate.
+ */
 
 import type { Selector } from './actions.ts';
 import { selectorText } from './grammar.ts';
@@ -42,7 +44,7 @@ export class Mailbox {
     this.#holds.set(selectorText(select), select);
   }
 
-  /** False when nothing is held in these words. */
+  /** Returns false if no hold has exactly this selector. */
   release(select: Selector): boolean {
     return this.#holds.delete(selectorText(select));
   }
@@ -52,7 +54,7 @@ export class Mailbox {
   }
 }
 
-/** Whether a message is one of those meant, held or not. */
+/** Whether a message matches the selector, ignoring `delayed`. */
 export function matches(mail: Omit<Mail, 'number' | 'message'>, select: Selector): boolean {
   const { from, to, either, kind, containing } = select;
   return (

@@ -1,11 +1,10 @@
-/** A played scenario as text for a terminal. */
+/** Renders a scenario run as terminal text. */
 
 import { unreachable } from '#packages/core/errors';
 import { plain } from '#reports/kit/text';
 import { quorumWords } from '#reports/scenario/quorum-text';
 import type { Frame, FrameEvent, PlayedScenario } from '#reports/scenario/types';
 
-/** The whole story, line by line. */
 export function narrate(played: PlayedScenario): readonly string[] {
   const { title, about, system, nodes, frames } = played;
   const head = [

@@ -1,4 +1,7 @@
-/** A node of a scenario: the machine, and what is outside of it: its disk, its clock, and what waits for the disk. */
+/**
+ * A node of a scenario: the algorithm instance, its disk and clock, and the messages that wait for
+ * a sync.
+ */
 
 import { createKv } from '#packages/core/kv/kv';
 import type { Supersedes } from '#src/builtin/consensus/algorithm';
@@ -8,7 +11,7 @@ import type { Mail } from './mailbox.ts';
 interface Write {
   readonly sequence: number;
   readonly records: readonly unknown[];
-  /** What the disk held before may go. */
+  /** The records replace the disk's previous contents. */
   readonly supersedes?: Supersedes;
 }
 
@@ -22,7 +25,7 @@ export interface WorldNode {
   readonly name: string;
   disk: unknown[];
   machine: Machine | undefined;
-  /** Why it stopped itself. */
+  /** The invariant violation that stopped it. */
   stopped: string | undefined;
   incarnation: number;
   nowMs: number;

@@ -1,4 +1,4 @@
-/** From the text of a file to a scenario. */
+/** Parses and validates a scenario file. */
 
 import { BadInput } from '#packages/core/errors';
 import { type QuorumSizes, sizesOf } from '#packages/core/quorum';
@@ -23,7 +23,7 @@ const keys = [
   'steps',
 ];
 
-/** More would be no picture any more. */
+/** More nodes would make the diagram unreadable. */
 const nodesMax = 9;
 
 /** Throws BadInput that names the line, what was found and what is expected. */
@@ -82,7 +82,7 @@ function nodesOf(place: Place): readonly string[] {
   return names;
 }
 
-/** Nodes that are not among them may become members. */
+/** The initial members. Other nodes may join later. */
 function membersOf(place: Place | undefined, words: Vocabulary): readonly string[] {
   if (place === undefined) return words.nodes;
   if (!hasTraits(words.system, ['members'])) {
@@ -91,7 +91,7 @@ function membersOf(place: Place | undefined, words: Vocabulary): readonly string
   return place.list().map((item) => item.read(() => nodeNamed(item.text(), words)));
 }
 
-/** Written down for the reader, and checked: it is not a choice. */
+/** `quorum` only documents the size for readers, so it must equal the actual one. */
 function checkQuorum(
   place: Place | undefined,
   voters: readonly string[],
@@ -113,7 +113,7 @@ function optionValue(text: string): boolean | number | string {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/** The algorithm itself says what it thinks of its options. */
+/** Validates the options by creating a node with them. */
 function optionsOf(place: Place, { system, nodes }: Vocabulary): Readonly<Record<string, unknown>> {
   const entries = place
     .map()
@@ -170,7 +170,7 @@ function disksOf(
   );
 }
 
-/** Texts and lists of texts, except that whole numbers stay numbers. */
+/** Parses a string, a list of strings, or an integer. */
 function fieldOf(place: Place): unknown {
   if (!place.isText()) return place.list().map((item) => item.text());
   const text = place.text();
@@ -201,6 +201,6 @@ function stepOf(place: Place, words: Vocabulary): Step {
   };
 }
 
-/** For errors while playing. */
+/** An error for a step that fails at run time. */
 export const stepError = (scenario: Scenario, step: Step, message: string): BadInput =>
   new BadInput(`${scenario.file}:${step.line}: step "${step.text}": ${message}`);

@@ -1,4 +1,7 @@
-/** Plays a scenario: one frame per step, each with what happened, what the nodes look like after it, and what was expected. */
+/**
+ * Runs a scenario. Each step produces a frame with its events, the resulting node states and the
+ * checked expectations.
+ */
 
 import { unreachable } from '#packages/core/errors';
 import type { Frame, FrameEvent, PlayedScenario } from '#reports/scenario/types';
@@ -12,10 +15,10 @@ import { stepError } from './parse.ts';
 import type { Scenario, Step } from './scenario.ts';
 import { World } from './world.ts';
 
-/** A `deliver all` that needs more never comes to rest. */
+/** A `deliver all` that needs more deliveries is assumed never to quiesce. */
 const deliveriesMax = 5000;
 
-/** Longer than any election timeout, stretched by patience. */
+/** Exceeds any election timeout, including backoff. */
 const timeoutMsMax = 20_000;
 
 /** Throws BadInput that names the line of a step that cannot be done. */
@@ -36,7 +39,7 @@ export function playScenario(scenario: Scenario): PlayedScenario {
     nodes: scenario.nodes,
     quorum: scenario.sizes.commit,
     ...(isFlexible(scenario) ? { electing: scenario.sizes.elect } : {}),
-    ...(isPart(scenario) ? { voters: scenario.voters } : {}),
+    ...(hasNonVoters(scenario) ? { voters: scenario.voters } : {}),
     frames,
     passed: agreed && frames.every((frame) => frame.checks.every(({ ok }) => ok)),
   };
@@ -44,8 +47,8 @@ export function playScenario(scenario: Scenario): PlayedScenario {
 
 const isFlexible = ({ sizes }: Scenario): boolean => sizes.elect !== sizes.commit;
 
-/** Whether some nodes are none of those that count, at the start at least. */
-const isPart = ({ voters, nodes }: Scenario): boolean => voters.length < nodes.length;
+/** Whether some nodes are initially not voters. */
+const hasNonVoters = ({ voters, nodes }: Scenario): boolean => voters.length < nodes.length;
 
 function frameOf(world: World, step: Step | undefined, number: number): Frame {
   const { nodes } = world.scenario;
@@ -106,11 +109,11 @@ function perform(world: World, scenario: Scenario, step: Step, action: Action): 
       return startBallot(world, action, fail);
     case 'answer':
       up(action.node);
-      return answer(world, action, fail);
+      return deliverAndExpect(world, action, fail);
     case 'write':
     case 'read':
       up(action.node);
-      return ask(world, action);
+      return sendRequest(world, action);
     case 'change':
     case 'transfer':
     case 'compact':
@@ -187,7 +190,7 @@ function keepOnly(world: World, node: string, to: readonly string[]): void {
   }
 }
 
-function answer(
+function deliverAndExpect(
   world: World,
   { node, question, reply }: Extract<Action, { readonly kind: 'answer' }>,
   fail: Fail,
@@ -197,7 +200,10 @@ function answer(
   if (!world.saw(reply)) fail(`${node} did not answer "${mail.label}" with ${reply}`);
 }
 
-function ask(world: World, action: Extract<Action, { readonly kind: 'write' | 'read' }>): void {
+function sendRequest(
+  world: World,
+  action: Extract<Action, { readonly kind: 'write' | 'read' }>,
+): void {
   const { node, key } = action;
   const what = action.kind === 'write' ? `write ${key}=${valueText(action.value)}` : `read ${key}`;
   world.input(node, [`A client asks ${node} to ${what}.`], (nowMs, request) => {

@@ -1,4 +1,4 @@
-/** A scenario, read and checked, ready to be played. */
+/** A parsed and validated scenario. */
 
 import type { QuorumSizes } from '#packages/core/quorum';
 import type { Action } from './actions.ts';
@@ -9,7 +9,7 @@ export interface Step {
   readonly line: number;
   readonly text: string;
   readonly say: string;
-  /** Undefined: only words, or only expectations. */
+  /** Undefined for a step with only narration or expectations. */
   readonly action: Action | undefined;
   readonly expect: readonly Expectation[];
 }
@@ -21,15 +21,15 @@ export interface Scenario {
   readonly about: string;
   readonly system: ScenarioSystem;
   readonly nodes: readonly string[];
-  /** At the start; the others are spare. */
+  /** The initial members. Other nodes are spares. */
   readonly members: readonly string[];
-  /** A quorum is of these. */
+  /** The nodes that count towards a quorum. */
   readonly voters: readonly string[];
   readonly sizes: QuorumSizes;
   readonly options: Readonly<Record<string, unknown>>;
   readonly maxBatchEntries: number;
   readonly seed: number;
-  /** What each proposer of single-decree Paxos wants. */
+  /** The value of each proposer in single-decree Paxos. */
   readonly values: ReadonlyMap<string, string>;
   /** Records on the disks at the start. */
   readonly disks: ReadonlyMap<string, readonly unknown[]>;

@@ -1,4 +1,4 @@
-/** What scenarios can be about: every algorithm. */
+/** The systems available in scenarios: all built-in algorithms. */
 
 import type { Roles } from '#packages/core/roles';
 import { algorithms, rolesIn } from '#src/builtin/consensus/algorithms';
@@ -6,9 +6,9 @@ import type { ScenarioTerms, Trait } from '#src/builtin/consensus/scenario/terms
 
 export interface ScenarioSystem extends ScenarioTerms {
   readonly name: string;
-  /** Of its messages, as steps name them. */
+  /** Its message kinds, as steps name them. */
   readonly kinds: readonly string[];
-  /** Throws RangeError for nodes and options that do not go together. */
+  /** Throws RangeError if the members and options are incompatible. */
   rolesOf(members: readonly string[], options: Readonly<Record<string, unknown>>): Roles;
 }
 
@@ -21,7 +21,7 @@ export const scenarioSystems: readonly ScenarioSystem[] = [...algorithms.values(
   }),
 );
 
-/** Whether a step or an expectation that needs these traits can be about this system. */
+/** Whether the system has all the traits that a step or expectation needs. */
 export const hasTraits = (system: ScenarioTerms, needs: readonly Trait[] | undefined): boolean =>
   needs === undefined || needs.every((trait) => system.traits.includes(trait));
 

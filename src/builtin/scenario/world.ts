@@ -1,4 +1,7 @@
-/** Nodes of the real algorithms, with disks and clocks of their own and a mailbox between them. Every move is put on record. */
+/**
+ * The cluster of a scenario: real algorithm instances with their own disks and clocks, connected by
+ * a mailbox. It records every event.
+ */
 
 import { BrokenInvariant } from '#packages/core/invariant';
 import { createKv } from '#packages/core/kv/kv';
@@ -19,7 +22,6 @@ import { type Mail, Mailbox } from './mailbox.ts';
 import { blank, type WorldNode } from './node.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Steps of a clock, ms. */
 export const tickMs = 10;
 
 export interface ReadRequest {
@@ -30,13 +32,13 @@ export interface ReadRequest {
 
 type Words = string[];
 
-/** A snapshot: what was written, and for the reader by what. */
-interface Kept {
+/** The key-value state, plus the decided entries for display. */
+interface Snapshot {
   readonly values: unknown;
   readonly decided: readonly LogPlace[];
 }
 
-/** Why a client got no answer, in words. */
+/** Descriptions of the rejection reasons. */
 const reasons: Readonly<Record<string, string>> = {
   'not-leader': 'it is not the leader; the request had no effect',
   overloaded: 'it is overloaded; the request had no effect',
@@ -58,7 +60,7 @@ export class World {
   #seen = new Set<string>();
   readonly #nodes: ReadonlyMap<string, WorldNode>;
   #lastRequest = 0;
-  /** Sentences about a change of term, which come before what is made of the message. */
+  /** The number of leading sentences about a term change, which precede those about the message. */
   #prelude = 0;
 
   constructor(scenario: Scenario) {
@@ -66,7 +68,7 @@ export class World {
     this.judge = new Judge(scenario.sizes.commit, scenario.system.traits.includes('value'));
     this.#nodes = new Map(scenario.nodes.map((name) => [name, blank(name)]));
     for (const node of this.#nodes.values()) {
-      this.#reachDisk(node, scenario.disks.get(node.name) ?? []);
+      this.#persist(node, scenario.disks.get(node.name) ?? []);
       this.#start(node);
     }
   }
@@ -91,7 +93,7 @@ export class World {
       const { disk: records, machine, decided } = this.node(node);
       return { node, facts: system.facts({ members, records, machine, decided }) };
     });
-    // Where members change, some nodes count only now and then.
+    // With membership changes the voters vary, so quorums are not counted.
     const isCounted = !steps.some(({ action }) => action?.kind === 'change');
     return system.agreements(disks).map(({ words, nodes: all, quorum, but }) => {
       const names = `${words} ${all.join(', ')}`;
@@ -119,7 +121,7 @@ export class World {
     return events;
   }
 
-  /** Whether an event of this kind, or a message of this kind sent, came of the latest input. */
+  /** Whether the latest input produced an event or message of this kind. */
   saw(kind: string): boolean {
     return this.#seen.has(kind);
   }
@@ -128,7 +130,7 @@ export class World {
     this.#events.push(event);
   }
 
-  /** Gives a running node an input, and puts on record what comes of it. */
+  /** Steps a running node and records the result. */
   input(
     name: string,
     first: readonly string[],
@@ -142,21 +144,21 @@ export class World {
     this.#step(node, make(node.nowMs, this.#lastRequest), words);
   }
 
-  /** What the node has applied leaves its log. */
+  /** Snapshots the node's applied state and compacts its log. */
   compact(name: string): void {
     const { kv, decided } = this.node(name);
     const index = decided.length;
-    const state: Kept = { values: kv.snapshot(), decided: [...decided] };
+    const state: Snapshot = { values: kv.snapshot(), decided: [...decided] };
     const words = `${name} keeps the state after index ${index}, and none of the entries up to there.`;
     this.input(name, [words], (nowMs) => ({ kind: 'compact', nowMs, index, state }));
   }
 
-  /** Remembers a read before it is asked. */
+  /** Registers a read before it is sent. */
   expectRead(request: number, node: string, key: string): void {
     this.reads.set(request, { node, key, answer: { kind: 'open' } });
   }
 
-  /** Lets the clock of a node run until `enough` says so, at most this long. Returns whether it did. */
+  /** Advances a node's clock by up to `ms`, until `enough` holds. Returns whether it did. */
   tick(name: string, ms: number, enough: () => boolean, first: string): boolean {
     const node = this.node(name);
     const words = [first];
@@ -187,11 +189,11 @@ export class World {
     const words: Words = [];
     this.record({ kind: 'received', mail: number, from, to, label, before, words });
     const input = { kind: 'message', nowMs: node.nowMs, from, message: mail.message } as const;
-    const told: Words = [];
+    const narration: Words = [];
     this.#prelude = 0;
-    const sent = this.#step(node, input, told);
+    const sent = this.#step(node, input, narration);
     const why = this.scenario.system.why(to, from, mail.message, facts, sent);
-    words.push(...told.slice(0, this.#prelude), ...why, ...told.slice(this.#prelude));
+    words.push(...narration.slice(0, this.#prelude), ...why, ...narration.slice(this.#prelude));
     if (words.length === 0)
       words.push(`${to} ${sent.length > 0 ? 'responds' : 'has nothing to do'}.`);
   }
@@ -221,7 +223,7 @@ export class World {
     node.stopped = undefined;
     const empty = node.disk.length === 0;
     this.#start(node);
-    // A state that the disk holds is handed over with the first thing that happens.
+    // A recovered snapshot is emitted by the first step.
     this.#step(node, { kind: 'tick', nowMs: node.nowMs }, []);
     const rows = this.picture(name).rows.map(([row, value]) => `${row} ${value}`);
     const from = empty ? 'an empty disk' : 'its disk';
@@ -316,7 +318,7 @@ export class World {
         this.#commit(node, effect, words);
         return;
       case 'restore': {
-        const { values, decided } = effect.state as Kept;
+        const { values, decided } = effect.state as Snapshot;
         node.kv.restore(values);
         node.decided = [...decided];
         return;
@@ -330,10 +332,10 @@ export class World {
         words.push(`${node.name} tells its client that leadership is transferred.`);
         return;
       case 'readReady':
-        this.#answerRead(node, effect.request, words);
+        this.#serveRead(node, effect.request, words);
         return;
       case 'answered':
-        this.#answer(node, effect.request, effect.result, words);
+        this.#respond(node, effect.request, effect.result, words);
         return;
       case 'reject':
         this.#reject(node, effect.request, effect.reason, words);
@@ -350,7 +352,7 @@ export class World {
     this.#seen.add(kind);
     const mail: Mail = { number: this.mailbox.next(), from: node.name, to, kind, label, message };
     if (afterDurable <= node.durable) {
-      this.#fly(mail);
+      this.#transmit(mail);
       return;
     }
     node.waiting.push({ mail, afterDurable });
@@ -359,7 +361,7 @@ export class World {
     this.record({ kind: 'waiting', mail: mail.number, from: node.name, to, label, words });
   }
 
-  #fly(mail: Mail): void {
+  #transmit(mail: Mail): void {
     const { number, from, to, label } = mail;
     this.mailbox.flying.push(mail);
     this.record({ kind: 'sent', mail: number, from, to, label, words: '' });
@@ -370,17 +372,17 @@ export class World {
     if (last === undefined) return [];
     for (const { records, supersedes } of node.writes) {
       if (supersedes !== undefined) node.disk = [];
-      this.#reachDisk(node, records);
+      this.#persist(node, records);
     }
     node.writes = [];
     node.durable = last.sequence;
     const ready = node.waiting.filter(({ afterDurable }) => afterDurable <= node.durable);
     node.waiting = node.waiting.filter(({ afterDurable }) => afterDurable > node.durable);
-    for (const { mail } of ready) this.#fly(mail);
+    for (const { mail } of ready) this.#transmit(mail);
     return this.#step(node, { kind: 'durable', nowMs: node.nowMs, sequence: last.sequence }, words);
   }
 
-  #reachDisk(node: WorldNode, records: readonly unknown[]): void {
+  #persist(node: WorldNode, records: readonly unknown[]): void {
     for (const record of records) {
       node.disk.push(record);
       this.judge.accepted(node.name, this.scenario.system.acceptedBy(record));
@@ -401,15 +403,15 @@ export class World {
     if (request !== undefined) words.push(`${node.name} tells its client: ${label} is done.`);
   }
 
-  #answerRead(node: WorldNode, request: number, words: Words): void {
+  #serveRead(node: WorldNode, request: number, words: Words): void {
     const read = this.reads.get(request);
     if (read === undefined) return;
     const response = node.kv.query({ f: 'read', key: read.key });
-    this.#answer(node, request, response.kind === 'ok' ? response.result : null, words);
+    this.#respond(node, request, response.kind === 'ok' ? response.result : null, words);
   }
 
-  /** A write is answered without a value. */
-  #answer(node: WorldNode, request: number, value: unknown, words: Words): void {
+  /** A write's response has no value. */
+  #respond(node: WorldNode, request: number, value: unknown, words: Words): void {
     const read = this.reads.get(request);
     if (read !== undefined) read.answer = { kind: 'answered', value };
     const what =
@@ -421,7 +423,7 @@ export class World {
     const read = this.reads.get(request);
     if (read !== undefined) read.answer = { kind: 'refused' };
     const what = read === undefined ? 'the request' : `the read of ${read.key}`;
-    // A leader too refuses commands, while it hands its lead over or its log is closed.
+    // A leader also rejects commands during a leadership transfer or after a stop-sign.
     const isClosed = reason === 'not-leader' && node.machine?.status().role === 'leader';
     const why = isClosed
       ? 'it accepts no commands now; the request had no effect'

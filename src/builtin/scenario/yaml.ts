@@ -1,4 +1,7 @@
-/** YAML with line numbers: every complaint names the line, what was found and what is expected. */
+/**
+ * Reads YAML with line numbers, so that each error names the line, the actual value and the
+ * expected one.
+ */
 
 import { type Document, isAlias, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
 import { BadInput } from '#packages/core/errors';
@@ -10,7 +13,7 @@ interface Source {
   readonly document: Document;
 }
 
-/** One value of the file, and where it stands. */
+/** A YAML value with its source position. */
 export class Place {
   readonly #source: Source;
   /** Errors point here, also when it is an alias. */
@@ -51,7 +54,7 @@ export class Place {
     return isScalar(this.#node);
   }
 
-  /** A text; numbers are taken as they are written. */
+  /** A string. Numbers keep their source spelling. */
   text(): string {
     if (!isScalar(this.#node) || this.#node.value === null) this.#expected('a string');
     return typeof this.#node.value === 'string'
@@ -59,7 +62,7 @@ export class Place {
       : (this.#node.source ?? JSON.stringify(this.#node.value));
   }
 
-  /** A whole number from `min`. */
+  /** An integer of at least `min`. */
   count(min: number): number {
     const value = isScalar(this.#node) ? Number(this.#node.value) : Number.NaN;
     if (!Number.isSafeInteger(value) || value < min)
@@ -74,7 +77,7 @@ export class Place {
     );
   }
 
-  /** Its keys, which must be among the allowed ones. No list: any key. */
+  /** A mapping, whose keys must be in `allowed` if that is given. */
   map(allowed?: readonly string[]): ReadonlyMap<string, Place> {
     if (!isMap(this.#node)) this.#expected('a mapping (key: value)');
     const out = new Map<string, Place>();
@@ -98,7 +101,7 @@ export class Place {
     return out;
   }
 
-  /** Runs a reader that throws RangeError, and gives its complaint the line. */
+  /** Runs `reader`, and adds the line number to any RangeError. */
   read<T>(reader: () => T): T {
     try {
       return reader();
@@ -109,7 +112,7 @@ export class Place {
   }
 }
 
-/** Throws BadInput on what is not YAML. */
+/** Throws BadInput on invalid YAML. */
 export function readYaml(file: string, text: string): Place {
   const { document, lines } = parseUserYaml(text, file);
   return new Place({ file, lines, document }, document.contents, 'the scenario');

@@ -1,8 +1,7 @@
 /**
- * The lines of clients to their nodes, for the client library of real nodes (src/builtin/node/session-client.ts), which knows what an outcome means.
- * A line is a connection that is dialled when it is needed, and one request at a time; as over TCP:
- *
- *     nobody listens -> not sent      the connection breaks, or time runs out, after the request left -> no answer
+ * Simulated connections for the real client library (src/builtin/node/session-client.ts). Each is
+ * dialled on demand and carries one request at a time. As over TCP, a refused connection yields
+ * `not-sent`, and a reset or timeout after sending yields `no-answer`.
  */
 
 import type { CutStyle, Node } from '#nemesis/world/world';
@@ -21,13 +20,13 @@ export interface ClientPortParts {
   readonly hash: TraceHash | undefined;
 }
 
-/** All lines to one node, and how they are cut. */
+/** All client connections to one node, and their partition state. */
 export class ClientPort {
   readonly node: SimNode;
   readonly #parts: ClientPortParts;
   readonly #lines = new Set<SimLine>();
-  /** Requests at the node, by its number for them. */
-  readonly #asked = new Map<number, { readonly line: SimLine; readonly connection: number }>();
+  /** Pending requests, by the node's request id. */
+  readonly #pending = new Map<number, { readonly line: SimLine; readonly connection: number }>();
   #cut: CutStyle | undefined;
   #opened = 0;
 
@@ -40,9 +39,9 @@ export class ClientPort {
     return this.#cut;
   }
 
-  /** Requests that reached the node and that it has not answered, whether or not anybody waits for the answers. */
+  /** The number of requests that the node has not responded to, including abandoned ones. */
   get owed(): number {
-    return this.#asked.size;
+    return this.#pending.size;
   }
 
   open(): Line {
@@ -72,35 +71,35 @@ export class ClientPort {
     hash?.number(timeline.nowNs());
     hash?.json(body);
     const request = this.node.nextRequest();
-    this.#asked.set(request, { line, connection });
+    this.#pending.set(request, { line, connection });
     this.node.client(request, body);
   }
 
-  /** The node answers. False when nobody asked this, or it was answered before. */
+  /** Delivers the node's response. Returns false if the request is not pending. */
   reply(request: number, response: ClientResponse): boolean {
-    const asked = this.#asked.get(request);
-    if (asked === undefined) return false;
-    this.#asked.delete(request);
-    asked.line.respond(asked.connection, response);
+    const pending = this.#pending.get(request);
+    if (pending === undefined) return false;
+    this.#pending.delete(request);
+    pending.line.respond(pending.connection, response);
     return true;
   }
 
   /** The node's process is gone. */
   gone(): void {
-    this.#asked.clear();
+    this.#pending.clear();
     for (const line of this.#lines) line.breakOff('connection closed');
   }
 }
 
 interface Waiting {
   readonly body: ClientRequest;
-  readonly settle: (answer: Answer) => void;
+  readonly settle: (reply: Answer) => void;
   readonly timeoutMs: number;
   sent: boolean;
 }
 
-/** Something on its way along a line. */
-class Trip implements Due {
+/** A scheduled delivery on a connection. */
+class Delivery implements Due {
   readonly #line: SimLine;
   readonly #connection: number;
   readonly #act: () => void;
@@ -124,7 +123,7 @@ class SimLine implements Line {
   #state: 'none' | 'dialling' | 'connected' = 'none';
   #sequence = 0;
   #waiting: Waiting | undefined;
-  /** What arrived on a held line. */
+  /** Deliveries buffered by a `hold` partition. */
   #held: (() => void)[] = [];
   #lastArrivalNs = 0;
   #closed = false;
@@ -134,11 +133,12 @@ class SimLine implements Line {
     this.#port = port;
     this.#parts = parts;
     this.#key = key;
-    // What was asked may still be on its way on this connection: the next request takes a new one.
+    // A timed-out request may still be in flight on this connection, so the next one uses a new
+    // connection.
     this.#deadline = new Deadline(parts.timeline, () => this.#timeOut());
   }
 
-  ask(body: ClientRequest, timeoutMs: number, settle: (answer: Answer) => void): void {
+  ask(body: ClientRequest, timeoutMs: number, settle: (reply: Answer) => void): void {
     if (this.#closed) return settle({ kind: 'not-sent', error: 'the connection was closed' });
     this.#deadline.set(this.#parts.timeline.nowNs() + timeoutMs * 1e6);
     this.#waiting = { body, settle, timeoutMs, sent: false };
@@ -148,13 +148,13 @@ class SimLine implements Line {
 
   close(): void {
     this.#closed = true;
-    this.#hangUp('the connection was closed');
+    this.#disconnect('the connection was closed');
     this.#port.forget(this);
   }
 
-  /** The other side, or the way to it, broke the connection. */
+  /** The node or the network reset the connection. */
   breakOff(why: string): void {
-    if (this.#state !== 'none') this.#hangUp(`${this.#port.node.id}: ${why}`);
+    if (this.#state !== 'none') this.#disconnect(`${this.#port.node.id}: ${why}`);
   }
 
   release(): void {
@@ -166,7 +166,7 @@ class SimLine implements Line {
     this.#travel(() => this.#settle({ kind: 'answered', response }));
   }
 
-  /** At its other end. */
+  /** Completes a delivery, unless the connection is stale or partitioned. */
   arrived(connection: number, act: () => void): void {
     if (connection !== this.#connection) return;
     const { cut } = this.#port;
@@ -179,7 +179,7 @@ class SimLine implements Line {
     this.#connection += 1;
     this.#travel(() => {
       if (!this.#port.node.isListening || this.#port.cut === 'refuse') {
-        return this.#hangUp(`${this.#port.node.id}: connection refused`);
+        return this.#disconnect(`${this.#port.node.id}: connection refused`);
       }
       this.#state = 'connected';
       this.#transmit();
@@ -195,37 +195,36 @@ class SimLine implements Line {
     this.#travel(() => this.#port.arrive(this, connection, body));
   }
 
-  /** One way along the line, in order, if it is the same connection by then. */
+  /** Schedules a FIFO delivery after the one-way latency. */
   #travel(act: () => void): void {
     const { timeline, latencyMs } = this.#parts;
     this.#sequence += 1;
     const ms = draw(latencyMs, mix(this.#key ^ timeline.course, this.#sequence));
     this.#lastArrivalNs = Math.max(this.#lastArrivalNs, timeline.nowNs() + Math.round(ms * 1e6));
-    timeline.push(this.#lastArrivalNs, new Trip(this, this.#connection, act));
+    timeline.push(this.#lastArrivalNs, new Delivery(this, this.#connection, act));
   }
 
   #timeOut(): void {
     const ms = Math.round(this.#waiting?.timeoutMs ?? 0);
-    this.#hangUp(`no response from ${this.#port.node.id} within ${ms} ms`);
+    this.#disconnect(`no response from ${this.#port.node.id} within ${ms} ms`);
   }
 
-  #hangUp(error: string): void {
+  #disconnect(error: string): void {
     this.#state = 'none';
     this.#connection += 1;
     this.#held = [];
     this.#settle({ kind: this.#waiting?.sent === true ? 'no-answer' : 'not-sent', error });
   }
 
-  #settle(answer: Answer): void {
+  #settle(reply: Answer): void {
     const waiting = this.#waiting;
     if (waiting === undefined) return;
     this.#waiting = undefined;
     this.#deadline.clear();
-    waiting.settle(answer);
+    waiting.settle(reply);
   }
 }
 
-/** The node that a client asks for. */
 export const portOf = (ports: ReadonlyMap<Node, ClientPort>, node: Node): ClientPort => {
   const port = ports.get(node);
   if (port === undefined) throw new RangeError(`no such node: ${node}`);

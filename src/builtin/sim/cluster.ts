@@ -73,7 +73,7 @@ export class PortableCluster {
   readonly #members: MembersInForce;
   readonly #damaged: DamagedNodes;
   readonly #unused: Node[];
-  readonly #patience: Required<Patience>;
+  readonly #clientTimeouts: Required<Patience>;
   readonly #queries: readonly string[] | undefined;
   /** The number of matching responses that a client needs; undefined if it trusts a single node. */
   readonly #agreeing: number | undefined;
@@ -96,7 +96,7 @@ export class PortableCluster {
     this.#members = new MembersInForce(setup.nodes);
     this.#damaged = new DamagedNodes(this.#members, (members) => rolesIn(setup.program, members));
     this.#unused = [...spares];
-    this.#patience = {
+    this.#clientTimeouts = {
       ...options.clients,
       shortestAttemptMs: Math.min(shortestAttemptMs, options.clients.attemptTimeoutMs),
     };
@@ -141,7 +141,12 @@ export class PortableCluster {
 
   /** A client's connection to a node, with the retries and the outcomes of the client library. */
   connect(node: Node): Connection {
-    const connection = connectOver(this.#openLine(node), this.#time, this.#patience, this.#queries);
+    const connection = connectOver(
+      this.#openLine(node),
+      this.#time,
+      this.#clientTimeouts,
+      this.#queries,
+    );
     return {
       start: (call, timeoutMs, settle) => connection.start(call, timeoutMs, settle),
       call: (call, timeoutMs) =>
@@ -184,7 +189,7 @@ export class PortableCluster {
   /** Stops the network's background loss, duplication and reordering, and restores the default client timeouts. */
   calm(): void {
     this.#network.calm();
-    Object.assign(this.#patience, usualPatience);
+    Object.assign(this.#clientTimeouts, usualPatience);
     if (!this.#healsBandwidth) return;
     this.#network.unlimit();
     this.#diskSpeed.unlimit();

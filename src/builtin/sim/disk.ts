@@ -1,12 +1,13 @@
 /**
- * The disk of one node: what was written, what of it is durable, and what a crash or damage leaves.
+ * A node's simulated disk, with crashes and corruption. A write goes to the page cache, and is
+ * durable after a sync. A crash treats unsynced writes in one of three ways:
  *
- *     write -> in the page cache: survives the process, not the machine      sync -> durable
- *     crash    kept: a process died    lost: power failed, nothing unsynced is there    torn: each unsynced write is lost, kept, or
- *              there in part, in sectors of 512 B or 4 KiB
+ *     kept   process crash: all survive
+ *     lost   power loss: none survive
+ *     torn   power loss: each is lost, kept, or partly kept in 512 B or 4 KiB sectors
  *
- * Batches are kept as the records they hold. Bytes are made, in the real format of the log, only when something happens to
- * bytes (a torn write, damage), and then the real recovery reads them.
+ * Batches are stored as records. They are encoded in the real WAL format only for torn writes and
+ * corruption, and the real recovery code then decodes them.
  */
 
 import type { DiskDamage, Unsynced } from '#nemesis/world/world';
@@ -25,12 +26,12 @@ const textsOf = (items: readonly unknown[]): string[] => items.map((item) => JSO
 const bytesOf = ({ number, synced, items, arePieces }: Batch): Buffer =>
   encodeBatch(number, synced, textsOf(items), arePieces);
 
-/** Zeros behind the last batch: room made in advance. */
-const room = (bytes: number): Buffer => Buffer.alloc(bytes);
+/** Preallocated space after the last batch. */
+const zeros = (bytes: number): Buffer => Buffer.alloc(bytes);
 
 export class SimDisk extends MemoryDisk {
   readonly #bounded: boolean;
-  /** The log's bytes, when they are not those of the batches: after a torn write or damage. */
+  /** The log's bytes after a torn write or corruption, when they differ from the batches. */
   #image: Buffer | undefined;
 
   constructor(key: number, bounded: boolean, beside?: SimDisk) {
@@ -42,16 +43,15 @@ export class SimDisk extends MemoryDisk {
     return new SimDisk(this.key, this.#bounded, this);
   }
 
-  /** The log's name was lost with the power: nobody finds again what it holds. */
+  /** Power loss dropped the log's directory entry, and with it the contents. */
   override unlink(): void {
     super.unlink();
     this.#image = undefined;
   }
 
-  /** The process dies, or the machine with it. */
   override crash(unsynced: Unsynced): void {
     this.crashes += 1;
-    // These bytes are on the disk itself, and the node has not run since they got there.
+    // The image is already durable, and the node has not run since it was made.
     if (this.#image !== undefined) return;
     if (unsynced === 'lost') {
       this.batches.truncate(this.durable);
@@ -62,8 +62,8 @@ export class SimDisk extends MemoryDisk {
   }
 
   /**
-   * Reads the log as a starting node does: cuts off a torn tail and makes durable what is left. Throws WalCorrupt when it was
-   * damaged where it had been on disk, and the system's error when the disk fails.
+   * Recovers the log as at startup: truncates a torn tail and syncs the rest. Throws WalCorrupt if
+   * synced data is corrupt, or an injected I/O error.
    */
   override recover(): Found {
     const error = this.fail('fdatasync', (code) => code === 'EIO');
@@ -76,7 +76,7 @@ export class SimDisk extends MemoryDisk {
       const { records, lastBatch, torn, compactedBytes } = decodeLog(this.#image);
       const why = torn === undefined ? {} : { torn: torn.reason };
       found = { records, lastBatch, compactedBytes, ...why };
-      // Batches come back together or not at all, so what is left is a first part of them.
+      // Batches are atomic, so a prefix of them remains.
       this.batches.truncate(lastBatch);
       this.#image = undefined;
     }
@@ -84,7 +84,10 @@ export class SimDisk extends MemoryDisk {
     return found;
   }
 
-  /** Does this to the files of a node that is down. Throws Unavailable for what no node could survive without breaking promises. */
+  /**
+   * Corrupts a stopped node's files. Throws Unavailable for undetectable loss, which no algorithm
+   * tolerates.
+   */
   override damage(damage: DiskDamage): string {
     if (this.dropped.size > 0) this.#loseDropped();
     const done = this.#damage(damage);
@@ -95,7 +98,7 @@ export class SimDisk extends MemoryDisk {
   #damage(damage: DiskDamage): string {
     switch (damage.kind) {
       case 'bit-rot':
-        return this.#rot(damage.sectors, damage.seed);
+        return this.#flipBits(damage.sectors, damage.seed);
       case 'misdirected':
         return this.#misdirect(damage.seed);
       case 'truncated':
@@ -107,7 +110,7 @@ export class SimDisk extends MemoryDisk {
     }
   }
 
-  /** Nobody holds the lost pages in memory any more: they read back as the zeros that the room ahead was made of. */
+  /** Evicts the pages whose writeback failed, so that they read back as preallocated zeros. */
   #loseDropped(): void {
     this.loseTail();
     const isHole = [...this.dropped].some((number) => number <= this.batches.length);
@@ -127,7 +130,7 @@ export class SimDisk extends MemoryDisk {
       Buffer.concat([
         this.#header(),
         ...this.batches.slice(0).map((batch) => this.#read(batch)),
-        room(pageBytes),
+        zeros(pageBytes),
       ])
     );
   }
@@ -151,7 +154,7 @@ export class SimDisk extends MemoryDisk {
     const unsynced = this.batches.slice(this.durable);
     const image = Buffer.concat([
       whole,
-      room(pageBytes + unsynced.reduce((n, b) => n + bytesOf(b).length, 0)),
+      zeros(pageBytes + unsynced.reduce((n, b) => n + bytesOf(b).length, 0)),
     ]);
     let offset = whole.length;
     for (const batch of unsynced) {
@@ -165,8 +168,8 @@ export class SimDisk extends MemoryDisk {
     return image;
   }
 
-  /** Flips one bit in each of some sectors of the log, where later batches show that it had been on disk. */
-  #rot(sectors: number, seed: number): string {
+  /** Flips bits in the part of the log that later batches mark as synced. */
+  #flipBits(sectors: number, seed: number): string {
     const image = Buffer.from(this.bytes());
     const end = this.#provenEnd();
     if (end <= fileHeaderBytes)
@@ -175,7 +178,7 @@ export class SimDisk extends MemoryDisk {
     for (let i = 0; i < sectors; i += 1) {
       const bits = mix(mix(seed, salts.damage), i);
       const offset = fileHeaderBytes + (bits % (end - fileHeaderBytes));
-      // Two flips of one bit would be none.
+      // A second flip could undo the first.
       if (offsets.includes(offset)) continue;
       image[offset] = (image[offset] as number) ^ (1 << (mix(bits, 1) % 8));
       offsets.push(offset);
@@ -215,7 +218,10 @@ export class SimDisk extends MemoryDisk {
     return `the log ends at ${Math.max(fileHeaderBytes, keep)} instead of ${end}`;
   }
 
-  /** Up to here a later header says that the log had been on disk, so damage before it cannot pass for a torn write. */
+  /**
+   * The end of the prefix that a later batch header marks as synced. Corruption there cannot be
+   * mistaken for a torn write.
+   */
   #provenEnd(): number {
     const proven = this.batches.lastSynced;
     if (!this.#bounded) return this.bytes().length - pageBytes;
@@ -225,7 +231,9 @@ export class SimDisk extends MemoryDisk {
   }
 }
 
-/** Some of the sectors of one write, at its offset in the file; sectors are where the disk has them, not where the write begins. */
+/**
+ * Keeps a random subset of a write's sectors. Sectors are aligned to the file, not to the write.
+ */
 function tearOne(bytes: Buffer, offset: number, image: Buffer, bits: number): void {
   const grain = mix(bits, salts.grain) % 2 === 0 ? sectorBytes : pageBytes;
   for (let at = offset; at < offset + bytes.length; ) {

@@ -1,17 +1,18 @@
 /**
- * The folder of one node: the files by which it starts, and what a loss of power leaves of them.
+ * A node's simulated data directory, with power loss semantics.
  *
- *     write -> in the page cache    sync -> the bytes are durable, under whatever name    rename, new name -> in the folder's journal
- *     syncDirectory -> the journal is durable: only now a new or renamed file is found again under its name
+ *     write           goes to the page cache
+ *     sync            makes a file's contents durable, but not its name
+ *     create, rename  go to the directory's journal
+ *     syncDirectory   makes the journal durable
  *
- * What the log holds is not here but in the SimDisk; here is only its name.
+ * Only the WAL's directory entry is modelled here. SimDisk holds its contents.
  */
 
 import type { Unsynced } from '#nemesis/world/world';
 import { mix } from '../../sim/mix.ts';
 import type { Files } from '../node/durable-file.ts';
 
-/** What a name leads to. */
 interface Inode {
   bytes: Uint8Array;
   durable: Uint8Array;
@@ -37,11 +38,11 @@ function apply(names: Map<string, Inode>, change: Change): void {
 }
 
 export class SimFolder implements Files {
-  /** 32 bits that are this folder's own, from the seed. */
+  /** This directory's 32-bit random key, derived from the seed. */
   readonly #key: number;
   #names = new Map<string, Inode>();
   readonly #durable = new Map<string, Inode>();
-  /** What was done to the names and is not durable, in order. */
+  /** Unsynced directory operations, in order. */
   #journal: Change[] = [];
   #losses = 0;
 
@@ -73,7 +74,7 @@ export class SimFolder implements Files {
     this.#change({ kind: 'rename', from, to });
   }
 
-  /** There is one, and it was there before. */
+  /** The only directory always exists. */
   makeDirectory(): void {}
 
   syncDirectory(): void {
@@ -90,7 +91,10 @@ export class SimFolder implements Files {
     );
   }
 
-  /** The process dies, or the machine with it. Torn: a first part of the journal was written, and the bytes of some files. */
+  /**
+   * Applies a process crash or power loss. With `torn`, a prefix of the journal and some files'
+   * contents survive.
+   */
   crash(unsynced: Unsynced): void {
     if (unsynced === 'kept') return;
     this.#losses += 1;
@@ -127,7 +131,7 @@ export class Interrupted extends Error {
   override readonly name = 'Interrupted';
 }
 
-/** The calls of a process that is killed after so many of them; the next one throws Interrupted. */
+/** Simulates a kill: after `calls` mutating calls, the next one throws Interrupted. */
 export function interruptedAfter(calls: number, files: Files): Files {
   let left = calls;
   const counted = <T>(call: () => T): T => {

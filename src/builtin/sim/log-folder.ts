@@ -1,6 +1,6 @@
 /**
- * The files of a simulated node's log, in virtual time: what they hold is the SimDisk's, which of them has the log's name is the SimFolder's. The
- * log itself is that of a real node (src/builtin/node/wal.ts).
+ * The file I/O behind a simulated node's WAL, in virtual time. SimDisk holds the contents and
+ * SimFolder the directory entries. The WAL code itself is the real one (src/builtin/node/wal.ts).
  */
 
 import { draw, mix, type Spread } from '../../sim/mix.ts';
@@ -21,23 +21,23 @@ export interface SimLogParts {
   readonly speed: DiskSpeed;
   /** A longer write completes asynchronously, as in a real node. */
   readonly shortWriteBytes: number;
-  /** 32 bits that are this log's own, from the seed, the node and its incarnation. */
+  /** A 32-bit random key, derived from the seed, the node and its incarnation. */
   readonly key: number;
-  /** Performs what the disk reports, at once or when the process runs again. */
+  /** Delivers an I/O completion now, or when a paused process resumes. */
   readonly interrupt: (report: () => void) => void;
   readonly onWrite: ((batch: number, items: readonly unknown[]) => void) | undefined;
   readonly onSync: ((batch: number) => void) | undefined;
   readonly onRename?: () => void;
 }
 
-/** Between two calls on the folder, ms: a crash can come there. */
+/** A rename takes time, so that a crash can occur between directory operations. */
 const renameMs = 0.05;
 
 const salts = { folder: 7 } as const;
 
 /**
- * The log files of a node, the oldest first, by what the folder holds under their names. Those older than the one that has the log's name for
- * good are gone.
+ * A node's log files, oldest first, keyed by a marker that the folder stores as their contents.
+ * Files older than the durably renamed WAL are discarded.
  */
 export class LogFiles {
   readonly #folder: SimFolder;
@@ -48,7 +48,7 @@ export class LogFiles {
     this.#files = new Map([[mark, first]]);
   }
 
-  /** The one with the log's name; without any, the oldest. */
+  /** The file currently named as the WAL, or else the oldest. */
   get log(): Disk {
     const mark = this.#folder.exists(walFileName) ? this.#folder.read(walFileName) : undefined;
     const [oldest] = this.#files.values();
@@ -59,7 +59,7 @@ export class LogFiles {
     const mark = new Uint8Array(1);
     const file = this.log.createBeside();
     this.#files.set(mark, file);
-    // Whether its bytes are on disk is its own affair.
+    // The marker is synced at once, because the disk models the durability of the contents.
     this.#folder.write(path, mark);
     this.#folder.sync(path);
     return file;
@@ -86,7 +86,7 @@ export class SimLogFolder implements LogFolder<unknown> {
     this.#parts = parts;
   }
 
-  /** The process is gone: nothing that it asked for happens any more. */
+  /** Cancels the pending I/O of a process that has exited. */
   cut(): void {
     this.#isCut = true;
   }
@@ -95,7 +95,7 @@ export class SimLogFolder implements LogFolder<unknown> {
     return this.#isCut;
   }
 
-  /** The log as it was found. */
+  /** Opens the recovered log. */
   open(): SimLogFile {
     return new SimLogFile(walFileName, this.#parts.files.log, this, this.#parts);
   }
@@ -135,10 +135,10 @@ export class SimLogFolder implements LogFolder<unknown> {
   }
 }
 
-/** Made once for each sync that may be in flight. */
+/** A reusable slot for an in-flight sync. */
 class Sync {
   readonly end: Call;
-  /** The last one that it covers. */
+  /** The last batch that it covers. */
   batch = 0;
   done: Done = () => {};
 
@@ -158,7 +158,7 @@ class SimLogFile implements LogFile<unknown> {
     () => new Sync((one) => this.#onSynced(one)),
   );
   #unsyncedBytes = 0;
-  /** Until then the disk transfers what earlier syncs cover. */
+  /** When the disk finishes transferring the data of earlier syncs. */
   #busyUntilNs = 0;
 
   constructor(path: string, disk: Disk, folder: SimLogFolder, parts: SimLogParts) {
@@ -217,7 +217,7 @@ class SimLogFile implements LogFile<unknown> {
   }
 }
 
-/** Says when a log has been idle. One waiting event serves for all the delays that new batches cut short. */
+/** The WAL's idle timer. It keeps one event queued, however often it is restarted. */
 export function simTimer(timeline: SimTimeline, delayMs: number, run: () => void): IdleTimer {
   let dueNs = 0;
   let waits = false;

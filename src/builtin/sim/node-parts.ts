@@ -1,10 +1,10 @@
-/** The parts of the simulated world where it runs in Node: disks hold the bytes and checksums of real logs. */
+/** The simulator's platform parts for Node, where disks use the real WAL encoding and checksums. */
 
 import type { Turns } from '../../sim/timeline.ts';
 import { SimDisk } from './disk.ts';
 import type { SimParts } from './parts.ts';
 
-/** The queue of next ticks is looked at again when no callback of a promise is left: a tick comes after all of them. */
+/** A `nextTick` queued from a promise callback runs after the microtask queue has drained. */
 export const nodeTurns: Turns = {
   afterPromises: (run) => process.nextTick(run),
   next: (run) => void setImmediate(run),

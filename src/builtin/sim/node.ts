@@ -120,14 +120,14 @@ export class SimNode implements SimProcess {
   /** The events that arrived while the process was paused. */
   #inbox: (() => void)[] = [];
   /** The number of starts. `#incarnation` identifies the latest one that completed recovery. */
-  #lives = 0;
+  #starts = 0;
   #incarnation = 0;
   #lastRequest = 0;
   #lies: readonly string[] = [];
   /** The replica of the latest process. */
   #adversary: (Replica & Partial<Adversary>) | undefined;
   /** The Byzantine actions of earlier processes. */
-  #toldBefore: ReadonlyMap<string, number> = new Map();
+  #earlierLieCounts: ReadonlyMap<string, number> = new Map();
   /** The peer's message that is being handled, to explain a crash. */
   #message: PeerMessage | undefined;
   #sender = '';
@@ -156,11 +156,11 @@ export class SimNode implements SimProcess {
 
   /** How often each Byzantine behaviour has occurred. */
   async told(): Promise<Readonly<Record<string, number>>> {
-    return Object.fromEntries(this.#countTold());
+    return Object.fromEntries(this.#countLies());
   }
 
-  #countTold(): ReadonlyMap<string, number> {
-    const all = new Map(this.#toldBefore);
+  #countLies(): ReadonlyMap<string, number> {
+    const all = new Map(this.#earlierLieCounts);
     for (const [lie, count] of this.#adversary?.told ?? [])
       all.set(lie, (all.get(lie) ?? 0) + count);
     return all;
@@ -245,13 +245,13 @@ export class SimNode implements SimProcess {
     if (this.#starting !== undefined) return this.#starting.promise;
     const { timeline, options, key } = this.#parts;
     const starting = Promise.withResolvers<void>();
-    this.#lives += 1;
+    this.#starts += 1;
     this.#starting = starting;
     this.#state = { kind: 'starting' };
-    const ms = afterMs ?? draw(options.startMs, mix(key, this.#lives));
-    const life = this.#lives;
+    const ms = afterMs ?? draw(options.startMs, mix(key, this.#starts));
+    const life = this.#starts;
     timeline.at(timeline.nowNs() + ms * 1e6, () => {
-      if (this.#state.kind !== 'starting' || this.#lives !== life) return;
+      if (this.#state.kind !== 'starting' || this.#starts !== life) return;
       this.#recover();
       this.#starting = undefined;
       const { end } = this;
@@ -352,10 +352,10 @@ export class SimNode implements SimProcess {
 
   /** Performs the part of the start-up's file operations that preceded the kill. */
   #startPartly(): void {
-    const calls = mix(mix(this.#parts.key, salts.interrupted), this.#lives) % startCalls;
+    const calls = mix(mix(this.#parts.key, salts.interrupted), this.#starts) % startCalls;
     const files = interruptedAfter(calls, this.#folder);
     try {
-      start(directory, this.#lives, files, () => makeLogFile(directory, files, noBytes));
+      start(directory, this.#starts, files, () => makeLogFile(directory, files, noBytes));
     } catch (error) {
       if (!(error instanceof Interrupted || error instanceof WalCorrupt)) throw error;
     }
@@ -365,7 +365,7 @@ export class SimNode implements SimProcess {
     const { witness, timeline, hash } = this.#parts;
     try {
       // The number of starts stands for the wall clock, on which incarnations are based.
-      const { incarnation, log } = start(directory, this.#lives, this.#folder, () => {
+      const { incarnation, log } = start(directory, this.#starts, this.#folder, () => {
         makeLogFile(directory, this.#folder, noBytes);
         this.#files.forgetOlder();
         return this.disk.recover();
@@ -402,14 +402,14 @@ export class SimNode implements SimProcess {
       this.#parts.network().started(this.index, incarnation);
       ticker.start();
     } catch (error) {
-      const said = error instanceof Error ? error.message : String(error);
+      const message = error instanceof Error ? error.message : String(error);
       const isDisk = error instanceof Error && error.name === 'DiskError';
       const isCorrupt = error instanceof WalCorrupt;
       // A log that is unreadable without injected corruption shows a bug in writing or reading it.
       const isDamaged = isCorrupt && this.disk.isDamaged;
       if (isDisk || isCorrupt) {
-        this.#fatal(`disk: ${said}`, isDisk || isDamaged ? 'injected' : 'system', isDamaged);
-      } else this.#fatal(`invariant: ${said}`, 'system');
+        this.#fatal(`disk: ${message}`, isDisk || isDamaged ? 'injected' : 'system', isDamaged);
+      } else this.#fatal(`invariant: ${message}`, 'system');
     }
   }
 
@@ -490,7 +490,7 @@ export class SimNode implements SimProcess {
     const replica = createAdversary(setup);
     const audit =
       this.#parts.options.auditsRecovery === true ? new RecoveryAudit(setup) : undefined;
-    this.#toldBefore = this.#countTold();
+    this.#earlierLieCounts = this.#countLies();
     this.#adversary = replica;
     replica.lie?.(this.#lies);
     return new Driver(replica, {

@@ -1,11 +1,12 @@
 /**
- * The timer of a simulated process: it rings every `tickMs` of the node's own clock, but only when ringing may change something.
+ * The tick timer of a simulated process. It fires on a grid of `tickMs` by the node's clock, but
+ * skips ticks that would change nothing.
  *
- *     grid       |      |      |      |      |      |        when a real process would look at its clock
- *     rings      |                           |               the first time at which the replica is not quiet any more
+ *     grid    |      |      |      |      |      |    when a real process would tick
+ *     fires   |                           |           the first grid point after a deadline
  *
- * A replica that has less time left than it said before (a follower that now leads, say) is seen to at once, since everything that
- * happens to it goes by `stepped`. So what is left out is what changes nothing, and the rest happens at the same moments.
+ * Every input calls `stepped`, which reschedules the timer if the replica's deadline has moved
+ * earlier. The remaining ticks therefore occur exactly when they would without skipping.
  */
 
 import type { NodeClock } from '../../sim/clock.ts';
@@ -16,52 +17,54 @@ import { tickMs } from '../node/limits.ts';
 export interface TickerParts {
   readonly timeline: SimTimeline;
   readonly clock: NodeClock;
-  /** Lets the replica know the time. */
   readonly tick: () => void;
   /** Until this reading of the node's clock a tick changes nothing. */
   readonly quietUntilMs: () => number;
 }
 
-/** Shares of a grid step below which a time counts as reached: ringing once too often changes nothing, once too late would. */
+/**
+ * The rounding tolerance, as a fraction of a step. An extra tick is harmless, but a late one is
+ * not.
+ */
 const slack = 1e-6;
 
 export class Ticker {
   readonly #parts: TickerParts;
   /** A point of the grid; the next ones follow from it at the clock's present rate. */
   #gridNs = 0;
-  /** When it rings next; anything else that is still in the queue is void. */
+  /** When the timer fires next. Other queued events are stale. */
   #atNs = Number.POSITIVE_INFINITY;
-  /** What that was chosen for. */
+  /** The deadline for which it was scheduled. */
   #quietMs = Number.POSITIVE_INFINITY;
   #stopped = false;
-  readonly #ring = new Call(() => this.#onRing());
+  readonly #timer = new Call(() => this.#onTimer());
 
   constructor(parts: TickerParts) {
     this.#parts = parts;
   }
 
-  /** The process is ready: rings now, and from here the grid begins. */
+  /** Ticks now, and starts the grid here. */
   start(): void {
     this.#gridNs = this.#parts.timeline.nowNs();
     this.#atNs = this.#gridNs;
-    this.#onRing();
+    this.#onTimer();
   }
 
   stop(): void {
     this.#stopped = true;
   }
 
-  #onRing(): void {
+  #onTimer(): void {
     const { timeline, tick } = this.#parts;
     const nowNs = timeline.nowNs();
     if (this.#stopped || nowNs !== this.#atNs) return;
     this.#gridNs = nowNs;
-    this.#void();
+    this.#cancel();
     tick();
     this.stepped();
   }
 
-  /** Something happened to the replica. */
+  /** Reschedules the timer after a step of the replica. */
   stepped(): void {
     const quietMs = this.#parts.quietUntilMs();
     if (quietMs >= this.#quietMs || this.#stopped) return;
@@ -69,19 +72,22 @@ export class Ticker {
     const ns = this.#firstAfter(quietMs);
     if (ns >= this.#atNs) return;
     this.#atNs = ns;
-    this.#parts.timeline.push(ns, this.#ring);
+    this.#parts.timeline.push(ns, this.#timer);
   }
 
-  /** Sets the clock. The timer that runs meanwhile ends when it would have; those after it are as long as the clock makes them. */
+  /**
+   * Applies a clock change. The current tick interval keeps its end, and later ones use the new
+   * rate.
+   */
   whileSetting(set: () => void): void {
     const nowNs = this.#parts.timeline.nowNs();
     if (this.#gridNs <= nowNs) this.#gridNs = this.#nextGridNs(nowNs);
     set();
-    this.#void();
+    this.#cancel();
     this.stepped();
   }
 
-  #void(): void {
+  #cancel(): void {
     this.#atNs = Number.POSITIVE_INFINITY;
     this.#quietMs = Number.POSITIVE_INFINITY;
   }
@@ -96,13 +102,13 @@ export class Ticker {
     return this.#gridNs + (Math.floor((nowNs - this.#gridNs) / stepNs) + 1) * stepNs;
   }
 
-  /** The first point of the grid that is to come and at which the node's clock shows `quietMs`, or one before it. */
+  /** The first future grid point at which the node's clock reaches `quietMs`, erring early. */
   #firstAfter(quietMs: number): number {
     const { timeline, clock } = this.#parts;
     const nextNs = this.#nextGridNs(timeline.nowNs());
-    const lackMs = quietMs - clock.nowMs(nextNs);
-    if (!(lackMs > 0)) return nextNs;
+    const remainingMs = quietMs - clock.nowMs(nextNs);
+    if (!(remainingMs > 0)) return nextNs;
     const stepNs = this.#stepNs();
-    return nextNs + Math.ceil((lackMs * 1e6) / clock.rate / stepNs - slack) * stepNs;
+    return nextNs + Math.ceil((remainingMs * 1e6) / clock.rate / stepNs - slack) * stepNs;
   }
 }

@@ -4,21 +4,21 @@ import type { Tick } from 'porcupine-ts/marks';
 import { s } from '../dom.ts';
 import { n, textPx } from './svg.ts';
 
-interface Room {
+interface Bounds {
   readonly left: number;
   readonly right: number;
   readonly top: number;
   readonly bottom: number;
-  /** Where labels stand. */
+  /** The baseline of the labels. */
   readonly labelY: number;
 }
 
 const betweenPx = 20;
 
-/** A line for each tick, and its label inside of the room, where no other stands. */
+/** Draws a line per tick. Labels are kept within the bounds, and skipped if they would overlap. */
 export function drawAxis(
   ticks: readonly Tick[],
-  { left, right, top, bottom, labelY }: Room,
+  { left, right, top, bottom, labelY }: Bounds,
   fontPx = 11,
 ): SVGElement[] {
   let free = left;

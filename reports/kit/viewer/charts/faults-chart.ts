@@ -1,4 +1,7 @@
-/** The strip above the charts that names the faults; their shades go down through all charts below. */
+/**
+ * The strip of fault labels above the charts. Each fault's shaded band continues through the charts
+ * below.
+ */
 
 import { downtimeText } from '../../availability-text.ts';
 import { duration, shorten } from '../../text.ts';
@@ -21,15 +24,15 @@ interface Placed {
   readonly to: number;
 }
 
-/** As much of a text as has room. */
+/** Truncates text to the available width. */
 function fitting(context: CanvasRenderingContext2D, text: string, room: number): string {
   const { width } = context.measureText(text);
   return width <= room ? text : shorten(text, Math.floor((text.length * room) / width) - 1);
 }
 
 /**
- * Puts every fault on the first row on which neither its bar nor its label touches another's. Where none of the few rows has room
- * for its title its number will do, and where there is none for that either the bar alone.
+ * Places each fault in the first row where it overlaps no other. If its title does not fit, falls
+ * back to its number, and then to an unlabelled bar.
  */
 function place(frame: Frame, faults: readonly NumberedFault[]): Placed[] {
   const { context, left, right } = frame;
@@ -40,7 +43,7 @@ function place(frame: Frame, faults: readonly NumberedFault[]): Placed[] {
     const from = Math.max(left, frame.x(fault.fault.startMs));
     const to = Math.max(from + 3, Math.min(right, frame.x(fault.fault.endMs)));
     const width = label === '' ? 0 : context.measureText(label).width;
-    // At the right end a label would leave the chart: it is moved to end there.
+    // Shift the label left if it would overflow the chart.
     const labelX = Math.max(left, Math.min(from + 4, right - width));
     const rows = Math.min(rowsMax, rowEnds.length + 1);
     for (let row = 0; row < rows; row += 1) {

@@ -6,7 +6,7 @@ const roundNumbers = Array.from({ length: 22 }, (_, power) =>
   [1, 2, 5].map((n) => n * 10 ** (power - 9)),
 ).flat();
 
-/** From a round number to a round number, around all of these. */
+/** The smallest range with round bounds that contains all values. */
 export function roundRange(values: readonly number[]): readonly [number, number] {
   const low = roundNumbers.findLast((n) => n <= Math.min(...values)) ?? 1;
   return [low, roundNumbers.find((n) => n > Math.max(low, ...values)) ?? 1e12];

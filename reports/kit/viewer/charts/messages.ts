@@ -32,7 +32,7 @@ const reach = 4.5;
 export const lostCross = (x: number, y: number): SVGElement =>
   s('path', { d: `M${n(x - reach)} ${n(y - reach)}l9 9m0 -9l-9 9`, class: 'cross' });
 
-/** `kind`: how it looks, by the style sheet. */
+/** `kind` is the CSS class. */
 export function drawMessage(
   { x1, y1, x2, y2 }: Way,
   kind: string,
@@ -43,7 +43,7 @@ export function drawMessage(
   return s(
     'g',
     { ...attributes, class: `mail ${kind}` },
-    // Wide enough to be pointed at.
+    // A wider hit area for the pointer.
     s('line', { ...ends, class: 'catch' }),
     s('line', { ...ends, ...(isLost ? {} : { 'marker-end': 'url(#head)' }) }),
     isLost ? lostCross(x2, y2) : null,

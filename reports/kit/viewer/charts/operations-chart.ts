@@ -1,8 +1,8 @@
 /**
- * Every operation as a point: when it was invoked, how long it took (logarithmic), how it ended.
+ * A scatter plot of operations by invocation time and latency (log scale), coloured by outcome.
  *
- * Few points are drawn as shapes. Many are counted per cell of the screen first, so that the work left is bounded by the
- * screen and not by the history: a million operations are one pass over typed arrays.
+ * Small sets are drawn as shapes. Large ones are first binned into screen cells, so that drawing is
+ * bounded by the screen size and a million operations take one pass over typed arrays.
  */
 
 import { partitionPoint } from '#packages/core/search';
@@ -17,25 +17,25 @@ import { addShape, paint, shapeOf } from './shapes.ts';
 
 const plotHeight = 320;
 
-/** Above this many points in view, successes (and whatever else there is much of) become dots counted per cell. */
+/** Above this many visible points, successes and other frequent outcomes are binned. */
 const shapesMax = 6000;
 
-/** Below this many there is room for larger ones. */
+/** Below this many points, the shapes are larger. */
 const fewMax = 500;
 
-/** Size of such a cell, px. */
+/** The size of a bin, px. */
 const cell = 2;
 
-/** What is rare keeps its shape, at most one of a kind in a square of this size, px. */
+/** Rare outcomes keep their shapes, thinned to one of each kind per square of this size, px. */
 const shapeCell = 4;
 
 /** How near the pointer must be to a point, px. */
-const reach = 12;
+const hitRadius = 12;
 
 /** The strip at the top for operations that never completed, px. */
 const openStrip = 18;
 
-/** Logarithm of the latency in ms, NaN for those without one, and their range with a little room. */
+/** The log10 of each latency in ms, NaN for pending operations, and their padded range. */
 interface Scale {
   readonly logs: Float32Array;
   readonly low: number;
@@ -67,7 +67,7 @@ function scaleOf(operations: OperationColumns): Scale {
 
 type Height = (log: number) => number;
 
-/** From logarithm to px; what has no latency lies in the strip at the top. */
+/** Maps log latency to px. Pending operations go in the strip at the top. */
 function heightOf(frame: Frame, scale: Scale): Height {
   const top = frame.top + (scale.anyOpen ? openStrip : 0) + 6;
   const bottom = frame.bottom - 6;
@@ -76,12 +76,12 @@ function heightOf(frame: Frame, scale: Scale): Height {
     Number.isNaN(log) ? frame.top + openStrip / 2 : bottom - (log - scale.low) * perDecade;
 }
 
-/** Place of the first of ascending values that is not below a bound. */
+/** The index of the first sorted value that is at least `bound`. */
 function firstAtLeast(values: Float64Array, bound: number): number {
   return partitionPoint(values.length, (i) => (values[i] ?? 0) < bound);
 }
 
-/** Place of the first operation invoked at or after a time. */
+/** The index of the first operation invoked at or after a time. */
 const firstAt = (operations: OperationColumns, ns: number): number =>
   firstAtLeast(operations.invokeNs, ns);
 
@@ -154,7 +154,7 @@ function drawDots(scene: Scene, outcome: number): void {
   context.globalAlpha = 1;
 }
 
-/** Draws one outcome as shapes, leaving out those that would lie exactly over another of the same kind. */
+/** Draws one outcome as shapes, skipping those that would cover another of the same kind. */
 function drawShapes(scene: Scene, outcome: number, radius: number, spacing: number): void {
   const { frame, operations, from, to } = scene;
   const name = outcomeNames[outcome];
@@ -182,7 +182,7 @@ function countOf({ operations, from, to }: Scene, outcome: number): number {
   return count;
 }
 
-/** Successes first, so that what went wrong lies on top. */
+/** Draws successes first, so that failures appear on top. */
 function drawPoints(scene: Scene): void {
   const inView = scene.to - scene.from;
   const few = inView < fewMax;
@@ -200,7 +200,7 @@ interface Ring {
   readonly impossible: boolean;
 }
 
-/** Rings around the operations of anomalies; around all of them only where they can be told apart. */
+/** Circles the illegal operations, and the rest of the witnesses if few points are visible. */
 function drawRings(scene: Scene, rings: readonly Ring[]): void {
   const { context, theme } = scene.frame;
   const near = scene.to - scene.from < fewMax;
@@ -221,7 +221,7 @@ function drawRings(scene: Scene, rings: readonly Ring[]): void {
     context.lineWidth = 4;
     context.strokeStyle = theme.surface;
     const labelX = context.textAlign === 'left' ? x + 13 : x - 13;
-    // The rings say which; where labels would cover each other one of them says what.
+    // Skip overlapping labels. The rings still mark every operation.
     if (labels.some((label) => Math.abs(label.x - x) < 115 && Math.abs(label.y - y) < 20)) continue;
     labels.push({ x, y });
     context.strokeText('illegal', labelX, y);
@@ -229,13 +229,13 @@ function drawRings(scene: Scene, rings: readonly Ring[]): void {
   }
 }
 
-/** The shown operation nearest to a place, or -1. */
+/** The visible operation nearest to a point, or -1. */
 function nearest(scene: Scene, x: number, y: number): number {
   const { frame, operations } = scene;
-  const first = firstAt(operations, frame.ms(x - reach) * 1e6);
-  const end = firstAt(operations, frame.ms(x + reach) * 1e6);
+  const first = firstAt(operations, frame.ms(x - hitRadius) * 1e6);
+  const end = firstAt(operations, frame.ms(x + hitRadius) * 1e6);
   let best = -1;
-  let bestDistance = reach * reach;
+  let bestDistance = hitRadius * hitRadius;
   for (let i = first; i < end; i += 1) {
     if (!isShown(scene, i)) continue;
     const distance = (pointX(scene, i) - x) ** 2 + (pointY(scene, i) - y) ** 2;
@@ -246,7 +246,7 @@ function nearest(scene: Scene, x: number, y: number): number {
   return best;
 }
 
-/** What an operation was, line by line. */
+/** The lines that describe an operation. */
 export function linesOf(operations: OperationColumns, i: number): string[] {
   const name = (names: readonly string[], at: number | undefined): string => names[at ?? 0] ?? '';
   const latency = operations.latencyNs[i] ?? -1;
@@ -282,7 +282,7 @@ export interface OperationsChart {
   readonly operations: OperationColumns;
   readonly faults: readonly NumberedFault[];
   readonly filter: OperationsFilter;
-  /** What proves the anomalies: ringed. */
+  /** The witnesses of the anomalies, which are circled. */
   readonly evidence: readonly EvidenceOperation[];
   readonly selection: Selection;
 }

@@ -1,4 +1,4 @@
-/** Rates over time: those of one run, stacked by outcome. */
+/** A run's throughput over time, stacked by outcome. */
 
 import type { Throughput } from '#packages/core/metrics/throughput';
 import { duration, significant } from '../../text.ts';
@@ -19,12 +19,12 @@ type Shared = Pick<ChartOptions, 'view' | 'tooltip'>;
 interface RatesOptions extends Shared, Pick<ChartOptions, 'name' | 'label'> {
   readonly binMs: number;
   readonly height: number;
-  /** The scale has room for it. */
+  /** The highest rate that the scale must cover. */
   readonly most: number;
   readonly faults: readonly NumberedFault[];
 }
 
-/** `rates` in words, `series` as they are drawn. */
+/** `rates` supplies the tooltips, and `series` the drawing. */
 function ratesChart(
   rates: readonly Rate[],
   series: readonly Series[],
@@ -54,18 +54,18 @@ function ratesChart(
 
 const outcomes = ['ok', 'refused', 'info', 'fail'] as const;
 
-/** Completions per second in each bin, of the first so many outcomes together. */
+/** Completions per second in each bin, summed over the `first` outcomes. */
 const stacked = (data: Throughput, first: number): readonly number[] =>
   data.ok.map((_, bin) => {
     const counts = outcomes.slice(0, first).map((outcome) => data[outcome][bin] ?? 0);
     return (counts.reduce((a, b) => a + b, 0) * 1000) / data.binMs;
   });
 
-/** In the bin that has the most; at least 1 completion. */
+/** The peak rate, at least one completion per bin. */
 export const mostPerSecond = (data: Throughput): number =>
   Math.max(1000 / data.binMs, ...stacked(data, outcomes.length));
 
-/** `most`: completions per second that the scale has room for, the same in charts that are to be compared. */
+/** Pass the same scale maximum, `most`, to charts that are compared. */
 export function throughputChart(
   data: Throughput,
   faults: readonly NumberedFault[],

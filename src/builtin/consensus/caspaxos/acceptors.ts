@@ -1,4 +1,7 @@
-/** The acceptor's side. Its memory and its two rules are those of single-decree Paxos; here a higher ballot may bring another value. */
+/**
+ * The CASPaxos acceptor. Its state and rules are those of single-decree Paxos, except that a higher
+ * ballot may carry a different value.
+ */
 
 import type { NodeId } from '../algorithm.ts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
@@ -16,14 +19,15 @@ export function onPrepare(
   if (!acceptor.allows(ballot)) return refuse(node, register, from, ballot);
   if (acceptor.promise(ballot)) node.out.persist({ kind: 'promise', key, ballot });
   tellPromise(node, register, ballot);
-  // Nobody tells when a read is over. Who waited for reads would wait for ever where they do not end.
+  // Defer to the other proposer only for writes. No message marks the end of a read, so continuous
+  // reads would starve this node.
   if (!isRead) {
     register.takenUntilMs = node.nowMs + node.timing.electionTimeoutMs / node.limits.casWaitDivisor;
   }
   onOwnPromise(node, register);
   const { accepted } = acceptor;
   const promise = { kind: 'promise', key, ballot } as const;
-  // The promise, and every acceptance that it tells, must be on disk before it is told.
+  // The promise and the accepted state that it reports must be durable before it is sent.
   node.out.send(
     from,
     accepted === undefined ? promise : { ...promise, accepted },
@@ -39,7 +43,8 @@ export function onAccept(
 ): void {
   const { key, acceptor } = register;
   const before = acceptor.accepted?.ballot;
-  // Asked again: the answer was lost. By now it has promised the next ballot too, and must not refuse this one for it.
+  // A retransmitted accept must be acknowledged again, although its piggybacked next ballot is
+  // promised by now.
   const isKnown = before !== undefined && sameBallot(before, ballot);
   if (!isKnown) {
     if (!acceptor.allows(ballot)) return refuse(node, register, from, ballot);
@@ -51,7 +56,7 @@ export function onAccept(
   node.out.send(from, { kind: 'accepted', key, ballot }, node.out.lastSequence);
 }
 
-/** Better than silence, which costs the proposer a timeout. */
+/** Sends a nack, which saves the proposer a timeout. */
 function refuse(
   node: CasPaxos,
   { key, acceptor: { promised } }: Register,

@@ -1,20 +1,22 @@
 /**
- * CASPaxos (Rystsov, "CASPaxos: Replicated State Machines without logs", 2018), pure: a register for every key, without log and leader.
- * Every node is proposer and acceptor. A client asks any node to change a register by a function f; reading is f(v) = v.
+ * CASPaxos (Rystsov, "CASPaxos: Replicated State Machines without logs", 2018), pure: a register
+ * for every key, without log and leader. Every node is proposer and acceptor. A client asks any
+ * node to change a register by a function f; reading is f(v) = v.
  *
  *     proposer                             acceptors
  *     prepare b            ------------->  unless something higher was promised: promise nothing below b
- *                          <-------------  promise b, and the newest (ballot, state) accepted
- *     a majority: v = the state of the highest ballot told, or the empty one;  w = f(v)
+ *                          <-------------  promise b, and the newest accepted (ballot, state)
+ *     a majority: v = the state of the highest ballot reported, or the empty one;  w = f(v)
  *     accept b, w, next b' ------------->  unless something higher was promised: accept w in b, promise b'
  *                          <-------------  accepted b
- *     a majority: w is chosen; the client gets its answer
- *     the next change begins with "accept b', f(w)", unless another proposer has come between
+ *     a majority: w is chosen; the client gets its response
+ *     the next change begins with "accept b', f(w)", unless another proposer intervened
  *
- * All answers of acceptors are on disk before they are told. Single-decree Paxos keeps the value that it finds; here the value found is
- * what the change begins with, so that each chosen state is made from the one chosen before.
+ * Acceptors persist their state before they respond. Single-decree Paxos keeps the value that it
+ * finds; CASPaxos applies f to it, so each chosen state derives from the previous one.
  *
- * The parts: `register` f and the state; `proposer` both phases; `acceptors` the answers; `core` what they share; `replica` the clients.
+ * The parts: `register` f and the state; `proposer` both phases; `acceptors` the acceptor; `core`
+ * shared state; `replica` client requests.
  */
 
 import { broken, unreachable } from '#packages/core/invariant';
@@ -26,7 +28,7 @@ import type { CasPaxosMessage } from './messages.ts';
 import { countOwn, onAccepted, onNack, onPromise, onTick } from './proposer.ts';
 import type { RegisterState } from './register.ts';
 
-/** The register at this key, an empty one where there was none. */
+/** Returns the register for this key, creating it if needed. */
 export function registerAt({ registers }: CasPaxos, key: string): Register {
   const known = registers.get(key);
   if (known !== undefined) return known;
@@ -70,9 +72,9 @@ export function durable(node: CasPaxos, sequence: number): void {
     broken(`durable up to ${sequence}, but only ${node.out.lastSequence} was written`);
   }
   node.durableSequence = Math.max(node.durableSequence, sequence);
-  // A register that begins its next change joins anew, and is not to be visited again.
-  const atWork = [...node.active];
-  for (const register of atWork) countOwn(node, register);
+  // Iterate over a copy: a register that starts its next change is re-added to the set.
+  const active = [...node.active];
+  for (const register of active) countOwn(node, register);
 }
 
 export function tick(node: CasPaxos): void {

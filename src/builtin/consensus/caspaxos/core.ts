@@ -11,7 +11,7 @@ import type { CasPaxosOptions } from './options.ts';
 import type { RegisterRequest, RegisterState } from './register.ts';
 import type { CasPaxosTrace } from './trace.ts';
 
-/** A request of a client of this node. */
+/** A pending client request. */
 export interface Asked {
   readonly request: RequestId;
   readonly body: RegisterRequest;
@@ -19,22 +19,31 @@ export interface Asked {
   readonly isAgain?: true;
 }
 
-/** Phase 1 is over: this quorum promised the ballot, and `newest` is the newest state that it told. */
+/**
+ * The result of phase 1: the quorum that promised the ballot, and the highest-ballot state that it
+ * reported.
+ */
 export interface Promised {
   readonly ballot: Ballot;
   readonly quorum: readonly NodeId[];
   readonly newest: Accepted | undefined;
-  /** The persist that holds this node's own promise: nothing is proposed before, or a restart could use the ballot again. */
+  /**
+   * The write with this node's own promise. Accepts wait for it, or a restart could reuse the
+   * ballot.
+   */
   readonly ownSequence: number;
 }
 
-/** What the proposer of a register is doing. Its own acceptor counts like any other: once its answer is on disk. */
+/**
+ * The state of a register's proposer. The local acceptor counts towards a quorum once its write is
+ * durable.
+ */
 export type Proposer =
   | { readonly kind: 'idle' }
   | {
       readonly kind: 'preparing';
       readonly ballot: Ballot;
-      /** So many requests had come by then. */
+      /** The number of requests queued when phase 1 began. */
       readonly waiting: number;
       readonly isRead: boolean;
       readonly promises: Map<NodeId, Accepted | undefined>;
@@ -47,7 +56,7 @@ export type Proposer =
       readonly ballot: Ballot;
       readonly next: Ballot | undefined;
       readonly state: RegisterState;
-      /** What the change is made of, and the answers if it is chosen. */
+      /** The requests in this change, and their responses if it is chosen. */
       readonly asked: readonly Asked[];
       readonly responses: readonly ClientResponse[];
       readonly accepted: Set<NodeId>;
@@ -55,22 +64,24 @@ export type Proposer =
       readonly afterDurable: number;
       sentMs: number;
     }
-  /** Overtaken: steps back for a random time, so that duelling proposers get out of each other's way. */
+  /** Preempted. A random backoff avoids livelock between duelling proposers. */
   | { readonly kind: 'backingOff'; readonly untilMs: number };
 
 export interface Register {
   readonly key: string;
   readonly acceptor: Acceptor<RegisterState>;
   proposer: Proposer;
-  /** Promised along with the last acceptance, for the next change. */
+  /** The promise piggybacked on the last accept, which lets the next change skip phase 1. */
   promised: Promised | undefined;
-  /** Requests that no change has taken up yet. */
+  /** Requests that have not been proposed yet. */
   waiting: readonly Asked[];
   /** The highest round seen anywhere. */
   highestRound: number;
-  /** How often this node was overtaken, less the changes that got through: how long it steps back next time. */
+  /** The backoff exponent: preemptions minus completed changes. */
   overtaken: number;
-  /** Another node has asked for promises for a change, and not yet proposed. To ask before this moment would only stop it. */
+  /**
+   * Another proposer is between its two phases. Retrying before this time would only preempt it.
+   */
   takenUntilMs: number;
   /** The newest state that this node knows to be chosen. */
   chosen: RegisterState | undefined;
@@ -83,26 +94,25 @@ export interface CasPaxos {
   readonly timing: Timing;
   readonly limits: InternalLimits;
   readonly options: CasPaxosOptions;
-  /** Answers that a register remembers. */
+  /** The maximum number of cached responses per register. */
   readonly answersMax: number;
   readonly random: RandomSource;
   readonly out: Outbox<CasPaxosMessage, CasPaxosRecord, never>;
   readonly trace: ((event: CasPaxosTrace) => void) | undefined;
   readonly registers: Map<string, Register>;
-  /** Registers whose proposers are at work. Only they need to know that time passes. */
+  /** Registers whose proposers are not idle. Only these need ticks. */
   readonly active: Set<Register>;
-  /** Answers for clients of this node, since the last step. */
+  /** Client responses produced in this step. */
   replies: { readonly request: RequestId; readonly response: ClientResponse }[];
   durableSequence: number;
   nowMs: number;
 }
 
-/** Sends to everyone else. */
 export function broadcast(node: CasPaxos, message: CasPaxosMessage, afterDurable: number): void {
   for (const peer of node.peers) node.out.send(peer, message, afterDurable);
 }
 
-/** What the proposer does from now on. */
+/** Sets the proposer's state and keeps `active` up to date. */
 export function become(node: CasPaxos, register: Register, proposer: Proposer): void {
   register.proposer = proposer;
   if (proposer.kind === 'idle') node.active.delete(register);

@@ -1,4 +1,4 @@
-/** Corners of CASPaxos. */
+/** Coverage points of CASPaxos. */
 
 import type { CornerPart } from '../invariants/corner-part.ts';
 

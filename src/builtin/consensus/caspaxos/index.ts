@@ -15,7 +15,7 @@ export const casPaxos: AlgorithmKind = {
   options: casPaxosOptionTable,
   flags: [],
   draw: (random) => ({ oneRoundTrip: random.below(4) > 0, quickReads: random.below(4) > 0 }),
-  // A register may forget answers at any time, also those of clients that are waiting.
+  // Cached responses may be evicted at any time, even those of waiting clients.
   drawBounds: (random) => (random.below(3) === 0 ? { maxSessions: 1 + random.below(4) } : {}),
   create: createCasPaxosReplica,
   messages: {

@@ -1,4 +1,4 @@
-/** What CASPaxos promises of every register, beside what both phases of Paxos do. */
+/** The per-register invariants of CASPaxos, in addition to those of the two Paxos phases. */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
 import type { Scene } from '../invariants/members.ts';
@@ -9,10 +9,10 @@ import { TwoPhases } from '../invariants/two-phases.ts';
 type Proposed = TracedOf<'registerProposed'>;
 type Chosen = TracedOf<'registerChosen'>;
 
-/** Ballots as numbers that compare as ballots do, 0 for none. */
-interface Seen {
+/** Ballots are encoded as order-preserving numbers; 0 means none. */
+interface RegisterHistory {
   readonly phases: TwoPhases;
-  /** Newer than the newest choice. */
+  /** Proposals above the highest chosen ballot. */
   proposals: { readonly ballot: number; readonly parent: number; readonly event: Proposed }[];
   chosen: { readonly ballot: number; readonly event: Chosen } | undefined;
   /** By version: the hash of the state that was chosen. */
@@ -22,7 +22,7 @@ interface Seen {
 export class CasPaxosInvariants implements InvariantPart {
   readonly #scene: Scene;
   readonly #report: Report;
-  readonly #registers = new Map<string, Seen>();
+  readonly #registers = new Map<string, RegisterHistory>();
 
   constructor(scene: Scene, report: Report) {
     this.#scene = scene;
@@ -30,14 +30,14 @@ export class CasPaxosInvariants implements InvariantPart {
   }
 
   restarted(): void {
-    // Nothing that is checked here ends with an incarnation.
+    // All checked state survives a restart.
   }
 
   observe(node: number, event: Traced): void {
     // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- the others do not concern it
     switch (event.ev) {
       case 'registerPromised':
-        return this.#seen(event.key).phases.promised(node, event, event.accepted);
+        return this.#historyOf(event.key).phases.promised(node, event, event.accepted);
       case 'registerProposed':
         return this.#proposed(event);
       case 'registerAccepted':
@@ -50,70 +50,70 @@ export class CasPaxosInvariants implements InvariantPart {
     }
   }
 
-  #seen(key: string): Seen {
+  #historyOf(key: string): RegisterHistory {
     const known = this.#registers.get(key);
     if (known !== undefined) return known;
     const phases = new TwoPhases(this.#scene, this.#report);
-    const seen = { phases, proposals: [], chosen: undefined, versions: new Map() };
-    this.#registers.set(key, seen);
-    return seen;
+    const history = { phases, proposals: [], chosen: undefined, versions: new Map() };
+    this.#registers.set(key, history);
+    return history;
   }
 
   #proposed(event: Proposed): void {
-    const seen = this.#seen(event.key);
-    const { phases, chosen } = seen;
+    const history = this.#historyOf(event.key);
+    const { phases, chosen } = history;
     phases.counted(event);
     const [ballot, parent] = [phases.numberOf(event.ballot), phases.numberOf(event.parent)];
     const newest = Math.max(...(phases.toldTo(event) ?? [parent]));
     const source = phases.acceptedIn(newest);
     if (newest !== parent) {
-      const words = `${event.node} changes a state other than the newest one that its quorum reported`;
-      this.#report.violated('I25', words, source?.by, event);
+      const explanation = `${event.node} changes a state other than the newest one that its quorum reported`;
+      this.#report.violated('I25', explanation, source?.by, event);
     } else if (source !== undefined && source.hash !== event.parentHash) {
-      const words = `${event.node} changes a state that was not the one accepted in that ballot`;
-      this.#report.violated('I25', words, source.by, event);
+      const explanation = `${event.node} changes a state that was not the one accepted in that ballot`;
+      this.#report.violated('I25', explanation, source.by, event);
     }
     if (chosen !== undefined && chosen.ballot >= ballot) return;
-    if (chosen !== undefined && parent < chosen.ballot) this.#passedOver(chosen.event, event);
-    seen.proposals.push({ ballot, parent, event });
+    if (chosen !== undefined && parent < chosen.ballot) this.#reportLostChange(chosen.event, event);
+    history.proposals.push({ ballot, parent, event });
   }
 
-  #passedOver(chosen: Chosen, proposed: Proposed): void {
-    const words = `${proposed.node} begins with a state older than the one that ${chosen.node} had chosen: that change is lost`;
-    this.#report.violated('I40', words, chosen, proposed);
+  #reportLostChange(chosen: Chosen, proposed: Proposed): void {
+    const explanation = `${proposed.node} begins with a state older than the one that ${chosen.node} had chosen: that change is lost`;
+    this.#report.violated('I40', explanation, chosen, proposed);
   }
 
   #accepted(node: number, event: TracedOf<'registerAccepted'>): void {
-    const { phases } = this.#seen(event.key);
+    const { phases } = this.#historyOf(event.key);
     phases.accepted(node, event, event.hash);
     if (event.next !== null) phases.remember(node, event.next, event.ballot);
   }
 
   #chosen(event: Chosen): void {
-    const seen = this.#seen(event.key);
-    seen.phases.chosen(event);
-    const before = seen.versions.get(event.version);
+    const history = this.#historyOf(event.key);
+    history.phases.chosen(event);
+    const before = history.versions.get(event.version);
     if (before !== undefined && before.hash !== event.hash) {
-      const words = `two states are chosen as version ${event.version} of ${event.key}`;
-      this.#report.violated('I24', words, before, event);
+      const explanation = `two states are chosen as version ${event.version} of ${event.key}`;
+      this.#report.violated('I24', explanation, before, event);
     }
-    seen.versions.set(event.version, event);
-    const ballot = seen.phases.numberOf(event.ballot);
-    if (seen.chosen !== undefined && seen.chosen.ballot >= ballot) return;
-    seen.chosen = { ballot, event };
-    seen.proposals = seen.proposals.filter((proposal) => proposal.ballot > ballot);
-    const past = seen.proposals.find(({ parent }) => parent < ballot);
-    if (past !== undefined) this.#passedOver(event, past.event);
+    history.versions.set(event.version, event);
+    const ballot = history.phases.numberOf(event.ballot);
+    if (history.chosen !== undefined && history.chosen.ballot >= ballot) return;
+    history.chosen = { ballot, event };
+    history.proposals = history.proposals.filter((proposal) => proposal.ballot > ballot);
+    const past = history.proposals.find(({ parent }) => parent < ballot);
+    if (past !== undefined) this.#reportLostChange(event, past.event);
   }
 
-  /** An answer after one round trip: all of a majority told the same. */
+  /** A one-round-trip read requires that its whole quorum reported the same ballot. */
   #read(event: TracedOf<'registerRead'>): void {
-    const { phases } = this.#seen(event.key);
+    const { phases } = this.#historyOf(event.key);
     phases.counted(event);
     const accepted = phases.numberOf(event.accepted);
-    const told = phases.toldTo(event);
-    if (told === undefined || told.every((one) => one === accepted)) return;
-    const words = `${event.node} serves reads from a state that may not be chosen`;
-    this.#report.violated('I17', words, event);
+    const reported = phases.toldTo(event);
+    if (reported === undefined || reported.every((one) => one === accepted)) return;
+    const explanation = `${event.node} serves reads from a state that may not be chosen`;
+    this.#report.violated('I17', explanation, event);
   }
 }

@@ -1,7 +1,7 @@
-/** Bounds that are not for users to tune. */
+/** Fixed internal limits. */
 
-/** Answers that travel with a register, one for each session that changed it. The one unused for longest is forgotten first. */
+/** The size of a register's LRU cache of responses, which has one entry per session. */
 export const answersMax = 128;
 
-/** Sessions are numbered in steps of this, so that the number of a session tells its node. */
+/** A session id modulo this number identifies the node that opened it. */
 export const nodesMax = 64;

@@ -1,9 +1,9 @@
-/** Which of CASPaxos's events show that a message was sent or got. */
+/** Maps CASPaxos trace events to message sends and receipts. */
 
 import type { Traced } from '../invariants/traced.ts';
 import { arrivedAs, type MessageEnd, sentAs } from '../message-ends.ts';
 
-/** A proposer counts only the quorum, so answers are not drawn. */
+/** Responses are omitted, because a proposer traces only the completed quorum. */
 export function casPaxosMessageEnd(event: Traced): MessageEnd | undefined {
   // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- the others show none
   switch (event.ev) {

@@ -1,4 +1,4 @@
-/** What the nodes of CASPaxos say to each other and write down. JSON throughout. */
+/** The messages and durable records of CASPaxos. All are JSON. */
 
 import type { Ballot } from '../paxos/ballot.ts';
 import type { AcceptedValue } from '../single-decree/messages.ts';
@@ -9,11 +9,14 @@ export type Accepted = AcceptedValue<RegisterState>;
 
 /** Every message is about one register. */
 export type CasPaxosMessage = { readonly key: string } & (
-  | /** Phase 1a: promise me this ballot, and tell what you accepted. `isRead`: as a rule no proposal follows. */
+  | /** Phase 1a. With `isRead`, usually no proposal follows. */
   { readonly kind: 'prepare'; readonly ballot: Ballot; readonly isRead: boolean }
-  /** Phase 1b: nothing lower than `ballot` will be accepted here any more. No `accepted`: nothing was. */
+  /**
+   * Phase 1b: the acceptor rejects lower ballots from now on, and reports its accepted state, if
+   * any.
+   */
   | { readonly kind: 'promise'; readonly ballot: Ballot; readonly accepted?: Accepted }
-  /** Phase 2a. `next`: promise me this one too, once you have accepted. */
+  /** Phase 2a. `next` is a piggybacked prepare for the proposer's next ballot. */
   | {
       readonly kind: 'accept';
       readonly ballot: Ballot;
@@ -22,7 +25,7 @@ export type CasPaxosMessage = { readonly key: string } & (
     }
   /** Phase 2b: durably accepted in exactly this ballot. */
   | { readonly kind: 'accepted'; readonly ballot: Ballot }
-  /** The answer to `ballot` when a higher one was promised. */
+  /** Rejects `ballot` because a higher one was promised. */
   | { readonly kind: 'nack'; readonly ballot: Ballot; readonly promised: Ballot }
 );
 
@@ -31,7 +34,7 @@ export type MessageOf<Kind extends CasPaxosMessage['kind']> = Extract<
   { readonly kind: Kind }
 >;
 
-/** What survives a crash, in the order written. */
+/** WAL records, replayed in order on recovery. */
 export type CasPaxosRecord =
   | { readonly kind: 'promise'; readonly key: string; readonly ballot: Ballot }
   /** Accepting in a ballot includes having promised it. */
@@ -41,5 +44,5 @@ export type CasPaxosRecord =
       readonly ballot: Ballot;
       readonly state: RegisterState;
     }
-  /** So many sessions were opened at this node. */
+  /** The number of sessions opened at this node. */
   | { readonly kind: 'sessions'; readonly opened: number };

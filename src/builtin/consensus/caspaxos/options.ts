@@ -3,9 +3,12 @@
 import type { OptionTable } from '../options.ts';
 
 export interface CasPaxosOptions {
-  /** An acceptance promises the proposer's next ballot too: its next change needs one round trip instead of two. */
+  /**
+   * Piggybacks the next prepare on each accept, so a proposer's next change takes one round trip
+   * instead of two.
+   */
   readonly oneRoundTrip: boolean;
-  /** A read that finds a majority of one mind is answered after the first round trip. */
+  /** A read skips phase 2 if a majority reports the same accepted ballot. */
   readonly quickReads: boolean;
 }
 

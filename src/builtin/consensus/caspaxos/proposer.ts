@@ -1,4 +1,7 @@
-/** The proposer of a register: phase 1 finds the newest state that may have been chosen, phase 2 proposes what the change makes of it. */
+/**
+ * The proposer of a register: phase 1 finds the newest state that may have been chosen, phase 2
+ * proposes the result of applying the change function to it.
+ */
 
 import { broken } from '#packages/core/invariant';
 import { asRepeated } from '#packages/core/kv/command';
@@ -17,13 +20,16 @@ import {
 import type { Accepted, MessageOf } from './messages.ts';
 import { change, emptyRegister, type RegisterState } from './register.ts';
 
-/** Its client waits until the change is chosen: whoever gives up gets an unknown outcome. */
+/**
+ * Queues a request. The response is sent once the change is chosen, so a client timeout is
+ * indeterminate.
+ */
 export function ask(node: CasPaxos, register: Register, asked: Asked): void {
   register.waiting = [...register.waiting, asked];
   if (register.proposer.kind === 'idle') begin(node, register);
 }
 
-/** Everything that waits goes into one change. */
+/** Batches all queued requests into one change. */
 function begin(node: CasPaxos, register: Register): void {
   const { promised } = register;
   register.promised = undefined;
@@ -60,7 +66,7 @@ function prepare(node: CasPaxos, register: Register): void {
   broadcast(node, { kind: 'prepare', key, ballot, isRead }, ownSequence);
 }
 
-/** For the trace: what this node's acceptor promises, and tells with it. */
+/** Traces the local acceptor's promise. */
 export function tellPromise(node: CasPaxos, { key, acceptor }: Register, ballot: Ballot): void {
   const accepted = acceptor.accepted?.ballot ?? null;
   node.trace?.({ ev: 'registerPromised', term: ballot.round, key, ballot, accepted });
@@ -91,16 +97,19 @@ function countPromise(
   const promised: Promised = { ballot, quorum, newest, ownSequence };
   const asked = register.waiting.slice(0, waiting);
   if (isAgreed(promises.values()) && node.options.quickReads && areReads(asked)) {
-    answerReads(node, register, promised, asked);
+    serveReads(node, register, promised, asked);
   } else {
     propose(node, register, promised, false);
   }
 }
 
-/** The state of the highest ballot: one that was chosen must be it or have led to it, since every two majorities meet. */
-function newestOf(told: Iterable<Accepted | undefined>): Accepted | undefined {
+/**
+ * The state with the highest ballot. Majorities intersect, so it equals or descends from every
+ * chosen state.
+ */
+function newestOf(reported: Iterable<Accepted | undefined>): Accepted | undefined {
   let newest: Accepted | undefined;
-  for (const accepted of told) {
+  for (const accepted of reported) {
     if (accepted === undefined) continue;
     if (newest === undefined || compareBallots(accepted.ballot, newest.ballot) > 0) {
       newest = accepted;
@@ -109,9 +118,9 @@ function newestOf(told: Iterable<Accepted | undefined>): Accepted | undefined {
   return newest;
 }
 
-/** A majority accepted in the same ballot: that is chosen, and nothing newer can be. */
-function isAgreed(told: Iterable<Accepted | undefined>): boolean {
-  const [first, ...others] = [...told].map((accepted) => accepted?.ballot);
+/** If a majority last accepted the same ballot, that state is the latest chosen one. */
+function isAgreed(reported: Iterable<Accepted | undefined>): boolean {
+  const [first, ...others] = [...reported].map((accepted) => accepted?.ballot);
   return others.every((ballot) =>
     first === undefined || ballot === undefined ? first === ballot : sameBallot(first, ballot),
   );
@@ -121,10 +130,11 @@ const areReads = (asked: readonly Asked[]): boolean =>
   asked.every(({ body }) => body.kind === 'query');
 
 /**
- * One round trip and no acceptance. What was promised is good for the next change, and for reads that came since: another node may have
- * changed the register before they came, and after its acceptor promised.
+ * Serves reads without phase 2. Reads that arrived after the prepare stay queued, because another
+ * node may have changed the register since the promises. They and the next change can reuse the
+ * promised ballot.
  */
-function answerReads(
+function serveReads(
   node: CasPaxos,
   register: Register,
   promised: Promised,
@@ -187,7 +197,7 @@ function propose(node: CasPaxos, register: Register, promised: Promised, direct:
   const accepted = new Set<NodeId>();
   const round = { ballot, next, state, asked, responses, accepted, ownSequence, afterDurable };
   become(node, register, { kind: 'proposing', ...round, sentMs });
-  // In parallel with this node's own disk: its own acceptance is not what the message speaks of.
+  // Sent in parallel with the local write, on which the message does not depend.
   broadcast(node, acceptOf(key, ballot, state, next), afterDurable);
 }
 
@@ -204,7 +214,9 @@ const acceptOf = (
   ...(next === undefined ? {} : { next }),
 });
 
-/** What was just accepted goes to the disk, with the promise of the proposer's next ballot. Returns the sequence to wait for. */
+/**
+ * Persists the accepted state and the promise of the next ballot. Returns the sequence to wait for.
+ */
 export function writeAcceptance(
   node: CasPaxos,
   { key, acceptor }: Register,
@@ -258,7 +270,7 @@ function countAccepted(
   finish(node, register, state, asked, responses);
 }
 
-/** The state is chosen: clients get their answers, and the next change begins. */
+/** Responds to the clients of a chosen state, and starts the next change. */
 function finish(
   node: CasPaxos,
   register: Register,
@@ -271,7 +283,8 @@ function finish(
     broken(`${key} went back from version ${chosen.version} to ${state.version}`);
   }
   register.chosen = state;
-  // Not 0 at once: where many want the same register, the next one would meet them all again.
+  // Decay the backoff instead of resetting it, or the next change would collide again under
+  // contention.
   register.overtaken = Math.max(0, register.overtaken - 1);
   for (const [at, { request, isAgain }] of asked.entries()) {
     const response = responses[at] ?? broken(`no answer to request ${request}`);
@@ -291,23 +304,27 @@ export function onNack(
   if (proposer.kind !== 'preparing' && proposer.kind !== 'proposing') return;
   if (!sameBallot(proposer.ballot, ballot)) return;
   const next = proposer.kind === 'proposing' ? proposer.next : undefined;
-  // A late copy of "prepare" was refused for what came with the proposal: nobody has overtaken this node.
+  // A delayed prepare was rejected because of this proposer's own next ballot, which is no
+  // preemption.
   if (next !== undefined && sameBallot(next, promised)) return;
-  giveWay(node, register, proposer, promised);
+  onPreempted(node, register, proposer, promised);
 }
 
-/** This node's own acceptor promised something higher: it cannot accept what this node prepares. */
+/** Abandons phase 1 if the local acceptor has promised a higher ballot. */
 export function onOwnPromise(node: CasPaxos, register: Register): void {
   const { proposer, acceptor } = register;
   register.highestRound = Math.max(register.highestRound, acceptor.promised.round);
   if (proposer.kind !== 'preparing') return;
   if (compareBallots(acceptor.promised, proposer.ballot) > 0) {
-    giveWay(node, register, proposer, acceptor.promised);
+    onPreempted(node, register, proposer, acceptor.promised);
   }
 }
 
-/** The change may have been accepted by some already: it is asked for again, and the state remembers whether it happened. */
-function giveWay(
+/**
+ * Requeues the requests and backs off. Some acceptors may have accepted the change; the responses
+ * cached in the state deduplicate the retry.
+ */
+function onPreempted(
   node: CasPaxos,
   register: Register,
   proposer: Extract<Proposer, { readonly kind: 'preparing' | 'proposing' }>,
@@ -319,15 +336,15 @@ function giveWay(
     const again = proposer.asked.map((asked): Asked => ({ ...asked, isAgain: true }));
     register.waiting = [...again, ...register.waiting];
   }
-  const waitMs = stepBack(node, register);
+  const waitMs = backOff(node, register);
   register.overtaken = Math.min(register.overtaken + 1, node.limits.casDoublings);
   const { key } = register;
   const term = ballot.round;
   node.trace?.({ ev: 'registerOvertaken', term, key, ballot, by, proposed, waitMs });
 }
 
-/** For a random time, which it returns: others that wait must not come back at the same moment. */
-function stepBack(node: CasPaxos, register: Register): number {
+/** Backs off with jitter, so that competing proposers do not retry together. Returns the delay. */
+function backOff(node: CasPaxos, register: Register): number {
   const spreadMs =
     (node.timing.electionTimeoutMs / node.limits.casBackoffDivisor) * 2 ** register.overtaken;
   const waitMs = node.random.below(Math.ceil(spreadMs) + 1);
@@ -335,7 +352,7 @@ function stepBack(node: CasPaxos, register: Register): number {
   return waitMs;
 }
 
-/** Its own acceptor's answers count when they are on disk. */
+/** Counts the local acceptor's promise or acceptance once it is durable. */
 export function countOwn(node: CasPaxos, register: Register): void {
   const { proposer } = register;
   if (proposer.kind !== 'preparing' && proposer.kind !== 'proposing') return;
@@ -347,13 +364,13 @@ export function countOwn(node: CasPaxos, register: Register): void {
   }
 }
 
-/** Tries again after stepping back, and asks again those who did not answer: links lose messages. */
+/** Retries after a backoff, and retransmits to acceptors that have not responded. */
 export function onTick(node: CasPaxos, register: Register): void {
   const { key, proposer } = register;
   if (proposer.kind === 'idle') return;
   if (proposer.kind === 'backingOff') {
     if (node.nowMs < proposer.untilMs) return;
-    if (node.nowMs < register.takenUntilMs) stepBack(node, register);
+    if (node.nowMs < register.takenUntilMs) backOff(node, register);
     else begin(node, register);
     return;
   }

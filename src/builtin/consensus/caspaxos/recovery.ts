@@ -1,4 +1,4 @@
-/** What the disk holds: how a node comes back, and how its log is made short again. */
+/** Recovery from the WAL, and WAL compaction. */
 
 import { broken } from '#packages/core/invariant';
 import { compareBallots, zeroBallot } from '../paxos/ballot.ts';
@@ -27,7 +27,7 @@ export function recover(node: CasPaxos, records: readonly unknown[]): number {
   return opened;
 }
 
-/** The same in as few records as possible: of each register what was accepted last, and the highest promise. */
+/** The compacted WAL: the last accepted state and the highest promise of each register. */
 export function shortened({ registers }: CasPaxos, opened: number): readonly CasPaxosRecord[] {
   const records: CasPaxosRecord[] = [{ kind: 'sessions', opened }];
   for (const { key, acceptor } of registers.values()) {

@@ -1,23 +1,25 @@
 /**
- * The change function f: from the state of a register and the requests that wait for it to the next state and the answers.
+ * The change function f, which maps a register's state and queued requests to the next state and
+ * the responses.
  *
- * A change whose proposer was overtaken may have been accepted somewhere, and come to life when somebody else finds it there. It is then
- * asked for again, and must not happen twice. So each state carries the last answer of every session that led to it.
+ * A preempted proposer retries its change, but another proposer may meanwhile have adopted the
+ * first attempt from an acceptor. To apply each request at most once, the state caches the last
+ * response of every session.
  */
 
 import type { ClientRequest, ClientResponse, Value } from '#packages/core/kv/command';
 import { createKv } from '#packages/core/kv/kv';
 import { nodesMax } from './limits.ts';
 
-/** JSON, and never changed in place. */
+/** Immutable JSON. */
 export interface RegisterState {
   /** How many changes led here. Of all states with the same version at most one is ever chosen. */
   readonly version: number;
   /** Null: nothing was written. */
   readonly value: Value;
-  /** From the one unused for longest to the one used last. */
+  /** Cached responses, least recently used first. */
   readonly answers: readonly RememberedAnswer[];
-  /** By node: the newest of its sessions whose answer was forgotten. */
+  /** By node: the highest session id whose response was evicted. */
   readonly forgotten: Readonly<Record<number, number>>;
 }
 
@@ -38,7 +40,7 @@ export interface Changed {
   readonly responses: readonly ClientResponse[];
 }
 
-/** Applies requests one after the other. At most so many answers are remembered. */
+/** Applies the requests in order, caching at most `answersMax` responses. */
 export function change(
   key: string,
   before: RegisterState,
@@ -48,7 +50,7 @@ export function change(
   let state = before;
   const responses = requests.map((request) => {
     const changed = changeOnce(key, state, request);
-    state = forget(changed.state, answersMax);
+    state = evictOldest(changed.state, answersMax);
     return changed.response;
   });
   return { state, responses };
@@ -63,27 +65,27 @@ function changeOnce(
   store.restore([[key, state.value]]);
   if (request.kind === 'query') return { state, response: store.query(request.query) };
   const { session, sequence, command } = request;
-  const known = state.answers.find((answer) => answer.session === session);
+  const known = state.answers.find((cached) => cached.session === session);
   if (known?.sequence === sequence) return { state, response: known.response };
   if (known !== undefined && known.sequence > sequence) {
     return { state, response: { kind: 'error', code: 'sequence-stale' } };
   }
-  // Its answer may have been forgotten, and the command must not happen again.
+  // The response may have been evicted, and the command must not be applied twice.
   if (known === undefined && session <= (state.forgotten[session % nodesMax] ?? 0)) {
     return { state, response: { kind: 'error', code: 'session-unknown' } };
   }
   const response = store.apply(command);
   const read = store.query({ f: 'read', key });
   const value = read.kind === 'ok' ? read.result : null;
-  // A refusal is remembered too: asked again later, the command might succeed after its client was told that it failed.
+  // Failures are cached too, or a retry might succeed after the client saw a definite failure.
   const answers = [
-    ...state.answers.filter((answer) => answer !== known),
+    ...state.answers.filter((cached) => cached !== known),
     { session, sequence, response },
   ];
   return { state: { ...state, version: state.version + 1, value, answers }, response };
 }
 
-function forget(state: RegisterState, answersMax: number): RegisterState {
+function evictOldest(state: RegisterState, answersMax: number): RegisterState {
   const [oldest, ...answers] = state.answers;
   if (oldest === undefined || state.answers.length <= answersMax) return state;
   const node = oldest.session % nodesMax;

@@ -1,4 +1,4 @@
-/** CASPaxos as a node: clients' requests on their way to a register, and sessions. */
+/** The CASPaxos replica: routes client requests to registers and opens sessions. */
 
 import { unreachable } from '#packages/core/invariant';
 import type { ClientRequest, ClientResponse, Command, Query } from '#packages/core/kv/command';
@@ -26,11 +26,11 @@ interface State {
   opened: number;
   /** Sessions whose number is not on disk yet, oldest first. */
   openings: { readonly request: RequestId; readonly session: number; readonly sequence: number }[];
-  /** Requests without an answer. */
+  /** The number of pending requests. */
   open: number;
 }
 
-/** Throws RangeError on an unusable configuration and BrokenInvariant on records that make no sense. */
+/** Throws RangeError on an invalid configuration and BrokenInvariant on invalid records. */
 export function createCasPaxosReplica(setup: ReplicaSetup): Replica {
   const state = createState(setup);
   return {
@@ -75,7 +75,7 @@ function createState({ config, options, durable: records, random, nowMs }: Repli
   return { node, members, maxWaiting: limits.maxUncommitted, opened, openings: [], open: 0 };
 }
 
-/** Nobody leads: every node changes registers for its own clients. */
+/** CASPaxos is leaderless, so every node reports itself as a follower. */
 const status = ({ node }: State): Status => ({
   role: 'follower',
   term: 0,
@@ -109,9 +109,9 @@ function handle(state: State, input: ReplicaInput): void {
       return tick(node);
     case 'durable':
       durable(node, input.sequence);
-      return answerOpenings(state);
+      return confirmSessions(state);
     case 'peer':
-      // Nothing is ever handed on: every node serves its own clients.
+      // Requests are never forwarded: every node serves its own clients.
       if (input.message.kind !== 'algorithm') return;
       return receive(node, input.from, input.message.message as CasPaxosMessage);
     case 'client':
@@ -160,7 +160,7 @@ function keyOf(call: Command | Query): string | undefined {
   return typeof key === 'string' ? key : undefined;
 }
 
-/** Numbered by this node alone: no session of any other node, or of an earlier life of this one, has the same number. */
+/** Allocates a session id locally. Ids are unique across nodes and restarts. */
 function openSession(state: State, request: RequestId): void {
   const { node, members } = state;
   state.opened += 1;
@@ -169,7 +169,7 @@ function openSession(state: State, request: RequestId): void {
   state.openings.push({ request, session, sequence });
 }
 
-function answerOpenings(state: State): void {
+function confirmSessions(state: State): void {
   const { node } = state;
   const isDurable = ({ sequence }: State['openings'][number]): boolean =>
     sequence <= node.durableSequence;

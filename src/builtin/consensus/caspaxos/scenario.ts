@@ -1,4 +1,4 @@
-/** CASPaxos, the real one, in words. A scenario is about one register. */
+/** Runs and narrates CASPaxos in scenarios. A scenario uses one register. */
 
 import { unreachable } from '#packages/core/invariant';
 import { defaultLimits, defaultTiming, type TraceEvent } from '../algorithm.ts';
@@ -21,7 +21,7 @@ import { nodesMax } from './limits.ts';
 import type { Accepted, CasPaxosMessage, CasPaxosRecord } from './messages.ts';
 import { createCasPaxosReplica } from './replica.ts';
 
-/** What comes out of the mailbox was put there by the same algorithm. */
+/** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): CasPaxosMessage => message as CasPaxosMessage;
 
 function create({ self, members, options, disk, random, nowMs }: MachineSetup): Machine {
@@ -158,11 +158,11 @@ function said(self: string, event: TraceEvent): string | undefined {
   switch (event.ev) {
     case 'registerPromised': {
       const accepted = ballotAt(event, 'accepted');
-      const told =
+      const report =
         event['accepted'] === null
           ? 'It has accepted nothing.'
           : `It must report what it accepted in ${accepted}.`;
-      return `${self} promises ${ballot}: nothing lower will be accepted here any more. ${told}`;
+      return `${self} promises ${ballot}: nothing lower will be accepted here any more. ${report}`;
     }
     case 'registerRefused':
       return `${self} refuses ${ballot}: it promised ${ballotAt(event, 'promised')}, which is higher.`;

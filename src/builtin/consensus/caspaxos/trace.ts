@@ -1,4 +1,4 @@
-/** What a CASPaxos node says about its registers: enough to explain every decision, and to check it from outside. */
+/** The trace events of CASPaxos, used to explain decisions and check invariants. */
 
 import type { NodeId } from '../algorithm.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -7,7 +7,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 export type CasPaxosTrace =
   /** The first event of every incarnation. */
   | { readonly ev: 'registersRecovered'; readonly registers: number }
-  /** `accepted`: the ballot of the state that the promise tells. */
+  /** `accepted`: the ballot of the state that the promise reports. */
   | {
       readonly ev: 'registerPromised';
       readonly term: number;
@@ -55,7 +55,7 @@ export type CasPaxosTrace =
       readonly hash: number;
       readonly version: number;
     }
-  /** All of this quorum told the same: it is chosen, and reads are answered from it. */
+  /** The whole quorum reported the same state, so it is chosen and reads are served from it. */
   | {
       readonly ev: 'registerRead';
       readonly term: number;
@@ -65,7 +65,10 @@ export type CasPaxosTrace =
       readonly accepted: Ballot | null;
       readonly version: number;
     }
-  /** The proposer was overtaken, and tries again after this long. `proposed`: some may have accepted its change. */
+  /**
+   * The proposer was preempted and retries after `waitMs`. If `proposed`, some acceptors may have
+   * accepted its change.
+   */
   | {
       readonly ev: 'registerOvertaken';
       readonly term: number;

@@ -1,4 +1,4 @@
-/** CASPaxos's protocol events in words. */
+/** Describes CASPaxos trace events for reports. */
 
 import type { Ballot } from '../paxos/ballot.ts';
 import type { EventTellers } from '../words.ts';

@@ -1,4 +1,4 @@
-/** The state of one processor, and the few changes to it that several parts share. */
+/** The state of a processor, and the transitions that its roles share. */
 
 import { broken } from '#packages/core/invariant';
 import { majorityOf } from '#packages/core/quorum';
@@ -16,41 +16,41 @@ export type Request<Command> = Extract<
   { readonly kind: 'write' | 'read' | 'save' | 'load' }
 >;
 
-/** What a processor knows of one disk. */
+/** A processor's progress on one disk. */
 export interface Reach<Command> {
   readonly node: NodeId;
-  /** The one request that is under way, and when it was sent. */
+  /** The single in-flight request. */
   request: { readonly message: Request<Command>; sentMs: number } | undefined;
-  /** When it last answered, in this life of the processor. */
+  /** The time of the disk's last response to this incarnation. */
   contactMs: number;
-  /** Our ballot is on it, and so are our blocks up to this slot. Undefined: not even the ballot. */
+  /** The last slot written in our ballot. Undefined until the ballot itself is written. */
   written: number | undefined;
-  /** It was written, and not read since. */
+  /** The last write has not been followed by a read yet. */
   isUnread: boolean;
-  /** Up to this slot our blocks were on it when it was read, and showed no higher ballot. */
+  /** The last slot whose write was followed by a read that found no higher ballot. */
   checked: number;
-  /** The newest request to read it that was answered in our ballot. */
+  /** The number of the latest read that completed in our ballot. */
   confirmed: number;
-  /** Everything up to this slot is chosen, by what we wrote there. */
+  /** The chosen slot in the header that we last wrote. */
   told: number;
-  /** When it was last asked anything. */
+  /** When the latest request was first sent. */
   askedMs: number;
-  /** The slot of the snapshot on it, when it last told. */
+  /** The slot of the disk's snapshot, as last reported. */
   saved: number;
-  /** Its log is too long. */
+  /** The disk needs a snapshot to compact its log. */
   isFull: boolean;
-  /** Our snapshot, on its way there. */
+  /** The snapshot transfer to this disk. */
   saving: { readonly sender: SnapshotSender; next: number } | undefined;
-  /** A chunk was sent last: everything else comes first now. */
+  /** The last request was a snapshot chunk, so other requests go first. */
   hasSaved: boolean;
 }
 
-/** Blocks of some slots, from one disk after the other until it is a majority. */
+/** A read of a slot range, which completes when a majority of the disks has responded. */
 export interface Page<Command> {
-  /** So many slots after this one. */
+  /** The range is the `count` slots after this one. */
   readonly after: number;
   readonly count: number;
-  /** Answers count only to requests after this one. */
+  /** Only responses to requests with a higher number count. */
   readonly since: number;
   readonly answers: Map<NodeId, MessageOf<'blocks', Command>>;
 }
@@ -59,13 +59,13 @@ export interface PendingRead {
   readonly request: RequestId;
   /** Everything acknowledged before the read was invoked is at or before this slot. */
   readonly readIndex: number;
-  /** Disks confirm it when they answer this request or a later one. */
+  /** A disk confirms the read by responding to this request number or a later one. */
   readonly round: number;
 }
 
 export type Role<Command> =
   | { readonly kind: 'follower'; page: Page<Command> | undefined; nextPageMs: number }
-  /** Phase 1. `found`: what follows the chosen part of the log. */
+  /** Phase 1. `found` holds the entries read beyond the chosen prefix. */
   | {
       readonly kind: 'candidate';
       page: Page<Command>;
@@ -78,7 +78,10 @@ export interface Leader {
   readonly kind: 'leader';
   /** Everything up to this slot may have been chosen in lower ballots. */
   readonly start: number;
-  /** A majority of the disks has answered lately. Without one a leader takes no requests, and goes on when they answer again. */
+  /**
+   * A majority of the disks has responded recently. While this is false, the leader rejects
+   * requests.
+   */
   isInTouch: boolean;
   /** By slot. */
   readonly pending: Map<number, RequestId>;
@@ -94,36 +97,38 @@ export interface Processor<Command> {
   readonly disks: readonly Reach<Command>[];
   readonly out: Outbox<DiskPaxosMessage<Command>, never, Command>;
   readonly trace: TraceSink;
-  /** Of the newest request. */
+  /** The stamp of the latest request. */
   stamp: Stamp;
   nowMs: number;
   /** The highest ballot that this processor has read or begun. */
   ballot: number;
   role: Role<Command>;
-  /** What is chosen, and behind it, with a leader, what it has proposed. */
+  /** The chosen entries, followed on a leader by its proposals. */
   readonly log: SlotLog<Command>;
   chosen: number;
-  /** The last slot handed over, as a commit effect or in a snapshot, and the ballot in which that command was proposed. */
+  /**
+   * The last slot delivered to the state machine by a commit effect or snapshot, and its ballot.
+   */
   emitted: number;
   emittedTerm: number;
-  /** The newest that this processor made or loaded. */
+  /** The latest snapshot that this processor took or loaded. */
   snapshot: Snapshot | undefined;
-  /** From which disk a snapshot comes, and when it last sent a part. */
+  /** The source of the snapshot being loaded, and the time of its last chunk. */
   loading: { readonly from: NodeId; heardMs: number } | undefined;
   readonly gatherer: SnapshotGatherer;
-  /** Everything up to this slot is chosen, by what was read on the disks. */
+  /** The highest slot known to be chosen. Its entry may not have been read yet. */
   known: number;
-  /** The newest sign of life of the processor with the highest ballot, and when it was first read. */
+  /** The latest heartbeat of the processor with the highest ballot, and when it was first read. */
   heard: Stamp;
   heardMs: number;
-  /** So long without a new one, and this processor begins a ballot. */
+  /** The randomized election timeout. */
   patienceMs: number;
   leader: NodeId | undefined;
-  /** When the next sign of life is due, unless it follows. */
+  /** When a leader's or candidate's next heartbeat is due. */
   aliveMs: number;
 }
 
-/** What a majority of the disks has reached, by a number of each. */
+/** The highest value of `numberOf` that a majority of the disks has reached. */
 export function ofMajority<C>(
   { disks }: Processor<C>,
   numberOf: (disk: Reach<C>) => number,
@@ -132,17 +137,20 @@ export function ofMajority<C>(
   return numbers[majorityOf(numbers.length) - 1] ?? broken('there are no disks');
 }
 
-/** Since then a majority of the disks has answered. */
+/** The latest time since which a majority of the disks has responded. */
 export const touchedMs = <C>(processor: Processor<C>): number =>
   ofMajority(processor, ({ contactMs }) => contactMs);
 
-/** Whatever was asked of the disks before has no meaning any more. */
+/** Changes the role and discards in-flight requests. */
 export function turnTo<C>(processor: Processor<C>, role: Role<C>): void {
   processor.role = role;
   for (const disk of processor.disks) disk.request = undefined;
 }
 
-/** What was proposed may still be chosen; reads had no effect. */
+/**
+ * Fails pending requests. Proposals are indeterminate, as they may still be chosen; reads had no
+ * effect.
+ */
 export function abandonRequests<C>({ out }: Processor<C>, { pending, reads }: Leader): void {
   for (const request of pending.values()) {
     out.put({ kind: 'reject', request, reason: 'lost-leadership' });
@@ -152,7 +160,7 @@ export function abandonRequests<C>({ out }: Processor<C>, { pending, reads }: Le
   reads.length = 0;
 }
 
-/** Waits for signs of life of a leader. */
+/** Becomes a follower and restarts the election timer. */
 export function follow<C>(processor: Processor<C>): void {
   const { role, log, config } = processor;
   if (role.kind === 'leader') {
@@ -184,7 +192,7 @@ export function choose<C>(
   trace?.(matches === undefined ? event : { ...event, matches });
 }
 
-/** Hand over what is chosen, in order, a bounded number at a time. */
+/** Emits commit effects for chosen slots in order, a bounded number per step. */
 export function emitChosen<C>(processor: Processor<C>): void {
   const { role, log, out } = processor;
   const { maxCommitsPerStep } = internalLimitsOf(processor.config);
@@ -204,7 +212,9 @@ export function emitChosen<C>(processor: Processor<C>): void {
   log.forget(Math.min(processor.emitted, neededAfter(processor)));
 }
 
-/** A leader writes what follows to disks that are behind. Before that a snapshot is written there. */
+/**
+ * A leader retains the entries after this slot for lagging disks. A snapshot covers earlier ones.
+ */
 function neededAfter<C>({ role, disks, snapshot }: Processor<C>): number {
   if (role.kind !== 'leader') return Number.POSITIVE_INFINITY;
   const written = Math.min(...disks.map((disk) => disk.written ?? disk.checked));

@@ -1,10 +1,10 @@
-/** Corners that only Disk Paxos has. */
+/** Coverage points specific to Disk Paxos. */
 
 import type { CornerPart } from '../invariants/corner-part.ts';
 
 export const diskPaxosCorners: CornerPart = {
   without: [
-    // No processor is asked before a ballot begins.
+    // Disk Paxos has no pre-vote.
     'election-refused-in-advance',
     'follower-read',
   ],
@@ -18,7 +18,7 @@ export const diskPaxosCorners: CornerPart = {
   },
   watch(count) {
     const campaigning = new Set<string>();
-    /** By processor: when it last said something, ns. */
+    /** By processor: the time of its last event. */
     const heardNs = new Map<string, number>();
     let disks: readonly string[] = [];
     return (event) => {

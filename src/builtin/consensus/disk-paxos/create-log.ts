@@ -1,4 +1,4 @@
-/** Disk Paxos as a node of either kind. A processor is the core of a replicated log of the store's commands. */
+/** Creates a Disk Paxos node: either a disk, or a processor that drives a replicated log. */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import type { AlgorithmConfig } from '../algorithm.ts';
@@ -11,7 +11,7 @@ import { diskPaxosOptions } from './options.ts';
 import { createProcessor } from './processor.ts';
 import { diskPaxosRoles } from './roles.ts';
 
-/** Throws RangeError when no cluster could work with these members and options, or the node is none of them. */
+/** Throws RangeError if the members or options are invalid, or the node is not a member. */
 export function isDisk(
   config: AlgorithmConfig,
   options: Readonly<Record<string, unknown>>,
@@ -24,7 +24,7 @@ export function isDisk(
   );
 }
 
-/** `incarnation`: higher at every start, so that late answers to an earlier life are known as such. */
+/** `incarnation` increases at every start, so that responses from before a restart are ignored. */
 export const processorLog =
   (incarnation: number): CreateLog =>
   (config, options, _durable, random, nowMs) =>

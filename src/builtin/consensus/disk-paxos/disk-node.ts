@@ -1,4 +1,4 @@
-/** A node that is a disk: messages in, answers out, and its log. */
+/** A node that acts as a disk: it serves the processors' requests and persists their writes. */
 
 import type { AlgorithmConfig, NodeId } from '../algorithm.ts';
 import { hashJson } from '../hash.ts';
@@ -24,13 +24,13 @@ export class DiskNode {
   readonly #disk: Disk<unknown>;
   readonly #out: Out = new Outbox();
   readonly #trace: TraceSink;
-  /** By processor: the newest request to keep a snapshot, and what is here of it. */
+  /** By processor: its latest `save` request and the snapshot chunks received so far. */
   readonly #saving = new Map<NodeId, { stamp: Stamp; readonly gatherer: SnapshotGatherer }>();
-  /** By processor that loads the snapshot. */
+  /** Outgoing snapshot transfers, by processor. */
   readonly #loading = new Map<NodeId, SnapshotSender>();
   /** The write that makes the snapshot durable. */
   #savedSequence = 0;
-  /** The log was to be shortened, and holds blocks that a snapshot could stand for. */
+  /** The last compaction left blocks that a snapshot could replace. */
   #isFull = false;
 
   constructor(config: AlgorithmConfig, durable: readonly unknown[], disks: readonly NodeId[]) {
@@ -45,7 +45,6 @@ export class DiskNode {
     return this.#disk.last;
   }
 
-  /** Nothing is to be taken. */
   get isQuiet(): boolean {
     return this.#out.isEmpty;
   }
@@ -63,7 +62,10 @@ export class DiskNode {
     this.#trace?.({ ev: 'blocksDurable', term: 0, sequence });
   }
 
-  /** What was overwritten leaves the log. Whoever leads hears that more could. */
+  /**
+   * Drops overwritten blocks from the log. If blocks remain, `isFull` prompts the leader for a
+   * snapshot.
+   */
   compact(): void {
     const records = this.#records();
     if (records.length > 0) this.#out.supersede('compacted', records);
@@ -83,19 +85,19 @@ export class DiskNode {
     const before = this.#disk.areaOf(owner);
     if (before !== undefined && isOlder(write, before)) return;
     const { life, number, ballot: term } = write;
-    // One that came before is not written again, but its answer may have been lost.
+    // A duplicate is not written again, but is acknowledged again in case the response was lost.
     if (before === undefined || isOlder(before, write)) {
       const record = { owner, ...write };
       const sequence = this.#out.persist(record);
       this.#disk.write(record, sequence);
-      this.#tellWritten(record, sequence);
+      this.#traceWritten(record, sequence);
     }
     const afterDurable = this.#disk.sequenceOf(owner);
     this.#trace?.({ ev: 'writeAcknowledged', term, owner, life, number, afterDurable });
     this.#out.send(owner, { kind: 'written', life, number }, afterDurable);
   }
 
-  #tellWritten(record: Written<unknown>, sequence: number): void {
+  #traceWritten(record: Written<unknown>, sequence: number): void {
     const { owner, life, number, ballot: term, blocks } = record;
     this.#trace?.({
       ev: 'blocksWritten',
@@ -132,12 +134,12 @@ export class DiskNode {
         this.#out.send(owner, { kind: 'saved', life, number, wanted: gathered.wanted }, 0);
         return;
       }
-      this.#keep(gathered.value as Snapshot);
+      this.#installSnapshot(gathered.value as Snapshot);
     }
     this.#out.send(owner, { kind: 'saved', life, number }, this.#savedSequence);
   }
 
-  #keep(snapshot: Snapshot): void {
+  #installSnapshot(snapshot: Snapshot): void {
     this.#disk.keep(snapshot);
     this.#savedSequence = this.#out.supersede('installed', this.#records());
     this.#isFull = false;

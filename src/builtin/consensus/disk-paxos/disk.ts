@@ -1,12 +1,12 @@
 /**
- * A disk holds what processors wrote, and sends it to any that reads. It judges no ballot.
+ * A disk is passive storage for the processors' blocks. It never compares ballots.
  *
- *     write  the sender's own header and blocks; answered when they are durable
+ *     write  the sender's own header and blocks; acknowledged once durable
  *     read   the headers and blocks of all processors
- *     save   a snapshot, which takes the place of all blocks up to its slot
+ *     save   a snapshot, which replaces all blocks up to its slot
  *
- * It compares one thing. A real disk carries out a processor's writes in order, but a network may deliver an old one late: a write older
- * than the newest one of its owner is dropped, and not answered.
+ * A real disk executes a processor's writes in order, but the network may reorder them. A write
+ * older than its owner's latest one is therefore dropped without a response.
  */
 
 import { broken } from '#packages/core/invariant';
@@ -22,11 +22,11 @@ import type {
   Written,
 } from './messages.ts';
 
-interface Held<Command> {
+interface OwnedArea<Command> {
   area: Area;
   /** By slot. */
   readonly blocks: Map<number, Block<Command>>;
-  /** The write that makes the newest of it durable. */
+  /** The WAL sequence of the owner's latest write. */
   sequence: number;
   alive: Stamp;
 }
@@ -37,7 +37,7 @@ export const isOlder = (a: Stamp, b: Stamp): boolean =>
   a.life < b.life || (a.life === b.life && a.number < b.number);
 
 export class Disk<Command> {
-  readonly #held = new Map<NodeId, Held<Command>>();
+  readonly #held = new Map<NodeId, OwnedArea<Command>>();
   #last = 0;
   #snapshot: Snapshot | undefined;
 
@@ -63,12 +63,12 @@ export class Disk<Command> {
     return this.#snapshot;
   }
 
-  /** Up to this slot the snapshot stands for all blocks. */
+  /** The last slot that the snapshot covers. */
   get saved(): number {
     return this.#snapshot?.slot ?? 0;
   }
 
-  /** Everything up to its slot is chosen. */
+  /** Installs the snapshot and drops the blocks that it covers. */
   keep(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
     this.#last = Math.max(this.#last, snapshot.slot);
@@ -86,7 +86,7 @@ export class Disk<Command> {
     return this.#held.get(owner)?.sequence ?? 0;
   }
 
-  /** A sign of life of a processor. */
+  /** Records a processor's heartbeat. */
   notice(owner: NodeId, { life, number }: Stamp): void {
     const held = this.#held.get(owner);
     if (held !== undefined && isOlder(held.alive, { life, number })) held.alive = { life, number };
@@ -121,7 +121,7 @@ export class Disk<Command> {
     return found;
   }
 
-  /** The same in as few records as possible, of at most so many blocks each. */
+  /** The compacted WAL, with at most `blocksMax` blocks per record. */
   records(blocksMax: number): readonly DiskPaxosRecord<Command>[] {
     const written = [...this.#held.values()].flatMap(({ area, blocks }) => {
       const all = [...blocks.values()];

@@ -1,10 +1,11 @@
 /**
- * A processor that does not lead. It learns everything from the disks, and never talks to another processor:
+ * A follower learns everything from the disks, and never talks to another processor:
  *
  *     headers     ballot 7 has begun, its processor is alive, and everything up to slot 12 is chosen
  *     blocks      of the slots up to 12, from a majority: these are the commands
  *
- * The blocks have to be read after the header: a disk that was read before may lack what was chosen meanwhile, and tell an older command.
+ * The blocks have to be read after the header: a disk that was read before may lack what was chosen
+ * meanwhile, and return an older command.
  */
 
 import { broken } from '#packages/core/invariant';
@@ -25,12 +26,12 @@ import { silentFromMs } from './snapshots.ts';
 
 type Follower<C> = Extract<Role<C>, { readonly kind: 'follower' }>;
 
-/** Takes in what processors say of themselves. A higher ballot ends our own. */
+/** Handles a processor's header read from a disk. A higher ballot aborts ours. */
 export function onHeader<C>(processor: Processor<C>, area: LiveArea): void {
   const { self, ballot, role } = processor;
   processor.known = Math.max(processor.known, area.chosen);
   if (area.owner === self) {
-    // After a restart that is all that we know of our earlier ballots.
+    // After a restart, our own header is the only record of our earlier ballots.
     processor.ballot = Math.max(ballot, area.ballot);
     return;
   }
@@ -64,13 +65,16 @@ export function onFollowerBlocks<C>(
   role.page = processor.known > end ? chosenPage(processor) : undefined;
 }
 
-/** What is known to be chosen and not here; as a rule nothing, and then it is the headers alone that are of interest. */
+/**
+ * The chosen slots that this processor lacks. Usually there are none, and the read returns only
+ * headers.
+ */
 function chosenPage<C>(processor: Processor<C>) {
   const { chosen, known, config } = processor;
   return newPage(processor, chosen, Math.min(known - chosen, config.limits.maxBatchEntries));
 }
 
-/** Reads the disks now and then. Begins a ballot when the leader shows no sign of life. */
+/** Polls the disks, and starts a ballot when the leader's heartbeats stop. */
 export function tickFollower<C>(processor: Processor<C>, role: Follower<C>): void {
   const { nowMs, config } = processor;
   const { electionTimeoutMs, heartbeatMs } = config.timing;
@@ -79,14 +83,15 @@ export function tickFollower<C>(processor: Processor<C>, role: Follower<C>): voi
     role.page = chosenPage(processor);
   }
   const { loading } = processor;
-  // Another disk may have it, too. This one may have lost it, and would never answer.
+  // The source may have lost its snapshot and would then never respond, so try another disk.
   if (nowMs >= silentFromMs(processor)) {
     processor.loading = undefined;
     turnTo(processor, role);
   }
   if (loading !== undefined || nowMs < processor.heardMs + processor.patienceMs) return;
   processor.leader = undefined;
-  // Without a majority of the disks a sign of life may be missed, and after a restart the ballots of this processor itself.
+  // Without a majority of the disks, we might miss a heartbeat or, after a restart, our own earlier
+  // ballots.
   if (nowMs < touchedMs(processor) + electionTimeoutMs) campaign(processor);
 }
 

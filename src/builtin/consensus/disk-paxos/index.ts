@@ -23,7 +23,7 @@ export const diskPaxos: AlgorithmKind = {
     },
   ],
   draw: (random, { nodes }) => ({
-    // A disk is asked to write one batch at a time, so small ones would be more than it can do.
+    // A disk writes one batch at a time, so it could not keep up with small batches.
     maxBatchEntries: random.below(2) === 0 ? 256 : 20,
     disks: random.below(3) > 0 ? 0 : 1 + random.below(nodes - 1),
   }),

@@ -1,6 +1,6 @@
 /**
- * What Disk Paxos promises, checked on events alone: who wrote what on which disk (`shelf`), and that nothing is counted which was not on a
- * majority of the disks before these were read.
+ * The invariants of Disk Paxos. Tracks each processor's writes on each disk (`shelf`), and checks
+ * that a phase completes only after a write and a subsequent read on a majority of the disks.
  */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
@@ -25,7 +25,7 @@ export class DiskPaxosInvariants implements InvariantPart {
   }
 
   restarted(): void {
-    // The first event of the new incarnation tells what is left.
+    // The first event of the new incarnation reports what survived.
   }
 
   observe(node: number, event: Traced): void {
@@ -80,7 +80,10 @@ export class DiskPaxosInvariants implements InvariantPart {
     reader.read(event, Math.max(0, ...others.map(({ ballot }) => ballot)));
   }
 
-  /** The disks for whose shelf of this processor it holds. Of those whose end is not known, anything may. */
+  /**
+   * A bit set of the disks where this processor's area satisfies `holds`. Disks with a truncated
+   * trace are assumed to.
+   */
   #disksWhere(processor: number, holds: (shelf: Shelf, disk: number) => boolean): number {
     let bits = this.#scene.lost;
     for (const [disk, shelves] of this.#shelves) {

@@ -1,9 +1,10 @@
 /**
- * A processor that leads, or is about to. Both phases do the same on each disk: write the own blocks, then read all. A higher ballot on
- * any disk ends ours. When a majority of the disks is done, the phase is.
+ * The candidate and leader roles. In both phases, a processor writes its own blocks to each disk
+ * and then reads all blocks. A higher ballot on any disk aborts the ballot. A phase completes on a
+ * majority of the disks.
  *
- *     phase 1    our ballot, once for all slots. What the others have there: the command of the highest ballot becomes ours
- *     phase 2    our command for each slot. Then it is chosen
+ *     phase 1    write the ballot, once for all slots; adopt each slot's highest-ballot command
+ *     phase 2    write a command for each slot, which is then chosen
  */
 
 import { broken } from '#packages/core/invariant';
@@ -33,14 +34,14 @@ export function onCandidateBlocks<C>(
 ): void {
   const { page, found } = role;
   if (!take(processor, page, disk, message)) return;
-  const last = Math.max(page.after, ...[...page.answers.values()].map((answer) => answer.last));
+  const last = Math.max(page.after, ...[...page.answers.values()].map((response) => response.last));
   const end = Math.min(last, page.after + page.count);
   for (const entry of highest(page, end)) found.push(entry);
   if (end < last) role.page = newPage(processor, end, page.count);
-  else begin(processor, role);
+  else becomeLeader(processor, role);
 }
 
-function begin<C>(processor: Processor<C>, { page, found }: Candidate<C>): void {
+function becomeLeader<C>(processor: Processor<C>, { page, found }: Candidate<C>): void {
   const { ballot: term, log, known, disks, trace } = processor;
   trace?.({ ev: 'prepared', term, quorum: [...page.answers.keys()] });
   for (const entry of found) {
@@ -74,7 +75,7 @@ export function propose<C>(processor: Processor<C>, request: RequestId, command:
   }
 }
 
-/** Phase 2: this disk was read when our blocks were on it, and showed no higher ballot. */
+/** Phase 2: the read that followed our write found no higher ballot on this disk. */
 export function onLeaderBlocks<C>(
   processor: Processor<C>,
   disk: Reach<C>,
@@ -92,11 +93,11 @@ export function onLeaderBlocks<C>(
   );
 }
 
-/** Until then a processor that leads, or is about to, goes on without a majority of the disks. */
+/** When a leader or candidate considers its majority of disks lost. */
 export const outOfTouchMs = <C>(processor: Processor<C>): number =>
   touchedMs(processor) + 2 * processor.config.timing.electionTimeoutMs;
 
-/** Called in every step. */
+/** The check-quorum rule, applied in every step. */
 export function keepInTouch<C>(processor: Processor<C>): void {
   const { role, trace, ballot: term, self } = processor;
   if (role.kind === 'follower') return;

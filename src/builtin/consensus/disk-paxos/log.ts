@@ -1,9 +1,12 @@
-/** Commands by slot. Those at the beginning may have left it: a snapshot stands for them, or nobody needs them any more. */
+/**
+ * The in-memory log, indexed by slot. A prefix is discarded once a snapshot covers it or it is no
+ * longer needed.
+ */
 
 import type { Entry } from './messages.ts';
 
 export class SlotLog<Command> {
-  /** The last slot that has left the log. */
+  /** The last discarded slot. */
   #offset = 0;
   #lastTerm = 0;
   #entries: Entry<Command>[] = [];
@@ -25,7 +28,7 @@ export class SlotLog<Command> {
     return this.#entries[slot - this.#offset - 1];
   }
 
-  /** At most so many that follow the slot. */
+  /** Up to `count` entries after slot `after`. */
   from(after: number, count: number): readonly Entry<Command>[] {
     const begin = after - this.#offset;
     return this.#entries.slice(begin, begin + count);
@@ -35,12 +38,15 @@ export class SlotLog<Command> {
     this.#entries.push(entry);
   }
 
-  /** Nothing is behind this slot. */
+  /** Truncates the log after this slot. */
   cut(last: number): void {
     this.#entries.length = last - this.#offset;
   }
 
-  /** Nobody asks for what is here up to this slot. It leaves the log when it is most of it, so that this costs little. */
+  /**
+   * Discards entries up to this slot, but only once they make up most of the log, to amortize the
+   * copy.
+   */
   forget(slot: number): void {
     const count = slot - this.#offset;
     if (2 * count <= this.#entries.length) return;
@@ -49,7 +55,7 @@ export class SlotLog<Command> {
     this.#offset = slot;
   }
 
-  /** Behind a snapshot up to this slot. */
+  /** Resets the log to start after a snapshot. */
   restart(slot: number, term: number): void {
     this.#offset = slot;
     this.#lastTerm = term;

@@ -1,9 +1,12 @@
-/** What processors ask of disks, what these answer and keep. JSON throughout. */
+/** The messages between processors and disks, and the disks' durable records. All are JSON. */
 
 import type { NodeId } from '../algorithm.ts';
 import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
 
-/** A place in the log; its slot is its position. `term`: the ballot in which it was proposed. Without a command: a no-op. */
+/**
+ * A log entry. `term` is the ballot in which it was proposed. An entry without a command is a
+ * no-op.
+ */
 export interface Entry<Command> {
   readonly term: number;
   readonly command?: Command;
@@ -14,13 +17,16 @@ export interface Block<Command> extends Entry<Command> {
   readonly slot: number;
 }
 
-/** Names a request of a processor. Later ones are higher, also after a restart: `life` counts first. */
+/**
+ * Identifies a processor's request. Stamps are ordered by `life` (the incarnation), then by
+ * `number`.
+ */
 export interface Stamp {
   readonly life: number;
   readonly number: number;
 }
 
-/** What a processor says of itself beside its blocks. */
+/** The part of a processor's disk state that is common to all slots. */
 export interface Header {
   /** The paper's `mbal`: the highest ballot that it has begun. */
   readonly ballot: number;
@@ -28,14 +34,14 @@ export interface Header {
   readonly chosen: number;
 }
 
-/** The beginning of what one processor has on a disk. */
+/** The header of one processor's area on a disk, with the stamp of its last write. */
 export interface Area extends Stamp, Header {
   readonly owner: NodeId;
 }
 
-/** An area as a disk tells of it. */
+/** An area as returned by a read. */
 export interface LiveArea extends Area {
-  /** The newest sign of life of the owner. It is in memory only. */
+  /** The owner's latest heartbeat. It is not persisted. */
   readonly alive: Stamp;
 }
 
@@ -43,20 +49,20 @@ export interface LiveArea extends Area {
 export interface Snapshot {
   readonly slot: number;
   readonly term: number;
-  /** The replica's; never looked into. */
+  /** Opaque state machine data. */
   readonly state: unknown;
 }
 
 export type DiskPaxosMessage<Command> =
-  /** Put these blocks where the sender's are, and this header. */
+  /** Writes the header and blocks to the sender's area. */
   | ({ readonly kind: 'write'; readonly blocks: readonly Block<Command>[] } & Stamp & Header)
-  /** It is on the disk. */
+  /** The write is durable. */
   | ({ readonly kind: 'written' } & Stamp)
-  /** All headers, and all blocks of the `count` slots after `after`. */
+  /** Reads all headers, and all blocks of the `count` slots after `after`. */
   | ({ readonly kind: 'read'; readonly after: number; readonly count: number } & Stamp)
   /**
-   * `last`: the highest slot of any block on this disk. `saved`: up to this slot a snapshot stands for the blocks; 0: there is none. `isFull`:
-   * the disk's log is too long, and a newer snapshot would make it short.
+   * `last` is the highest slot on this disk, and `saved` the slot of its snapshot, or 0. `isFull`
+   * requests a newer snapshot to compact the disk's log.
    */
   | ({
       readonly kind: 'blocks';
@@ -66,14 +72,14 @@ export type DiskPaxosMessage<Command> =
       readonly saved: number;
       readonly isFull: boolean;
     } & Stamp)
-  /** Keep this snapshot, as soon as it is whole. */
+  /** A chunk of a snapshot, which the disk installs once it is complete. */
   | ({ readonly kind: 'save'; readonly chunk: SnapshotChunk } & Stamp)
-  /** `wanted`: the next chunk; left out: the snapshot is on the disk. */
+  /** `wanted` is the next chunk, and is absent once the snapshot is durable. */
   | ({ readonly kind: 'saved'; readonly wanted?: number } & Stamp)
-  /** The next chunk of the snapshot on this disk; left out: the first. */
+  /** Requests a chunk of the disk's snapshot, by default the first. */
   | ({ readonly kind: 'load'; readonly chunk?: SnapshotPlace } & Stamp)
   | ({ readonly kind: 'chunk'; readonly chunk: SnapshotChunk } & Stamp)
-  /** The sender leads, or is about to. There is no answer. */
+  /** The unacknowledged heartbeat of a leader or candidate. */
   | ({ readonly kind: 'alive' } & Stamp);
 
 export type MessageOf<Kind extends DiskPaxosMessage<unknown>['kind'], Command> = Extract<
@@ -84,5 +90,5 @@ export type MessageOf<Kind extends DiskPaxosMessage<unknown>['kind'], Command> =
 /** What one processor wrote. */
 export type Written<Command> = Area & { readonly blocks: readonly Block<Command>[] };
 
-/** What survives a crash of a disk: what it was asked to write, by whom, and the newest snapshot. Processors keep nothing. */
+/** A disk's WAL record. Processors have no durable state. */
 export type DiskPaxosRecord<Command> = Written<Command> | { readonly snapshot: Snapshot };

@@ -1,13 +1,18 @@
-/** Disk Paxos's own settings. */
+/** The options of Disk Paxos. */
 
 import { type OptionTable, readOptions } from '../options.ts';
 
 export interface DiskPaxosOptions {
-  /** So many of the last nodes are disks. 0: three of them, or one where there are no more than three nodes. */
+  /**
+   * The number of disks, which are the last nodes. 0 means three, or one in a cluster of up to
+   * three.
+   */
   readonly disks: number;
   /**
-   * `quorum`: a leader answers a read only after a majority of disks, read since the read came in, showed no higher ballot.
-   * `local-leader`: a leader answers at once, also when it was replaced. Unsafe (stale reads); for demonstration.
+   * - `quorum`: the leader serves a read once a majority of disks, read after it arrived, shows no
+   *   higher ballot.
+   * - `local-leader`: the leader serves it immediately, even if deposed. This demonstrates stale
+   *   reads.
    */
   readonly reads: 'quorum' | 'local-leader';
 }
@@ -26,7 +31,7 @@ export const diskPaxosOptionTable: OptionTable<DiskPaxosOptions> = {
   },
 };
 
-/** Defaults for what is left out. Throws RangeError that names an unknown option or value and what is allowed. */
+/** Applies defaults. Throws RangeError for an unknown option or value. */
 export function diskPaxosOptions(given: Readonly<Record<string, unknown>>): DiskPaxosOptions {
   const options = readOptions('disk-paxos', diskPaxosOptionTable, given);
   if (Number.isInteger(options.disks)) return options;

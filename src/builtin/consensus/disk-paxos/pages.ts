@@ -1,6 +1,7 @@
 /**
- * Reading what others wrote. Whatever was chosen is on a majority of the disks, and every two majorities share one: so in any majority some
- * disk has it. Of several commands for a slot the one of the highest ballot counts, since its processor had read the chosen one.
+ * Reads a slot range from a majority of the disks. Majorities intersect, so every chosen command is
+ * found. The highest ballot wins in each slot, because its processor adopted any command chosen
+ * earlier.
  */
 
 import { majorityOf } from '#packages/core/quorum';
@@ -12,15 +13,15 @@ export function newPage<C>(processor: Processor<C>, after: number, count: number
   return { after, count, since: processor.stamp.number, answers: new Map() };
 }
 
-/** Takes an answer in. Returns whether a majority has answered. */
+/** Records a response. Returns whether a majority has responded. */
 export function take<C>(
   { disks }: Processor<C>,
   { since, after, answers }: Page<C>,
   { node, request }: Reach<C>,
   message: MessageOf<'blocks', C>,
 ): boolean {
-  const asked = request?.message;
-  if (asked?.kind !== 'read' || asked.after !== after || asked.number <= since) return false;
+  const sent = request?.message;
+  if (sent?.kind !== 'read' || sent.after !== after || sent.number <= since) return false;
   answers.set(node, message);
   return answers.size >= majorityOf(disks.length);
 }

@@ -1,17 +1,17 @@
 /**
- * Disk Paxos (Gafni and Lamport, "Disk Paxos", Distributed Computing 16, 2003), pure. Processors decide, disks only store. A processor writes
- * nowhere but into blocks of its own, which every disk has, and reads those of all others. Here it replicates a log.
+ * Disk Paxos (Gafni and Lamport, "Disk Paxos", Distributed Computing 16, 2003) for a replicated
+ * log, as a pure state machine. Processors run the protocol, and disks are passive. Each processor
+ * writes only its own blocks on every disk, and reads those of all processors.
  *
- *     both phases, on each disk:   write own blocks, and when they are on it: read all
- *                                  a higher ballot there: ours is over
- *                                  a majority of the disks is done: so is the phase
- *     phase 1, for all slots:      own block = our ballot. Of what was read for a slot, the command of the highest ballot becomes ours
- *     phase 2, for each slot:      own block = our ballot and our command. Done: chosen
- *     restart:                     read a majority of the disks; then only ballots above all of one's own
+ *     both phases, on each disk:  write own blocks; once they are durable, read all blocks
+ *                                 abort on a higher ballot; complete on a majority of disks
+ *     phase 1, for all slots:     write the ballot; adopt each slot's highest-ballot command
+ *     phase 2, for each slot:     write the ballot and the command, which is then chosen
+ *     restart:                    read a majority of the disks, then use only higher ballots
  *
- * The parts: `disk` what is stored; `requests` how disks are asked; `pages` what is made of their answers; `leader` both phases; `follower`
- * learning, and when to begin a ballot; `reads` what clients read; `snapshots` what keeps the disks small; `core` the state. A processor has
- * no disk of its own: a restart begins with nothing.
+ * The parts: `disk` storage; `requests` disk I/O; `pages` majority reads; `leader` both phases;
+ * `follower` learning and election; `reads` client reads; `snapshots` compaction; `core` the state.
+ * A processor has no durable state.
  */
 
 import { unreachable } from '#packages/core/invariant';
@@ -45,7 +45,7 @@ export interface ProcessorSetup {
   readonly disks: readonly NodeId[];
   readonly random: RandomSource;
   readonly nowMs: number;
-  /** Higher at every start. */
+  /** Increases at every start. */
   readonly incarnation: number;
 }
 
@@ -59,7 +59,7 @@ export function createProcessor<Command>(
     config,
     options,
     random,
-    disks: setup.disks.map((node) => blank<Command>(node)),
+    disks: setup.disks.map((node) => initialProgress<Command>(node)),
     out,
     trace: config.trace === false ? undefined : (event) => out.put({ kind: 'trace', event }),
     stamp: { life, number: 0 },
@@ -91,7 +91,7 @@ export function createProcessor<Command>(
   };
 }
 
-const blank = <C>(node: NodeId): Reach<C> => ({
+const initialProgress = <C>(node: NodeId): Reach<C> => ({
   node,
   request: undefined,
   contactMs: Number.NEGATIVE_INFINITY,
@@ -107,24 +107,27 @@ const blank = <C>(node: NodeId): Reach<C> => ({
   hasSaved: false,
 });
 
-/** A leader without a majority of the disks does not call itself one: it may have been replaced. */
+/**
+ * A leader without a majority of the disks reports itself as a follower, because it may have been
+ * replaced.
+ */
 function status<C>({ role, ballot: term, leader, chosen, log }: Processor<C>): Status {
-  const isOut = role.kind === 'leader' && !role.isInTouch;
+  const hasLostQuorum = role.kind === 'leader' && !role.isInTouch;
   const about = { term, leader, commitIndex: chosen, lastIndex: log.last };
-  return { role: isOut ? 'follower' : role.kind, ...about };
+  return { role: hasLostQuorum ? 'follower' : role.kind, ...about };
 }
 
 function quietUntilMs<C>(processor: Processor<C>): number {
   const { role, disks, out, config } = processor;
-  const isAtWork = processor.emitted < processor.chosen || !out.isEmpty;
-  if (isAtWork || isSnapshotDue(processor)) return 0;
+  const isBusy = processor.emitted < processor.chosen || !out.isEmpty;
+  if (isBusy || isSnapshotDue(processor)) return 0;
   const dueMs = disks.map(({ request, askedMs }) => {
     if (request !== undefined) return request.sentMs + retryMs(processor);
     return role.kind === 'leader' ? askedMs + config.timing.heartbeatMs : Number.POSITIVE_INFINITY;
   });
   if (role.kind !== 'follower') {
-    const isOut = role.kind === 'leader' && !role.isInTouch;
-    const untilMs = isOut ? Number.POSITIVE_INFINITY : outOfTouchMs(processor);
+    const hasLostQuorum = role.kind === 'leader' && !role.isInTouch;
+    const untilMs = hasLostQuorum ? Number.POSITIVE_INFINITY : outOfTouchMs(processor);
     return Math.min(untilMs, processor.aliveMs, ...dueMs);
   }
   const nextPageMs = role.page === undefined ? role.nextPageMs : Number.POSITIVE_INFINITY;
@@ -165,7 +168,7 @@ function handle<C>(processor: Processor<C>, input: Input<Message<C>, C>): void {
       compact(processor, input.index, input.state);
       return;
     case 'durable':
-      // Nothing is ever written here.
+      // Processors persist nothing.
       return;
     case 'change':
     case 'transfer':
@@ -176,7 +179,7 @@ function handle<C>(processor: Processor<C>, input: Input<Message<C>, C>): void {
   }
 }
 
-/** An answer counts only to the newest request, and only once. */
+/** Ignores stale and duplicate responses. */
 function onMessage<C>(processor: Processor<C>, from: NodeId, message: Message<C>): void {
   const { life } = processor.stamp;
   const disk = processor.disks.find(({ node }) => node === from);
@@ -203,7 +206,7 @@ function onBlocks<C>(
   disk.saved = message.saved;
   disk.isFull = message.isFull;
   const { role } = processor;
-  // A higher ballot was there.
+  // A higher ballot has aborted ours.
   if (role !== before) return;
   if (role.kind !== 'leader' && message.saved > (role.page?.after ?? processor.chosen)) {
     loadFrom(processor, disk);

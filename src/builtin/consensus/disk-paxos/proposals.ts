@@ -15,7 +15,7 @@ export class Proposals {
   readonly #proposed = new Map<number, Proposal[]>();
   /** By slot. */
   readonly #chosen: (Proposal | undefined)[] = [];
-  /** By ballot: who began it. */
+  /** By ballot: its first write, which identifies the owner. */
   readonly #owners = new Map<number, TracedOf<'blocksWritten'>>();
 
   constructor(report: Report) {
@@ -26,8 +26,8 @@ export class Proposals {
     const first = this.#owners.get(event.term);
     if (first === undefined) this.#owners.set(event.term, event);
     else if (first.owner !== event.owner) {
-      const words = `${first.owner} and ${event.owner} both begin ballot ${event.term}`;
-      this.#report.violated('I27', words, first, event);
+      const explanation = `${first.owner} and ${event.owner} both begin ballot ${event.term}`;
+      this.#report.violated('I27', explanation, first, event);
     }
     for (const [slot, ballot, hash] of event.blocks)
       this.#propose(slot, { ballot, hash, by: event });
@@ -43,18 +43,21 @@ export class Proposals {
       this.#proposed.set(slot, [...proposals, proposal]);
       if (chosen !== undefined) this.#agrees(slot, chosen, proposal);
     } else if (same.hash !== hash) {
-      const words = `two commands are proposed for slot ${slot} in ballot ${ballot}`;
-      this.#report.violated('I27', words, same.by, by);
+      const explanation = `two commands are proposed for slot ${slot} in ballot ${ballot}`;
+      this.#report.violated('I27', explanation, same.by, by);
     }
   }
 
   #agrees(slot: number, chosen: Proposal, { ballot, hash, by }: Proposal): void {
     if (ballot < chosen.ballot || hash === chosen.hash) return;
-    const words = `another command is proposed for slot ${slot} in ballot ${ballot} than the one that was chosen in ballot ${chosen.ballot}`;
-    this.#report.violated('I25', words, chosen.by, by);
+    const explanation = `another command is proposed for slot ${slot} in ballot ${ballot} than the one that was chosen in ballot ${chosen.ballot}`;
+    this.#report.violated('I25', explanation, chosen.by, by);
   }
 
-  /** A leader says that everything up to this slot is chosen. It began behind what was known to be. */
+  /**
+   * Marks the leader's proposals up to this slot as chosen. They start after the prefix that it
+   * already knew to be chosen.
+   */
   chosen(event: TracedOf<'commit'>): void {
     for (let slot = event.index; slot > 0; slot -= 1) {
       const proposals = this.#proposed.get(slot) ?? [];
@@ -64,8 +67,8 @@ export class Proposals {
       const chosen = { ...proposal, by: event };
       if (before === undefined) this.#chosen[slot] = chosen;
       else if (before.hash !== chosen.hash) {
-        const words = `two commands are chosen for slot ${slot}`;
-        this.#report.violated('I24', words, before.by, event);
+        const explanation = `two commands are chosen for slot ${slot}`;
+        this.#report.violated('I24', explanation, before.by, event);
       }
       for (const other of proposals) this.#agrees(slot, chosen, other);
       const left = proposals.filter(({ ballot }) => ballot >= event.term);
@@ -76,7 +79,7 @@ export class Proposals {
   applied(event: TracedOf<'apply'>): void {
     const chosen = this.#chosen[event.index];
     if (chosen === undefined || chosen.hash === event.hash) return;
-    const words = `${event.node} applies another command in slot ${event.index} than the one that is chosen`;
-    this.#report.violated('I24', words, chosen.by, event);
+    const explanation = `${event.node} applies another command in slot ${event.index} than the one that is chosen`;
+    this.#report.violated('I24', explanation, chosen.by, event);
   }
 }

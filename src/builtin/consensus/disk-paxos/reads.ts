@@ -1,6 +1,7 @@
 /**
- * Linearizable reads without a write. A leader answers from its own state when a majority of the disks, read after the client asked, shows no
- * higher ballot: then no other processor has chosen anything by then.
+ * Linearizable reads without a write. The leader serves a read locally once a majority of the
+ * disks, read after the request arrived, shows no higher ballot. No other processor can have chosen
+ * a command by then.
  */
 
 import type { RequestId } from '../algorithm.ts';
@@ -15,7 +16,7 @@ export function onRead<C>(processor: Processor<C>, request: RequestId): void {
   } else if (role.reads.length >= config.limits.maxPendingReads) {
     out.put({ kind: 'reject', request, reason: 'overloaded' });
   } else {
-    // Earlier leaders may have chosen anything that the ballot began with.
+    // Earlier leaders may have chosen any entry adopted in phase 1.
     const readIndex = Math.max(chosen, role.start);
     const round = stamp.number + 1;
     role.reads.push({ request, readIndex, round });
@@ -29,7 +30,9 @@ export function onRead<C>(processor: Processor<C>, request: RequestId): void {
   }
 }
 
-/** Answers the reads that are confirmed and whose commands were handed over. Called at the end of every step. */
+/**
+ * Releases the confirmed reads whose read index has been applied. Called at the end of every step.
+ */
 export function releaseReads<C>(processor: Processor<C>): void {
   const { role } = processor;
   if (role.kind !== 'leader' || role.reads.length === 0) return;

@@ -1,9 +1,9 @@
 /**
- * Requests to disks. Each disk gets one at a time, and the next when it has answered. What is not answered is sent again.
+ * Requests to disks. Each disk has at most one in flight, which is retransmitted on timeout.
  *
- *     write own blocks ------>  on the disk
+ *     write own blocks ------>
  *                      <------  written
- *     read all others' ------>                       only now: every processor that reads this disk later finds our blocks
+ *     read all blocks  ------>  only now, so that any later reader finds our blocks
  *                      <------  blocks
  */
 
@@ -12,10 +12,10 @@ import type { Leader, Page, Processor, Reach, Request } from './core.ts';
 import type { Block } from './messages.ts';
 import { chunkFor } from './snapshots.ts';
 
-/** What is not answered for so long is sent again. */
+/** The retransmission timeout. */
 export const retryMs = <C>({ config }: Processor<C>): number => config.timing.electionTimeoutMs / 4;
 
-/** Gives every disk that has answered its next request, if there is one. */
+/** Sends each idle disk its next request, and retransmits overdue ones. */
 export function ask<C>(processor: Processor<C>): void {
   const { nowMs, out } = processor;
   for (const disk of processor.disks) {
@@ -30,12 +30,15 @@ export function ask<C>(processor: Processor<C>): void {
   }
 }
 
-/** Tells all disks that this processor leads, or is about to. It does not wait for answers: a slow disk must not make it look dead. */
+/**
+ * Sends heartbeats to all disks. They do not wait for in-flight requests, so that a slow disk does
+ * not make the leader look dead.
+ */
 export function showLife<C>(processor: Processor<C>): void {
   const { role, nowMs, config, disks, out } = processor;
   if (role.kind === 'follower' || nowMs < processor.aliveMs) return;
   processor.aliveMs = nowMs + config.timing.heartbeatMs;
-  const message = { kind: 'alive', ...stamped(processor) } as const;
+  const message = { kind: 'alive', ...nextStamp(processor) } as const;
   for (const { node } of disks) out.send(node, message, 0);
 }
 
@@ -57,7 +60,9 @@ function nextRequest<C>(processor: Processor<C>, disk: Reach<C>): Request<C> | u
   }
 }
 
-/** In turns: a large snapshot holds up no commands. */
+/**
+ * Alternates snapshot chunks with other requests, so that a large snapshot does not block commands.
+ */
 function leadOrSave<C>(
   processor: Processor<C>,
   disk: Reach<C>,
@@ -66,13 +71,13 @@ function leadOrSave<C>(
   const next = disk.hasSaved ? lead(processor, disk, role) : undefined;
   const chunk = next === undefined ? chunkFor(processor, disk) : undefined;
   disk.hasSaved = chunk !== undefined;
-  if (chunk !== undefined) return { kind: 'save', ...stamped(processor), chunk };
+  if (chunk !== undefined) return { kind: 'save', ...nextStamp(processor), chunk };
   return next ?? lead(processor, disk, role);
 }
 
 function load<C>(processor: Processor<C>, { node }: Reach<C>): Request<C> {
   const chunk = processor.gatherer.wantedOf(node);
-  const stamp = stamped(processor);
+  const stamp = nextStamp(processor);
   return chunk === undefined ? { kind: 'load', ...stamp } : { kind: 'load', ...stamp, chunk };
 }
 
@@ -84,20 +89,21 @@ function lead<C>(
   const { log, ballot, chosen, nowMs, config } = processor;
   if (disk.isUnread) return readHeaders(processor);
   const after = disk.written ?? disk.checked;
-  // What has left the log comes as a snapshot first.
-  const isHere = after >= log.offset;
+  // A disk that needs discarded entries gets a snapshot first.
+  const isInLog = after >= log.offset;
   const blocks = log
-    .from(after, isHere ? config.limits.maxBatchEntries : 0)
+    .from(after, isInLog ? config.limits.maxBatchEntries : 0)
     .map((entry, i): Block<C> => ({ ...entry, term: ballot, slot: after + 1 + i }));
   const isDue = nowMs - disk.askedMs >= config.timing.heartbeatMs;
-  const isNews = isDue && disk.told < chosen;
-  if (blocks.length > 0 || isNews || disk.written === undefined) return write(processor, blocks);
-  // Now and then also without a reason of its own: somewhere a higher ballot may have begun.
+  const isHeaderStale = isDue && disk.told < chosen;
+  if (blocks.length > 0 || isHeaderStale || disk.written === undefined)
+    return write(processor, blocks);
+  // Also poll when idle, to detect a higher ballot.
   const newest = reads.at(-1)?.round ?? 0;
   return isDue || newest > disk.confirmed ? readHeaders(processor) : undefined;
 }
 
-function stamped<C>(processor: Processor<C>): Processor<C>['stamp'] {
+function nextStamp<C>(processor: Processor<C>): Processor<C>['stamp'] {
   const { life, number } = processor.stamp;
   processor.stamp = { life, number: number + 1 };
   return processor.stamp;
@@ -105,11 +111,11 @@ function stamped<C>(processor: Processor<C>): Processor<C>['stamp'] {
 
 function write<C>(processor: Processor<C>, blocks: readonly Block<C>[]): Request<C> {
   const { ballot, chosen } = processor;
-  return { kind: 'write', ...stamped(processor), ballot, chosen, blocks };
+  return { kind: 'write', ...nextStamp(processor), ballot, chosen, blocks };
 }
 
 function readHeaders<C>(processor: Processor<C>): Request<C> {
-  const stamp = stamped(processor);
+  const stamp = nextStamp(processor);
   processor.trace?.({ ev: 'roundStarted', term: processor.ballot, round: stamp.number });
   return { kind: 'read', ...stamp, after: 0, count: 0 };
 }
@@ -120,5 +126,5 @@ function readPage<C>(
   { after, count, answers }: Page<C>,
 ): Request<C> | undefined {
   if (answers.has(node)) return undefined;
-  return { kind: 'read', ...stamped(processor), after, count };
+  return { kind: 'read', ...nextStamp(processor), after, count };
 }

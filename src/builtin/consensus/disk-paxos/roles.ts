@@ -1,19 +1,19 @@
-/** Who is what: the last nodes are disks, the others processors. */
+/** Assigns roles: the last nodes are disks, and the others are processors. */
 
 import type { Roles } from '#packages/core/roles';
 import type { NodeId } from '../algorithm.ts';
 import { diskPaxosOptions } from './options.ts';
 
-/** One of them may be lost. */
-const usualDisks = 3;
+/** Tolerates one disk failure. */
+const defaultDisks = 3;
 
 /** Throws RangeError when no processor would be left. */
 export function diskPaxosRoles(
   nodes: readonly NodeId[],
   options: Readonly<Record<string, unknown>>,
 ): Roles {
-  const asked = diskPaxosOptions(options).disks;
-  const disks = asked > 0 ? asked : nodes.length > usualDisks ? usualDisks : 1;
+  const requested = diskPaxosOptions(options).disks;
+  const disks = requested > 0 ? requested : nodes.length > defaultDisks ? defaultDisks : 1;
   if (disks >= nodes.length) {
     throw new RangeError(
       `disk-paxos with ${nodes.length} ${nodes.length === 1 ? 'node' : 'nodes'} and ${disks} of them ${disks === 1 ? 'a disk' : 'disks'} has no processor; allowed are fewer disks than nodes`,

@@ -1,4 +1,4 @@
-/** Disk Paxos, the real one, as a scenario sees it. */
+/** Runs and narrates Disk Paxos in scenarios. */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import { defaultLimits, defaultTiming, type TraceEvent } from '../algorithm.ts';
@@ -20,7 +20,7 @@ import { DiskNode } from './disk-node.ts';
 import type { Block, DiskPaxosMessage, DiskPaxosRecord, Written } from './messages.ts';
 import { diskPaxosRoles } from './roles.ts';
 
-/** What comes out of the mailbox was put there by the same algorithm. */
+/** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): DiskPaxosMessage<LogCommand> =>
   message as DiskPaxosMessage<LogCommand>;
 
@@ -120,8 +120,10 @@ function rows({ role, promised, accepted, log, term }: Facts): [string, string][
   ];
 }
 
-/** What is on how many disks, which are the nodes that anything was written to. */
-/** These may be a majority of the disks, and the slot open: they have to be read, too. */
+/**
+ * Lists the disks that hold each block. A majority alone does not choose a slot, because the disks
+ * must also be read afterwards.
+ */
 const agreements = (disks: readonly OnDisk[]): readonly Agreement[] =>
   agreed(disks, undefined, ({ accepted }) =>
     accepted.map(
@@ -166,7 +168,7 @@ function label(raw: unknown): string {
   }
 }
 
-/** What is not told by an event of its own. */
+/** Narrates the messages that have no trace event. */
 function why(self: string, from: string, raw: unknown): string[] {
   const { kind } = decode(raw);
   if (kind === 'written') return [`It is on ${from}. Only now may ${self} read there.`];

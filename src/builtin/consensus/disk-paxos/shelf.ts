@@ -1,4 +1,7 @@
-/** What one processor has on one disk, as events tell it: only newer writes, ballots that grow (I43), and nothing told too early (I9). */
+/**
+ * Tracks one processor's area on one disk. Checks that writes and ballots are monotonic (I43), and
+ * that acknowledged writes are durable (I9).
+ */
 
 import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
@@ -7,9 +10,9 @@ import type { Area, Stamp } from './messages.ts';
 
 type Written = TracedOf<'blocksWritten'>;
 
-/** When the disk was last read by the processor itself, and no other one had a higher ballot on it. */
-interface Seen {
-  /** The processor's own that was durable by then, with its blocks up to `slot`. */
+/** The owner's last read of this disk that found no higher ballot. */
+interface CleanRead {
+  /** The owner's ballot that was durable at that read, with its blocks up to `slot`. */
   readonly ballot: number;
   readonly slot: number;
   readonly number: number;
@@ -17,9 +20,9 @@ interface Seen {
 
 export class Shelf {
   readonly #report: Report;
-  /** The newest write, or what a restart found of it. */
+  /** The latest write, or the one recovered after a restart. */
   #newest: (Stamp & { readonly ballot: number; readonly by: Traced }) | undefined;
-  /** By slot. */
+  /** The ballot of each slot's block. */
   readonly #ballots = new Map<number, number>();
   /** The highest ballot of any block. */
   #proposed = 0;
@@ -29,13 +32,13 @@ export class Shelf {
     ballot: 0,
     slot: 0,
   };
-  seen: Seen = { ballot: 0, slot: 0, number: 0 };
+  seen: CleanRead = { ballot: 0, slot: 0, number: 0 };
 
   constructor(report: Report) {
     this.#report = report;
   }
 
-  /** The highest one on it, durable or not. */
+  /** The latest ballot written, durable or not. */
   get ballot(): number {
     return this.#newest?.ballot ?? 0;
   }
@@ -43,16 +46,17 @@ export class Shelf {
   written(event: Written): void {
     const { term: ballot, blocks, life, number } = event;
     const before = this.#newest;
-    // A restart need not find a ballot that too few disks had. Nothing was proposed in it.
+    // A restarted processor may miss its own ballot if only a minority of disks has it. Nothing was
+    // proposed in such a ballot.
     const least = before?.life === life ? before.ballot : this.#proposed;
     if (before !== undefined && (!isOlder(before, event) || ballot < least)) {
       const what = ballot < least ? `ballot ${ballot} after ${least}` : 'old blocks';
-      this.#grows(`${event.node} writes ${what} for ${event.owner}`, before.by, event);
+      this.#reportRegression(`${event.node} writes ${what} for ${event.owner}`, before.by, event);
     }
     for (const [slot, proposed] of blocks) {
       if (proposed > ballot || proposed < (this.#ballots.get(slot) ?? 0)) {
-        const words = `${event.owner} has a block of ballot ${proposed} in slot ${slot}, having begun ballot ${ballot}`;
-        this.#grows(words, before?.by, event);
+        const explanation = `${event.owner} has a block of ballot ${proposed} in slot ${slot}, having begun ballot ${ballot}`;
+        this.#reportRegression(explanation, before?.by, event);
       }
       this.#ballots.set(slot, proposed);
       this.#proposed = Math.max(this.#proposed, proposed);
@@ -61,15 +65,15 @@ export class Shelf {
     this.#writes.push(event);
   }
 
-  #grows(words: string, before: Traced | undefined, event: Traced): void {
-    this.#report.violated('I43', words, before, event);
+  #reportRegression(explanation: string, before: Traced | undefined, event: Traced): void {
+    this.#report.violated('I43', explanation, before, event);
   }
 
   durable({ sequence }: TracedOf<'blocksDurable'>): void {
-    this.#reachDisk((write) => write.sequence <= sequence);
+    this.#markDurable((write) => write.sequence <= sequence);
   }
 
-  #reachDisk(isDurable: (write: Written) => boolean): void {
+  #markDurable(isDurable: (write: Written) => boolean): void {
     for (
       let [write] = this.#writes;
       write !== undefined && isDurable(write);
@@ -88,11 +92,11 @@ export class Shelf {
       ({ life, number }) => life === event.life && number === event.number,
     );
     if (write === undefined || write.sequence <= event.afterDurable) return;
-    const words = `${event.node} tells ${event.owner} that its blocks are written before they are durable`;
-    this.#report.violated('I9', words, write, event);
+    const explanation = `${event.node} tells ${event.owner} that its blocks are written before they are durable`;
+    this.#report.violated('I9', explanation, write, event);
   }
 
-  /** `highest`: the highest ballot of all others on this disk. */
+  /** `highest` is the highest ballot of any other processor on this disk. */
   read({ number }: TracedOf<'blocksRead'>, highest: number): void {
     const { ballot, slot } = this.#durable;
     if (highest >= ballot) return;
@@ -101,15 +105,15 @@ export class Shelf {
     this.seen = { ballot, slot, number: Math.max(before, number) };
   }
 
-  /** What was durable has to be there; what was not may be. */
+  /** Durable writes must survive a restart; unsynced ones may. */
   restarted(event: Traced, found: Area | undefined): void {
     const { by } = this.#durable;
     if (by !== undefined && (found === undefined || isOlder(found, by))) {
-      const words = `${event.node} restarts without blocks of ${by.owner} that were durable`;
-      this.#report.violated('I9', words, by, event);
+      const explanation = `${event.node} restarts without blocks of ${by.owner} that were durable`;
+      this.#report.violated('I9', explanation, by, event);
     }
-    this.#reachDisk((write) => found !== undefined && !isOlder(found, write));
-    // What is lost holds no slot: an older write that was still under way may come now.
+    this.#markDurable((write) => found !== undefined && !isOlder(found, write));
+    // Lost writes no longer constrain their slots, because an older in-flight write may arrive now.
     for (const { blocks } of this.#writes) for (const [slot] of blocks) this.#ballots.delete(slot);
     this.#writes = [];
     this.#newest = found && { ...found, by: event };

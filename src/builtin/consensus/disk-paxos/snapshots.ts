@@ -1,10 +1,10 @@
 /**
- * Snapshots: on a disk they stand for the blocks up to a slot, of all processors.
+ * Snapshots. On a disk, a snapshot replaces all processors' blocks up to its slot.
  *
- *     disk        my log is too long ------->
- *     leader      <--- save: chunk 0, 1, ...        between its other requests
- *     disk        blocks up to slot 900 go, the state after slot 900 is there instead
- *     processor   which knows less than that ---> load: chunk 0, 1, ...
+ * 1. A disk reports that its log is full.
+ * 2. The leader sends it a snapshot in `save` chunks, between other requests.
+ * 3. The disk drops the blocks that the snapshot covers.
+ * 4. A lagging processor fetches the snapshot in `load` chunks.
  */
 
 import { broken } from '#packages/core/invariant';
@@ -12,23 +12,24 @@ import { SnapshotSender } from '../snapshot-transfer.ts';
 import { follow, type Processor, type Reach } from './core.ts';
 import type { MessageOf, Snapshot } from './messages.ts';
 
-/** A disk has the newest snapshot, and too long a log all the same. */
+/** Whether a disk is full although it has the latest snapshot. */
 export function isSnapshotDue<C>({ role, disks, snapshot, emitted }: Processor<C>): boolean {
   const newest = snapshot?.slot ?? 0;
   if (role.kind !== 'leader' || !role.isInTouch || emitted <= newest) return false;
   return disks.some(({ isFull, saved }) => isFull && saved >= newest);
 }
 
-/** The machine's state after the last command that was handed over. */
+/** Records a snapshot of the state machine at the last emitted slot. */
 export function compact<C>(processor: Processor<C>, slot: number, state: unknown): void {
   if (slot !== processor.emitted) broken(`a snapshot of ${slot}, and ${processor.emitted} is done`);
   processor.snapshot = { slot, term: processor.emittedTerm, state };
-  // A disk that is back after a long silence gets the newest snapshot. An older one must not stay in memory until then.
+  // Cancel transfers to unresponsive disks, to free the old snapshot. They get the latest one when
+  // they return.
   const sinceMs = processor.nowMs - processor.config.timing.electionTimeoutMs;
   for (const disk of processor.disks) if (disk.contactMs <= sinceMs) disk.saving = undefined;
 }
 
-/** The chunk that this disk lacks next. Undefined: none. */
+/** The next snapshot chunk for this disk, if it needs one. */
 export function chunkFor<C>(
   { snapshot, config }: Processor<C>,
   disk: Reach<C>,
@@ -36,7 +37,7 @@ export function chunkFor<C>(
   if (snapshot === undefined || disk.written === undefined || disk.saved >= snapshot.slot) {
     return undefined;
   }
-  // One that is on its way comes first, also when there is a newer one: a slow disk would never have a whole one.
+  // Finish a transfer even if a newer snapshot exists, or a slow disk would never complete one.
   disk.saving ??= {
     sender: new SnapshotSender(snapshot.slot, snapshot, config.limits.pieceSize),
     next: 0,
@@ -58,24 +59,24 @@ export function onSaved<C>(
   disk.saving = undefined;
   disk.isFull = false;
   disk.saved = chunk.index;
-  // What it stands for need not be written there any more.
+  // Skip the blocks that the snapshot covers.
   disk.written = Math.max(disk.written ?? 0, chunk.index);
 }
 
-/** This disk has no blocks any more for what this processor has to learn next, but a snapshot. */
+/** Starts loading the snapshot of a disk that has compacted the blocks this processor needs. */
 export function loadFrom<C>(processor: Processor<C>, { node }: Reach<C>): void {
   const { role, nowMs, ballot: term, trace } = processor;
   if (role.kind === 'candidate') {
     trace?.({ ev: 'becomeFollower', term, leader: null });
     follow(processor);
   } else if (role.kind === 'follower') {
-    // Until it is here, other disks that have no blocks either are asked no more often than usual.
+    // Fall back to periodic polling during the transfer, since other disks may lack the blocks too.
     role.page = undefined;
   }
   processor.loading ??= { from: node, heardMs: nowMs };
 }
 
-/** When the disk that is to send a snapshot has been silent for too long. */
+/** When the snapshot transfer times out. */
 export const silentFromMs = <C>({ loading, config }: Processor<C>): number =>
   loading === undefined
     ? Number.POSITIVE_INFINITY
@@ -93,7 +94,7 @@ export function onChunk<C>(
   if ('wanted' in gathered) return;
   processor.loading = undefined;
   const snapshot = gathered.value as Snapshot;
-  // The blocks of other disks may have told as much meanwhile.
+  // The processor may have caught up from other disks meanwhile.
   if (snapshot.slot > processor.chosen) install(processor, snapshot);
 }
 

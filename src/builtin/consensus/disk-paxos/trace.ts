@@ -1,17 +1,22 @@
-/** The protocol events that Disk Paxos brings along; `prepared` and `leadHeard` are those of Omni-Paxos. `term` is a ballot, 0 for none. */
+/**
+ * The trace events specific to Disk Paxos. It shares `prepared` and `leadHeard` with Omni-Paxos.
+ * `term` is a ballot, or 0 for none.
+ */
 
 import type { NodeId } from '../algorithm.ts';
 import type { Area } from './messages.ts';
 
 export type DiskPaxosTrace =
-  /** The first event of every incarnation, of processors and disks. `areas`: what a disk found on itself. */
+  /**
+   * The first event of every incarnation, of processors and disks. `areas`: what a disk recovered.
+   */
   | {
       readonly ev: 'diskPaxosStarted';
       readonly term: number;
       readonly disks: readonly NodeId[];
       readonly areas: readonly Area[];
     }
-  /** A disk was asked to write. It is durable when `sequence` is. */
+  /** A disk received a write, which is durable once `sequence` is. */
   | {
       readonly ev: 'blocksWritten';
       readonly term: number;
@@ -23,7 +28,7 @@ export type DiskPaxosTrace =
     }
   /** Everything that this disk wrote up to `sequence` is durable. */
   | { readonly ev: 'blocksDurable'; readonly term: number; readonly sequence: number }
-  /** The answer leaves when `afterDurable` is durable. */
+  /** The acknowledgement is sent once `afterDurable` is durable. */
   | {
       readonly ev: 'writeAcknowledged';
       readonly term: number;

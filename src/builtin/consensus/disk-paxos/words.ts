@@ -1,4 +1,4 @@
-/** Disk Paxos's protocol events in words. */
+/** Describes Disk Paxos trace events for reports. */
 
 import type { EventTellers } from '../words.ts';
 

@@ -1,22 +1,26 @@
 /**
- * Ballots. The paper's (n, node), ordered by n and then by node, are written as one number here: with the members A, B and C, ballots 3, 6, 9
- * are A's, 4, 7, 10 are B's, 5, 8, 11 are C's. So a ballot names its leader, and no two nodes share one. 0 is below all of them.
+ * Ballots. The paper's (n, node), ordered by n and then by node, are written as one number here:
+ * with the members A, B and C, ballots 3, 6, 9 are A's, 4, 7, 10 are B's, 5, 8, 11 are C's. So a
+ * ballot names its leader, and no two nodes share one. 0 is below all of them.
  *
- * After a change of the members (see `membership`) they begin again above a thousand million, then above two.
+ * The ballots of configuration c (see `membership`) start above c * 10^9.
  */
 
 import type { NodeId } from '../algorithm.ts';
 
-/** More than there can be elections between two changes. */
+/** Exceeds the number of elections in any one configuration. */
 const perConfiguration = 1e9;
 
 /** The number of the configuration whose members vote in this ballot. */
 export const configurationOf = (ballot: number): number => Math.floor(ballot / perConfiguration);
 
-/** Below all ballots of the configuration, and above all of those before it. Nobody leads in it. */
+/**
+ * The base ballot of a configuration: above all earlier ballots, below its own, and without a
+ * leader.
+ */
 export const groundOf = (configuration: number): number => configuration * perConfiguration;
 
-/** Who may lead in it. `members`: of its configuration. */
+/** The ballot's leader, given the members of its configuration. */
 export const ownerOf = (ballot: number, members: readonly NodeId[]): NodeId | undefined => {
   const own = ballot % perConfiguration;
   return own === 0 ? undefined : members[own % members.length];

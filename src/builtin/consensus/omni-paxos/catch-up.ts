@@ -1,15 +1,16 @@
 /**
- * A node that is far behind. Phase 1 and `acceptSync` carry only what follows the last decided entry, as the paper has it; the decided ones
- * before, which may be many, come in small parts, and a snapshot where they have left the log. What is decided is the same everywhere, so they
- * can be written at once, whatever ballot this log is of.
+ * Catch-up for a lagging node. As in the paper, phase 1 and `acceptSync` carry the suffix after the
+ * decided index. A long decided prefix is sent beforehand in batches, or as a snapshot if it was
+ * compacted. Decided entries are identical on all nodes, so they can be written regardless of the
+ * log's accepted ballot.
  *
  *     promise: decided up to 10  ------->   leader, decided up to 9 000
  *                                <-------   learned: 11 to 266, of 9 000
  *     learn: decided up to 266   ------->
- *                                <-------   ... until little is missing
+ *                                <-------   ... until the rest fits in one batch
  *     promise: decided up to 8 990  ---->   acceptSync
  *
- * A new leader that is behind its followers asks the one with the best log in the same way.
+ * A lagging new leader catches up in the same way from the follower with the most up-to-date log.
  */
 
 import { broken } from '#packages/core/invariant';
@@ -31,31 +32,31 @@ import { goBy } from './membership.ts';
 import type { MessageOf, OmniPaxosRecord, Snapshot } from './messages.ts';
 import { isLong, migrate, proceed } from './migration.ts';
 
-/** Whether a node that knows so much to be decided lacks more than fits into one message, or what has left this log. */
-export const isFar = <C>({ log, config, decided }: OmniPaxos<C>, theirs: number): boolean =>
-  theirs < Math.max(log.offset, decided - config.limits.maxBatchEntries);
+/** Whether a peer with this decided index lacks more than one batch, or needs compacted entries. */
+export const isFar = <C>({ log, config, decided }: OmniPaxos<C>, peerDecided: number): boolean =>
+  peerDecided < Math.max(log.offset, decided - config.limits.maxBatchEntries);
 
-/** The next entries that are decided, or the next chunk of the snapshot that stands for them. */
+/** Sends the next batch of decided entries, or the next snapshot chunk if they were compacted. */
 export function sendDecided<C>(
   omni: OmniPaxos<C>,
   to: NodeId,
-  theirs: number,
+  peerDecided: number,
   wanted?: SnapshotPlace,
 ): void {
   const { promised: ballot, log, decided, config } = omni;
-  if (theirs < log.offset) {
-    sendChunk(omni, to, { known: theirs, wanted });
+  if (peerDecided < log.offset) {
+    sendChunk(omni, to, { known: peerDecided, wanted });
     return;
   }
-  const count = Math.max(0, Math.min(config.limits.maxBatchEntries, decided - theirs));
-  const entries = log.from(theirs + 1, count);
-  omni.out.send(to, { kind: 'learned', ballot, decided, after: theirs, entries }, 0);
+  const count = Math.max(0, Math.min(config.limits.maxBatchEntries, decided - peerDecided));
+  const entries = log.from(peerDecided + 1, count);
+  omni.out.send(to, { kind: 'learned', ballot, decided, after: peerDecided, entries }, 0);
 }
 
-function sendChunk<C>(omni: OmniPaxos<C>, to: NodeId, question: SnapshotQuestion): void {
+function sendChunk<C>(omni: OmniPaxos<C>, to: NodeId, request: SnapshotQuestion): void {
   const { nowMs, promised: ballot, decided } = omni;
   const value = omni.snapshot ?? broken('decided entries are gone without a snapshot');
-  const chunk = omni.sendings.answer(to, question, { index: value.index, value }, nowMs);
+  const chunk = omni.sendings.answer(to, request, { index: value.index, value }, nowMs);
   if (chunk !== undefined) omni.out.send(to, { kind: 'snapshot', ballot, decided, chunk }, 0);
 }
 
@@ -68,7 +69,8 @@ export function onLearn<C>(
   const follower = role.kind === 'leader' ? followerNamed(role, from) : undefined;
   if (role.kind === 'leader') noteNewcomer(omni, role, from, decided);
   if (follower?.promise !== undefined) {
-    // What a promise tells is on the follower's disk. This need not be: no log of ours may be put behind it.
+    // Unlike a promise, `learn` may report an index that is not durable, so `acceptSync` must never
+    // start from it.
     if (isFar(omni, decided)) follower.promise = { ...follower.promise, decided };
     follower.retriedMs = omni.nowMs;
   }
@@ -87,7 +89,7 @@ function noteNewcomer<C>(
   newcomer.contactMs = nowMs;
 }
 
-/** Others decide by now, of whom this node is none, or not as far as it knows: whoever speaks to it is asked. */
+/** Catches up from a node of a configuration that this node has not joined yet. */
 export function learnFrom<C>(omni: OmniPaxos<C>, from: NodeId): void {
   if (isLearning(omni)) return;
   if (omni.migration !== undefined && omni.teacher === from) {
@@ -99,18 +101,18 @@ export function learnFrom<C>(omni: OmniPaxos<C>, from: NodeId): void {
   askToLearn(omni, from);
 }
 
-/** What it leads in was over before it knew. */
-function stepAside<C>(omni: OmniPaxos<C>, ballot: number): void {
+/** Steps down if the ballot belongs to a later configuration. */
+function stepDownIfSuperseded<C>(omni: OmniPaxos<C>, ballot: number): void {
   if (configurationOf(ballot) <= omni.membership.number) return;
   giveUpLead(omni);
   omni.election.ballot = 0;
 }
 
 /**
- * A leader in phase 2 has all that is decided. And while one node tells it, a second one would only begin again from where the first one began:
- * parts of two snapshots do not go together.
+ * A leader in phase 2 already has all decided entries. Other nodes use one source at a time,
+ * because chunks of different snapshots cannot be combined.
  */
-const needsNothingOf = <C>(omni: OmniPaxos<C>, from: NodeId): boolean =>
+const shouldIgnore = <C>(omni: OmniPaxos<C>, from: NodeId): boolean =>
   (omni.role.kind === 'leader' && omni.role.start !== undefined) ||
   (isLearning(omni) && omni.source !== from);
 
@@ -121,15 +123,15 @@ export function onLearned<C>(
 ): void {
   const { after, entries, decided } = message;
   const isNext = after === omni.decided;
-  if (omni.teacher === from) stepAside(omni, message.ballot);
-  // One that came twice must not double all that follows.
-  if (needsNothingOf(omni, from) || (!isNext && isLearning(omni))) return;
+  if (omni.teacher === from) stepDownIfSuperseded(omni, message.ballot);
+  // Ignore duplicates, or each would start another stream of requests.
+  if (shouldIgnore(omni, from) || (!isNext && isLearning(omni))) return;
   if (isNext) {
     const isPresent = omni.log.countPresent(after, entries) === entries.length;
     if (!isPresent) writeLog(omni, omni.acceptedIn, message);
     decide(omni, after + entries.length);
   }
-  goOn(omni, from, decided, entries.length);
+  continueCatchUp(omni, from, decided, entries.length);
 }
 
 export function onSnapshot<C>(
@@ -137,9 +139,9 @@ export function onSnapshot<C>(
   from: NodeId,
   { chunk, decided, ballot }: MessageOf<'snapshot', C>,
 ): void {
-  if (omni.teacher === from) stepAside(omni, ballot);
+  if (omni.teacher === from) stepDownIfSuperseded(omni, ballot);
   if (omni.migration !== undefined) {
-    // What it was asked for has left its log: all begins anew, behind the snapshot.
+    // The source has compacted the requested segment, so restart from its snapshot.
     omni.migration = undefined;
     askToLearn(omni, from);
     return;
@@ -148,7 +150,7 @@ export function onSnapshot<C>(
   const isOld =
     chunk.index <= omni.decided ||
     (before?.index === chunk.index && before.number !== chunk.number);
-  if (needsNothingOf(omni, from) || (isOld && isLearning(omni))) return;
+  if (shouldIgnore(omni, from) || (isOld && isLearning(omni))) return;
   if (chunk.index > omni.decided) {
     const gathered = omni.gatherer.take(from, chunk);
     if ('wanted' in gathered) {
@@ -157,48 +159,60 @@ export function onSnapshot<C>(
     }
     install(omni, gathered.value as Snapshot);
   }
-  goOn(omni, from, decided, omni.config.limits.maxBatchEntries);
+  continueCatchUp(omni, from, decided, omni.config.limits.maxBatchEntries);
 }
 
-/** Asks for more, or says that it is enough: then phase 1, or 2, goes on. `news`: so many entries may come at once; 0: nothing came. */
-function goOn<C>(omni: OmniPaxos<C>, from: NodeId, theirs: number, news: number): void {
+/**
+ * Requests the next batch, or resumes phase 1 or 2 once caught up. `batchSize` is the source's batch
+ * size, or 0 if nothing arrived.
+ */
+function continueCatchUp<C>(
+  omni: OmniPaxos<C>,
+  from: NodeId,
+  peerDecided: number,
+  batchSize: number,
+): void {
   const { role, promised, config, membership } = omni;
   if (omni.teacher === from) {
-    // The last question tells that nothing is missing any more.
-    if (news > 0 && isLong(omni, theirs - omni.decided)) return migrate(omni, theirs, news);
-    if (news > 0) return askToLearn(omni, from);
+    // The final request reports to the source that this node has caught up.
+    if (batchSize > 0 && isLong(omni, peerDecided - omni.decided))
+      return migrate(omni, peerDecided, batchSize);
+    if (batchSize > 0) return askToLearn(omni, from);
     omni.teacher = undefined;
     omni.learningMs = Number.NEGATIVE_INFINITY;
     return;
   }
-  // An answer to what this node asked as a leader, before it restarted.
+  // A stale response to a request that this node sent as leader before a restart.
   if (role.kind === 'follower' && ownerOf(promised, membership.members) !== from) return;
   omni.learningMs = omni.nowMs;
   const { maxBatchEntries } = config.limits;
-  // The rest comes with phase 1 or 2, where the other node sends no more than it does at once.
-  const little = news > 0 ? Math.min(news, maxBatchEntries) : maxBatchEntries;
-  if (omni.decided < theirs - little) askToLearn(omni, from);
+  // Phase 1 or 2 carries the rest, but at most one of the peer's batches.
+  const syncLimit = batchSize > 0 ? Math.min(batchSize, maxBatchEntries) : maxBatchEntries;
+  if (omni.decided < peerDecided - syncLimit) askToLearn(omni, from);
   else if (role.kind === 'leader') sendPrepare(omni, from);
   else if (omni.acceptedIn === omni.promised) sendAccepted(omni, from);
   else sendPromise(omni, from);
 }
 
-/** The machine's state after `index`, which was handed over. */
+/** Compacts the log with a snapshot of the state machine at `index`. */
 export function compact<C>(omni: OmniPaxos<C>, index: number, state: unknown): void {
   const { log, membership } = omni;
   if (index > omni.emitted) broken(`a snapshot of ${index}, which is not applied`);
-  // Who the members were before the last change is forgotten.
+  // A snapshot cannot precede the last stop-sign, because earlier configurations are not retained.
   if (index <= (omni.snapshot?.index ?? 0) || index < membership.since) return;
   const term = log.termAt(index) ?? broken(`no entry at ${index} for a snapshot`);
   omni.gatherer.discardThrough(index);
   omni.snapshot = { index, term, state, ...(membership.number > 0 && { membership }) };
-  omni.out.supersede('compacted', generation(omni, omni.snapshot));
+  omni.out.supersede('compacted', compactedRecords(omni, omni.snapshot));
   log.forget(index - (omni.config.limits.keptEntries ?? usuallyKeptEntries));
   omni.sendings.forgetSilent(omni.nowMs);
 }
 
-/** What the disk has to hold from now on. */
-function generation<C>(omni: OmniPaxos<C>, snapshot: Snapshot): readonly OmniPaxosRecord<C>[] {
+/** The contents of the WAL after compaction. */
+function compactedRecords<C>(
+  omni: OmniPaxos<C>,
+  snapshot: Snapshot,
+): readonly OmniPaxosRecord<C>[] {
   const { promised, acceptedIn, decided, log } = omni;
   const { index: after } = snapshot;
   const entries = log.from(after + 1, log.lastIndex);
@@ -213,7 +227,8 @@ function install<C>(omni: OmniPaxos<C>, snapshot: Snapshot): void {
   const { log, out, promised } = omni;
   const { index, term, state } = snapshot;
   if (log.termAt(index) === term) {
-    // Our log agrees up to there, and may go on with what the next leader needs: only that it is decided is news.
+    // The log matches the snapshot, and the next leader may need its suffix, so only advance the
+    // decided index.
     decide(omni, index);
     return;
   }
@@ -228,6 +243,6 @@ function install<C>(omni: OmniPaxos<C>, snapshot: Snapshot): void {
   log.restart(snapshot, out.nextSequence());
   omni.decided = index;
   omni.emitted = index;
-  omni.ballotSequence = out.supersede('installed', generation(omni, snapshot));
+  omni.ballotSequence = out.supersede('installed', compactedRecords(omni, snapshot));
   out.put({ kind: 'restore', index, term, state });
 }

@@ -1,9 +1,10 @@
 /**
- * An operator wants other members.
+ * Reconfiguration on the leader.
  *
- *     catch up      new members learn what is decided, and count nowhere: otherwise nothing could be decided until they have it
- *     stop-sign     is appended and decided by the old members; meanwhile no commands are taken
- *     begin         a quorum of the new members has promised the first ballot, with everything on its disks: old ones may be turned off
+ * 1. New members catch up without voting, so that they do not stall the next configuration.
+ * 2. The old configuration decides a stop-sign. Commands are rejected meanwhile.
+ * 3. A quorum of the new configuration has the log on disk and promises its first ballot. Removed
+ *    members may now shut down.
  */
 
 import { sameNodes } from '#packages/core/configuration';
@@ -13,7 +14,7 @@ import type { Leader, OmniPaxos } from './core.ts';
 import { append } from './leader.ts';
 import { stopSignOf } from './membership.ts';
 
-/** Safe to repeat: members that are there already are confirmed. */
+/** Idempotent: a request for the current configuration succeeds. */
 export function changeMembers<C>(
   omni: OmniPaxos<C>,
   request: RequestId,
@@ -38,7 +39,7 @@ function refuse<C>(omni: OmniPaxos<C>, request: RequestId, reason: RejectReason)
   omni.out.put({ kind: 'reject', request, reason });
 }
 
-/** Takes the change as far as it can go now. Called at the end of every step while one is under way. */
+/** Advances a pending reconfiguration. Called at the end of every step. */
 export function proceedWithChange<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   const { change, start } = leader;
   if (change === undefined || start === undefined) return;

@@ -1,4 +1,4 @@
-/** What nodes tell each other of their logs. */
+/** Log summaries (`LogClaim`), and the messages that report a node's log. */
 
 import type { NodeId } from '../algorithm.ts';
 import type { OmniPaxos } from './core.ts';
@@ -10,23 +10,23 @@ export const claimOf = <C>({ acceptedIn, log, decided }: OmniPaxos<C>): LogClaim
   decided,
 });
 
-/** Whether `a` has more to say: it may hold decided entries that `b` lacks. */
+/** Whether log `a` is more up to date than `b`, and so may hold decided entries that `b` lacks. */
 export const saysMore = (a: LogClaim, b: LogClaim): boolean =>
   a.acceptedIn > b.acceptedIn || (a.acceptedIn === b.acceptedIn && a.length > b.length);
 
-/** Also asked again of a node whose log the leader needs, once it is no longer far behind. */
+/** A lagging leader also resends this after catching up, to get the follower's suffix. */
 export function sendPrepare<C>(omni: OmniPaxos<C>, to: NodeId): void {
   const message = { kind: 'prepare', ballot: omni.promised, ...claimOf(omni) } as const;
   omni.out.send(to, message, omni.ballotSequence);
 }
 
-/** Leaves once everything written so far is on disk: the promise, and the log that it speaks of. */
+/** Sent once the promise and the log that it describes are durable. */
 export function sendPromise<C>(omni: OmniPaxos<C>, to: NodeId): void {
   const message = { kind: 'promise', ballot: omni.promised, ...claimOf(omni) } as const;
   omni.out.send(to, message, omni.out.lastSequence);
 }
 
-/** Like a promise it waits for the disk. */
+/** Sent once the whole log is durable. */
 export function sendAccepted<C>(
   omni: OmniPaxos<C>,
   to: NodeId,
@@ -37,7 +37,10 @@ export function sendAccepted<C>(
   out.send(to, { kind: 'accepted', ballot, length, round, isGap }, out.lastSequence);
 }
 
-/** The same of what is on the disk by now: a slow disk keeps no leader from knowing that it is followed, and no reads. */
+/**
+ * Acknowledges only the durable prefix, so that a slow disk delays neither heartbeat responses nor
+ * reads.
+ */
 export function sendHeld<C>(
   { promised: ballot, log, out, ballotSequence }: OmniPaxos<C>,
   to: NodeId,

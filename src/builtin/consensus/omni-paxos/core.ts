@@ -1,4 +1,4 @@
-/** The state of one Omni-Paxos node, and the few changes to it that several parts share. */
+/** The state of an Omni-Paxos node, and the transitions that its roles share. */
 
 import { broken } from '#packages/core/invariant';
 import type { QuorumSizes } from '#packages/core/quorum';
@@ -23,22 +23,24 @@ import type {
 import type { Migration } from './migration.ts';
 import type { OmniPaxosOptions } from './options.ts';
 
-/** What a leader knows of another node. */
+/** The leader's replication progress for one follower. */
 export interface Follower<Command> {
   readonly node: NodeId;
-  /** What it promised our ballot with; undefined: it has not. */
+  /** Its promise for our ballot, if received. */
   promise: (LogClaim & { readonly tail?: Tail<Command> }) | undefined;
-  /** It accepts in our ballot: its disk holds our log up to here. Undefined: it does not yet. */
+  /**
+   * The log length that it has durably accepted in our ballot. Undefined until it is synchronized.
+   */
   length: number | undefined;
   /** The next index to send. */
   next: number;
-  /** When it last answered. */
+  /** The time of its last response. */
   contactMs: number;
-  /** When something was last sent to it anew that may have been lost. */
+  /** The time of the last retransmission. */
   retriedMs: number;
-  /** What follows this index was sent a second time. */
+  /** The index after which entries were last retransmitted. */
   resentAfter: number | undefined;
-  /** The newest confirmation round that it answered. */
+  /** The latest confirmation round that it acknowledged. */
   ackedRound: number;
 }
 
@@ -50,29 +52,29 @@ export interface PendingRead {
   readonly round: number;
 }
 
-/** A node that is to become a member. */
+/** A node that is catching up to become a member. */
 export interface Newcomer {
   readonly node: NodeId;
-  /** What it knows to be decided. */
+  /** Its decided index. */
   decided: number;
-  /** When it last asked for more. */
+  /** The time of its last `learn` request. */
   contactMs: number;
 }
 
 export interface Change {
   readonly request: RequestId;
   readonly members: readonly NodeId[];
-  /** Newcomers have to know everything up to here. */
+  /** The index that new members must reach before the stop-sign is proposed. */
   readonly neededIndex: number;
   readonly newcomers: readonly Newcomer[];
 }
 
-/** An operator wants another leader. */
+/** A pending leadership transfer. */
 export interface HandOver {
   readonly request: RequestId;
   readonly to: NodeId;
   readonly deadlineMs: number;
-  /** `to` was told to take over. */
+  /** `takeOver` has been sent. */
   isTold: boolean;
 }
 
@@ -86,9 +88,15 @@ export interface StopSign {
 export interface Leader<Command> {
   readonly kind: 'leader';
   readonly followers: readonly Follower<Command>[];
-  /** What the log held when phase 2 began: all that lower ballots may have decided. Undefined: still in phase 1. */
+  /**
+   * The log length when phase 2 began, which covers everything that lower ballots may have decided.
+   * Undefined in phase 1.
+   */
   start: number | undefined;
-  /** A majority answered within the last election timeout. Without one a leader takes no requests, and waits: perhaps it is heard again. */
+  /**
+   * A quorum responded within the last election timeout. While this is false, the leader keeps its
+   * ballot but rejects requests.
+   */
   isHeard: boolean;
   /** By index. */
   readonly pending: Map<number, RequestId>;
@@ -114,41 +122,44 @@ export interface OmniPaxos<Command> {
   readonly out: Outbox<OmniPaxosMessage<Command>, OmniPaxosRecord<Command>, Command>;
   readonly trace: TraceSink;
   nowMs: number;
-  /** Nothing below this ballot is answered. */
+  /** Messages with a lower ballot are ignored. */
   promised: number;
-  /** The ballot that the log was last accepted in. Equal to `promised`: this node follows its leader. */
+  /**
+   * The ballot in which the log was last accepted. Equals `promised` once synchronized with the
+   * leader.
+   */
   acceptedIn: number;
   /** The write that made `promised`, or `acceptedIn`, durable. */
   ballotSequence: number;
   durableSequence: number;
   decided: number;
-  /** The last index handed over as a commit effect, or in a snapshot. */
+  /** The last index delivered to the state machine by a commit effect or snapshot. */
   emitted: number;
   role: { readonly kind: 'follower' } | Leader<Command>;
-  /** Who leads in the promised ballot, once heard of. */
+  /** The leader of the promised ballot, if known. */
   leader: NodeId | undefined;
   snapshot: Snapshot | undefined;
   readonly gatherer: SnapshotGatherer;
   readonly sendings: SnapshotSendings;
-  /** When this node last asked for, or got, decided entries that it lacks. */
+  /** The time of the last catch-up request or response. */
   learningMs: number;
-  /** Whom it asked. */
+  /** The target of the last catch-up request. */
   source: NodeId | undefined;
-  /** Who tells this node what other members decided, of whom it is none yet. */
+  /** The catch-up source in a configuration that this node has not joined yet. */
   teacher: NodeId | undefined;
-  /** By which this node lost the lead. */
+  /** The leadership transfer that was pending when this node stepped down. */
   handedOver: HandOver | undefined;
-  /** While several nodes tell it. */
+  /** The parallel log migration in progress. */
   migration: Migration<Command> | undefined;
 }
 
 export const followerNamed = <C>(leader: Leader<C>, node: NodeId): Follower<C> | undefined =>
   leader.followers.find((follower) => follower.node === node);
 
-/** What is not answered for so long is sent again. */
+/** The retransmission timeout. */
 export const retryMs = <C>({ config }: OmniPaxos<C>): number => config.timing.electionTimeoutMs / 2;
 
-/** From now on nothing below this ballot is answered. */
+/** Persists a promise to ignore lower ballots, stepping down if leader. */
 export function promise<C>(omni: OmniPaxos<C>, ballot: number, leader: NodeId): void {
   if (ballot <= omni.promised) broken(`promise of ${ballot} after one of ${omni.promised}`);
   giveUpLead(omni);
@@ -181,15 +192,18 @@ export function giveUpLead<C>(omni: OmniPaxos<C>): void {
     omni.trace?.({ ev: 'stepDown', term: omni.promised, reason: 'higher-term' });
   }
   abandonRequests(omni, role);
-  // It may have led again for a moment since it was asked.
+  // Keep an earlier transfer: this node may have briefly regained leadership since.
   omni.handedOver ??= role.handOver;
   omni.role = { kind: 'follower' };
 }
 
-/** The log is what it was up to `after`, then these, all accepted in `ballot`. What is there already is not written again. */
+/**
+ * Replaces the log after `tail.after` and accepts it in `ballot`. Entries that already match are
+ * not rewritten.
+ */
 export function writeLog<C>(omni: OmniPaxos<C>, ballot: number, tail: Tail<C>): void {
   const { log, out, decided } = omni;
-  // What is decided is the same everywhere, and may go on behind the end of a message that was late.
+  // Never truncate the decided prefix, which may extend beyond a delayed message.
   const after = Math.max(tail.after, decided);
   const entries = tail.entries.slice(after - tail.after);
   const keep = after + log.countPresent(after, entries);
@@ -245,7 +259,10 @@ export function decide<C>(
   omni.trace?.(matches === undefined ? event : { ...event, matches });
 }
 
-/** Hand over what is decided, in order, a bounded number at a time, and not beyond a stop-sign: that is returned. */
+/**
+ * Emits commit effects in order, a bounded number per step. Stops at a new stop-sign and returns
+ * it.
+ */
 export function emitDecided<C>(omni: OmniPaxos<C>): StopSign | undefined {
   const { role, log, out } = omni;
   const { maxCommitsPerStep } = internalLimitsOf(omni.config);
@@ -256,7 +273,7 @@ export function emitDecided<C>(omni: OmniPaxos<C>): StopSign | undefined {
     const { term, command, configuration } = log.at(index);
     if (configuration !== undefined) {
       out.put({ kind: 'commit', index, term, command: undefined, configuration });
-      // After a restart those before the snapshot, or before the last change, come again.
+      // Old stop-signs are replayed after a restart, and must not take effect again.
       if (index > omni.membership.since) return { index, term, members: configuration.members };
       continue;
     }

@@ -1,9 +1,9 @@
-/** Corners that only Omni-Paxos has. */
+/** Coverage points specific to Omni-Paxos. */
 
 import type { CornerPart } from '../invariants/corner-part.ts';
 
 export const omniPaxosCorners: CornerPart = {
-  // Whoever can lead need not ask whether it is welcome.
+  // Ballot leader election needs no pre-vote.
   without: ['election-refused-in-advance', 'follower-read'],
   corners: {
     'majority-not-heard': 'a node is not quorum-connected, and so cannot be elected',
@@ -20,7 +20,7 @@ export const omniPaxosCorners: CornerPart = {
     /** By node: the end of its log as last traced. */
     const lastIndex = new Map<string, number>();
     const preparing = new Map<string, number>();
-    /** By node: where a stop-sign is in its log that was not decided there. */
+    /** By node: the index of its undecided stop-sign. */
     const signs = new Map<string, number>();
     return (event) => {
       // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- the others do not concern it
@@ -56,7 +56,7 @@ export const omniPaxosCorners: CornerPart = {
           signs.set(event.node, event.index);
           return;
         case 'configured':
-          // Told again after a restart.
+          // The event repeats after a restart, so count it only once.
           if (signs.delete(event.node)) count('stop-sign-decided');
           return;
         default:

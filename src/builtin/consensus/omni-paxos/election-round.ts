@@ -1,27 +1,27 @@
-/** What a node knows of the others, from the heartbeats of one round. */
+/** The state of one heartbeat round of ballot leader election. */
 
 import type { NodeId } from '../algorithm.ts';
 import type { MessageOf } from './messages.ts';
 
-type Answer = Omit<MessageOf<'heartbeatReply', unknown>, 'kind' | 'round'>;
+type HeartbeatReply = Omit<MessageOf<'heartbeatReply', unknown>, 'kind' | 'round'>;
 
 export interface Election {
   round: number;
-  /** What was promised when the round began. */
+  /** The promised ballot when the round began. */
   followed: number;
-  /** What this node would lead in. 0: nothing yet. */
+  /** This node's candidate ballot, or 0 for none. */
   ballot: number;
-  /** How many nodes it heard in the last round, itself included. */
+  /** The number of nodes that replied in the last round, including this one. */
   heard: number;
-  /** The ballot that it follows without hearing its leader; else 0. */
+  /** The promised ballot if its leader is unreachable, otherwise 0. */
   lost: number;
-  /** Of this round. */
-  readonly answers: Map<NodeId, Answer>;
+  /** The replies of this round. */
+  readonly answers: Map<NodeId, HeartbeatReply>;
   endsMs: number;
   nextAskMs: number;
 }
 
-/** Without a ballot, also after a restart: nobody is to take the node for the leader that it was. */
+/** Starts without a ballot, so that a restarted leader is not mistaken for the current one. */
 export const beginElection = (nowMs: number): Election => ({
   round: 0,
   followed: 0,

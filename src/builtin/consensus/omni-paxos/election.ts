@@ -1,14 +1,15 @@
 /**
- * Ballot leader election: who can lead is whoever hears a majority, whatever its log holds.
+ * Ballot leader election (BLE). Any quorum-connected node can be elected, regardless of its log. In
+ * each round, all nodes exchange heartbeats, and then apply these rules:
  *
- *     every T     all ask all, and count who answers
- *                 fewer than a majority: "not connected". Such a node elects nobody, and is elected by nobody
- *                 the leader of the promised ballot answers, and is connected: all is well
- *                 no connected node has that ballot or a higher one: the leader is gone, or hears too few. Ours becomes higher
- *                 ours is the highest one, and not promised yet: we lead in it
+ * - A node with replies from less than a quorum neither elects nor is elected.
+ * - If the leader of the promised ballot replied and is quorum-connected, nothing changes.
+ * - If no quorum-connected node has that ballot or a higher one, the node raises its own.
+ * - If its own ballot is the highest and not yet promised, it becomes leader.
  *
- * Nobody passes on what others lead in, so two nodes that do not hear each other cannot take the lead from each other again and again. One
- * thing is told: `lost`, that a node misses the leader of the ballot it promised. If it is not connected itself, somebody else has to act.
+ * Nodes do not gossip the leader's ballot, so two nodes without a link cannot keep preempting each
+ * other. They do report an unreachable leader (`lost`), because a node that is not quorum-connected
+ * needs another one to replace it.
  */
 
 import type { NodeId } from '../algorithm.ts';
@@ -29,8 +30,8 @@ export function tickElection<C>(omni: OmniPaxos<C>): void {
     election.answers.clear();
     election.endsMs = nowMs + electionTimeoutMs;
   } else if (nowMs < election.nextAskMs) return;
-  // A message that is lost must not look like a node that is gone, nor one that hears a majority again like one that does not: both are
-  // asked again.
+  // Retry within the round, so that a lost message does not look like a failure, and a peer that
+  // regains its quorum is noticed.
   election.nextAskMs = nowMs + heartbeatMs;
   for (const peer of omni.peers) {
     if (election.answers.get(peer)?.isConnected) continue;
@@ -39,7 +40,8 @@ export function tickElection<C>(omni: OmniPaxos<C>): void {
 }
 
 /**
- * Members who have never been any may hear of it from nobody else than those whose place they take. These go on until they are answered.
+ * Removed members announce the new configuration until acknowledged, because its members may have
+ * no other way to learn of it.
  */
 function announceNext<C>(omni: OmniPaxos<C>): void {
   const { election, nowMs, membership } = omni;
@@ -53,7 +55,7 @@ function announceNext<C>(omni: OmniPaxos<C>): void {
 const inConfiguration = <C>({ membership: { number } }: OmniPaxos<C>) =>
   number === 0 ? {} : { configuration: number };
 
-/** To a node that goes on in a configuration whose stop-sign is decided. */
+/** Notifies a node that is still in a stopped configuration. */
 export const tellOfNext = <C>(omni: OmniPaxos<C>, to: NodeId): void =>
   omni.out.send(to, { kind: 'heartbeat', round: 0, ...inConfiguration(omni) }, 0);
 
@@ -64,7 +66,7 @@ export function onHeartbeat<C>(
   afterDurable = 0,
 ): void {
   const { ballot, lost } = omni.election;
-  // A leader that is heard again need not wait for the end of the round to say so.
+  // A leader that regains its quorum reports that before the round ends.
   const isConnected = hearsEnough(omni, Math.max(omni.election.heard, heardNow(omni)));
   const reply = { kind: 'heartbeatReply', round, ballot, isConnected, lost } as const;
   omni.out.send(from, { ...reply, ...inConfiguration(omni) }, afterDurable);
@@ -78,10 +80,13 @@ export function onHeartbeatReply<C>(
   if (round === election.round) election.answers.set(from, { ballot, isConnected, lost });
 }
 
-/** In this round so far. */
+/** The nodes that have replied in this round, including this one. */
 const heardNow = <C>({ election }: OmniPaxos<C>): number => election.answers.size + 1;
 
-/** Whether this node can lead. To go on may take fewer nodes than to begin. */
+/**
+ * An established leader needs only a replication quorum, which may be smaller than an election
+ * quorum.
+ */
 const hearsEnough = <C>({ role, sizes }: OmniPaxos<C>, heard: number): boolean =>
   heard >= sizes.elect ||
   (role.kind === 'leader' && role.start !== undefined && heard >= sizes.commit);
@@ -96,12 +101,12 @@ function endRound<C>(omni: OmniPaxos<C>): void {
   const others = answers
     .filter((answer) => answer.isConnected || !omni.options.quorumFlag)
     .map(({ ballot }) => ballot);
-  const isLed = promised > 0 && others.includes(promised);
-  // One that was promised during the round may be newer than the answers.
-  if (isLed || election.followed !== promised) {
+  const hasLeader = promised > 0 && others.includes(promised);
+  // A ballot promised during the round may be newer than the replies.
+  if (hasLeader || election.followed !== promised) {
     election.lost = 0;
-    // Its leader is there, perhaps again: this node does not want to lead.
-    if (isLed) election.ballot = 0;
+    // The leader is reachable, so withdraw any candidacy.
+    if (hasLeader) election.ballot = 0;
     return;
   }
   const top = Math.max(hearsEnough(omni, heard) ? election.ballot : 0, ...others);

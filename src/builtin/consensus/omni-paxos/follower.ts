@@ -6,7 +6,7 @@ import { claimOf, saysMore, sendAccepted, sendHeld, sendPromise } from './claims
 import { decide, type OmniPaxos, promise, writeLog } from './core.ts';
 import type { MessageOf } from './messages.ts';
 
-/** The highest ballot wins. What was promised before is told again to a leader that asks again. */
+/** Promises a higher ballot, and repeats the promise for a retransmitted prepare. */
 export function onPrepare<C>(
   omni: OmniPaxos<C>,
   from: NodeId,
@@ -18,7 +18,7 @@ export function onPrepare<C>(
     promise(omni, ballot, from);
     omni.trace?.({ ev: 'becomeFollower', term: ballot, leader: from });
   }
-  // A late copy: the leader has heard of it, and this log is its own by now.
+  // A delayed duplicate: this log is already synchronized with the leader.
   if (omni.acceptedIn === ballot) return;
   const { log } = omni;
   const claim = claimOf(omni);
@@ -31,7 +31,10 @@ export function onPrepare<C>(
   }
 }
 
-/** All or nothing: with only a part of it the log would be taken for the newest, and lack what older ballots decided. */
+/**
+ * Must be atomic. A partial log with the new ballot would count as most up to date, yet lack
+ * entries that older ballots decided.
+ */
 export function onAcceptSync<C>(
   omni: OmniPaxos<C>,
   from: NodeId,
@@ -53,12 +56,12 @@ export function onAccept<C>(
   message: MessageOf<'accept', C>,
 ): void {
   omni.leader = from;
-  // It has to become the leader's log first, which the leader sees to.
+  // Wait for `acceptSync`, which the leader retransmits.
   if (omni.acceptedIn !== message.ballot) return;
   const { log } = omni;
   const { after, entries, ballot, round } = message;
   const isGap = after > log.lastIndex;
-  // In one ballot the log only grows, so what is here is the leader's.
+  // The log is append-only within a ballot, so existing entries match the leader's.
   const fresh = isGap ? [] : entries.slice(log.lastIndex - after);
   if (fresh.length > 0) writeLog(omni, ballot, { after: log.lastIndex, entries: fresh });
   learnDecided(omni, message);

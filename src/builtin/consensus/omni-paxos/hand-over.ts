@@ -1,9 +1,11 @@
 /**
- * The lead is handed over on purpose. Whoever leads need not have the newest log, so the next leader only has to be told.
+ * Leadership transfer. A leader need not have the latest log, so the target does not have to catch
+ * up first.
  *
- *     A, the leader    takes no new commands; when all are decided: takeOver  --->  B
- *     B                hears a majority: leads in a ballot above A's
- *     A                follows B, and says so to whoever asked. Or, after one election timeout, it goes on
+ * 1. The leader rejects new commands, and sends `takeOver` once its log is decided.
+ * 2. The target, if quorum-connected, starts a higher ballot.
+ * 3. The old leader confirms the transfer once it follows the target, or aborts it after one
+ *    election timeout.
  */
 
 import type { NodeId, RequestId } from '../algorithm.ts';
@@ -23,7 +25,7 @@ export function handOver<C>(omni: OmniPaxos<C>, request: RequestId, to: NodeId |
   if (isBusy) {
     return out.put({ kind: 'reject', request, reason: 'change-under-way' });
   }
-  const next = to ?? furthest(role);
+  const next = to ?? mostUpToDate(role);
   if (next === self) return out.put({ kind: 'transferred', request });
   if (next === undefined || !peers.includes(next)) {
     return out.put({ kind: 'reject', request, reason: 'unsupported' });
@@ -33,11 +35,11 @@ export function handOver<C>(omni: OmniPaxos<C>, request: RequestId, to: NodeId |
   omni.trace?.({ ev: 'transferStarted', term: omni.promised, to: next });
 }
 
-const furthest = <C>({ followers }: Leader<C>): NodeId | undefined =>
+const mostUpToDate = <C>({ followers }: Leader<C>): NodeId | undefined =>
   followers.toSorted((a, b) => (b.length ?? 0) - (a.length ?? 0) || b.contactMs - a.contactMs)[0]
     ?.node;
 
-/** Called at the end of every step while one is under way. */
+/** Advances a pending transfer. Called at the end of every step. */
 export function proceedWithHandOver<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   const { handOver: asked } = leader;
   if (asked === undefined) return;
@@ -54,7 +56,7 @@ export function proceedWithHandOver<C>(omni: OmniPaxos<C>, leader: Leader<C>): v
   }
 }
 
-/** Without a majority nobody would be led. */
+/** Only a quorum-connected node can take over. */
 export function onTakeOver<C>(omni: OmniPaxos<C>): void {
   const { role, election, promised, self, membership, sizes } = omni;
   if (role.kind === 'leader' || election.heard < sizes.elect) return;
@@ -62,7 +64,9 @@ export function onTakeOver<C>(omni: OmniPaxos<C>): void {
   lead(omni, election.ballot);
 }
 
-/** This node leads no more. Whoever asked for that is told when it follows the next leader. */
+/**
+ * After stepping down, confirms the transfer once this node follows the target, or times it out.
+ */
 export function concludeHandOver<C>(omni: OmniPaxos<C>): void {
   const { handedOver, leader, acceptedIn, promised, nowMs, out } = omni;
   if (handedOver === undefined) return;

@@ -1,4 +1,7 @@
-/** What Omni-Paxos adds to the promises of logs that are taken over whole: of changes of members (I39), and of whoever wants to lead (I41). */
+/**
+ * The invariants of Omni-Paxos beyond `WholeLogInvariants`: reconfiguration (I39) and
+ * quorum-connected candidates (I41).
+ */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
 import type { Scene, Voters } from '../invariants/members.ts';
@@ -17,13 +20,13 @@ export class OmniPaxosInvariants implements InvariantPart {
   readonly #scene: Scene;
   readonly #report: Report;
   readonly #logs: WholeLogInvariants;
-  /** By node: what it heard last. */
+  /** By node: its last reported connectivity. */
   readonly #connections = new Map<number, TracedOf<'connection'>>();
   /** By the number of the configuration. */
   readonly #configured = new Map<number, Configured>();
   /** By node: the stop-sign at the end of its log. */
-  readonly #signs = new Map<number, TracedOf<'stopSign'>>();
-  /** By anybody. */
+  readonly #stopSigns = new Map<number, TracedOf<'stopSign'>>();
+  /** The highest decided index on any node. */
   #decided = 0;
 
   constructor(scene: Scene, report: Report, sessions: Sessions) {
@@ -37,7 +40,7 @@ export class OmniPaxosInvariants implements InvariantPart {
   restarted(number: number): void {
     this.#logs.restarted(number);
     this.#connections.delete(number);
-    this.#signs.delete(number);
+    this.#stopSigns.delete(number);
     this.#scene.inForce[number] = this.#scene.members.initial;
   }
 
@@ -51,7 +54,7 @@ export class OmniPaxosInvariants implements InvariantPart {
       case 'becomeCandidate':
         return this.#connected(number, event);
       case 'ballotRaised':
-        return this.#heardEnough(number, event);
+        return this.#checkQuorumConnected(number, event);
       case 'commit':
         this.#decided = Math.max(this.#decided, event.index);
         return;
@@ -59,16 +62,16 @@ export class OmniPaxosInvariants implements InvariantPart {
         return this.#appended(number, event);
       case 'conflictTruncated':
       case 'snapshotInstalled':
-        // A snapshot stands for all up to its index.
+        // A snapshot replaces the log, including its stop-sign.
         if (
-          event.index <= (this.#signs.get(number)?.index ?? 0) ||
+          event.index <= (this.#stopSigns.get(number)?.index ?? 0) ||
           event.ev === 'snapshotInstalled'
         ) {
-          this.#signs.delete(number);
+          this.#stopSigns.delete(number);
         }
         return;
       case 'stopSign':
-        this.#signs.set(number, event);
+        this.#stopSigns.set(number, event);
         return;
       case 'configured':
         return this.#begins(number, event);
@@ -76,9 +79,12 @@ export class OmniPaxosInvariants implements InvariantPart {
     }
   }
 
-  /** Only a leader decides what comes next. Others may learn what later members have decided behind the stop-sign. */
+  /**
+   * A leader must not append after a stop-sign. Followers may, when they learn entries of a later
+   * configuration.
+   */
   #appended(number: number, event: TracedOf<'append'>): void {
-    const sign = this.#signs.get(number);
+    const sign = this.#stopSigns.get(number);
     if (sign === undefined || event.role !== 'leader' || event.index <= sign.index) return;
     this.#report.violated(
       'I39',
@@ -95,8 +101,9 @@ export class OmniPaxosInvariants implements InvariantPart {
     const known = this.#configured.get(configuration);
     if (known === undefined) this.#configured.set(configuration, { voters, event });
     inForce[number] = voters;
-    this.#signs.delete(number);
-    // Whoever decided the stop-sign leads on: a quorum has just answered it.
+    this.#stopSigns.delete(number);
+    // The leader that decided the stop-sign may continue without an election, since a quorum has
+    // just responded to it.
     this.#connections.delete(number);
     if (known !== undefined && known.voters.members !== voters.members) {
       this.#report.violated(
@@ -114,7 +121,7 @@ export class OmniPaxosInvariants implements InvariantPart {
     );
   }
 
-  #heardEnough(number: number, event: TracedOf<'ballotRaised'>): void {
+  #checkQuorumConnected(number: number, event: TracedOf<'ballotRaised'>): void {
     const { members, inForce } = this.#scene;
     if (event.heard === undefined) return;
     const heard = members.bits(event.heard) | (1 << number);

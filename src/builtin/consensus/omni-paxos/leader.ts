@@ -1,14 +1,15 @@
 /**
  * Sequence Paxos, the leader's side.
  *
- *     phase 1   prepare ------>   a majority promises to answer no lower ballot, and tells what its log holds
- *               <----- promise    the log that was accepted in the highest ballot, and of those the longest, holds all that was decided:
- *                                 it becomes the leader's
- *     phase 2   acceptSync --->   each follower's log becomes the leader's, whole and in one write
- *               accept ------->   what clients want, in order
- *               <---- accepted    on a majority of disks: decided
+ *     phase 1   prepare ------>   a quorum promises the ballot and reports its logs
+ *               <----- promise    adopt the longest log of the highest accepted ballot,
+ *                                 which holds every decided entry
+ *     phase 2   acceptSync --->   each follower atomically adopts the leader's log
+ *               accept ------->   client commands, in order
+ *               <---- accepted    decided once durable on a quorum
  *
- * A leader need not have the newest log. One that is far behind first learns what is decided (`catch-up`).
+ * A leader need not have the latest log. If it lags far behind, it first fetches the decided
+ * entries (`catch-up`).
  */
 
 import type { NodeId, RequestId } from '../algorithm.ts';
@@ -30,7 +31,10 @@ import { askToLearn, isLearning } from './learning.ts';
 import { stopSignOf } from './membership.ts';
 import type { Entry, MessageOf, Tail } from './messages.ts';
 
-/** Elected. Nobody else can lead in this ballot. `change`: that it comes with. */
+/**
+ * Starts phase 1 in this node's ballot. `change` is a reconfiguration carried over from the
+ * previous configuration.
+ */
 export function lead<C>(omni: OmniPaxos<C>, ballot: number, change?: Change): void {
   promise(omni, ballot, omni.self);
   const role: Leader<C> = {
@@ -66,14 +70,14 @@ export function onPromise<C>(
   follower: Follower<C>,
   message: MessageOf<'promise', C>,
 ): void {
-  // It accepts in our ballot already: this is an old message.
+  // A stale promise: the follower is already synchronized.
   if (follower.length !== undefined) return;
   follower.promise = message;
   if (leader.start === undefined) prepared(omni, leader);
   else synchronise(omni, follower);
 }
 
-/** Phase 2 begins as soon as a majority has promised, and what the best of their logs holds is here. */
+/** Starts phase 2 once a quorum has promised and its most up-to-date log has arrived. */
 export function prepared<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   if (leader.start !== undefined || omni.durableSequence < omni.ballotSequence) return;
   const promisers = leader.followers.filter(({ promise: promised }) => promised !== undefined);
@@ -91,7 +95,8 @@ export function prepared<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   } else if (holder.promise?.tail !== undefined) {
     begin(omni, leader, quorum, holder.promise.tail);
   } else if (omni.nowMs - holder.contactMs >= omni.config.timing.electionTimeoutMs) {
-    // It is gone before it has told everything. Any other majority will do; and it is asked again, like all who have not promised.
+    // The follower went silent during catch-up. Drop its promise: any other quorum will do, and it
+    // gets a new prepare.
     holder.promise = undefined;
   } else if (!isLearning(omni)) askToLearn(omni, holder.node);
 }
@@ -113,7 +118,10 @@ function begin<C>(
   }
 }
 
-/** The follower is to begin where we began, or further on: never with less, since any of that may be decided. */
+/**
+ * Sends `acceptSync`. It must cover the whole log adopted in phase 1, because any of that may be
+ * decided.
+ */
 function synchronise<C>(omni: OmniPaxos<C>, follower: Follower<C>): void {
   if (follower.promise === undefined) return;
   // Its entries mattered only in phase 1, and would stay in memory for the whole ballot.
@@ -153,13 +161,13 @@ export function append<C>(omni: OmniPaxos<C>, leader: Leader<C>, entry: Entry<C>
   for (const follower of leader.followers) replicate(omni, follower);
 }
 
-/** The followers' disks and ours work at the same time: these messages wait for no write of entries. */
+/** Replicates in parallel with the leader's own disk write. */
 function replicate<C>(omni: OmniPaxos<C>, follower: Follower<C>): void {
   const { log, config } = omni;
   const { maxBatchEntries, maxInflight } = config.limits;
   if (follower.length === undefined) return;
   if (follower.next <= log.offset) {
-    // It was away, and what it needs next has left our log.
+    // The follower needs entries that have been compacted.
     if (isOverdue(omni, follower)) sendDecided(omni, follower.node, follower.length);
     return;
   }
@@ -182,7 +190,7 @@ function sendAccept<C>(
   omni.out.send(follower.node, { kind: 'accept', ballot, decided, round, after, entries }, 0);
 }
 
-/** Whether it is time to send again what may have been lost. If so, it is taken for sent now. */
+/** Whether a retransmission is due. If so, restarts its timer. */
 function isOverdue<C>(omni: OmniPaxos<C>, follower: Follower<C>): boolean {
   if (omni.nowMs - follower.retriedMs < retryMs(omni)) return false;
   follower.retriedMs = omni.nowMs;
@@ -199,7 +207,7 @@ export function onAccepted<C>(
   follower.length = Math.max(before, length);
   follower.ackedRound = Math.max(follower.ackedRound, round);
   if (isGap && (follower.resentAfter !== follower.length || isOverdue(omni, follower))) {
-    // All that followed what is missing is answered in the same way, but sent again once.
+    // Every message after a lost one reports the gap, but one retransmission is enough.
     follower.resentAfter = follower.length;
     follower.next = follower.length + 1;
   }
@@ -212,10 +220,13 @@ export function onAccepted<C>(
   replicate(omni, follower);
 }
 
-/** What a majority has accepted in this ballot, each on its disk, this node like the others. */
+/**
+ * Decides the prefix that a quorum has durably accepted in this ballot. The leader counts like any
+ * follower.
+ */
 export function decideByMajority<C>(omni: OmniPaxos<C>, { start, followers }: Leader<C>): void {
   if (start === undefined) return;
-  // The log may have been on this disk before: in an older ballot.
+  // Entries persisted in an older ballot count only once this ballot is durable.
   const own = omni.durableSequence >= omni.ballotSequence ? omni.log.durableIndex : 0;
   const lengths = [own, ...followers.map(({ length }) => length ?? 0)].sort((a, b) => b - a);
   const index = lengths[omni.sizes.commit - 1] ?? 0;
@@ -224,16 +235,19 @@ export function decideByMajority<C>(omni: OmniPaxos<C>, { start, followers }: Le
   decide(omni, index, { [omni.self]: own, ...matches });
 }
 
-/** Now and then everybody is sent what tells whether it follows, and what it may have missed. */
+/** Checks the quorum and starts a round at every heartbeat interval. */
 export function tickLeader<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   if (omni.nowMs < leader.nextRoundMs) return;
-  listen(omni, leader);
+  checkQuorum(omni, leader);
   prepared(omni, leader);
   startRound(omni, leader);
 }
 
-/** Without a majority that answers nothing can be decided: clients had better ask elsewhere. */
-function listen<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
+/**
+ * Without a quorum nothing can be decided, so fail pending requests and let clients retry
+ * elsewhere.
+ */
+function checkQuorum<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   const sinceMs = omni.nowMs - omni.config.timing.electionTimeoutMs;
   const heard = leader.followers.filter(({ contactMs }) => contactMs > sinceMs).length;
   const isHeard = heard + 1 >= omni.sizes.commit;
@@ -243,7 +257,7 @@ function listen<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   if (!isHeard) abandonRequests(omni, leader);
 }
 
-/** Also what confirms reads. */
+/** Sends heartbeats and retransmissions. Their acknowledgements also confirm reads. */
 export function startRound<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   leader.round += 1;
   leader.nextRoundMs = omni.nowMs + omni.config.timing.heartbeatMs;

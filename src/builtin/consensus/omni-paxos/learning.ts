@@ -1,9 +1,9 @@
-/** What a node asks that lacks decided entries. */
+/** Catch-up requests of a node that lacks decided entries. */
 
 import type { NodeId } from '../algorithm.ts';
 import { type OmniPaxos, retryMs } from './core.ts';
 
-/** Whether decided entries are on their way to this node. */
+/** Whether a catch-up is in progress. */
 export const isLearning = <C>(omni: OmniPaxos<C>): boolean =>
   omni.nowMs - omni.learningMs < retryMs(omni);
 
@@ -12,8 +12,8 @@ export function askToLearn<C>(omni: OmniPaxos<C>, from: NodeId): void {
   omni.learningMs = omni.nowMs;
   omni.source = from;
   const chunk = omni.gatherer.wantedOf(from);
-  // What a snapshot covers may have been learnt otherwise meanwhile.
-  const isOfUse = chunk !== undefined && chunk.index > decided;
-  const question = { kind: 'learn', ballot, decided } as const;
-  omni.out.send(from, isOfUse ? { ...question, chunk } : question, 0);
+  // The entries that the snapshot covers may have arrived by another route meanwhile.
+  const isNeeded = chunk !== undefined && chunk.index > decided;
+  const request = { kind: 'learn', ballot, decided } as const;
+  omni.out.send(from, isNeeded ? { ...request, chunk } : request, 0);
 }

@@ -1,12 +1,12 @@
 /**
- * Who the members are. A stop-sign names the next ones, and is the last entry of its configuration: nobody appends anything behind it. Once it
- * is decided, these members begin anew, with the log as it stands, in ballots above all earlier ones.
+ * Configurations. A stop-sign is the last entry of its configuration, and names the members of the
+ * next. Once it is decided, they continue the log with ballots above all earlier ones.
  *
  *     configuration 0, of A, B, C     x=1   y=2   stop: A, B, D
  *     configuration 1, of A, B, D                                 z=3   ...
  *
- * That is safe because logs only grow within a ballot: a log that holds the stop-sign holds all that was decided before it, and a ballot that
- * has not heard of it cannot decide anything in its place.
+ * That is safe because logs only grow within a ballot: a log that holds the stop-sign holds all
+ * that was decided before it, and a ballot that lacks it cannot decide anything in its place.
  */
 
 import { sizesOf } from '#packages/core/quorum';
@@ -18,14 +18,14 @@ import { beginElection } from './election-round.ts';
 import type { OmniPaxosMessage } from './messages.ts';
 
 export interface Membership {
-  /** Counts the changes. */
+  /** The configuration number, starting at 0. */
   readonly number: number;
-  /** The index of the stop-sign that named these members; 0: they were there from the start. */
+  /** The index of the stop-sign that started this configuration, or 0 for the initial one. */
   readonly since: number;
   readonly members: readonly NodeId[];
 }
 
-/** By which members the sender goes: how many changes there were before them. */
+/** The sender's configuration number. */
 export const numberOfMembers = (message: OmniPaxosMessage<unknown>): number =>
   message.kind === 'heartbeat' || message.kind === 'heartbeatReply'
     ? (message.configuration ?? 0)
@@ -34,14 +34,14 @@ export const numberOfMembers = (message: OmniPaxosMessage<unknown>): number =>
 export const isMember = <C>({ membership, self }: OmniPaxos<C>): boolean =>
   membership.members.includes(self);
 
-/** Whom a stop-sign at the end of this log names. Undefined: there is none, and the log may grow. */
+/** The next members, if the log ends with a pending stop-sign. */
 export function stopSignOf<C>({ log, membership }: OmniPaxos<C>): readonly NodeId[] | undefined {
   const { lastIndex, offset } = log;
   if (lastIndex <= Math.max(membership.since, offset)) return undefined;
   return log.at(lastIndex).configuration?.members;
 }
 
-/** From now on these count. Whoever writes it down does so in the same step. */
+/** Switches to this configuration. The caller must persist it in the same step. */
 export function goBy<C>(omni: OmniPaxos<C>, membership: Membership): void {
   const { number, since, members } = membership;
   omni.membership = membership;

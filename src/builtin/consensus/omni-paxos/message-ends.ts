@@ -1,4 +1,4 @@
-/** Which of Omni-Paxos's events show that a message was sent or had arrived. */
+/** Maps Omni-Paxos trace events to message sends and receipts. */
 
 import { arrivedAs, type MessageEndOf, sentAs } from '../message-ends.ts';
 

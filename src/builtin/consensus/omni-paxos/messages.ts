@@ -1,36 +1,42 @@
-/** What Omni-Paxos's nodes say to each other and write down. JSON throughout. */
+/** The messages and durable records of Omni-Paxos. All are JSON. */
 
 import type { Entry } from '../raft/messages.ts';
 import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
 import type { Membership } from './membership.ts';
 
-/** A place in the log. `term`: the ballot in which it was proposed first. */
+/** A log entry. `term` is the ballot in which it was first proposed. */
 export type { Entry };
 
-/** Everything up to `index`, which was proposed in ballot `term`, in one state. */
+/** The state after the entry at `index`, which was proposed in ballot `term`. */
 export interface Snapshot {
   readonly index: number;
   readonly term: number;
-  /** Left out: the first members. */
+  /** Absent in the initial configuration. */
   readonly membership?: Membership;
-  /** The replica's; never looked into. */
+  /** Opaque state machine data. */
   readonly state: unknown;
 }
 
-/** What tells which of two logs has more to say: the one accepted in the higher ballot, then the longer one. */
+/**
+ * A log summary. The more up-to-date log has the higher accepted ballot, then the greater length.
+ */
 export interface LogClaim {
   readonly acceptedIn: number;
   readonly length: number;
-  /** Everything up to here is decided, and known to be. */
+  /** The decided index. */
   readonly decided: number;
 }
 
 export type OmniPaxosMessage<Command> =
-  /** Ballot leader election: who is there? Asked of everybody, again and again. `configuration`: the sender's; left out: the first one. */
+  /**
+   * The periodic request of ballot leader election. `configuration` is the sender's, and defaults
+   * to 0.
+   */
   | { readonly kind: 'heartbeat'; readonly round: number; readonly configuration?: number }
   /**
-   * `ballot`: in which the sender would lead; 0: it does not want to. `isConnected`: it heard a majority in its last round. `lost`: the ballot that
-   * it follows, if it does not hear the leader of that; else 0.
+   * - `ballot`: the sender's candidate ballot, or 0.
+   * - `isConnected`: whether it is quorum-connected.
+   * - `lost`: its promised ballot if that leader is unreachable, otherwise 0.
    */
   | {
       readonly kind: 'heartbeatReply';
@@ -40,39 +46,44 @@ export type OmniPaxosMessage<Command> =
       readonly isConnected: boolean;
       readonly lost: number;
     }
-  /** Sequence Paxos, phase 1. The claim is the new leader's. */
+  /** Sequence Paxos phase 1, with a summary of the new leader's log. */
   | ({ readonly kind: 'prepare'; readonly ballot: number } & LogClaim)
-  /** `tail`: what follows the leader's decided entries, if this log has more to say and the leader is not far behind. */
+  /**
+   * `tail` is the suffix after the leader's decided index. It is sent if this log is more up to
+   * date and the leader is not far behind.
+   */
   | ({
       readonly kind: 'promise';
       readonly ballot: number;
       readonly tail?: Tail<Command>;
     } & LogClaim)
-  /** Phase 2 begins: the follower's log is to be what it was up to `after`, then these, which are all that the leader has. */
+  /** Starts phase 2: the leader's whole suffix replaces the follower's log after `after`. */
   | ({
       readonly kind: 'acceptSync';
       readonly ballot: number;
       readonly decided: number;
     } & Tail<Command>)
-  /** More of it. Without entries it only asks whether the ballot still counts, in this `round`. */
+  /** Appends entries. Without entries, it is a heartbeat that confirms leadership in `round`. */
   | ({
       readonly kind: 'accept';
       readonly ballot: number;
       readonly decided: number;
       readonly round: number;
     } & Tail<Command>)
-  /** The sender's log is on its disk, and the leader's up to `length`. `round`: of the message that is answered. */
+  /**
+   * The sender has durably accepted the leader's log up to `length`. `round` echoes the request.
+   */
   | {
       readonly kind: 'accepted';
       readonly ballot: number;
       readonly length: number;
       readonly round: number;
-      /** Something that was to come before that message has not. */
+      /** Entries preceding the request are missing. */
       readonly isGap: boolean;
     }
   /**
-   * The sender is far behind: what follows these decided entries, or the next chunk of the snapshot that stands for it? `after`: it asks others
-   * for what comes before this.
+   * Requests the entries after `decided`, or the next snapshot chunk. During log migration, `after`
+   * selects a later segment.
    */
   | {
       readonly kind: 'learn';
@@ -81,13 +92,13 @@ export type OmniPaxosMessage<Command> =
       readonly after?: number;
       readonly chunk?: SnapshotPlace;
     }
-  /** All of these are decided, and more: up to `decided`. */
+  /** A batch of decided entries, with the sender's decided index. */
   | ({
       readonly kind: 'learned';
       readonly ballot: number;
       readonly decided: number;
     } & Tail<Command>)
-  /** The receiver is to lead, in a ballot above this one. */
+  /** Leadership transfer: the receiver should start a higher ballot. */
   | { readonly kind: 'takeOver'; readonly ballot: number }
   | {
       readonly kind: 'snapshot';
@@ -107,19 +118,19 @@ export type MessageOf<Kind extends OmniPaxosMessage<unknown>['kind'], Command> =
   { readonly kind: Kind }
 >;
 
-/** What survives a crash, in the order written. */
+/** WAL records, replayed in order on recovery. */
 export type OmniPaxosRecord<Command> =
   | { readonly kind: 'promise'; readonly ballot: number }
   /**
-   * The log is now what it was up to `after`, then these, and all of it is accepted in `ballot`. One record: between two, a crash could
-   * leave a new log that seems to be of an old ballot. `decided`: what was known then.
+   * Replaces the log after `after` and accepts it in `ballot`. This is one record, or a crash could
+   * leave the new log with the old ballot. `decided` is the decided index at that time.
    */
   | ({
       readonly kind: 'accept';
       readonly ballot: number;
       readonly decided: number;
     } & Tail<Command>)
-  /** The stop-sign before them is decided: from now on these members count, in ballots of their own. */
+  /** A stop-sign is decided, and this configuration starts. */
   | ({ readonly kind: 'configuration' } & Membership)
-  /** The log begins behind this, whatever was written before. */
+  /** Replaces the whole log. */
   | ({ readonly kind: 'snapshot' } & Snapshot);

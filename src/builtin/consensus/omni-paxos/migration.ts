@@ -1,13 +1,15 @@
 /**
- * A node that is to become a member gets the decided log from all members at once, a piece from each: the leader has clients to serve.
+ * Parallel log migration. A joining node fetches segments of the decided log from all members, to
+ * take load off the leader.
  *
  *     new member   learn after 0    ------->  A, the leader
  *                  learn after 256  ------->  B
  *                  learn after 512  ------->  C
- *                                   <-------  learned: 513 to 768: waits here for those before
+ *                                   <-------  learned: 513 to 768, buffered until the gap is filled
  *                  learn after 768  ------->  C, and so on
  *
- * Whoever does not answer is not asked again, and another node is asked for its piece. The end of the log comes from the leader alone.
+ * An unresponsive source is dropped and its segment is reassigned. The end of the log comes from
+ * the leader alone.
  */
 
 import type { NodeId } from '../algorithm.ts';
@@ -17,23 +19,23 @@ import { askToLearn } from './learning.ts';
 import type { MessageOf, Tail } from './messages.ts';
 
 export interface Migration<Command> {
-  /** Ends here. */
+  /** The last index to migrate. */
   readonly until: number;
-  /** Entries in a piece: as many as the teacher sends at once. */
+  /** Entries per segment: the batch size of the main source (`teacher`). */
   readonly size: number;
-  /** What follows this has not been asked for. */
+  /** Entries after this index have not been requested yet. */
   next: number;
-  /** Of each node the piece that it was asked for last, and has not sent. */
+  /** The in-flight request to each source. */
   readonly asked: Map<NodeId, { readonly after: number; readonly sentMs: number }>;
-  /** What the pieces follow that somebody else has to be asked for. */
+  /** The `after` indices of segments to reassign. */
   readonly left: number[];
-  /** Nodes that can be asked once pieces can be written that came early. */
+  /** Sources that are idle until the window advances. */
   waiting: readonly NodeId[];
-  /** Pieces that came before those that they follow. */
+  /** Segments received out of order. */
   early: readonly Tail<Command>[];
 }
 
-/** With less to learn it is not worth it. */
+/** Whether enough entries are missing to justify a parallel migration. */
 export const isLong = <C>({ config }: OmniPaxos<C>, missing: number): boolean =>
   missing > 4 * config.limits.maxBatchEntries;
 
@@ -50,41 +52,45 @@ export function migrate<C>(omni: OmniPaxos<C>, until: number, size: number): voi
   };
   const sources = new Set([...(teacher === undefined ? [] : [teacher]), ...membership.members]);
   sources.delete(self);
-  ask(omni, omni.migration, [...sources]);
+  requestFrom(omni, omni.migration, [...sources]);
 }
 
-/** These, and those that are waiting. */
-function ask<C>(omni: OmniPaxos<C>, migration: Migration<C>, sources: readonly NodeId[]): void {
+/** Requests a segment from each of these sources and from the idle ones. */
+function requestFrom<C>(
+  omni: OmniPaxos<C>,
+  migration: Migration<C>,
+  sources: readonly NodeId[],
+): void {
   const all = new Set([...sources, ...migration.waiting]);
   migration.waiting = [];
-  for (const source of all) askForPiece(omni, migration, source);
+  for (const source of all) requestSegment(omni, migration, source);
 }
 
-/** The teacher has spoken, and nobody was asked for long: pieces are missing that silent nodes were asked for. */
+/** Resumes a migration that stalled on unresponsive sources, when the main source makes contact. */
 export function proceed<C>(omni: OmniPaxos<C>, migration: Migration<C>, teacher: NodeId): void {
-  const piece = migration.asked.get(teacher);
-  if (piece !== undefined) migration.left.push(piece.after);
+  const segment = migration.asked.get(teacher);
+  if (segment !== undefined) migration.left.push(segment.after);
   migration.asked.delete(teacher);
-  ask(omni, migration, [teacher]);
+  requestFrom(omni, migration, [teacher]);
 }
 
-function askForPiece<C>(omni: OmniPaxos<C>, migration: Migration<C>, of: NodeId): void {
+function requestSegment<C>(omni: OmniPaxos<C>, migration: Migration<C>, source: NodeId): void {
   const { nowMs, promised: ballot, decided } = omni;
   const { size } = migration;
-  const piecesAhead = internalLimitsOf(omni.config).omniSegmentsAhead;
-  const after = pieceLeft(omni, migration) ?? migration.next;
-  if (after >= Math.min(migration.until, decided + piecesAhead * size)) {
-    migration.waiting = [...migration.waiting, of];
+  const segmentsAhead = internalLimitsOf(omni.config).omniSegmentsAhead;
+  const after = segmentToRetry(omni, migration) ?? migration.next;
+  if (after >= Math.min(migration.until, decided + segmentsAhead * size)) {
+    migration.waiting = [...migration.waiting, source];
     return;
   }
   if (after === migration.next) migration.next += size;
-  migration.asked.set(of, { after, sentMs: nowMs });
+  migration.asked.set(source, { after, sentMs: nowMs });
   omni.learningMs = nowMs;
-  omni.out.send(of, { kind: 'learn', ballot, decided, after }, 0);
+  omni.out.send(source, { kind: 'learn', ballot, decided, after }, 0);
 }
 
-/** One that somebody was asked for who knows too little, or does not answer. */
-function pieceLeft<C>(omni: OmniPaxos<C>, { asked, left }: Migration<C>): number | undefined {
+/** A segment whose source could not supply it or timed out. */
+function segmentToRetry<C>(omni: OmniPaxos<C>, { asked, left }: Migration<C>): number | undefined {
   const first = left.shift();
   if (first !== undefined) return first;
   for (const [node, { after, sentMs }] of asked) {
@@ -95,7 +101,7 @@ function pieceLeft<C>(omni: OmniPaxos<C>, { asked, left }: Migration<C>): number
   return undefined;
 }
 
-/** That it was asked for. */
+/** Handles a requested segment. */
 export function onPiece<C>(
   omni: OmniPaxos<C>,
   migration: Migration<C>,
@@ -103,23 +109,23 @@ export function onPiece<C>(
   { after, entries }: MessageOf<'learned', C>,
 ): void {
   if (entries.length < Math.min(migration.size, migration.until - after)) {
-    // It knows less than the leader, or sends less at once.
+    // The source lags behind the leader, or has a smaller batch size.
     return onNoPiece(omni, migration, from);
   }
   migration.asked.delete(from);
   migration.early = [...migration.early, { after, entries }];
-  writePieces(omni, migration);
-  if (omni.decided < migration.until) ask(omni, migration, [from]);
+  writeSegments(omni, migration);
+  if (omni.decided < migration.until) requestFrom(omni, migration, [from]);
   else end(omni);
 }
 
-/** The node cannot send what it was asked for: the next one that can be asked gets the question. */
-export function onNoPiece<C>(omni: OmniPaxos<C>, migration: Migration<C>, of: NodeId): void {
+/** Reassigns a segment that its source cannot supply. */
+export function onNoPiece<C>(omni: OmniPaxos<C>, migration: Migration<C>, source: NodeId): void {
   const { asked, left } = migration;
-  const piece = asked.get(of);
-  asked.delete(of);
-  if (piece !== undefined) left.push(piece.after);
-  ask(omni, migration, []);
+  const segment = asked.get(source);
+  asked.delete(source);
+  if (segment !== undefined) left.push(segment.after);
+  requestFrom(omni, migration, []);
   if (asked.size === 0) end(omni);
 }
 
@@ -128,12 +134,12 @@ function end<C>(omni: OmniPaxos<C>): void {
   if (omni.teacher !== undefined) askToLearn(omni, omni.teacher);
 }
 
-/** As far as none is missing. */
-function writePieces<C>(omni: OmniPaxos<C>, migration: Migration<C>): void {
+/** Writes buffered segments up to the first gap. */
+function writeSegments<C>(omni: OmniPaxos<C>, migration: Migration<C>): void {
   for (;;) {
     const { decided } = omni;
     const endOf = ({ after, entries }: Tail<C>): number => after + entries.length;
-    migration.early = migration.early.filter((piece) => endOf(piece) > decided);
+    migration.early = migration.early.filter((segment) => endOf(segment) > decided);
     const next = migration.early.find(({ after }) => after <= decided);
     if (next === undefined) return;
     if (omni.log.countPresent(next.after, next.entries) < next.entries.length) {

@@ -1,4 +1,4 @@
-/** A stop-sign is decided, and the members that it names begin. */
+/** Starts the next configuration once its stop-sign is decided. */
 
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
@@ -7,11 +7,11 @@ import { giveUpLead, type OmniPaxos, type StopSign } from './core.ts';
 import { lead } from './leader.ts';
 import { goBy, isMember } from './membership.ts';
 
-/** Everything up to the stop-sign was handed over. */
+/** Called after all entries up to the stop-sign have been emitted. */
 export function beginNext<C>(omni: OmniPaxos<C>, { index, term, members }: StopSign): void {
   const { role, log } = omni;
   const number = configurationOf(term) + 1;
-  // What later members decided may be here already.
+  // Only entries of later configurations may follow the stop-sign.
   if (log.lastIndex > index && configurationOf(log.lastTerm) < number) {
     broken(`the log goes on behind the stop-sign at ${index}, up to ${log.lastIndex}`);
   }
@@ -23,12 +23,15 @@ export function beginNext<C>(omni: OmniPaxos<C>, { index, term, members }: StopS
   goBy(omni, { number, since: index, members });
   omni.ballotSequence = omni.out.persist({ kind: 'configuration', ...omni.membership });
   if (!isNext || !isMember(omni)) return;
-  // Nobody has to be elected: any ballot will do, and the others hear of the decision by it.
+  // Skip the election: any ballot is safe, and its prepare announces the new configuration.
   omni.election.ballot = nextBallot(omni.promised, omni.self, members);
   lead(omni, omni.election.ballot, change);
 }
 
-/** The leader leaves. The first member who stays does not wait for an election, unless others have long begun. */
+/**
+ * If the leader is removed, the first remaining member takes over without an election, unless the
+ * new configuration has already decided entries.
+ */
 function takesOver<C>(
   { leader, membership, decided, emitted, self }: OmniPaxos<C>,
   next: readonly NodeId[],

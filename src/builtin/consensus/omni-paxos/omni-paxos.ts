@@ -1,10 +1,11 @@
 /**
- * Omni-Paxos (Ng, Haridi and Carbone, "Omni-Paxos: Breaking the Barriers of Partial Connectivity", EuroSys 2023), pure.
+ * Omni-Paxos (Ng, Haridi and Carbone, "Omni-Paxos: Breaking the Barriers of Partial Connectivity",
+ * EuroSys 2023), as a pure state machine.
  *
- * Two halves that know little of each other. `election`: ballot leader election, which cares for who hears whom, and never looks into a log.
- * Sequence Paxos, which cares for the log, and takes whoever is elected: `leader` and `follower` are its two sides, `reads` and `catch-up` what
- * their names say, `core` the state. This file turns inputs into calls of them, and keeps the rule that holds for every message of
- * Sequence Paxos: it counts in the promised ballot only.
+ * It has two decoupled parts. Ballot leader election (`election`) considers only connectivity,
+ * never the log. Sequence Paxos (`leader`, `follower`, `reads`, `catch-up`) replicates the log
+ * under any elected leader. `core` holds the state. This file dispatches inputs, and drops Sequence
+ * Paxos messages outside the promised ballot.
  */
 
 import { broken, unreachable } from '#packages/core/invariant';
@@ -50,8 +51,8 @@ import { omniPaxosWitness } from './witness.ts';
 type Message<C> = OmniPaxosMessage<C>;
 
 /**
- * A node that continues from what its disk holds (no records: its first start). Elections need no randomness. Throws RangeError when the
- * configuration cannot be used and BrokenInvariant when the records are not an Omni-Paxos node's.
+ * Creates a node from its durable records, which are empty on first start. Elections need no
+ * randomness. Throws RangeError on an invalid configuration and BrokenInvariant on invalid records.
  */
 export function createOmniPaxos<Command>(
   config: AlgorithmConfig,
@@ -113,15 +114,15 @@ export function createOmniPaxos<Command>(
 
 function quietUntilMs<C>(omni: OmniPaxos<C>): number {
   const { election, role, out } = omni;
-  const isAtWork = omni.emitted < omni.decided || !out.isEmpty;
-  if (isAtWork || omni.handedOver !== undefined) return 0;
+  const hasWork = omni.emitted < omni.decided || !out.isEmpty;
+  if (hasWork || omni.handedOver !== undefined) return 0;
   const untilMs = Math.min(election.endsMs, election.nextAskMs);
   if (role.kind !== 'leader') return untilMs;
   const isBusy = role.change !== undefined || role.handOver !== undefined;
   return isBusy ? 0 : Math.min(untilMs, role.nextRoundMs);
 }
 
-/** A leader that no majority answers does not call itself one: it may have been replaced by nodes that it does not hear. */
+/** A leader without a quorum reports itself as a follower, because it may have been replaced. */
 function status<C>(omni: OmniPaxos<C>): Status {
   const { role, promised, leader, decided, log, membership } = omni;
   const next = stopSignOf(omni);
@@ -141,7 +142,7 @@ function step<C>(
 ): readonly Effect<Message<C>, OmniPaxosRecord<C>, C>[] {
   omni.nowMs = Math.max(omni.nowMs, input.nowMs);
   handle(omni, input);
-  // A compacted log is written beside the old one, which a crash may still bring back: nothing new is written with it.
+  // A crash during compaction may restore the old WAL, so this step must persist nothing new.
   if (input.kind === 'compact') return omni.out.take();
   for (let sign = emitDecided(omni); sign !== undefined; sign = emitDecided(omni)) {
     beginNext(omni, sign);
@@ -206,14 +207,14 @@ function onMessage<C>(omni: OmniPaxos<C>, from: NodeId, message: Message<C>): vo
   if (kind === 'learned' && migration?.asked.get(from)?.after === message.after) {
     onPiece(omni, migration, from, message);
   } else if (kind === 'snapshot' && migration?.asked.has(from) && omni.teacher !== from) {
-    // What it was asked for has left its log.
+    // The source has compacted the requested segment.
     onNoPiece(omni, migration, from);
   } else if ((kind === 'learned' || kind === 'snapshot') && omni.teacher === from) {
     dispatch(omni, from, message);
-  } else if (!isAmongMembers(omni, from, message)) onStranger(omni, from, message);
+  } else if (!isAmongMembers(omni, from, message)) onOutsideConfiguration(omni, from, message);
   else if (kind === 'heartbeat') onHeartbeat(omni, from, message);
   else if (kind === 'heartbeatReply') onHeartbeatReply(omni, from, message);
-  // What it learnt was decided in a higher ballot: in this one nothing can be decided any more.
+  // The log has entries decided in a higher ballot, so this ballot can decide nothing more.
   else if (message.ballot < omni.log.lastTerm) return;
   else if (kind === 'prepare') onPrepare(omni, from, message);
   else if (message.ballot === omni.promised) dispatch(omni, from, message);
@@ -224,15 +225,18 @@ const isAmongMembers = <C>(omni: OmniPaxos<C>, from: NodeId, message: Message<C>
   isMember(omni) &&
   omni.membership.members.includes(from);
 
-/** Whoever knows less of the members is told, and whoever is none is told what was decided, and that the members have begun. */
-function onStranger<C>(omni: OmniPaxos<C>, from: NodeId, message: Message<C>): void {
+/**
+ * Handles a message between different configurations, or involving a non-member. The outdated side
+ * is notified and catches up.
+ */
+function onOutsideConfiguration<C>(omni: OmniPaxos<C>, from: NodeId, message: Message<C>): void {
   const [theirs, ours] = [numberOfMembers(message), omni.membership.number];
   if (theirs > ours) learnFrom(omni, from);
   else if (message.kind === 'learn') onLearn(omni, from, message);
   else if (theirs < ours) tellOfNext(omni, from);
   else if (message.kind === 'prepare' && !isMember(omni)) learnFrom(omni, from);
   else if (message.kind === 'heartbeat' && isMember(omni)) {
-    // Once answered it tells us no more that we are members, which must be on our disk by then.
+    // The reply stops the sender's announcements, so our membership must be durable first.
     onHeartbeat(omni, from, message, omni.ballotSequence);
   } else if (message.kind === 'heartbeatReply' && !isMember(omni)) {
     onHeartbeatReply(omni, from, message);

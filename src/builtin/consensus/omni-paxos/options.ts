@@ -1,20 +1,25 @@
-/** Omni-Paxos's own settings. */
+/** The options of Omni-Paxos. */
 
 import { quorumsOption } from '../flexible-quorums.ts';
 import { type OptionTable, readOptions } from '../options.ts';
 
 export interface OmniPaxosOptions {
   /**
-   * `quorum`: a leader answers a read only after a majority has confirmed its ballot since the read came in.
-   * `local-leader`: the leader answers at once, also one that was replaced. Unsafe (stale reads); for demonstration.
+   * - `quorum`: the leader serves a read once a quorum has confirmed its ballot after the read
+   *   arrived.
+   * - `local-leader`: the leader serves it immediately, even if deposed. This demonstrates stale
+   *   reads.
    */
   readonly reads: 'quorum' | 'local-leader';
   /**
-   * Whether a node tells others if it hears a majority, and only such a node is elected: what the algorithm is for. Off, a leader that is
-   * alive and reaches nobody else stays one; for demonstration.
+   * Whether only quorum-connected nodes are elected, which is the paper's main idea. Turning it off
+   * demonstrates that a live leader without a quorum is never replaced.
    */
   readonly quorumFlag: boolean;
-  /** `majority`, or how many nodes elect a leader and how many decide, such as `4/2`. The same on all nodes, for good. */
+  /**
+   * `majority`, or the election and replication quorum sizes, such as `4/2`. Must be equal on all
+   * nodes and never change.
+   */
   readonly quorums: string;
 }
 
@@ -32,6 +37,6 @@ export const omniPaxosOptionTable: OptionTable<OmniPaxosOptions> = {
   quorums: quorumsOption,
 };
 
-/** Defaults for what is left out. Throws RangeError that names an unknown option or value and what is allowed. */
+/** Applies defaults. Throws RangeError for an unknown option or value. */
 export const omniPaxosOptions = (given: Readonly<Record<string, unknown>>): OmniPaxosOptions =>
   readOptions('omni-paxos', omniPaxosOptionTable, given);

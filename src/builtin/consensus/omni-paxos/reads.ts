@@ -1,13 +1,13 @@
 /**
- * Linearizable reads without a write. A leader answers from its own state when, after the read came in, a majority has said that it
- * follows no higher ballot: then nobody else has decided anything by then.
+ * Linearizable reads without a write. The leader serves a read locally once a quorum has confirmed
+ * its ballot after the read arrived. No higher ballot can have decided anything by then.
  *
  *     client      leader            followers
- *     read ------> readIndex = all that is decided, and all that the ballot began with
+ *     read ------> readIndex = max(decided index, log length after phase 1)
  *                  round 7 ------->
- *                         <-------- yes, in your ballot
+ *                         <-------- accepted, same ballot
  *                  applied >= readIndex
- *          <------ answer
+ *          <------ response
  */
 
 import type { RequestId } from '../algorithm.ts';
@@ -32,33 +32,35 @@ export function onRead<C>(omni: OmniPaxos<C>, request: RequestId): void {
     omni.out.put({ kind: 'reject', request, reason: 'overloaded' });
     return;
   }
-  // Earlier leaders may have decided anything that the ballot began with.
+  // Earlier leaders may have decided any entry adopted in phase 1.
   const readIndex = Math.max(omni.decided, role.start);
   const round = role.round + 1;
   role.reads.push({ request, readIndex, round });
   omni.trace?.({ ev: 'readRequested', term: omni.promised, request, readIndex, round });
-  askForReads(omni, role);
+  startRoundForReads(omni, role);
 }
 
-/** At most one round is asked at a time for reads: those that come meanwhile share the next one. */
-function askForReads<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
+/** Keeps at most one read round in flight. Reads that arrive meanwhile share the next one. */
+function startRoundForReads<C>(omni: OmniPaxos<C>, leader: Leader<C>): void {
   const isWanted = (leader.reads.at(-1)?.round ?? 0) > leader.round;
   if (isWanted && isConfirmed(omni, leader, leader.round)) startRound(omni, leader);
 }
 
-/** Whether a majority, this node included, answered this round or a later one. */
+/** Whether a quorum, including this node, acknowledged this round or a later one. */
 function isConfirmed<C>(
   { sizes }: OmniPaxos<C>,
   { followers, round: newest }: Leader<C>,
   round: number,
 ): boolean {
   if (newest < round) return false;
-  let answers = 1;
-  for (const { ackedRound } of followers) if (ackedRound >= round) answers += 1;
-  return answers >= sizes.commit;
+  let acks = 1;
+  for (const { ackedRound } of followers) if (ackedRound >= round) acks += 1;
+  return acks >= sizes.commit;
 }
 
-/** Answer the reads that are confirmed and whose commands were handed over. Called at the end of every step. */
+/**
+ * Releases the confirmed reads whose read index has been applied. Called at the end of every step.
+ */
 export function releaseReads<C>(omni: OmniPaxos<C>): void {
   const { role } = omni;
   if (role.kind !== 'leader' || role.reads.length === 0) return;
@@ -67,7 +69,7 @@ export function releaseReads<C>(omni: OmniPaxos<C>): void {
     role.reads.shift();
     confirm(omni, read);
   }
-  askForReads(omni, role);
+  startRoundForReads(omni, role);
 }
 
 function confirm<C>(omni: OmniPaxos<C>, read: PendingRead): void {

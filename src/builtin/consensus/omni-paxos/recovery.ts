@@ -1,4 +1,4 @@
-/** From the records of a write-ahead log back to the state they describe. */
+/** Recovers a node's state from its write-ahead log. */
 
 import { broken } from '#packages/core/invariant';
 import { RaftLog } from '../raft/log.ts';
@@ -9,11 +9,11 @@ import type { OmniPaxosRecord, Snapshot } from './messages.ts';
 export interface Recovered<Command> {
   readonly promised: number;
   readonly acceptedIn: number;
-  /** More may be: this is what was known at the last write. */
+  /** A lower bound: the decided index at the last write. */
   readonly decided: number;
   readonly log: RaftLog<Command>;
   readonly snapshot: Snapshot | undefined;
-  /** Undefined: the first members. */
+  /** Undefined in the initial configuration. */
   readonly membership: Membership | undefined;
 }
 

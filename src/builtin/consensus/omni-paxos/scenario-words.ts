@@ -1,4 +1,4 @@
-/** What an Omni-Paxos node's trace events and messages mean, in sentences. */
+/** Narrates Omni-Paxos trace events and messages in scenarios. */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import type { TraceEvent } from '../algorithm.ts';
@@ -9,7 +9,7 @@ import { configurationOf } from './ballot.ts';
 import { numberOfMembers } from './membership.ts';
 import type { Entry, LogClaim, OmniPaxosMessage } from './messages.ts';
 
-/** What comes out of the mailbox was put there by the same algorithm. */
+/** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): OmniPaxosMessage<LogCommand> =>
   message as OmniPaxosMessage<LogCommand>;
 
@@ -137,7 +137,7 @@ function logSaid(self: string, event: TraceEvent): string | undefined {
   }
 }
 
-/** Refusals are silent: who has promised a higher ballot does not answer. */
+/** Narrates the messages that have no trace event, such as a silently ignored lower ballot. */
 export function omniPaxosWhy(self: string, from: string, raw: unknown, before: Facts): string[] {
   const message = decode(raw);
   if (message.kind === 'learn') return [`${self} tells ${from} what it knows to be decided.`];

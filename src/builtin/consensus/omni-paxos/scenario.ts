@@ -1,4 +1,4 @@
-/** Omni-Paxos, the real one, as a scenario sees it. */
+/** Runs Omni-Paxos in scenarios. */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import { promisedBy } from '../scenario/agreements.ts';
@@ -36,7 +36,7 @@ function facts(source: Parameters<ScenarioTerms['facts']>[0]): Facts {
   const node = ownerOf(promised, members);
   const status = source.machine?.status();
   const places = Array.from({ length: log.lastIndex }, (_, i) => {
-    // What a snapshot stands for has left the log.
+    // Compacted entries are no longer in the log.
     if (i < log.offset) return source.decided[i] ?? { term: log.offsetTerm, label: 'snapshot' };
     return placeOf(log.at(i + 1));
   });

@@ -1,4 +1,7 @@
-/** What an Omni-Paxos node says of its disk and of its promises: taken from the records and messages themselves. */
+/**
+ * Derives trace events from the records that an Omni-Paxos node persists and the messages that it
+ * sends.
+ */
 
 import type { NodeId } from '../algorithm.ts';
 import { chainOf, hashDecided } from '../hash.ts';
@@ -9,7 +12,7 @@ import type { Membership } from './membership.ts';
 import type { OmniPaxosMessage, OmniPaxosRecord } from './messages.ts';
 import type { Recovered } from './recovery.ts';
 
-/** Tells at once what this incarnation starts from. */
+/** Immediately traces the recovered state. */
 export function omniPaxosWitness<C>(
   trace: NonNullable<TraceSink>,
   { promised, acceptedIn, log, snapshot }: Recovered<C>,
@@ -27,7 +30,7 @@ export function omniPaxosWitness<C>(
   else trace({ ...recovered, snapshot: { index: snapshot.index, term: snapshot.term } });
   const { number, since: index, members } = membership();
   if (number > 0) trace({ ev: 'configured', term: groundOf(number), index, members });
-  let answered = { term: 0, round: 0 };
+  let acknowledged = { term: 0, round: 0 };
   return {
     sent: (to, message, afterDurable) => {
       if (message.kind === 'promise') {
@@ -38,8 +41,8 @@ export function omniPaxosWitness<C>(
       } else if (message.kind === 'accepted') {
         const { ballot: term, length: index, round } = message;
         trace({ ev: 'appendAcknowledged', term, leader: to, index, afterDurable });
-        if (term === answered.term && round <= answered.round) return;
-        answered = { term, round };
+        if (term === acknowledged.term && round <= acknowledged.round) return;
+        acknowledged = { term, round };
         if (round > 0) trace({ ev: 'roundAnswered', term, to, round });
       }
     },

@@ -1,4 +1,4 @@
-/** Omni-Paxos's protocol events in words. */
+/** Describes Omni-Paxos trace events for reports. */
 
 import { type EventTellers, span } from '../words.ts';
 

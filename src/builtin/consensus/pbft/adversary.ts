@@ -1,4 +1,4 @@
-/** A replica of PBFT that can be made to lie. */
+/** Wraps a PBFT replica so that it can be made Byzantine. */
 
 import { broken } from '#packages/core/invariant';
 import type { Adversary, LyingKind } from '../adversary.ts';
@@ -45,31 +45,31 @@ class PbftAdversary implements Adversary {
   step(input: ReplicaInput): readonly ReplicaEffect[] {
     const effects = this.#replica.step(input);
     if (this.#liar.isHonest) return effects;
-    const said = effects.flatMap((effect) => this.#changed(effect));
-    if (input.kind !== 'peer' || input.message.kind !== 'algorithm') return said;
+    const output = effects.flatMap((effect) => this.#tamper(effect));
+    if (input.kind !== 'peer' || input.message.kind !== 'algorithm') return output;
     const { what, lies: names } = this.#liar.besides(input.message.message);
     const { from } = input;
-    return [...said, ...this.#traced(names, from), ...what.map((one) => sending(from, one, 0))];
+    return [...output, ...this.#traced(names, from), ...what.map((one) => sending(from, one, 0))];
   }
 
-  #changed(effect: ReplicaEffect): readonly ReplicaEffect[] {
+  #tamper(effect: ReplicaEffect): readonly ReplicaEffect[] {
     if (effect.kind === 'reply') {
       const { what: response, lies: names } = this.#liar.answer(effect.response);
       return [...this.#traced(names), { ...effect, response }];
     }
     if (effect.kind !== 'send' || effect.message.kind !== 'algorithm') return [effect];
     const { to, afterDurable } = effect;
-    const said = this.#liar.inPlaceOf(effect.message.message as PbftMessage, to);
+    const output = this.#liar.inPlaceOf(effect.message.message as PbftMessage, to);
     return [
-      ...this.#traced(said.lies, to),
-      ...said.what.map((one) => sending(to, one, afterDurable)),
+      ...this.#traced(output.lies, to),
+      ...output.what.map((one) => sending(to, one, afterDurable)),
     ];
   }
 
   #traced(names: readonly string[], to?: NodeId): readonly ReplicaEffect[] {
     if (!this.#isTraced) return [];
-    const whom = to === undefined ? {} : { to };
-    return names.map((lie) => ({ kind: 'trace', event: { ev: 'lied', lie, ...whom } }));
+    const recipient = to === undefined ? {} : { to };
+    return names.map((lie) => ({ kind: 'trace', event: { ev: 'lied', lie, ...recipient } }));
   }
 }
 

@@ -1,12 +1,13 @@
 /**
- * How a replica gets what it has missed. All say from time to time how far they are, also when nobody asks for anything:
+ * Retransmission and state transfer. Replicas broadcast their status periodically, even when idle:
  *
- *     n4: status, executed 10 ----> n1, which is at 200 and has its last stable checkpoint at 128
- *         <------------------------ state after 128, in chunks, with the proof that a quorum has the same
+ *     n4: status, executed 10 ----> n1, which is at 200 with a stable checkpoint at 128
+ *         <------------------------ the state at 128, in chunks, with its checkpoint certificate
  *     n4: status, executed 128 --->
- *         <------------------------ committed: 129 to 144, each with commits of a quorum
+ *         <------------------------ committed: 129 to 144, each with a commit certificate
  *
- * Any single replica can help, since everything that it tells is proven. Who is no further repeats what it has said itself, for it may be lost.
+ * One source is enough, because everything that it sends is certified. A replica that is not ahead
+ * retransmits its own messages, which may have been lost.
  */
 
 import { broken } from '#packages/core/invariant';
@@ -32,16 +33,16 @@ export function sendStatus(pbft: Pbft, to: readonly NodeId[], isAsking: boolean)
   for (const peer of to) out.send(peer, message, 0);
 }
 
-/** Called when something may have been lost. */
+/** Periodically broadcasts the status, relays old requests and fetches missing batches. */
 export function tickStatus(pbft: Pbft): void {
   const { nowMs, pending, peers, out, slots, batches } = pbft;
   if (nowMs < pbft.nextStatusMs) return;
   pbft.nextStatusMs = nowMs + retryMs(pbft);
   sendStatus(pbft, peers, false);
-  askAgain(pbft);
-  const toldMax = internalLimitsOf(pbft.config).pbftRetransmissions;
+  retryChunk(pbft);
+  const resendMax = internalLimitsOf(pbft.config).pbftRetransmissions;
   const old = [...pending.values()].filter(({ sinceMs }) => sinceMs <= nowMs - retryMs(pbft));
-  const calls = old.slice(0, toldMax).map(({ call }) => call);
+  const calls = old.slice(0, resendMax).map(({ call }) => call);
   const lacking = [...slots.values()].flatMap(({ accepted, committed }) =>
     [accepted?.digest, committed?.digest].filter(
       (digest) => digest !== undefined && !batches.has(digest),
@@ -60,18 +61,18 @@ export function onStatus(pbft: Pbft, from: NodeId, message: MessageOf<'status'>)
   const isBehind = message.view < view || (message.view === view && !message.isActive);
   const isDue =
     nowMs - (before?.helpedMs ?? Number.NEGATIVE_INFINITY) >= config.timing.electionTimeoutMs;
-  if (isBehind && isDue) tellView(pbft, from);
+  if (isBehind && isDue) sendView(pbft, from);
   const helpedMs = isBehind && isDue ? nowMs : (before?.helpedMs ?? Number.NEGATIVE_INFINITY);
   pbft.told.set(from, { executed: message.executed, helpedMs });
-  // Who goes on by himself needs nothing.
+  // A replica that is making progress needs no retransmission.
   if (!message.isAsking && before?.executed !== message.executed) return;
-  // First what makes room for further orders.
+  // Send checkpoints first, because they advance the peer's high water mark.
   if (message.stable < stable.sequence && message.executed >= stable.sequence) {
     pbft.out.send(from, { kind: 'stable', proof: stable.proof }, 0);
   } else repeatCheckpoint(pbft, from);
   if (message.executed < stable.sequence) sendChunk(pbft, from, message.executed, undefined);
-  else if (message.executed < executed) tellCommitted(pbft, from, message.executed);
-  else if (message.executed === executed) repeatOwn(pbft, from);
+  else if (message.executed < executed) sendCommitted(pbft, from, message.executed);
+  else if (message.executed === executed) retransmitPending(pbft, from);
 }
 
 export function onFetch({ batches, out }: Pbft, from: NodeId, digest: string): void {
@@ -79,18 +80,18 @@ export function onFetch({ batches, out }: Pbft, from: NodeId, digest: string): v
   if (batch !== undefined) out.send(from, { kind: 'batch', batch }, 0);
 }
 
-/** That it has begun, or that this replica wants it. */
-function tellView({ isActive, newView, viewChanges, self, out }: Pbft, to: NodeId): void {
+/** Sends the new-view message, or this replica's view-change if the view has not started. */
+function sendView({ isActive, newView, viewChanges, self, out }: Pbft, to: NodeId): void {
   const message = isActive ? newView : viewChanges.get(self)?.at(-1);
   if (message !== undefined) out.send(to, message, out.lastSequence);
 }
 
-function tellCommitted(pbft: Pbft, to: NodeId, after: number): void {
+function sendCommitted(pbft: Pbft, to: NodeId, after: number): void {
   const { slots, batches, executed, out, config } = pbft;
-  const toldMax = internalLimitsOf(pbft.config).pbftRetransmissions;
+  const resendMax = internalLimitsOf(pbft.config).pbftRetransmissions;
   const orders: Committed[] = [];
   let calls = 0;
-  for (let sequence = after + 1; sequence <= Math.min(executed, after + toldMax); sequence += 1) {
+  for (let sequence = after + 1; sequence <= Math.min(executed, after + resendMax); sequence += 1) {
     const committed = slots.get(sequence)?.committed;
     const batch = committed && batches.get(committed.digest);
     if (batch === undefined) break;
@@ -102,27 +103,31 @@ function tellCommitted(pbft: Pbft, to: NodeId, after: number): void {
   if (orders.length > 0) out.send(to, { kind: 'committed', orders }, 0);
 }
 
-/** What this replica has said of the orders that are under way. */
-function repeatOwn(pbft: Pbft, to: NodeId): void {
+/** Retransmits this replica's messages for unexecuted sequence numbers. */
+function retransmitPending(pbft: Pbft, to: NodeId): void {
   for (const [sequence, slot] of pbft.slots) {
-    if (sequence > pbft.executed) repeatOf(pbft, to, slot);
+    if (sequence > pbft.executed) retransmitSlot(pbft, to, slot);
   }
 }
 
-function repeatOf({ self, view, isActive, batches, out }: Pbft, to: NodeId, slot: Slot): void {
+function retransmitSlot(
+  { self, view, isActive, batches, out }: Pbft,
+  to: NodeId,
+  slot: Slot,
+): void {
   const { accepted, prepares, commits } = slot;
   if (!isActive || accepted?.view !== view) return;
   const batch = batches.get(accepted.digest);
-  const said = [prepares.get(self), commits.get(self)].filter((one) => one?.view === view);
+  const votes = [prepares.get(self), commits.get(self)].filter((one) => one?.view === view);
   if (accepted.by === self && batch !== undefined) {
     out.send(to, { ...accepted, batch }, out.lastSequence);
   }
-  for (const one of said) if (one !== undefined) out.send(to, one, out.lastSequence);
+  for (const one of votes) if (one !== undefined) out.send(to, one, out.lastSequence);
 }
 
 /**
- * Each is proven. Only the next one is taken, and none far from the last stable checkpoint: a replica that lies could fill the memory with orders, or
- * with states that wait for their proofs.
+ * Executes certified batches, but only in sequence and within the water marks. Otherwise a
+ * Byzantine replica could exhaust memory with batches or unstable checkpoints.
  */
 export function onCommitted(pbft: Pbft, from: NodeId, orders: readonly Committed[]): void {
   const before = pbft.executed;
@@ -156,7 +161,10 @@ export function onGetState(
   if (executed < pbft.stable.sequence) sendChunk(pbft, from, executed, chunk);
 }
 
-/** From one replica at a time, as long as it answers. Only the whole can be compared with what a quorum has. */
+/**
+ * Accepts chunks from one replica at a time, while it responds. Only the complete state can be
+ * verified against the certificate.
+ */
 export function onState(pbft: Pbft, from: NodeId, { chunk }: MessageOf<'state'>): void {
   const { transfer, nowMs, executed, out, distrusted } = pbft;
   if (chunk.index <= executed || distrusted.has(from)) return;
@@ -168,7 +176,7 @@ export function onState(pbft: Pbft, from: NodeId, { chunk }: MessageOf<'state'>)
   }
   const expected = pbft.gatherer.wantedOf(from);
   const isOld = expected?.index === chunk.index && expected.number !== chunk.number;
-  // It came twice. An answer to each copy would never end.
+  // Ignore duplicates, or each would start another stream of requests.
   if (isOld && transfer !== undefined && nowMs - transfer.atMs < retryMs(pbft)) return;
   const sinceMs = transfer?.from === from ? transfer.sinceMs : nowMs;
   pbft.transfer = { from, sinceMs, atMs: nowMs };
@@ -186,7 +194,7 @@ export function onState(pbft: Pbft, from: NodeId, { chunk }: MessageOf<'state'>)
   } else if (value.sequence > executed) install(pbft, value);
 }
 
-/** A state that is nested too deep to be written down is not that of a quorum. */
+/** A state too deeply nested to serialize cannot be a certified one. */
 function isStableState(pbft: Pbft, value: unknown): value is Snapshot {
   try {
     return isSnapshotShape(value) && isSnapshot(pbft, value);
@@ -195,17 +203,20 @@ function isStableState(pbft: Pbft, value: unknown): value is Snapshot {
   }
 }
 
-/** A chunk, or the question for it, may be lost. */
-function askAgain(pbft: Pbft): void {
+/** Retries after a lost chunk or chunk request. */
+function retryChunk(pbft: Pbft): void {
   const { transfer, gatherer, executed, nowMs, out } = pbft;
   if (transfer === undefined || nowMs - transfer.atMs < retryMs(pbft)) return;
   const chunk = gatherer.wantedOf(transfer.from);
-  // What it covers may have come otherwise meanwhile.
+  // This replica may have caught up by another route meanwhile.
   if (chunk === undefined || chunk.index <= executed) pbft.transfer = undefined;
   else out.send(transfer.from, { kind: 'getState', executed, chunk }, 0);
 }
 
-/** A replica that lies can send chunks without end. The next transfer may take longer, as the state may be large. */
+/**
+ * A Byzantine replica could send chunks forever. The timeout doubles in case the state is just
+ * large.
+ */
 function giveUpTransfer(pbft: Pbft, from: NodeId): void {
   distrust(pbft, from);
   pbft.transfer = undefined;
@@ -213,13 +224,13 @@ function giveUpTransfer(pbft: Pbft, from: NodeId): void {
   pbft.gatherer = new SnapshotGatherer();
 }
 
-/** No more than can lie: who is slow may be needed. */
+/** Excludes at most f sources, because a slow but correct one may be needed. */
 function distrust({ distrusted, faulty }: Pbft, node: NodeId): void {
   if (distrusted.size >= faulty) distrusted.clear();
   distrusted.add(node);
 }
 
-/** Chunks that are no parts of one value have none. */
+/** Chunks that cannot be reassembled yield an undefined value. */
 function gather({ gatherer }: Pbft, from: NodeId, chunk: MessageOf<'state'>['chunk']): Gathered {
   try {
     return gatherer.take(from, chunk);
@@ -238,21 +249,21 @@ function install(pbft: Pbft, snapshot: Snapshot): void {
   for (const [client, { call }] of pbft.pending) {
     if (pbft.application.isOver(call)) pbft.pending.delete(client);
   }
-  pbft.out.supersede('installed', generation(pbft));
+  pbft.out.supersede('installed', compactedRecords(pbft));
   executeCommitted(pbft);
   sendStatus(pbft, pbft.peers, true);
 }
 
-/** The log begins anew behind the last stable checkpoint. */
+/** Compacts the WAL up to the last stable checkpoint. */
 export function compact(pbft: Pbft): void {
   const { sequence } = pbft.stable;
-  if (sequence > pbft.compacted) pbft.out.supersede('compacted', generation(pbft));
+  if (sequence > pbft.compacted) pbft.out.supersede('compacted', compactedRecords(pbft));
   pbft.compacted = sequence;
   pbft.sendings.forgetSilent(pbft.nowMs);
 }
 
-/** What the disk has to hold from now on. */
-function generation(pbft: Pbft): readonly PbftRecord[] {
+/** The contents of the WAL after compaction. */
+function compactedRecords(pbft: Pbft): readonly PbftRecord[] {
   const { view, newView, stable, slots, batches, executed } = pbft;
   const batchOf = (digest: string) => batches.get(digest) ?? broken(`batch ${digest} is gone`);
   const log = [...slots].flatMap(([sequence, { orders, prepared, committed }]): PbftRecord[] => [

@@ -1,4 +1,4 @@
-/** The state of one replica, and the few things that several parts share. */
+/** The state of a PBFT replica, and shared helpers. */
 
 import type { AlgorithmConfig, NodeId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
@@ -24,51 +24,54 @@ import type { PbftOptions } from './options.ts';
 import { primaryOf } from './quorums.ts';
 import { signedBy, type Unsigned } from './statements.ts';
 
-/** What is replicated. PBFT gives it requests in order, and compares the states that come of them. */
+/** The replicated service. PBFT feeds it ordered requests and compares its state at checkpoints. */
 export interface Application {
   /** How many requests have changed it. */
   readonly lastIndex: number;
   execute(view: number, batch: Batch): void;
-  /** Whether it is of no use to execute this (any more). */
+  /** Whether the request was already executed or is obsolete. */
   isOver(call: Call): boolean;
-  /** JSON, equal on all nodes that have executed the same. */
+  /** JSON that is identical on all replicas that have executed the same requests. */
   snapshot(): unknown;
   restore(state: unknown): void;
 }
 
-/** What is known of one sequence number. */
+/** The message log for one sequence number. */
 export interface Slot {
-  /** The order of the newest view that has one. */
+  /** The accepted pre-prepare of the highest view. */
   accepted?: PrePrepare;
   /**
-   * By digest, the newest last: those that this replica has on its disk, with their batches. Another replica may have the proof of any of them, and
-   * show it in a later view.
+   * Persisted pre-prepares by digest, newest last. Their batches are retained, because another
+   * replica may present a prepared certificate for any of them in a later view.
    */
   readonly orders: Map<string, PrePrepare>;
-  /** By replica: what it said last of the latest view. */
+  /** Each replica's last vote in its highest view. */
   readonly prepares: Map<NodeId, Prepare>;
   readonly commits: Map<NodeId, Commit>;
-  /** The proof of the highest view. Kept until the state that it led to is stable: without it a view change could forget the order. */
+  /**
+   * The prepared certificate of the highest view. View changes need it until a stable checkpoint
+   * covers it.
+   */
   prepared?: Prepared;
-  /** Agreed for ever. */
+  /** The commit certificate, which is final. */
   committed?: { readonly digest: string; readonly commits: readonly Commit[] };
 }
 
-/** A request that this replica knows and that is not executed. */
+/** A request that was received but not yet executed. */
 export interface Pending {
   readonly call: Call;
   readonly sinceMs: number;
-  /** The view in which the primary has given it a number. */
+  /** The view in which it was assigned a sequence number. */
   orderedIn: number;
 }
 
-/** What another replica said of itself last, and when this one helped it to get into the view. */
+/** A peer's last reported progress, and when the current view was last sent to it. */
 export interface Told {
   readonly executed: number;
   readonly helpedMs: number;
 }
 
-/** A snapshot on its way to this replica. */
+/** An incoming state transfer. */
 export interface Transfer {
   readonly from: NodeId;
   readonly sinceMs: number;
@@ -80,7 +83,7 @@ export interface Pbft {
   readonly self: NodeId;
   readonly members: readonly NodeId[];
   readonly peers: readonly NodeId[];
-  /** f, and how many are a quorum. */
+  /** The paper's f, and the quorum size. */
   readonly faulty: number;
   readonly quorum: number;
   readonly config: AlgorithmConfig;
@@ -91,54 +94,57 @@ export interface Pbft {
   readonly trace: TraceSink;
   nowMs: number;
   view: number;
-  /** Takes part in the view. Otherwise the view is wanted and has not begun here. */
+  /** False during the view change to `view`. */
   isActive: boolean;
-  /** The write that holds that it has begun; infinity: it is on disk. */
+  /** The pending write that records the start of the view, or infinity once it is durable. */
   viewSequence: number;
-  /** The proof that the view has begun, for those who missed it. */
+  /** Retained for replicas that missed it. */
   newView: NewView | undefined;
-  /** Everything up to there has left the log. */
+  /** The last stable checkpoint, which is the low water mark. */
   stable: Snapshot;
-  /** The checkpoint that the log begins behind. */
+  /** The checkpoint at which the WAL was last compacted. */
   compacted: number;
   /** The last sequence number that was executed. */
   executed: number;
-  /** The last one that this primary has given. */
+  /** The last sequence number that this primary assigned. */
   given: number;
   readonly slots: Map<number, Slot>;
   /** By digest. */
   readonly batches: Map<string, Batch>;
-  /** This replica's own states that are not stable yet, by sequence number. */
+  /** This replica's unstable checkpoints, by sequence number. */
   readonly checkpoints: Map<number, { readonly statement: Checkpoint; readonly state: unknown }>;
-  /** What others say of theirs, the newest few of each. */
+  /** The last few checkpoint messages of each replica. */
   readonly claims: Map<NodeId, readonly Checkpoint[]>;
-  /** The views that each replica wants, this one included, in their order. */
+  /** The view-change messages of each replica, including this one, in view order. */
   readonly viewChanges: Map<NodeId, readonly ViewChange[]>;
-  /** By client, each of which waits for one request at a time. In the order in which they began to wait. */
+  /** One outstanding request per client, oldest first. */
   readonly pending: Map<string, Pending>;
-  /** When the request that has waited longest came to the front, or a quorum came to want the view. */
+  /**
+   * The start of the view-change timer: when the oldest request reached the head of the queue, or a
+   * quorum of view-changes arrived.
+   */
   watchedMs: number;
-  /** When such a request got its number last. */
+  /** When the request at the head of the queue was last pre-prepared. */
   orderedMs: number;
   /** View changes in a row without a request executed. */
   failures: number;
   nextStatusMs: number;
   readonly told: Map<NodeId, Told>;
-  /** Own commits, which count when the proofs behind them are on disk. */
+  /** This replica's commits, which count once their prepared certificates are durable. */
   unsynced: { readonly sequence: number; readonly commit: Commit }[];
   gatherer: SnapshotGatherer;
   readonly sendings: SnapshotSendings;
   transfer: Transfer | undefined;
-  /** How long one may take. */
+  /** The state transfer timeout. */
   transferMs: number;
-  /** Sent a state that is not what it should be, or stopped in the middle of it. */
+  /** Replicas whose state transfer was invalid or stalled. */
   readonly distrusted: Set<NodeId>;
 }
 
 export const isPrimary = ({ self, view, members }: Pbft): boolean =>
   primaryOf(view, members) === self;
 
-/** Sequence numbers up to here can be given out: what a replica has to remember is bounded, whatever others say. */
+/** The high water mark. It bounds the log, whatever Byzantine replicas send. */
 export const highMark = ({ stable, options }: Pbft): number =>
   stable.sequence + 2 * options.checkpointEvery;
 
@@ -154,7 +160,7 @@ export function slotOf({ slots }: Pbft, sequence: number): Slot {
   return slot;
 }
 
-/** The order is on the disk, or on its way there, and its batch with it. */
+/** Retains a pre-prepare and its batch, which are or will be persisted. */
 export function keepOrder(pbft: Pbft, order: PrePrepare, batch: Batch): void {
   const { digest } = order;
   const slot = slotOf(pbft, order.sequence);
@@ -164,7 +170,7 @@ export function keepOrder(pbft: Pbft, order: PrePrepare, batch: Batch): void {
   pbft.batches.set(digest, batch);
 }
 
-/** What is said again when it may be lost, and how soon a request is shown to others. */
+/** The interval for retransmitting messages and relaying pending requests. */
 export const retryMs = ({ config }: Pbft): number => config.timing.electionTimeoutMs / 4;
 
 export const patienceMs = ({ config, failures }: Pbft): number =>
@@ -180,6 +186,6 @@ export function sendAll({ peers, out }: Pbft, message: PbftMessage, afterDurable
   for (const peer of peers) out.send(peer, message, afterDurable);
 }
 
-/** What is not known at another replica has to be on this disk first: it is promised with what is said. */
+/** Broadcasts once all earlier writes are durable, because the message vouches for them. */
 export const sendDurably = (pbft: Pbft, message: PbftMessage): void =>
   sendAll(pbft, message, pbft.out.lastSequence);

@@ -1,23 +1,23 @@
-/** Corners that only PBFT has. */
+/** Coverage points specific to PBFT. */
 
 import type { CornerPart } from '../invariants/corner-part.ts';
 
 export const pbftCorners: CornerPart = {
   without: [
-    // The next primary is known: nobody competes, and nobody is asked in advance.
+    // Primaries rotate, so there are no competing candidates and no pre-vote.
     'election-refused-in-advance',
     'rival-candidates',
     'check-quorum-step-down',
-    // Clients ask all nodes, which answer by themselves.
+    // Clients send to all replicas, and each replies directly.
     'command-forwarded',
     'outcome-unknown',
-    // Reads have their place in the order.
+    // Reads are ordered like writes.
     'read-confirmed',
     'follower-read',
     'read-confirmation-retried',
     'read-waited-for-apply',
     'read-abandoned',
-    // No node commits for the others.
+    // Each replica commits independently.
     'committed-past-silent-minority',
     'leader-commits-while-other-leads',
   ],
@@ -29,7 +29,7 @@ export const pbftCorners: CornerPart = {
     'checkpoint-stable': 'a checkpoint becomes stable',
   },
   watch(count) {
-    /** By node: the views that others want, and whether it waits for one itself. */
+    /** By node: the highest view that its peers requested, and whether it is in a view change. */
     const heard = new Map<string, number>();
     const waiting = new Set<string>();
     const proofs = new Map<number, number>();

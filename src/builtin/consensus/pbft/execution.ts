@@ -1,4 +1,4 @@
-/** What is committed is executed, in order; from time to time the replicas compare what came of it. */
+/** Executes committed batches in order, takes checkpoints and garbage-collects the log. */
 
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
@@ -13,14 +13,14 @@ interface Ready {
   readonly batch: Batch;
 }
 
-/** The next one, if it is committed and here. */
+/** The next batch, if it is committed and available. */
 function nextReady({ executed, slots, batches }: Pbft): Ready | undefined {
   const slot = slots.get(executed + 1);
   const batch = slot?.committed && batches.get(slot.committed.digest);
   return batch && slot?.committed && { slot, ...slot.committed, batch };
 }
 
-/** As far as there is no gap. */
+/** Executes committed batches up to the first gap. */
 export function executeCommitted(pbft: Pbft): void {
   for (let ready = nextReady(pbft); ready !== undefined; ready = nextReady(pbft)) {
     const { slot, digest, commits, batch } = ready;
@@ -28,7 +28,7 @@ export function executeCommitted(pbft: Pbft): void {
     const isKnown = slot.orders.has(digest);
     pbft.out.persist({ kind: 'committed', sequence, commits, ...(isKnown ? {} : { batch }) });
     execute(pbft, ready);
-    forget(pbft, batch);
+    clearPending(pbft, batch);
     if (sequence % pbft.options.checkpointEvery !== 0) continue;
     const statement = takeCheckpoint(pbft);
     sendDurably(pbft, statement);
@@ -36,7 +36,7 @@ export function executeCommitted(pbft: Pbft): void {
   }
 }
 
-/** After a restart. `proof`: of the last checkpoint that was known to be stable. */
+/** Re-executes the log after a restart. `proof` certifies the last known stable checkpoint. */
 export function executeAgain(pbft: Pbft, proof: readonly Checkpoint[]): void {
   const stable = proof[0]?.sequence ?? 0;
   for (let ready = nextReady(pbft); ready !== undefined; ready = nextReady(pbft)) {
@@ -53,8 +53,11 @@ function execute(pbft: Pbft, { commits, batch }: Ready): void {
   pbft.application.execute(commits[0]?.view ?? pbft.view, batch);
 }
 
-/** These are waited for no longer. Whoever has waited longest now gets the whole time, so that a primary cannot pass over anybody for long. */
-function forget(pbft: Pbft, batch: Batch): void {
+/**
+ * Removes executed requests from the queue. The timer restarts only if the oldest request changes,
+ * so a primary cannot starve a client.
+ */
+function clearPending(pbft: Pbft, batch: Batch): void {
   const { pending } = pbft;
   const [first] = pending.keys();
   for (const { signed } of batch) {
@@ -64,7 +67,7 @@ function forget(pbft: Pbft, batch: Batch): void {
       pbft.failures = 0;
     }
   }
-  // The batch may have raised the request floor. Nobody will order what is below it.
+  // The batch may have raised the request floor, below which requests are never ordered.
   for (const [client, { call }] of pending)
     if (pbft.application.isOver(call)) pending.delete(client);
   const [next] = pending.keys();
@@ -90,17 +93,20 @@ export function onCheckpoint(pbft: Pbft, statement: Checkpoint): void {
   makeStable(pbft, sequence);
 }
 
-/** A quorum has the same state: what led to it is not needed any more, also by who lacks it. */
+/**
+ * A checkpoint is stable once a quorum reports the same digest. Even lagging replicas then no
+ * longer need the log before it.
+ */
 function makeStable(pbft: Pbft, sequence: number): void {
   if (!pbft.checkpoints.has(sequence)) return;
   const all = [...pbft.claims.values()].flat().filter((one) => one.sequence === sequence);
   for (const { digest } of all) {
-    const alike = all.filter((one) => one.digest === digest);
-    if (alike.length >= pbft.quorum) return onStable(pbft, alike);
+    const matching = all.filter((one) => one.digest === digest);
+    if (matching.length >= pbft.quorum) return onStable(pbft, matching);
   }
 }
 
-/** `proof`: of a quorum. */
+/** Makes the local checkpoint stable, given a quorum of matching checkpoint messages. */
 export function onStable(pbft: Pbft, proof: readonly Checkpoint[]): void {
   const { checkpoints, stable, out } = pbft;
   const [first] = proof;
@@ -118,7 +124,7 @@ export function onStable(pbft: Pbft, proof: readonly Checkpoint[]): void {
   dropUpTo(pbft, sequence);
 }
 
-/** Nobody will ask for it. */
+/** Garbage-collects everything that a stable checkpoint covers. */
 export function dropUpTo(pbft: Pbft, sequence: number): void {
   const { slots, batches, checkpoints, claims } = pbft;
   for (const old of slots.keys()) if (old <= sequence) slots.delete(old);
@@ -137,7 +143,7 @@ export function dropUpTo(pbft: Pbft, sequence: number): void {
   for (const digest of batches.keys()) if (!used.has(digest)) batches.delete(digest);
 }
 
-/** What may have been lost of the newest ones. */
+/** Retransmits the latest unstable checkpoint. */
 export function repeatCheckpoint({ checkpoints, out }: Pbft, to: NodeId): void {
   const newest = [...checkpoints.values()].at(-1);
   if (newest !== undefined) out.send(to, newest.statement, out.lastSequence);

@@ -1,4 +1,4 @@
-/** Which messages count. Nobody is believed: each has to prove what it says. */
+/** Validates incoming messages. No sender is trusted, so claims need signatures or certificates. */
 
 import { unreachable } from '#packages/core/invariant';
 import { maxRequestBytes } from '../limits.ts';
@@ -18,7 +18,10 @@ import {
 } from './statements.ts';
 import { isPast } from './view-change.ts';
 
-/** Whether it changes nothing any more. Then its signatures are not looked at: they cost more than all the rest. */
+/**
+ * Whether the message is obsolete. Such messages skip signature verification, which dominates the
+ * cost.
+ */
 export function isLate(pbft: Pbft, message: PbftMessage): boolean {
   switch (message.kind) {
     case 'commit':
@@ -65,7 +68,7 @@ export function isOversized({ config }: Pbft, call: Call): boolean {
 const areWithinLimit = (pbft: Pbft, batch: Batch): boolean =>
   !batch.some((call) => isOversized(pbft, call));
 
-/** Whether the message proves what it says. */
+/** Verifies the message's signatures and certificates. */
 export function isProven(pbft: Pbft, message: PbftMessage): boolean {
   switch (message.kind) {
     case 'prePrepare': {
@@ -98,7 +101,7 @@ export function isProven(pbft: Pbft, message: PbftMessage): boolean {
       );
     case 'stable':
       return isStableProof(pbft, message.proof);
-    // Questions, and a state that is judged when it is whole.
+    // Requests need no proof, and a state is verified once all its chunks have arrived.
     case 'status':
     case 'fetch':
     case 'getState':

@@ -30,9 +30,9 @@ export const pbft: AlgorithmKind = {
   ],
   draw: () => ({}),
   drawBounds(random, { batch }) {
-    const drawn = random.below(3);
-    // Four numbers at a time with few commands each: clients would give up before it is their turn.
-    return { checkpointEvery: drawn === 2 && batch < 16 ? 8 : [64, 8, 2][drawn] };
+    const choice = random.below(3);
+    // A window of four sequence numbers with small batches would make clients time out.
+    return { checkpointEvery: choice === 2 && batch < 16 ? 8 : [64, 8, 2][choice] };
   },
   fewestNodes,
   usualNodes: fewestNodes,

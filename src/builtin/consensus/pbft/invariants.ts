@@ -1,6 +1,7 @@
 /**
- * What replicas of PBFT promise that do not lie: one order for a number in a view, which they stand by over restarts, and never two that a quorum
- * has agreed on. Events of replicas that lie come no further than `create-invariants`.
+ * The invariants of correct PBFT replicas: each accepts one pre-prepare per view and sequence
+ * number, even across restarts, and certificates never conflict. `create-invariants` filters out
+ * the events of Byzantine replicas.
  */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
@@ -8,34 +9,39 @@ import type { Scene } from '../invariants/members.ts';
 import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
 
-/** What a replica has written of a number last, and of what it wrote when. */
+/** A replica's last write for a sequence number. */
 interface Written {
   readonly view: number;
   readonly digest: string;
-  /** The write that holds it. */
+  /** Its WAL sequence. */
   readonly durable: number;
   readonly event: Traced;
 }
 
 class Replica {
-  /** The latest view that it entered or wants. */
+  /** The latest view that it entered or requested. */
   view: TracedOf<'viewWanted' | 'becomeFollower' | 'becomeLeader'> | undefined;
   durable = 0;
   accepted = new Map<number, Written>();
   prepared = new Map<number, Written>();
 }
 
-type Placed = TracedOf<'orderAccepted' | 'orderPrepared' | 'orderCommitted' | 'checkpointStable'>;
+type SlotEvent = TracedOf<
+  'orderAccepted' | 'orderPrepared' | 'orderCommitted' | 'checkpointStable'
+>;
 
 export class PbftInvariants implements InvariantPart {
   readonly #scene: Scene;
   readonly #report: Report;
   readonly #replicas: readonly Replica[];
-  /** By view and number, and by number: who had a proof first. */
-  readonly #proofs = new Map<string, Placed>();
-  readonly #committed = new Map<number, Placed>();
-  readonly #states = new Map<number, Placed>();
-  /** By view, number and batch: who has said in public that it has the proof. */
+  /**
+   * The first certificate seen: prepared ones by view and sequence number, the others by sequence
+   * number.
+   */
+  readonly #certificates = new Map<string, SlotEvent>();
+  readonly #committed = new Map<number, SlotEvent>();
+  readonly #states = new Map<number, SlotEvent>();
+  /** By view, sequence number and digest: a bit set of the replicas that sent a commit. */
   readonly #voters = new Map<string, number>();
 
   constructor(scene: Scene, report: Report) {
@@ -44,7 +50,7 @@ export class PbftInvariants implements InvariantPart {
     this.#replicas = Array.from({ length: scene.members.count }, () => new Replica());
   }
 
-  /** What its disk holds is compared with what it had written, so that is kept. */
+  /** Keeps the recorded writes, to compare them with the recovered state. */
   restarted(number: number): void {
     (this.#replicas[number] as Replica).view = undefined;
   }
@@ -66,30 +72,36 @@ export class PbftInvariants implements InvariantPart {
       case 'orderAccepted':
         return this.#accepted(replica, event);
       case 'orderPrepared':
-        this.#isQuorum(event);
-        this.#isOne(
-          this.#proofs,
+        this.#checkQuorum(event);
+        this.#checkAgreement(
+          this.#certificates,
           `${event.term} ${event.slot}`,
           event,
           'I45',
           'have prepared certificates for',
         );
-        this.#isKept(event);
+        this.#checkCommitPreserved(event);
         replica.prepared.set(event.slot, writtenBy(event));
         return;
       case 'orderPromised':
         return this.#promised(number, replica, event);
       case 'orderCommitted':
-        this.#isQuorum(event);
-        this.#haveVoted(event);
-        return this.#isOne(this.#committed, event.slot, event, 'I24', 'have committed');
+        this.#checkQuorum(event);
+        this.#checkVotesSent(event);
+        return this.#checkAgreement(this.#committed, event.slot, event, 'I24', 'have committed');
       case 'checkpointStable':
-        return this.#isOne(this.#states, event.slot, event, 'I16', 'have stable checkpoints at');
+        return this.#checkAgreement(
+          this.#states,
+          event.slot,
+          event,
+          'I16',
+          'have stable checkpoints at',
+        );
       default:
     }
   }
 
-  /** In one view one order for a number, and none in a view that was left. */
+  /** At most one pre-prepare per view and sequence number, and none in an abandoned view. */
   #accepted({ view, accepted }: Replica, event: TracedOf<'orderAccepted'>): void {
     const { node, slot, term, digest } = event;
     const before = accepted.get(slot);
@@ -111,12 +123,12 @@ export class PbftInvariants implements InvariantPart {
     accepted.set(slot, writtenBy(event));
   }
 
-  /** It leaves when what it rests on is safe. */
+  /** A prepare or commit may be sent only after the record that backs it is durable. */
   #promised(number: number, replica: Replica, event: TracedOf<'orderPromised'>): void {
     const { node, what, slot, term, digest, afterDurable } = event;
     const written = (what === 'prepare' ? replica.accepted : replica.prepared).get(slot);
     if (written === undefined || written.digest !== digest || written.durable > afterDurable) {
-      // A restart says again what the last incarnation had on its disk.
+      // After a restart, the recovered records back the retransmitted votes.
       this.#report.violated(
         'I9',
         `${node} sends ${what} for sequence number ${slot} in view ${term} before the corresponding promise is on its disk`,
@@ -136,7 +148,8 @@ export class PbftInvariants implements InvariantPart {
       const kept = new Map<number, Written>();
       for (const [slot, written] of replica[what]) {
         if (slot <= after || written.durable > replica.durable) continue;
-        // It agrees to nothing in a view that it has left. A proof is shown in all later ones.
+        // Pre-prepares of abandoned views may be dropped, but later view changes need the prepared
+        // certificates.
         if (what === 'accepted' && written.view < term) continue;
         const [view, digest] = found.get(slot)?.[what] ?? [0, ''];
         if (view >= written.view) continue;
@@ -157,8 +170,8 @@ export class PbftInvariants implements InvariantPart {
     replica.durable = 0;
   }
 
-  /** Distinct replicas, of which every two such sets share one that does not lie. */
-  #isQuorum(event: TracedOf<'orderPrepared' | 'orderCommitted'>): void {
+  /** Any two quorums must intersect in a correct replica. */
+  #checkQuorum(event: TracedOf<'orderPrepared' | 'orderCommitted'>): void {
     const { count } = this.#scene.members;
     const faulty = Math.floor((count - 1) / 3);
     const distinct = new Set(event.by).size;
@@ -170,23 +183,23 @@ export class PbftInvariants implements InvariantPart {
     );
   }
 
-  /** Nobody can speak for a replica that does not lie. */
-  #haveVoted(event: TracedOf<'orderCommitted'>): void {
+  /** Every commit counted for a correct replica must have been sent by it. */
+  #checkVotesSent(event: TracedOf<'orderCommitted'>): void {
     const { members, exact, liars, lost } = this.#scene;
     if (!exact) return;
     const { node, term, slot, digest, by } = event;
     const voted = (this.#voters.get(`${term} ${slot} ${digest}`) ?? 0) | liars | lost;
-    const invented = by.filter((name) => (voted & (1 << members.number(name))) === 0);
-    if (invented.length === 0) return;
+    const forged = by.filter((name) => (voted & (1 << members.number(name))) === 0);
+    if (forged.length === 0) return;
     this.#report.violated(
       'I23',
-      `${node} counts ${invented.join(', ')} for sequence number ${slot} in view ${term}, which sent no such message`,
+      `${node} counts ${forged.join(', ')} for sequence number ${slot} in view ${term}, which sent no such message`,
       event,
     );
   }
 
-  /** What is committed in a view is what all later ones agree on, too. */
-  #isKept(event: TracedOf<'orderPrepared'>): void {
+  /** Later views must preserve a committed batch. */
+  #checkCommitPreserved(event: TracedOf<'orderPrepared'>): void {
     const first = this.#committed.get(event.slot);
     if (first === undefined || first.term >= event.term || first.digest === event.digest) return;
     this.#report.violated(
@@ -197,11 +210,11 @@ export class PbftInvariants implements InvariantPart {
     );
   }
 
-  /** Whoever knows it knows the same. */
-  #isOne<Key>(
-    known: Map<Key, Placed>,
+  /** All replicas must report the same digest for a key. */
+  #checkAgreement<Key>(
+    known: Map<Key, SlotEvent>,
     key: Key,
-    event: Placed,
+    event: SlotEvent,
     invariant: 'I16' | 'I24' | 'I45',
     what: string,
   ): void {

@@ -1,4 +1,6 @@
-/** A replica that lies, without the replica: what it says in place of each message, and besides. */
+/**
+ * Applies Byzantine behaviours (`lies`) to a replica's output, by replacing and adding messages.
+ */
 
 import type { ClientResponse } from '#packages/core/kv/command';
 import type { NodeId, RandomSource } from '../algorithm.ts';
@@ -14,12 +16,12 @@ export interface LiarSetup {
   readonly random: RandomSource;
 }
 
-interface Telling {
+interface ActiveBehaviour {
   readonly name: string;
   readonly lie: Lie;
 }
 
-/** `lies`: the names of those that made it what it is; none: it is the truth. */
+/** An output, with the names of the behaviours that altered it, if any. */
 export interface Said<What> {
   readonly what: What;
   readonly lies: readonly string[];
@@ -28,61 +30,64 @@ export interface Said<What> {
 export class Liar {
   readonly told = new Map<string, number>();
   readonly #setup: LiarSetup;
-  #telling: readonly Telling[] = [];
-  #means: Means | undefined;
+  #active: readonly ActiveBehaviour[] = [];
+  #context: Means | undefined;
 
   constructor(setup: LiarSetup) {
     this.#setup = setup;
   }
 
-  /** From now on it tells these lies, and no others. */
+  /** Replaces the set of active behaviours. */
   lie(names: readonly string[]): void {
     const { self, members, random } = this.#setup;
-    // In the order of the table: what comes last may be no message any more.
-    this.#telling = Object.entries(lies).flatMap(([name, lie]) =>
+    // Keep the table's order, because the last behaviour produces malformed messages.
+    this.#active = Object.entries(lies).flatMap(([name, lie]) =>
       names.includes(name) ? [{ name, lie }] : [],
     );
-    if (this.#telling.length === 0) return;
+    if (this.#active.length === 0) return;
     const peers = members.filter((node) => node !== self);
     const first = random.below(peers.length);
     const others = new Set(peers.filter((_, i) => i === first || random.below(2) === 0));
-    this.#means = { ...this.#setup, others, heard: [], agreed: new Set() };
+    this.#context = { ...this.#setup, others, heard: [], agreed: new Set() };
   }
 
   get isHonest(): boolean {
-    return this.#telling.length === 0;
+    return this.#active.length === 0;
   }
 
-  /** What this replica sends where a correct one sends this. */
+  /** The messages to send instead of a correct replica's `message`. */
   inPlaceOf(message: PbftMessage, to: NodeId): Said<readonly PbftMessage[]> {
-    return this.#told([message], (lie, means, messages) => {
-      const all = messages.flatMap((one) => lie.send?.(means, one, to) ?? [one]);
+    return this.#apply([message], (lie, context, messages) => {
+      const all = messages.flatMap((one) => lie.send?.(context, one, to) ?? [one]);
       const isSame = all.length === messages.length && all.every((one, i) => one === messages[i]);
       return isSame ? messages : all;
     });
   }
 
-  /** What it says to whoever has sent this, besides what a correct one answers. */
+  /** The extra messages to return to the sender of `raw`. */
   besides(raw: unknown): Said<readonly PbftMessage[]> {
     const message = readMessage(raw);
-    return this.#told<readonly PbftMessage[]>([], (lie, means, messages) => {
-      const more = message === undefined ? [] : (lie.hear?.(means, message) ?? []);
+    return this.#apply<readonly PbftMessage[]>([], (lie, context, messages) => {
+      const more = message === undefined ? [] : (lie.hear?.(context, message) ?? []);
       return more.length === 0 ? messages : [...messages, ...more];
     });
   }
 
   answer(response: ClientResponse): Said<ClientResponse> {
-    return this.#told(response, (lie, _, before) => lie.answer?.(before) ?? before);
+    return this.#apply(response, (lie, _, before) => lie.answer?.(before) ?? before);
   }
 
-  /** Each lie changes what those before it have made. */
-  #told<What>(truth: What, change: (lie: Lie, means: Means, before: What) => What): Said<What> {
-    const means = this.#means;
-    if (means === undefined) return { what: truth, lies: [] };
-    let what = truth;
+  /** Chains the active behaviours, and counts those that alter the output. */
+  #apply<What>(
+    original: What,
+    change: (lie: Lie, context: Means, before: What) => What,
+  ): Said<What> {
+    const context = this.#context;
+    if (context === undefined) return { what: original, lies: [] };
+    let what = original;
     const names: string[] = [];
-    for (const { name, lie } of this.#telling) {
-      const changed = change(lie, means, what);
+    for (const { name, lie } of this.#active) {
+      const changed = change(lie, context, what);
       if (changed === what) continue;
       what = changed;
       names.push(name);

@@ -1,4 +1,7 @@
-/** The lies that a replica of PBFT can tell. Each changes what a correct one would say, and signs it with its own key. */
+/**
+ * The Byzantine behaviours of a PBFT replica. Each alters a correct replica's messages, and can
+ * sign only with its own key.
+ */
 
 import type { ClientResponse } from '#packages/core/kv/command';
 import type { NodeId, RandomSource } from '../algorithm.ts';
@@ -16,46 +19,45 @@ import type {
 import { primaryOf, quorumOf } from './quorums.ts';
 import { digestOf, signedBy, type Unsigned } from './statements.ts';
 
-/** What a replica that lies has to work with. */
+/** The context available to a Byzantine replica. */
 export interface Means {
   readonly self: NodeId;
   readonly members: readonly NodeId[];
   readonly keys: Signatures;
   readonly random: RandomSource;
-  /** Those who are told something else than the rest. */
+  /** The peers that receive different messages from the rest. */
   readonly others: ReadonlySet<NodeId>;
-  /** Genuine messages of others, which it can show again. */
+  /** Authentic messages recorded for replay. */
   readonly heard: PbftMessage[];
-  /** What it has agreed with, and whose that was. */
+  /** The votes that it has already echoed. */
   readonly agreed: Set<string>;
 }
 
 export interface Lie {
   readonly about: string;
-  /** In place of this message; left out, or the message itself: the truth. */
+  /** Replaces an outgoing message. */
   readonly send?: (liar: Means, message: PbftMessage, to: NodeId) => readonly PbftMessage[];
-  /** What it says to `from`, having heard this; left out: nothing. */
+  /** Returns extra messages for the sender of an incoming one. */
   readonly hear?: (liar: Means, message: PbftMessage) => readonly PbftMessage[];
-  /** What a client is told. */
+  /** Replaces a client response. */
   readonly answer?: (response: ClientResponse) => ClientResponse;
 }
 
-const say = <Said extends Unsigned>({ keys, self }: Means, statement: Said) =>
+const sign = <T extends Unsigned>({ keys, self }: Means, statement: T) =>
   signedBy(keys, self, statement);
 
-/** Signed anew. */
-function saidAgain<Said extends Statement>(liar: Means, statement: Said): Said {
+function signAgain<T extends Statement>(liar: Means, statement: T): T {
   const { by: _, signature: __, ...unsigned } = statement;
-  return say(liar, unsigned as unknown as Unsigned) as unknown as Said;
+  return sign(liar, unsigned as unknown as Unsigned) as unknown as T;
 }
 
 const wrong = (digest: string): string => `${digest}0`;
 
-/** Something else that its clients have signed just as well. */
+/** A conflicting batch whose client signatures are still valid. */
 const otherBatch = (batch: Batch): Batch => (batch.length > 1 ? batch.toReversed() : []);
 
-/** Two replicas that say this give a client the same wrong answer. */
-function wrongAnswer(response: ClientResponse): ClientResponse {
+/** Deterministic, so that Byzantine replicas collude on the same wrong response. */
+function wrongResponse(response: ClientResponse): ClientResponse {
   if (response.kind !== 'ok') return { kind: 'ok', result: null };
   const { result } = response;
   if (typeof result === 'number') return { kind: 'ok', result: result + 1 };
@@ -63,14 +65,14 @@ function wrongAnswer(response: ClientResponse): ClientResponse {
   return { kind: 'ok', result: result === null ? 0 : null };
 }
 
-/** It agrees with everybody, whatever they say. */
-function yes(liar: Means, message: PbftMessage): readonly (Prepare | Commit | Checkpoint)[] {
+/** Votes for whatever the sender voted for. */
+function echoVotes(liar: Means, message: PbftMessage): readonly (Prepare | Commit | Checkpoint)[] {
   if (message.kind === 'checkpoint') {
     const { by, sequence, digest } = message;
     const name = `${by} ${sequence} ${digest}`;
     if (liar.agreed.has(name)) return [];
     liar.agreed.add(name);
-    return [say(liar, { kind: 'checkpoint', sequence, digest })];
+    return [sign(liar, { kind: 'checkpoint', sequence, digest })];
   }
   if (message.kind !== 'prePrepare' && message.kind !== 'prepare' && message.kind !== 'commit') {
     return [];
@@ -78,23 +80,23 @@ function yes(liar: Means, message: PbftMessage): readonly (Prepare | Commit | Ch
   const { by, view, sequence, digest } = message;
   const order = { view, sequence, digest };
   const name = `${by} ${view} ${sequence} ${digest}`;
-  // Once: two that agree with each other would never end.
+  // Echo only once, or two Byzantine replicas would loop forever.
   if (liar.agreed.has(name)) return [];
   liar.agreed.add(name);
-  return [say(liar, { kind: 'prepare', ...order }), say(liar, { kind: 'commit', ...order })];
+  return [sign(liar, { kind: 'prepare', ...order }), sign(liar, { kind: 'commit', ...order })];
 }
 
-/** The next view that would be its own. */
+/** The next view in which this replica is primary. */
 function ownView({ self, members }: Means, after: number): number {
   let view = after + 1;
   while (primaryOf(view, members) !== self) view += 1;
   return view;
 }
 
-const wish = (liar: Means, view: number): ViewChange =>
-  say(liar, { kind: 'viewChange', view, stable: 0, proof: [], prepared: [] });
+const emptyViewChange = (liar: Means, view: number): ViewChange =>
+  sign(liar, { kind: 'viewChange', view, stable: 0, proof: [], prepared: [] });
 
-const copies = <Said>(liar: Means, statement: Said): readonly Said[] =>
+const copies = <T>(liar: Means, statement: T): readonly T[] =>
   Array.from({ length: quorumOf(liar.members.length) }, () => statement);
 
 const corrupted = (message: PbftMessage): PbftMessage =>
@@ -102,15 +104,15 @@ const corrupted = (message: PbftMessage): PbftMessage =>
     ? { ...message, signature: `${message.signature.slice(0, -1)}_` }
     : message;
 
-/** Says of a client what it has not asked for. */
-function invented(batch: Batch): Batch {
+/** Replaces the first command with one that its client never sent. */
+function withForgedRequest(batch: Batch): Batch {
   const [first, ...rest] = batch;
   if (first?.kind !== 'command') return batch;
   const command = { f: 'write', key: Object(first.command).key, value: 'invented' };
   return [{ ...first, command } as Call, ...rest];
 }
 
-function maimed({ random }: Means, message: PbftMessage): PbftMessage {
+function malformed({ random }: Means, message: PbftMessage): PbftMessage {
   const fields = Object.entries(message);
   const lost = 1 + random.below(fields.length - 1);
   const values = [null, -1, 'x', [null], {}];
@@ -119,7 +121,6 @@ function maimed({ random }: Means, message: PbftMessage): PbftMessage {
   ) as unknown as PbftMessage;
 }
 
-/** By name. */
 export const lies: Readonly<Record<string, Lie>> = {
   silence: {
     about: 'sends nothing to some replicas',
@@ -132,37 +133,37 @@ export const lies: Readonly<Record<string, Lie>> = {
       const batch = otherBatch(message.batch);
       const { view, sequence } = message;
       const digest = digestOf(liar.keys, batch);
-      return [{ ...say(liar, { kind: 'prePrepare', view, sequence, digest }), batch }, message];
+      return [{ ...sign(liar, { kind: 'prePrepare', view, sequence, digest }), batch }, message];
     },
   },
   'double-votes': {
     about: 'echoes the vote of each replica back to it',
-    hear: yes,
+    hear: echoVotes,
   },
   'wrong-digests': {
     about: 'prepares and commits a batch that was never proposed',
     send: (liar, message) =>
       message.kind === 'prepare' || message.kind === 'commit'
-        ? [saidAgain(liar, { ...message, digest: wrong(message.digest) })]
+        ? [signAgain(liar, { ...message, digest: wrong(message.digest) })]
         : [message],
   },
   'wrong-answers': {
     about: 'sends clients wrong responses, in collusion with other Byzantine nodes',
-    answer: wrongAnswer,
+    answer: wrongResponse,
   },
   'wrong-checkpoints': {
     about: 'reports a false state',
     send: (liar, message) =>
       message.kind === 'checkpoint'
-        ? [saidAgain(liar, { ...message, digest: wrong(message.digest) })]
+        ? [signAgain(liar, { ...message, digest: wrong(message.digest) })]
         : [message],
   },
   forgery: {
     about: 'impersonates other replicas, with forged signatures',
     send(liar, message) {
       if (message.kind !== 'prepare' && message.kind !== 'commit') return [corrupted(message)];
-      const inTheirName = liar.members.map((by) => ({ ...message, by }));
-      return [message, ...inTheirName];
+      const impersonated = liar.members.map((by) => ({ ...message, by }));
+      return [message, ...impersonated];
     },
   },
   replays: {
@@ -172,7 +173,8 @@ export const lies: Readonly<Record<string, Lie>> = {
       if (heard.length > 64) heard.splice(random.below(32), 1);
       return [];
     },
-    // At its own pace: who answers every message with one more brings the network down, and proves nothing.
+    // Replay only with status messages. One replay per received message would merely flood the
+    // network.
     send({ heard, random }, message) {
       if (message.kind !== 'status' || heard.length === 0) return [message];
       const old = Array.from({ length: 4 }, () => heard[random.below(heard.length)] ?? message);
@@ -183,7 +185,7 @@ export const lies: Readonly<Record<string, Lie>> = {
     about: 'withholds its prepared certificates in view changes',
     send: (liar, message) =>
       message.kind === 'viewChange' && message.stable + message.prepared.length > 0
-        ? [wish(liar, message.view)]
+        ? [emptyViewChange(liar, message.view)]
         : [message],
   },
   'forgotten-orders': {
@@ -191,8 +193,8 @@ export const lies: Readonly<Record<string, Lie>> = {
     send(liar, message) {
       if (message.kind !== 'newView' || message.orders.length === 0) return [message];
       const digest = digestOf(liar.keys, []);
-      const orders = message.orders.map((order) => saidAgain(liar, { ...order, digest }));
-      return [saidAgain(liar, { ...message, orders })];
+      const orders = message.orders.map((order) => signAgain(liar, { ...order, digest }));
+      return [signAgain(liar, { ...message, orders })];
     },
   },
   'false-views': {
@@ -202,31 +204,31 @@ export const lies: Readonly<Record<string, Lie>> = {
       if (message.kind !== 'status') return [message];
       const { stable, executed } = message;
       const view = ownView(liar, message.view);
-      const viewChanges = copies(liar, wish(liar, view));
+      const viewChanges = copies(liar, emptyViewChange(liar, view));
       const digest = digestOf(liar.keys, []);
       const orders = Array.from({ length: executed - stable + 2 }, (_, i) => {
         const sequence = stable + 1 + i;
-        return { ...say(liar, { kind: 'prePrepare', view, sequence, digest }), batch: [] };
+        return { ...sign(liar, { kind: 'prePrepare', view, sequence, digest }), batch: [] };
       });
-      return [message, say(liar, { kind: 'newView', view, viewChanges, orders: [] }), ...orders];
+      return [message, sign(liar, { kind: 'newView', view, viewChanges, orders: [] }), ...orders];
     },
   },
   unrest: {
     about: 'requests ever higher views',
     send: (liar, message) =>
       message.kind === 'status'
-        ? [message, wish(liar, message.view + 1 + liar.random.below(8))]
+        ? [message, emptyViewChange(liar, message.view + 1 + liar.random.below(8))]
         : [message],
   },
   invention: {
     about: 'as primary, orders requests that no client sent',
     send(liar, message) {
       if (message.kind !== 'prePrepare') return [message];
-      const batch = invented(message.batch);
+      const batch = withForgedRequest(message.batch);
       if (batch === message.batch) return [message];
       const { view, sequence } = message;
       const digest = digestOf(liar.keys, batch);
-      return [{ ...say(liar, { kind: 'prePrepare', view, sequence, digest }), batch }];
+      return [{ ...sign(liar, { kind: 'prePrepare', view, sequence, digest }), batch }];
     },
   },
   'false-history': {
@@ -235,7 +237,7 @@ export const lies: Readonly<Record<string, Lie>> = {
       if (message.kind !== 'status') return [];
       const sequence = message.executed + 1;
       const digest = digestOf(liar.keys, []);
-      const commit = say(liar, { kind: 'commit', view: message.view, sequence, digest });
+      const commit = sign(liar, { kind: 'commit', view: message.view, sequence, digest });
       return [
         { kind: 'committed', orders: [{ sequence, batch: [], commits: copies(liar, commit) }] },
       ];
@@ -251,11 +253,11 @@ export const lies: Readonly<Record<string, Lie>> = {
   nonsense: {
     about: 'sends malformed messages',
     send: (liar, message) =>
-      liar.random.below(4) === 0 ? [message, maimed(liar, message)] : [message],
+      liar.random.below(4) === 0 ? [message, malformed(liar, message)] : [message],
   },
 };
 
-/** The proof is genuine, and is not of this state: all lists are empty. */
+/** Keeps the valid certificate but empties every list in the state. */
 const otherState = (snapshot: unknown): unknown => ({
   ...Object(snapshot),
   state: emptied(Object(snapshot).state),

@@ -1,4 +1,4 @@
-/** Which events of PBFT show that a message was sent or had arrived. */
+/** Maps PBFT trace events to message sends and receipts. */
 
 import { arrivedAs, type MessageEndOf, sentAs } from '../message-ends.ts';
 

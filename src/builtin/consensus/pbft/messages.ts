@@ -1,4 +1,4 @@
-/** What the replicas of PBFT say to each other and write down. Named as in the paper; JSON throughout. */
+/** The messages and durable records of PBFT, named as in the paper. All are JSON. */
 
 import type { ClientRequest, SignedBy } from '#packages/core/kv/command';
 import type { NodeId } from '../algorithm.ts';
@@ -10,53 +10,59 @@ export type Call = ClientRequest & { readonly signed: SignedBy };
 /** Requests that are executed together, under one sequence number. */
 export type Batch = readonly Call[];
 
-/** Somebody has said it, and others can be shown that he has. */
+/** A signature that third parties can verify. */
 interface Signed {
   readonly by: NodeId;
-  /** Of `textOf` the statement. */
+  /** Covers `textOf(statement)`. */
   readonly signature: string;
 }
 
-/** In this view this batch has this sequence number. */
+/** The assignment of a sequence number to a batch in a view. */
 export interface Order {
   readonly view: number;
   readonly sequence: number;
   readonly digest: string;
 }
 
-/** The primary gives the order. */
+/** The primary proposes the assignment. */
 export type PrePrepare = { readonly kind: 'prePrepare' } & Order & Signed;
-/** A backup has the order and the batch on its disk, and takes no other one for the number in this view. */
+/**
+ * A backup has persisted the pre-prepare and its batch, and accepts no conflicting one in this
+ * view.
+ */
 export type Prepare = { readonly kind: 'prepare' } & Order & Signed;
-/** The sender has on its disk that a quorum agrees. */
+/** The sender has persisted a prepared certificate. */
 export type Commit = { readonly kind: 'commit' } & Order & Signed;
 
-/** The state after `sequence`. */
+/** The digest of the state after `sequence`. */
 export type Checkpoint = {
   readonly kind: 'checkpoint';
   readonly sequence: number;
   readonly digest: string;
 } & Signed;
 
-/** Proof that a quorum agreed on an order: no other one can have been agreed on in that view. */
+/** A prepared certificate. No conflicting one can exist in the same view. */
 export interface Prepared {
   readonly prePrepare: PrePrepare;
-  /** Of a quorum less the primary. */
+  /** Together with the primary, their senders form a quorum. */
   readonly prepares: readonly Prepare[];
 }
 
-/** The sender takes part in no lower view any more, and begins this one with what it can prove. */
+/** The sender abandons all lower views, and reports its certificates. */
 export type ViewChange = {
   readonly kind: 'viewChange';
   readonly view: number;
-  /** The last stable checkpoint, with its proof; 0: none yet. */
+  /** The last stable checkpoint, or 0, and its certificate. */
   readonly stable: number;
   readonly proof: readonly Checkpoint[];
-  /** For each later sequence number that it has one for, the proof of the highest view. */
+  /** The highest-view prepared certificate of each later sequence number. */
   readonly prepared: readonly Prepared[];
 } & Signed;
 
-/** The view begins: what a quorum can prove, and the orders that follow from it. Whoever gets this works them out again. */
+/**
+ * Starts a view with a quorum of view-changes and the pre-prepares derived from them. Backups
+ * verify the derivation.
+ */
 export type NewView = {
   readonly kind: 'newView';
   readonly view: number;
@@ -66,20 +72,23 @@ export type NewView = {
 
 export type Statement = PrePrepare | Prepare | Commit | Checkpoint | ViewChange | NewView;
 
-/** A batch that was committed, with commits of a quorum. */
+/** A batch with its commit certificate. */
 export interface Committed {
   readonly sequence: number;
   readonly batch: Batch;
   readonly commits: readonly Commit[];
 }
 
-/** Besides statements, which are signed: what proves itself, and questions. */
+/** Signed statements, self-certifying data, and requests for data. */
 export type PbftMessage =
   | (PrePrepare & { readonly batch: Batch })
   | Exclude<Statement, PrePrepare>
-  /** Of a client that may not reach the others. */
+  /** Relays requests, in case their client cannot reach all replicas. */
   | { readonly kind: 'request'; readonly calls: Batch }
-  /** How far the sender is. Who is further, or has said something that may be lost, helps. `isAsking`: at once. */
+  /**
+   * The sender's progress, so that peers can retransmit what it lacks. `isAsking` requests that
+   * immediately.
+   */
   | {
       readonly kind: 'status';
       readonly view: number;
@@ -88,7 +97,7 @@ export type PbftMessage =
       readonly executed: number;
       readonly isAsking: boolean;
     }
-  /** The sender lacks this batch, for which it has an order. */
+  /** Requests a missing batch by digest. */
   | { readonly kind: 'fetch'; readonly digest: string }
   | { readonly kind: 'batch'; readonly batch: Batch }
   | { readonly kind: 'committed'; readonly orders: readonly Committed[] }
@@ -101,21 +110,21 @@ export type MessageOf<Kind extends PbftMessage['kind']> = Extract<
   { readonly kind: Kind }
 >;
 
-/** The state after `sequence`, and a quorum that has the same. */
+/** The state after `sequence`, with its checkpoint certificate. */
 export interface Snapshot {
   readonly sequence: number;
   readonly proof: readonly Checkpoint[];
-  /** The application's; never looked into. */
+  /** Opaque application state. */
   readonly state: unknown;
 }
 
-/** What survives a crash, in the order written. */
+/** WAL records, replayed in order on recovery. */
 export type PbftRecord =
-  /** Nothing of a lower view is agreed to any more. `newView`: this one has begun. */
+  /** Lower views are abandoned. `newView` is present once this view has started. */
   | { readonly kind: 'view'; readonly view: number; readonly newView?: NewView }
   | { readonly kind: 'accepted'; readonly order: PrePrepare; readonly batch: Batch }
   | ({ readonly kind: 'prepared' } & Prepared)
-  /** `batch`: where it is not the one that was accepted. */
+  /** `batch` is included unless an `accepted` record holds it. */
   | {
       readonly kind: 'committed';
       readonly sequence: number;
@@ -123,5 +132,5 @@ export type PbftRecord =
       readonly batch?: Batch;
     }
   | { readonly kind: 'stable'; readonly proof: readonly Checkpoint[] }
-  /** The log begins behind this, whatever was written before. */
+  /** Replaces the whole log. */
   | ({ readonly kind: 'snapshot' } & Snapshot);

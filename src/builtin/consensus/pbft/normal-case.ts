@@ -1,13 +1,13 @@
 /**
- * Normal operation. The primary gives requests their order; all the others see to it that it gives everybody the same.
+ * Normal-case operation. The primary assigns sequence numbers, and the backups ensure that it does
+ * not equivocate.
  *
- *     client      primary          n2        n3        n4
- *     write ----> 7: write
- *                 prePrepare 7 --> --------> -------->         this batch has number 7
- *                 <--------------- prepare 7 to all            I was told so, and keep to it
- *                 commit 7 to all, when a quorum says the same: nobody else can have been told otherwise by now
- *                 executed, when a quorum has said commit: also the next view will keep it
- *          <----- answer --------- answer -- answer -- answer
+ * 1. The primary broadcasts a pre-prepare that assigns a sequence number to a batch.
+ * 2. Each backup that accepts it broadcasts a prepare.
+ * 3. A matching quorum forms a prepared certificate, which is unique within the view. The replica
+ *    broadcasts a commit.
+ * 4. A quorum of commits fixes the assignment in all later views. Each replica executes the batch
+ *    and replies to the clients.
  */
 
 import {
@@ -26,26 +26,27 @@ import { executeCommitted } from './execution.ts';
 import type { Batch, Call, Commit, MessageOf, Order, PrePrepare, Prepare } from './messages.ts';
 import { digestOf, isSameOrder } from './statements.ts';
 
-/** Whether it is executed, or waits to be, or its client has asked for something else since. */
+/** Whether the request is executed, pending, or superseded by a later one from its client. */
 export function isKnown({ pending, application }: Pbft, call: Call): boolean {
   const { client, number } = call.signed;
   return application.isOver(call) || (pending.get(client)?.call.signed.number ?? 0) >= number;
 }
 
-/** A client asks, or another replica tells of one who does. */
+/** Queues a request, received directly or relayed by a replica. */
 export function onCall(pbft: Pbft, call: Call): void {
   if (isKnown(pbft, call)) return;
   const { pending, nowMs } = pbft;
   const { client } = call.signed;
   if (pending.size === 0) pbft.watchedMs = nowMs;
-  // In the place of the one before, which the client has given up: a primary could pass over it for ever if it went to the end.
+  // Keep the queue position of the client's abandoned request, or a primary could starve the
+  // client.
   pending.set(client, { call, sinceMs: nowMs, orderedIn: 0 });
 }
 
-export const hasToPropose = (pbft: Pbft): boolean => upcoming(pbft).length > 0;
+export const hasToPropose = (pbft: Pbft): boolean => nextBatch(pbft).length > 0;
 
-/** What the primary can give the next number to now. */
-function upcoming(pbft: Pbft): Batch {
+/** The batch that the primary can propose now, which may be empty. */
+function nextBatch(pbft: Pbft): Batch {
   const { isActive, given, executed, pending, view, config } = pbft;
   const { maxInflight, maxBatchEntries } = config.limits;
   if (!isActive || pending.size === 0 || !isPrimary(pbft)) return [];
@@ -58,9 +59,12 @@ function upcoming(pbft: Pbft): Batch {
   return calls;
 }
 
-/** The primary's part. Its own disk has the order before anybody hears of it: after a restart it goes on where it was. */
+/**
+ * Sends pre-prepares. Each is persisted first, so that a restarted primary does not reuse a
+ * sequence number.
+ */
 export function propose(pbft: Pbft): void {
-  for (let batch = upcoming(pbft); batch.length > 0; batch = upcoming(pbft)) {
+  for (let batch = nextBatch(pbft); batch.length > 0; batch = nextBatch(pbft)) {
     pbft.given += 1;
     const { view, given: sequence, keys } = pbft;
     const order = say(pbft, {
@@ -74,7 +78,10 @@ export function propose(pbft: Pbft): void {
   }
 }
 
-/** The first order for a number counts: another one for the same, in the same view, is a lie. */
+/**
+ * Accepts only the first pre-prepare per view and sequence number. A different one would be
+ * equivocation.
+ */
 export function onPrePrepare(pbft: Pbft, { batch, ...order }: MessageOf<'prePrepare'>): void {
   const { view, isActive, slots } = pbft;
   const { sequence } = order;
@@ -84,33 +91,38 @@ export function onPrePrepare(pbft: Pbft, { batch, ...order }: MessageOf<'prePrep
   prepare(pbft, order);
 }
 
-/** From now on this replica agrees to nothing else for the number in this view. */
+/** Persists the pre-prepare, which binds this replica for the rest of the view. */
 export function accept(pbft: Pbft, order: PrePrepare, batch: Batch): void {
   const { out, pending, view, executed } = pbft;
   keepOrder(pbft, order, batch);
-  // A number that is taken over from an earlier view may have been executed: nobody can wait for that.
+  // A sequence number carried over from an earlier view may be executed already, and then orders no
+  // pending request.
   for (const { signed } of order.sequence > executed ? batch : []) {
     const known = pending.get(signed.client);
     if (known?.call.signed.number !== signed.number || known.orderedIn === view) continue;
     known.orderedIn = view;
-    // The primary has done its part for whoever waits longest. What is left takes the disks of a quorum.
+    // The primary has ordered the oldest request. Extend the timer to allow for the quorum's disk
+    // writes.
     if (pending.keys().next().value === signed.client) pbft.orderedMs = pbft.nowMs;
   }
   const durable = out.persist({ kind: 'accepted', order, batch });
   pbft.trace?.({ ev: 'orderAccepted', ...about(order), durable });
 }
 
-/** The others' part: the primary has said it with the order. */
+/** Only backups send a prepare. The pre-prepare counts as the primary's. */
 export function prepare(pbft: Pbft, { view, sequence, digest }: Order): void {
   if (!isPrimary(pbft)) {
     const statement = say(pbft, { kind: 'prepare', view, sequence, digest });
     slotOf(pbft, sequence).prepares.set(pbft.self, statement);
     sendDurably(pbft, statement);
   }
-  agree(pbft, slotOf(pbft, sequence));
+  checkPrepared(pbft, slotOf(pbft, sequence));
 }
 
-/** Whether what a replica says takes the place of what it said before. Who says two things counts once, for what it said last. */
+/**
+ * Whether a vote replaces its sender's previous one. An equivocating replica counts once, with its
+ * last vote.
+ */
 const isNewer = (statement: Order, before: Order | undefined): boolean =>
   before === undefined ||
   statement.view > before.view ||
@@ -121,15 +133,15 @@ export function onPrepare(pbft: Pbft, statement: Prepare): void {
   const slot = slotOf(pbft, statement.sequence);
   if (!isNewer(statement, slot.prepares.get(statement.by))) return;
   slot.prepares.set(statement.by, statement);
-  agree(pbft, slot);
+  checkPrepared(pbft, slot);
 }
 
-/** With a quorum this replica holds the proof, and says so when it is on its disk. */
-function agree(pbft: Pbft, slot: Slot): void {
+/** Once a quorum matches, persists the prepared certificate and sends a commit. */
+function checkPrepared(pbft: Pbft, slot: Slot): void {
   const { accepted } = slot;
   const { view, isActive, quorum, out, batches } = pbft;
   if (!isActive || accepted?.view !== view || slot.prepared?.prePrepare.view === view) return;
-  // Others may need it of this replica.
+  // A prepared replica must be able to supply the batch.
   if (!batches.has(accepted.digest)) return;
   const prepares = [...slot.prepares.values()].filter(
     (one) => one.by !== accepted.by && isSameOrder(one, accepted),
@@ -142,7 +154,7 @@ function agree(pbft: Pbft, slot: Slot): void {
   commit(pbft, accepted);
 }
 
-/** The own word counts as soon as the proof behind it is safe. */
+/** The replica's own commit counts once its prepared certificate is durable. */
 export function commit(pbft: Pbft, { view, sequence, digest }: Order): void {
   const statement = say(pbft, { kind: 'commit', view, sequence, digest });
   pbft.unsynced.push({ sequence: pbft.out.lastSequence, commit: statement });
@@ -157,7 +169,10 @@ export function onDurable(pbft: Pbft, sequence: number): void {
   }
 }
 
-/** Holds in every view: a quorum that has the proof on its disks will show it to whoever begins a later one. */
+/**
+ * Commits of any view count: their senders hold durable prepared certificates, which every later
+ * view change includes.
+ */
 export function onCommit(pbft: Pbft, statement: Commit): void {
   const { sequence, digest } = statement;
   if (!isInWindow(pbft, sequence)) return;
@@ -173,7 +188,7 @@ export function onCommit(pbft: Pbft, statement: Commit): void {
   else sendAll(pbft, { kind: 'fetch', digest }, 0);
 }
 
-/** A batch that was lacking. */
+/** Handles a fetched batch. */
 export function onBatch(pbft: Pbft, batch: Batch): void {
   const { slots, batches, keys, view, isActive } = pbft;
   const digest = digestOf(keys, batch);

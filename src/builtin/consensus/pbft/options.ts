@@ -4,13 +4,16 @@ import { type OptionTable, readOptions } from '../options.ts';
 
 export interface PbftOptions {
   /**
-   * `ordered`: reads get sequence numbers as writes do. `local`: each node answers from the state that it has. Unsafe (stale reads); for
-   * demonstration.
+   * `ordered`: reads get sequence numbers as writes do. `local`: each node serves them from local
+   * state. Unsafe (stale reads); for demonstration.
    */
   readonly reads: 'ordered' | 'local';
-  /** Sequence numbers from one checkpoint to the next. Twice as many can be under way. */
+  /** The checkpoint interval in sequence numbers. The water marks are twice this far apart. */
   readonly checkpointEvery: number;
-  /** How many nodes a test harness may make lie. `one-more` than f is unsafe; for demonstration. */
+  /**
+   * How many nodes a test harness may make Byzantine. `one-more` than f is unsafe; for
+   * demonstration.
+   */
   readonly liars: 'withstood' | 'one-more';
 }
 
@@ -33,7 +36,7 @@ export const pbftOptionTable: OptionTable<PbftOptions> = {
   },
 };
 
-/** Defaults for what is left out. Throws RangeError that names an unknown option or value and what is allowed. */
+/** Applies defaults. Throws RangeError for an unknown option or value. */
 export function pbftOptions(given: Readonly<Record<string, unknown>>): PbftOptions {
   const options = readOptions('pbft', pbftOptionTable, given);
   if (Number.isInteger(options.checkpointEvery)) return options;

@@ -1,23 +1,27 @@
 /**
- * Practical Byzantine Fault Tolerance (Castro and Liskov, OSDI 1999), pure. n = 3f + 1 replicas, of which f may do anything: stop, lie, and agree
- * with each other on their lies.
+ * Practical Byzantine Fault Tolerance (Castro and Liskov, OSDI 1999), as a pure state machine. Of n
+ * = 3f + 1 replicas, f may behave arbitrarily and collude.
  *
- *     durable: view, orders with their batches, proofs         primary = members[(view - 1) mod n]
+ *     durable: view, pre-prepares with their batches, certificates
+ *     primary = members[(view - 1) mod n]
  *
- *     request{client, number, operation}, signed by the client -> all
+ *     client                          -> all: signed request{client, number, operation}
  *     primary                         -> all: prePrepare{view, sequence, digest}, with the batch
- *     no other order for the number; on disk -> all: prepare{view, sequence, digest}
- *     a quorum of them = proof, on disk      -> all: commit{view, sequence, digest}
- *     a quorum of them                -> execute in order, answer the client, who believes what f + 1 say alike
- *     every K numbers                 -> all: checkpoint{sequence, digest of the state}; a quorum alike: drop what is older
- *     a request not ordered in T, or not executed in another T -> all: viewChange{view + 1, proofs}; a quorum of them: newView, see `view-change`
+ *     first pre-prepare, persisted    -> all: prepare{view, sequence, digest}
+ *     prepared certificate, persisted -> all: commit{view, sequence, digest}
+ *     quorum of commits               -> execute in order; the client needs f + 1 equal replies
+ *     every K sequence numbers        -> all: checkpoint{sequence, state digest}
+ *     quorum of equal checkpoints     -> discard the log before it
+ *     request not ordered in T, or
+ *     not executed in another T       -> all: viewChange{view + 1, certificates}
+ *     quorum of view-changes          -> all: newView, from the new primary
  *
- * `normal-case`, `execution` and `view-change` are the paper's parts, `catch-up` is what it calls state transfer, `core` is the state.
- * `incoming` keeps the rule that holds for every message: it counts only when it proves what it says, and `statements` knows what proves what.
- * This file turns inputs into calls of them.
+ * `normal-case`, `execution` and `view-change` follow the paper, `catch-up` is its state transfer,
+ * and `core` holds the state. `incoming` validates every message with the checks in `statements`.
+ * This file dispatches inputs.
  *
- * Unlike the paper's replicas these have disks, so that a restart is nothing special. Clients sign their requests, and so a primary cannot
- * invent any. Members cannot change.
+ * Unlike in the paper, replicas persist their state, so a restart does not count as a fault.
+ * Clients sign their requests, so a primary cannot forge any. Membership is fixed.
  */
 
 import { broken, unreachable } from '#packages/core/invariant';
@@ -65,7 +69,7 @@ import { pbftWitness } from './witness.ts';
 export type PbftInput = { readonly nowMs: number } & (
   | { readonly kind: 'tick' | 'compact' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: unknown }
-  /** Of a client of this replica. */
+  /** A request received directly from a client. */
   | { readonly kind: 'call'; readonly call: Call }
   | { readonly kind: 'durable'; readonly sequence: number }
 );
@@ -74,7 +78,7 @@ export interface PbftSetup {
   readonly config: AlgorithmConfig;
   readonly options: PbftOptions;
   readonly keys: Signatures;
-  /** Of the application, too: what both ask of the driver is done in order. */
+  /** Shared with the application, so that the effects of both stay in order. */
   readonly out: Pbft['out'];
   readonly application: Application;
   readonly durable: readonly unknown[];
@@ -82,8 +86,8 @@ export interface PbftSetup {
 }
 
 /**
- * A replica that continues from what its disk holds (no records: its first start). Nothing here needs randomness. Throws RangeError when the
- * configuration cannot be used and BrokenInvariant when the records are not of this algorithm.
+ * Creates a replica from its durable records, which are empty on first start. Throws RangeError on
+ * an invalid configuration and BrokenInvariant on invalid records.
  */
 export function createPbft(setup: PbftSetup): Pbft {
   const { config, durable } = setup;
@@ -164,7 +168,7 @@ export function statusOf(pbft: Pbft): Status {
   return { role: isPrimary(pbft) ? 'leader' : 'follower', leader, ...about };
 }
 
-/** What follows from it is in the outbox. */
+/** Handles one input and leaves its effects in the outbox. */
 export function step(pbft: Pbft, input: PbftInput): void {
   pbft.nowMs = Math.max(pbft.nowMs, input.nowMs);
   switch (input.kind) {
@@ -199,7 +203,7 @@ function durable(pbft: Pbft, sequence: number): void {
   onDurable(pbft, sequence);
 }
 
-/** Whoever sent it: a node that passes on what another one has signed is as good as that one. */
+/** Signatures, not the sender, authenticate a message, so any replica may relay it. */
 function onMessage(pbft: Pbft, from: NodeId, raw: unknown): void {
   const message = readMessage(raw);
   if (message !== undefined && isLate(pbft, message)) return;

@@ -1,4 +1,4 @@
-/** How many replicas may lie, how many have to agree, and who leads. */
+/** The fault threshold, quorum size and primary rotation of PBFT. */
 
 import { broken } from '#packages/core/invariant';
 import { minorityThirdOf } from '#packages/core/quorum';
@@ -9,19 +9,19 @@ import type { NodeId } from '../algorithm.ts';
 export const faultyOf = minorityThirdOf;
 
 /**
- * Every two quorums share f + 1 replicas, so one at least that does not lie. With n = 3f + 1 these are the 2f + 1 of the paper, which are too
- * few for any other n.
+ * Any two quorums share f + 1 replicas, hence a correct one. This equals the paper's 2f + 1 for n =
+ * 3f + 1; any other n needs more.
  */
 export const quorumOf = (nodes: number): number => Math.ceil((nodes + faultyOf(nodes) + 1) / 2);
 
-/** Needs no proof to begin: there is nothing before it. */
+/** Starts without a new-view message. */
 export const firstView = 1;
 
-/** Replicas lead in turns: with n1 to n4 view 1 is n1's, view 2 n2's, view 5 n1's again. */
+/** Primaries rotate round-robin, starting with the first member in view 1. */
 export const primaryOf = (view: number, members: readonly NodeId[]): NodeId =>
   members[(view - 1) % members.length] ?? broken(`nobody leads view ${view}`);
 
-/** With fewer nobody may lie. */
+/** The smallest cluster that tolerates a Byzantine replica. */
 export const fewestNodes = 4;
 
 /** Throws RangeError for too few nodes. */

@@ -1,4 +1,4 @@
-/** From the records of a write-ahead log back to the state they describe. */
+/** Recovers a replica's state from its write-ahead log. */
 
 import { broken } from '#packages/core/invariant';
 import { isPrimary, keepOrder, type Pbft, say, slotOf } from './core.ts';
@@ -8,7 +8,7 @@ import { firstView } from './quorums.ts';
 import { digestOf } from './statements.ts';
 import { takeOverAll, wantView } from './view-change.ts';
 
-/** Brings a replica that is as new to where the records end. Throws BrokenInvariant on one that is not of this algorithm. */
+/** Replays the records into a new replica. Throws BrokenInvariant on an invalid record. */
 export function recover(pbft: Pbft, records: readonly unknown[]): void {
   let proof: readonly Checkpoint[] = [];
   for (const record of records as readonly PbftRecord[]) {
@@ -24,7 +24,7 @@ export function recover(pbft: Pbft, records: readonly unknown[]): void {
     wantView(pbft);
     return;
   }
-  promiseAgain(pbft);
+  restoreVotes(pbft);
   if (pbft.newView !== undefined) takeOverAll(pbft, pbft.newView);
 }
 
@@ -63,8 +63,11 @@ function replay(pbft: Pbft, record: Exclude<PbftRecord, { readonly kind: 'stable
   }
 }
 
-/** What this replica has said in its view is on its disk: it stands by it, and tells those who have not heard it. */
-function promiseAgain(pbft: Pbft): void {
+/**
+ * Rebuilds this replica's prepares and commits of the current view, so that it can count and
+ * retransmit them.
+ */
+function restoreVotes(pbft: Pbft): void {
   const { slots, self, view } = pbft;
   for (const { accepted, prepared, prepares, commits } of slots.values()) {
     if (accepted?.view !== view) continue;

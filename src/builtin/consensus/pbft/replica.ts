@@ -1,4 +1,7 @@
-/** PBFT as a node: clients ask every node, and every node answers by itself. */
+/**
+ * The client-facing PBFT replica. Clients send each request to all replicas, and each replies
+ * directly.
+ */
 
 import { broken, unreachable } from '#packages/core/invariant';
 import { type ClientRequest, type ClientResponse, tooLarge } from '#packages/core/kv/command';
@@ -23,7 +26,7 @@ interface State {
   replies: ReplicaEffect[];
 }
 
-/** Throws RangeError on an unusable configuration and BrokenInvariant on records that make no sense. */
+/** Throws RangeError on an invalid configuration and BrokenInvariant on invalid records. */
 export function createPbftReplica(setup: ReplicaSetup): Replica {
   const { config, durable, signatures: keys, nowMs } = setup;
   if (keys === undefined) {
@@ -71,7 +74,7 @@ function handle({ pbft, store, replies }: State, input: ReplicaInput): void {
     case 'durable':
       return step(pbft, { kind: 'durable', nowMs, sequence: input.sequence });
     case 'peer':
-      // Nothing is handed on: clients ask everybody.
+      // Requests are not forwarded, because clients send to all replicas.
       if (input.message.kind !== 'algorithm') return;
       return step(pbft, {
         kind: 'message',
@@ -98,7 +101,7 @@ function handle({ pbft, store, replies }: State, input: ReplicaInput): void {
   }
 }
 
-/** Why this is not even passed on; undefined: it is. */
+/** The error response for a request that is rejected before ordering, if it is. */
 function refusalOf(
   { pbft, store }: Pick<State, 'pbft' | 'store'>,
   body: ClientRequest,

@@ -1,4 +1,4 @@
-/** What the trace events and messages of PBFT mean, in sentences. */
+/** Narrates PBFT trace events and messages in scenarios. */
 
 import type { TraceEvent } from '../algorithm.ts';
 import { listOf, numberOf, textOf, valueText } from '../scenario/detail.ts';
@@ -7,7 +7,7 @@ import type { Facts, LogPlace, Sent } from '../scenario/terms.ts';
 import type { Batch, Order, PbftMessage, PrePrepare } from './messages.ts';
 import { firstView } from './quorums.ts';
 
-/** What comes out of the mailbox was put there by the same algorithm. */
+/** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): PbftMessage => message as PbftMessage;
 
 export const placeName = ({ label, term }: LogPlace): string => `${label}@${term}`;

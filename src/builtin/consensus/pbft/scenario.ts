@@ -1,4 +1,4 @@
-/** PBFT, the real one, as a scenario sees it. */
+/** Runs PBFT in scenarios. */
 
 import type { ClientRequest } from '#packages/core/kv/command';
 import { createKv } from '#packages/core/kv/kv';
@@ -24,21 +24,20 @@ import { createPbft, statusOf, step } from './pbft.ts';
 import { firstView } from './quorums.ts';
 import { pbftLabel, pbftSaid, pbftWhy, placeName } from './scenario-words.ts';
 
-/** The state at a checkpoint. */
-interface Kept {
+interface CheckpointState {
   readonly index: number;
   readonly over: readonly string[];
   readonly values: unknown;
   readonly decided: readonly LogPlace[];
 }
 
-/** Hands over what is executed, and what is read at its place among it. */
-class Executed implements Application {
+/** Emits commit and read effects in execution order. */
+class ScenarioApplication implements Application {
   lastIndex = 0;
   readonly #out: Pbft['out'];
   readonly #kv = createKv();
   #done: LogPlace[] = [];
-  #over = new Set<string>();
+  #executed = new Set<string>();
   readonly #waiting = new Map<string, RequestId>();
 
   constructor(out: Pbft['out']) {
@@ -50,13 +49,13 @@ class Executed implements Application {
   }
 
   isOver(call: Call): boolean {
-    return this.#over.has(nameOf(call));
+    return this.#executed.has(nameOf(call));
   }
 
   execute(term: number, batch: Batch): void {
     for (const call of batch) {
       if (this.isOver(call)) continue;
-      this.#over.add(nameOf(call));
+      this.#executed.add(nameOf(call));
       const request = this.#waiting.get(nameOf(call));
       if (call.kind === 'query') {
         if (request !== undefined) this.#out.put({ kind: 'readReady', request });
@@ -71,15 +70,20 @@ class Executed implements Application {
     }
   }
 
-  snapshot(): Kept {
+  snapshot(): CheckpointState {
     const { lastIndex: index } = this;
-    return { index, over: [...this.#over], values: this.#kv.snapshot(), decided: [...this.#done] };
+    return {
+      index,
+      over: [...this.#executed],
+      values: this.#kv.snapshot(),
+      decided: [...this.#done],
+    };
   }
 
   restore(snapshot: unknown): void {
-    const { index, over, values, decided } = snapshot as Kept;
+    const { index, over, values, decided } = snapshot as CheckpointState;
     this.lastIndex = index;
-    this.#over = new Set(over);
+    this.#executed = new Set(over);
     this.#kv.restore(values);
     this.#done = [...decided];
     const term = decided.at(-1)?.term ?? 0;
@@ -92,7 +96,7 @@ const nameOf = ({ signed: { client, number } }: Call): string => `${client} ${nu
 function create(setup: MachineSetup): Machine {
   const { self, members, options, disk, nowMs, maxBatchEntries, random } = setup;
   const out: Pbft['out'] = new Outbox();
-  const application = new Executed(out);
+  const application = new ScenarioApplication(out);
   const config = {
     self,
     members,
@@ -127,7 +131,7 @@ function create(setup: MachineSetup): Machine {
       } else if (input.kind === 'tick' || input.kind === 'message' || input.kind === 'durable') {
         step(pbft, input);
       } else throw new RangeError(`nodes of pbft do not ${input.kind}`);
-      return liar.isHonest ? out.take() : lied(liar, input, out.take());
+      return liar.isHonest ? out.take() : tamper(liar, input, out.take());
     },
     status: () => {
       const { role, term, leader, commitIndex } = statusOf(pbft);
@@ -136,24 +140,24 @@ function create(setup: MachineSetup): Machine {
   };
 }
 
-/** What a replica that lies makes of it. */
-function lied(
+/** Applies the Byzantine behaviours to a step's effects. */
+function tamper(
   liar: Liar,
   input: MachineInput,
   effects: readonly MachineEffect[],
 ): readonly MachineEffect[] {
   const traced = (lies: readonly string[], to: string): readonly MachineEffect[] =>
     lies.map((lie) => ({ kind: 'trace', event: { ev: 'lied', lie, to } }));
-  const said = effects.flatMap((effect): readonly MachineEffect[] => {
+  const output = effects.flatMap((effect): readonly MachineEffect[] => {
     if (effect.kind !== 'send') return [effect];
     const { what, lies } = liar.inPlaceOf(effect.message as PbftMessage, effect.to);
     return [...traced(lies, effect.to), ...what.map((message) => ({ ...effect, message }))];
   });
-  if (input.kind !== 'message') return said;
+  if (input.kind !== 'message') return output;
   const { from: to } = input;
   const { what, lies } = liar.besides(input.message);
   const more = what.map((message) => ({ kind: 'send', to, message, afterDurable: 0 }) as const);
-  return [...said, ...traced(lies, to), ...more];
+  return [...output, ...traced(lies, to), ...more];
 }
 
 function requestOf(input: MachineInput): ClientRequest | undefined {

@@ -1,10 +1,13 @@
-/** The shape of messages. Another replica may send anything, and nothing of it may stop this one. */
+/**
+ * Schema validation of messages. A Byzantine replica may send anything, which must not crash this
+ * one.
+ */
 
 import { requestProblem } from '../request.ts';
 import type { Batch, Call, PbftMessage, Snapshot } from './messages.ts';
 
 type Shape =
-  /** A whole number from 0. */
+  /** A non-negative integer. */
   | 'count'
   /** A name, a digest or a signature. */
   | 'text'
@@ -63,7 +66,10 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 /** Characters. */
 const textMax = 256;
 
-/** Nothing may be missing, and nothing come besides: it would be kept and passed on with the rest, however long it is. */
+/**
+ * Rejects extra fields as well as missing ones: they would be stored and relayed, whatever their
+ * size.
+ */
 function fits(value: unknown, shape: Shape): boolean {
   if (shape === 'any') return true;
   if (shape === 'count') return Number.isSafeInteger(value) && Number(value) >= 0;
@@ -79,7 +85,7 @@ function fits(value: unknown, shape: Shape): boolean {
 
 const isList = (shape: Shape): shape is readonly [Shape] => Array.isArray(shape);
 
-/** Undefined for what is no message. */
+/** Returns undefined for a malformed message. */
 export function readMessage(message: unknown): PbftMessage | undefined {
   const kind = isRecord(message) ? message['kind'] : undefined;
   if (typeof kind !== 'string' || !Object.hasOwn(shapes, kind)) return undefined;
@@ -88,7 +94,7 @@ export function readMessage(message: unknown): PbftMessage | undefined {
 
 const signedBy: Shape = { client: 'text', number: 'count', signature: 'text' };
 
-/** Whether these can be requests of clients. */
+/** Whether all requests are well-formed. */
 export const areCalls = (batch: Batch): boolean => batch.every(isCall);
 
 const isCall = (call: Call): boolean =>
@@ -97,6 +103,6 @@ const isCall = (call: Call): boolean =>
   requestProblem(call) === undefined &&
   (call.kind === 'open-session' || call.kind === 'command' || call.kind === 'query');
 
-/** Whether chunks that came one by one make a snapshot. */
+/** Whether a reassembled value is a well-formed snapshot. */
 export const isSnapshotShape = (value: unknown): value is Snapshot =>
   fits(value, { sequence: 'count', proof: [checkpoint], state: 'any' });

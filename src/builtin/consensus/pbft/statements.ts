@@ -1,6 +1,6 @@
 /**
- * What replicas sign, and whether it proves what it claims. Nothing that another replica says is believed: a proof is a quorum of signatures of
- * distinct replicas.
+ * Signs statements and verifies certificates. A certificate is a quorum of signatures from distinct
+ * replicas.
  */
 
 import type { NodeId } from '../algorithm.ts';
@@ -19,7 +19,7 @@ import type {
 } from './messages.ts';
 import { firstView, primaryOf } from './quorums.ts';
 
-/** Who can sign, and how many are enough. */
+/** The context needed to verify a certificate. */
 export interface Judge {
   readonly members: readonly NodeId[];
   readonly quorum: number;
@@ -32,7 +32,7 @@ export type Unsigned = Without<Statement>;
 const signatures = (statements: readonly { readonly signature: string }[]): string =>
   statements.map(({ signature }) => signature).join(' ');
 
-/** What is signed. A signature of a part stands for the part. */
+/** The text to sign. Nested statements are represented by their signatures. */
 export function textOf(statement: Unsigned): string {
   const { kind } = statement;
   switch (kind) {
@@ -52,11 +52,11 @@ export function textOf(statement: Unsigned): string {
   }
 }
 
-export const signedBy = <Said extends Unsigned>(
+export const signedBy = <T extends Unsigned>(
   keys: Signatures,
   by: NodeId,
-  statement: Said,
-): Said & { readonly by: NodeId; readonly signature: string } => ({
+  statement: T,
+): T & { readonly by: NodeId; readonly signature: string } => ({
   ...statement,
   by,
   signature: keys.sign(textOf(statement)),
@@ -69,11 +69,14 @@ export const digestOf = (keys: Signatures, batch: Batch): string =>
       .join('\n'),
   );
 
-/** Whether a member has said this. */
+/** Whether the statement has a valid signature of a member. */
 export const isGenuine = ({ members, keys }: Judge, statement: Statement): boolean =>
   members.includes(statement.by) && keys.isBy(statement.by, textOf(statement), statement.signature);
 
-/** Whether so many distinct members have said these. Copies could make what is built on them too long to be sent. */
+/**
+ * Whether enough distinct members signed these. The length is capped, because duplicates could make
+ * a message that embeds them too large to send.
+ */
 const areGenuine = (judge: Judge, statements: readonly Statement[], least: number): boolean =>
   new Set(statements.map(({ by }) => by)).size >= least &&
   statements.length <= judge.members.length &&
@@ -82,20 +85,20 @@ const areGenuine = (judge: Judge, statements: readonly Statement[], least: numbe
 export const isSameOrder = (a: Order, b: Order): boolean =>
   a.view === b.view && a.sequence === b.sequence && a.digest === b.digest;
 
-/** Whether a quorum had this state. */
+/** Verifies a checkpoint certificate. */
 export const isStableProof = (judge: Judge, proof: readonly Checkpoint[]): boolean =>
   proof.every(
     ({ kind, sequence, digest }) =>
       kind === 'checkpoint' && sequence === proof[0]?.sequence && digest === proof[0].digest,
   ) && areGenuine(judge, proof, judge.quorum);
 
-/** Whether a quorum had this very state. */
+/** Verifies a state against its checkpoint certificate. */
 export const isSnapshot = (judge: Judge, { sequence, proof, state }: Snapshot): boolean =>
   proof[0]?.sequence === sequence &&
   isStableProof(judge, proof) &&
   proof[0].digest === judge.keys.digest(JSON.stringify(state));
 
-/** Whether a quorum had agreed on this order, and then said that it has the proof. */
+/** Verifies a commit certificate for this digest. */
 export const isCommitProof = (judge: Judge, commits: readonly Commit[], digest: string): boolean =>
   commits.every(
     (commit) =>
@@ -138,7 +141,10 @@ export function isViewChange(judge: Judge, change: ViewChange): boolean {
   );
 }
 
-/** The orders with which a view begins, from what a quorum can prove: for each number that of the highest view, and nothing where there is none. */
+/**
+ * Derives a new view's pre-prepares (the paper's set O): for each sequence number, the batch
+ * prepared in the highest view, or else a null request.
+ */
 export function ordersFrom(
   keys: Signatures,
   view: number,
@@ -153,15 +159,18 @@ export function ordersFrom(
     last = Math.max(last, sequence);
     if (prePrepare.view > (highest.get(sequence)?.view ?? 0)) highest.set(sequence, prePrepare);
   }
-  const nothing = digestOf(keys, []);
+  const nullDigest = digestOf(keys, []);
   const orders = Array.from({ length: last - stable }, (_, i) => {
     const sequence = stable + i + 1;
-    return { view, sequence, digest: highest.get(sequence)?.digest ?? nothing };
+    return { view, sequence, digest: highest.get(sequence)?.digest ?? nullDigest };
   });
   return { stable, orders };
 }
 
-/** Whether the view begins with what a quorum can prove, and with nothing else. */
+/**
+ * Verifies that a new-view has a quorum of valid view-changes, and exactly the pre-prepares derived
+ * from them.
+ */
 export function isNewView(judge: Judge, message: NewView): boolean {
   const { view, viewChanges, orders } = message;
   if (view <= firstView || message.by !== primaryOf(view, judge.members)) return false;

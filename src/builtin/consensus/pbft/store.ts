@@ -1,6 +1,7 @@
 /**
- * What PBFT replicates here: the machine with its sessions, and the last answer to each client. The paper keeps that, too: a request that is given a
- * second number, or shown again by somebody who lies, is executed once.
+ * The replicated service: the state machine, its sessions, and the last reply to each client. As in
+ * the paper, the reply cache ensures that a request is executed once, even if it is ordered twice
+ * or replayed.
  */
 
 import { asRepeated, type ClientResponse } from '#packages/core/kv/command';
@@ -14,7 +15,7 @@ import type { TraceSink } from '../trace.ts';
 import type { Application } from './core.ts';
 import type { Batch, Call } from './messages.ts';
 
-interface Answered {
+interface CachedReply {
   readonly number: number;
   readonly response: ClientResponse;
 }
@@ -22,7 +23,10 @@ interface Answered {
 interface Waiting {
   readonly number: number;
   readonly call: Call;
-  /** Others can show the request of a client, too. They must not get the answer in its place. */
+  /**
+   * Every submitter gets the reply, so that replaying a request cannot divert the reply from its
+   * client.
+   */
   readonly requests: RequestId[];
 }
 
@@ -33,14 +37,14 @@ export class Store implements Application {
   readonly #trace: TraceSink;
   readonly #reply: Reply;
   readonly #clientsMax: number;
-  /** By client: from the one silent for longest to the one answered last. The same on all nodes. */
-  #answers = new Map<string, Answered>();
+  /** By client, least recently used first. Identical on all replicas. */
+  #lastReplies = new Map<string, CachedReply>();
   /** See request-floor.ts. 0 until it takes effect. */
   #floor = 0;
-  /** Clients of this node, each of which waits for one answer. */
+  /** The outstanding request of each client of this replica. */
   readonly #waiting = new Map<string, Waiting>();
-  /** Requests that were not answered yet. */
-  #asked = 0;
+  /** The number of submissions that await a reply. */
+  #pendingCount = 0;
 
   constructor(setup: ReplicaSetup, trace: TraceSink, reply: Reply) {
     this.#executor = new Executor(setup, trace, true);
@@ -54,38 +58,38 @@ export class Store implements Application {
   }
 
   get waiting(): number {
-    return this.#asked;
+    return this.#pendingCount;
   }
 
-  /** Answers the request at once or when it is executed. */
+  /** Replies from the cache, or once the request is executed. */
   await(request: RequestId, call: Call): void {
     const { client, number } = call.signed;
     const before = this.#waiting.get(client);
-    const asked = { number, call, requests: [request] };
-    this.#asked += 1;
+    const pending = { number, call, requests: [request] };
+    this.#pendingCount += 1;
     if (before?.number === number) before.requests.push(request);
-    else if (before !== undefined && before.number > number) this.#giveUp(asked);
+    else if (before !== undefined && before.number > number) this.#rejectSuperseded(pending);
     else {
-      if (before !== undefined) this.#giveUp(before);
-      this.#waiting.set(client, asked);
+      if (before !== undefined) this.#rejectSuperseded(before);
+      this.#waiting.set(client, pending);
     }
-    this.#answerIfOver(client);
+    this.#replyIfDone(client);
   }
 
-  /** From the state that is here. */
+  /** Serves a read from local state, without ordering it. */
   answerNow(request: RequestId, call: Extract<Call, { readonly kind: 'query' }>): void {
-    this.#say(request, call, this.#executor.query(call.query));
+    this.#sendReply(request, call, this.#executor.query(call.query));
   }
 
   isOver({ signed: { client, number } }: Call): boolean {
-    return number <= (this.#answers.get(client)?.number ?? this.#floor);
+    return number <= (this.#lastReplies.get(client)?.number ?? this.#floor);
   }
 
   /** The response to a new client that has to raise its request number first. This starts before the first eviction. */
   refusalOf({ signed: { client, number } }: Call): ClientResponse | undefined {
     // A small table has no room for a margin.
     const crowded = this.#clientsMax < 64 ? this.#clientsMax : this.#clientsMax / 2;
-    if (this.#answers.size < crowded || this.#answers.has(client)) return undefined;
+    if (this.#lastReplies.size < crowded || this.#lastReplies.has(client)) return undefined;
     const floor = Math.max(this.#floor, firstFloor);
     return number <= floor ? belowFloor(floor) : undefined;
   }
@@ -100,28 +104,28 @@ export class Store implements Application {
     for (const call of fresh) {
       const { client, number } = call.signed;
       const result = this.#perform(view, call);
-      // A client that is not remembered may have had its answer before.
-      const response = this.#answers.has(client) ? result : asRepeated(result);
-      this.#answers.delete(client);
-      this.#answers.set(client, { number, response });
-      this.#answerIfOver(client);
+      // A client that is not cached may have been evicted, so this may be a duplicate.
+      const response = this.#lastReplies.has(client) ? result : asRepeated(result);
+      this.#lastReplies.delete(client);
+      this.#lastReplies.set(client, { number, response });
+      this.#replyIfDone(client);
     }
-    if (this.#answers.size > this.#clientsMax) this.#evict();
+    if (this.#lastReplies.size > this.#clientsMax) this.#evict();
   }
 
   #evict(): void {
-    if (this.#floor === 0 && this.#answers.values().some(({ number }) => number > firstFloor)) {
+    if (this.#floor === 0 && this.#lastReplies.values().some(({ number }) => number > firstFloor)) {
       this.#floor = firstFloor;
     }
-    for (const [oldest, { number }] of this.#answers) {
-      if (this.#answers.size <= this.#clientsMax) break;
-      this.#answers.delete(oldest);
+    for (const [oldest, { number }] of this.#lastReplies) {
+      if (this.#lastReplies.size <= this.#clientsMax) break;
+      this.#lastReplies.delete(oldest);
       if (this.#floor > 0) this.#floor = Math.max(this.#floor, number);
     }
-    for (const client of this.#waiting.keys()) this.#answerIfOver(client);
+    for (const client of this.#waiting.keys()) this.#replyIfDone(client);
   }
 
-  /** Without those that were executed before, or after which their clients have gone on. */
+  /** Filters out executed and superseded requests. */
   #freshOf(batch: Batch): Batch {
     const newest = new Map<string, number>();
     return batch.filter((call) => {
@@ -139,27 +143,27 @@ export class Store implements Application {
     return this.#executor.apply({ index: this.lastIndex + 1, term, command }) ?? unsupported;
   }
 
-  #answerIfOver(client: string): void {
+  #replyIfDone(client: string): void {
     const waiting = this.#waiting.get(client);
     if (waiting === undefined || !this.isOver(waiting.call)) return;
-    const answer = this.#answers.get(client);
+    const cached = this.#lastReplies.get(client);
     this.#waiting.delete(client);
-    if (answer === undefined) this.#answer(waiting, belowFloor(this.#floor));
-    else if (answer.number > waiting.number) this.#giveUp(waiting);
-    else this.#answer(waiting, answer.response);
+    if (cached === undefined) this.#replyAll(waiting, belowFloor(this.#floor));
+    else if (cached.number > waiting.number) this.#rejectSuperseded(waiting);
+    else this.#replyAll(waiting, cached.response);
   }
 
-  /** The client has asked for something else since. */
-  #giveUp(waiting: Waiting): void {
-    this.#answer(waiting, { kind: 'error', code: 'refused-later' });
+  /** The client has since sent a later request. */
+  #rejectSuperseded(waiting: Waiting): void {
+    this.#replyAll(waiting, { kind: 'error', code: 'refused-later' });
   }
 
-  #answer({ requests, call }: Waiting, response: ClientResponse): void {
-    this.#asked -= requests.length;
-    for (const request of requests) this.#say(request, call, response);
+  #replyAll({ requests, call }: Waiting, response: ClientResponse): void {
+    this.#pendingCount -= requests.length;
+    for (const request of requests) this.#sendReply(request, call, response);
   }
 
-  #say(request: RequestId, call: Call, response: ClientResponse): void {
+  #sendReply(request: RequestId, call: Call, response: ClientResponse): void {
     this.#trace?.({
       ev: 'replied',
       request,
@@ -177,7 +181,7 @@ export class Store implements Application {
     const state = this.#executor.snapshot();
     this.#trace?.({ ev: 'compacted', index, state: hashJson(state) });
     const floor = this.#floor === 0 ? {} : { floor: this.#floor };
-    return { index, answers: [...this.#answers], state, ...floor };
+    return { index, answers: [...this.#lastReplies], state, ...floor };
   }
 
   restore(snapshot: unknown): void {
@@ -188,15 +192,15 @@ export class Store implements Application {
       floor = 0,
     } = snapshot as {
       readonly index: number;
-      readonly answers: readonly (readonly [string, Answered])[];
+      readonly answers: readonly (readonly [string, CachedReply])[];
       readonly state: unknown;
       readonly floor?: number;
     };
-    this.#answers = new Map(answers);
+    this.#lastReplies = new Map(answers);
     this.#floor = floor;
-    // It may be as old as this one, where only reads came between.
+    // The index is unchanged if only reads were missed.
     if (index > this.lastIndex) this.#executor.restore(index, state);
-    for (const client of this.#waiting.keys()) this.#answerIfOver(client);
+    for (const client of this.#waiting.keys()) this.#replyIfDone(client);
   }
 }
 

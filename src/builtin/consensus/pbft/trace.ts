@@ -11,7 +11,7 @@ type Placed = {
   readonly digest: string;
 };
 
-/** What a replica has promised of a sequence number: the order that it takes for the only one, and the one that it has a proof for. */
+/** A replica's accepted pre-prepare and prepared certificate for one sequence number. */
 export type Promised = {
   readonly slot: number;
   readonly accepted?: readonly [view: number, digest: string];
@@ -19,32 +19,32 @@ export type Promised = {
 };
 
 export type PbftTrace =
-  /** First event of an incarnation: the last view on disk, the sequence number that the log begins behind, and its promises. */
+  /** The first event of an incarnation: the recovered view, snapshot sequence number and log. */
   | {
       readonly ev: 'pbftRecovered';
       readonly term: number;
       readonly after: number;
       readonly promises: readonly Promised[];
     }
-  /** This replica takes no other batch for the number in this view. `durable`: the write that holds it. */
+  /** The replica accepted a pre-prepare. `durable` is the sequence of its write. */
   | ({ readonly ev: 'orderAccepted'; readonly durable: number } & Placed)
-  /** It has the proof that `by`, a quorum, have agreed. */
+  /** The replica has a prepared certificate from the quorum `by`. */
   | ({
       readonly ev: 'orderPrepared';
       readonly by: readonly NodeId[];
       readonly durable: number;
     } & Placed)
-  /** A prepare or a commit leaves when `afterDurable` is on disk. */
+  /** A prepare or commit is sent once `afterDurable` is durable. */
   | ({
       readonly ev: 'orderPromised';
       readonly what: 'prepare' | 'commit';
       readonly afterDurable: number;
     } & Placed)
-  /** `by`, a quorum, have the proof: this batch is executed at this place, by everybody. */
+  /** The replica has a commit certificate from the quorum `by`. */
   | ({ readonly ev: 'orderCommitted'; readonly by: readonly NodeId[] } & Placed)
-  /** A quorum has the same state after `slot` as this replica. `digest`: of the state. */
+  /** The checkpoint at `slot` is stable. `digest` is that of the state. */
   | ({ readonly ev: 'checkpointStable' } & Placed)
-  /** A message proved nothing, or not what it said. */
+  /** A message failed validation. */
   | {
       readonly ev: 'messageRefused';
       readonly term: number;

@@ -1,12 +1,13 @@
 /**
- * View changes: how a primary is replaced that is lost, or lies. The next one is known, and is not believed either.
+ * View changes, which replace a crashed or Byzantine primary. The next primary is not trusted
+ * either.
  *
- *     a request is not executed in time     view + 1: no part in the old view any more
- *     viewChange ----------> all            with the proofs of what a quorum has agreed on
- *                            f + 1 want a later view: one of them does not lie, so this replica wants it, too
- *     a quorum wants it: the new primary -> newView, with those viewChanges, and the orders that follow from them
- *                                           everybody works the orders out again, and agrees on them anew
- *     no newView in time                    view + 1, and the timeout doubles
+ * 1. If a request is not executed in time, a replica abandons its view and broadcasts a view-change
+ *    with its prepared certificates.
+ * 2. A replica joins once f + 1 others request a later view, since one of them is correct.
+ * 3. With a quorum of view-changes, the new primary broadcasts them in a new-view, along with the
+ *    pre-prepares derived from them. Backups verify these and prepare them again.
+ * 4. If no new-view arrives in time, replicas move to the next view and double the timeout.
  */
 
 import { internalLimitsOf } from '../limits.ts';
@@ -16,25 +17,28 @@ import { accept, prepare } from './normal-case.ts';
 import { primaryOf } from './quorums.ts';
 import { digestOf, ordersFrom } from './statements.ts';
 
-/** Those who want this very view, this replica included. */
-const wantedBy = ({ viewChanges }: Pbft, view: number): readonly ViewChange[] =>
+/** The view-change messages for exactly this view, including this replica's. */
+const viewChangesFor = ({ viewChanges }: Pbft, view: number): readonly ViewChange[] =>
   [...viewChanges.values()].flatMap((all) => all.find((change) => change.view === view) ?? []);
 
-/** Whether the view can begin. Who has gone on to a later one had wanted it, too: the others must not wait for him. */
-const isWanted = ({ viewChanges, view, quorum }: Pbft): boolean =>
+/**
+ * Whether a quorum requested this view or a later one. Replicas that have moved on count, or the
+ * rest would wait for them forever.
+ */
+const hasQuorum = ({ viewChanges, view, quorum }: Pbft): boolean =>
   [...viewChanges.values()].filter((all) => latest(all) >= view).length >= quorum;
 
-/** The latest view that a replica wants. */
+/** The highest view that a replica has requested. */
 const latest = (all: readonly ViewChange[]): number => all.at(-1)?.view ?? 0;
 
-/** When this replica wants the next view. Infinity: it has no reason to. */
+/** When the view-change timer expires, or infinity if it is not running. */
 export function givesUpMs(pbft: Pbft): number {
   const { isActive, pending, watchedMs, orderedMs } = pbft;
-  const isWaiting = isActive ? pending.size > 0 : isWanted(pbft);
+  const isWaiting = isActive ? pending.size > 0 : hasQuorum(pbft);
   if (!isWaiting) return Number.POSITIVE_INFINITY;
-  const patience = patienceMs(pbft);
-  // Twice as long at most: a client that asks anew gets a new number each time.
-  return Math.max(watchedMs, Math.min(orderedMs, watchedMs + patience)) + patience;
+  const timeoutMs = patienceMs(pbft);
+  // Ordering at most doubles the timeout, or each client retry would extend it again.
+  return Math.max(watchedMs, Math.min(orderedMs, watchedMs + timeoutMs)) + timeoutMs;
 }
 
 export function tickView(pbft: Pbft): void {
@@ -43,7 +47,7 @@ export function tickView(pbft: Pbft): void {
   changeView(pbft, pbft.view + 1);
 }
 
-/** No part in any lower view from now on. */
+/** Abandons all lower views and broadcasts a view-change. */
 export function changeView(pbft: Pbft, view: number): void {
   giveUpLead(pbft);
   pbft.view = view;
@@ -53,10 +57,10 @@ export function changeView(pbft: Pbft, view: number): void {
   pbft.out.persist({ kind: 'view', view });
   pbft.trace?.({ ev: 'viewWanted', term: view });
   sendDurably(pbft, wantView(pbft));
-  beginIfWanted(pbft);
+  tryStartView(pbft);
 }
 
-/** What this replica can prove. */
+/** Signs and records this replica's view-change message. */
 export function wantView(pbft: Pbft): ViewChange {
   const { view, stable, slots, viewChanges, self } = pbft;
   const prepared = [...slots]
@@ -82,27 +86,27 @@ export function onViewChange(pbft: Pbft, change: ViewChange): void {
   const { by } = change;
   const before = (viewChanges.get(by) ?? []).filter((one) => one.view >= view);
   if (before.some((one) => one.view === change.view)) return;
-  const wasWanted = isWanted(pbft);
-  const wishesMax = internalLimitsOf(pbft.config).pbftViewChanges;
+  const hadQuorum = hasQuorum(pbft);
+  const viewChangesMax = internalLimitsOf(pbft.config).pbftViewChanges;
   const all = [...before, change].toSorted((a, b) => a.view - b.view);
-  viewChanges.set(by, all.slice(0, wishesMax));
+  viewChanges.set(by, all.slice(0, viewChangesMax));
   pbft.trace?.({ ev: 'viewWantedBy', term: change.view, from: by });
-  // Of so many one does not lie, and at least one of those wants this view or a later one.
+  // Join the highest view that f + 1 replicas have reached, since at least one of them is correct.
   const later = [...viewChanges.values()]
     .map(latest)
     .filter((one) => one > view)
     .toSorted((a, b) => b - a);
   const joined = later[faulty];
   if (joined !== undefined) return changeView(pbft, joined);
-  if (!isActive && !wasWanted && isWanted(pbft)) pbft.watchedMs = pbft.nowMs;
-  beginIfWanted(pbft);
+  if (!isActive && !hadQuorum && hasQuorum(pbft)) pbft.watchedMs = pbft.nowMs;
+  tryStartView(pbft);
 }
 
-/** The new primary's part. */
-function beginIfWanted(pbft: Pbft): void {
+/** The new primary sends its new-view once it has a quorum of view-changes. */
+function tryStartView(pbft: Pbft): void {
   const { view, isActive, quorum, keys } = pbft;
   if (isActive || !isPrimary(pbft)) return;
-  const viewChanges = wantedBy(pbft, view).slice(0, quorum);
+  const viewChanges = viewChangesFor(pbft, view).slice(0, quorum);
   if (viewChanges.length < quorum) return;
   const orders = ordersFrom(keys, view, viewChanges).orders.map((order) =>
     say(pbft, { kind: 'prePrepare', ...order }),
@@ -112,7 +116,7 @@ function beginIfWanted(pbft: Pbft): void {
   sendDurably(pbft, newView);
 }
 
-/** `newView` is proven. */
+/** The caller has verified `newView`. */
 export function onNewView(pbft: Pbft, newView: NewView): void {
   giveUpLead(pbft);
   enter(pbft, newView);
@@ -132,7 +136,10 @@ function enter(pbft: Pbft, newView: NewView): void {
   takeOverAll(pbft, newView);
 }
 
-/** The orders with which the view began. After a restart: those that are not on disk, as their batches had not come. */
+/**
+ * Accepts the new-view's pre-prepares. After a restart, this covers those that were not persisted
+ * because their batches were missing.
+ */
 export function takeOverAll(pbft: Pbft, { view, viewChanges, orders }: NewView): void {
   const { slots, stable } = pbft;
   const before = Math.max(...viewChanges.map((change) => change.stable));
@@ -140,12 +147,12 @@ export function takeOverAll(pbft: Pbft, { view, viewChanges, orders }: NewView):
   for (const order of orders) {
     const { sequence } = order;
     if (sequence <= stable.sequence || slots.get(sequence)?.accepted?.view === view) continue;
-    takeOver(pbft, order);
+    carryOver(pbft, order);
   }
 }
 
-/** Agreed on again, also by those who have executed it. */
-function takeOver(pbft: Pbft, order: PrePrepare): void {
+/** Reruns agreement on a pre-prepare, even if this replica has executed its batch. */
+function carryOver(pbft: Pbft, order: PrePrepare): void {
   const { batches, keys } = pbft;
   const { digest } = order;
   const batch = digest === digestOf(keys, []) ? [] : batches.get(digest);
@@ -158,7 +165,7 @@ function takeOver(pbft: Pbft, order: PrePrepare): void {
   }
 }
 
-/** A primary leads once its disk knows: nobody has heard of it before. */
+/** A primary counts as leader once the view is durable, because its new-view is not sent before. */
 export function onViewDurable(pbft: Pbft, sequence: number): void {
   if (sequence < pbft.viewSequence) return;
   pbft.viewSequence = Number.POSITIVE_INFINITY;

@@ -1,11 +1,14 @@
-/** What a replica says of its disk and of its promises: taken from the records and messages themselves. */
+/**
+ * Derives trace events from the records that a PBFT replica persists and the messages that it
+ * sends.
+ */
 
 import type { Witness } from '../outbox.ts';
 import type { TraceSink } from '../trace.ts';
 import type { Order, PbftMessage, PbftRecord } from './messages.ts';
 import type { Promised } from './trace.ts';
 
-/** Tells at once what this incarnation starts from. */
+/** Immediately traces the recovered state. */
 export function pbftWitness(
   trace: NonNullable<TraceSink>,
   durable: readonly unknown[],
@@ -41,7 +44,7 @@ export function pbftWitness(
   let last: Order | undefined;
   return {
     sent: (_, message, afterDurable) => {
-      // One event for what goes to everybody.
+      // Trace a broadcast only once.
       if ((message.kind !== 'prepare' && message.kind !== 'commit') || message === last) return;
       last = message;
       const { kind: what, view, sequence: slot, digest } = message;

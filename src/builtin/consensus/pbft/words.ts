@@ -1,4 +1,4 @@
-/** The protocol events of PBFT in words. */
+/** Describes PBFT trace events for reports. */
 
 import type { EventTellers } from '../words.ts';
 

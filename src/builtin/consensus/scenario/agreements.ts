@@ -1,9 +1,15 @@
-/** Who agrees on what in a scenario, by what is on the disks. Whether that is a quorum is counted where the scenario is played. */
+/**
+ * Groups a scenario's nodes by matching durable state. The scenario runner determines whether a
+ * group is a quorum.
+ */
 
 import type { QuorumSizes } from '#packages/core/quorum';
 import { type Agreement, ballotName, type Facts, type OnDisk } from './terms.ts';
 
-/** In order of first appearance. `wordsOf`: what is true of a node, each a sentence that its name ends. */
+/**
+ * Groups nodes by the statements that `wordsOf` returns for them, in order of first appearance. The
+ * node names complete each statement.
+ */
 export function agreed(
   disks: readonly OnDisk[],
   quorum: keyof QuorumSizes | undefined,
@@ -16,12 +22,12 @@ export function agreed(
   return [...groups].map(([words, nodes]) => ({ words, nodes, ...(quorum && { quorum }) }));
 }
 
-/** Where acceptors promise ballots. */
+/** Groups acceptors by promised ballot. */
 export const promisedBy = (disks: readonly OnDisk[]): readonly Agreement[] =>
   agreed(disks, 'elect', ({ promised }) =>
     promised === undefined ? [] : [`ballot ${ballotName(promised)} is the highest promised at`],
   );
 
-/** Where every view has its primary. */
+/** Groups replicas by view. */
 export const enteredBy = (disks: readonly OnDisk[]): readonly Agreement[] =>
   agreed(disks, 'elect', ({ term }) => [`view ${term} is the last one entered by`]);

@@ -1,9 +1,9 @@
-/** Reading the details of trace events and of starting disks: both come as unknown values. */
+/** Parses untyped fields of trace events and of a scenario's initial disks. */
 
 import type { TraceEvent } from '../algorithm.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 
-/** A text as it is, anything else as JSON. */
+/** Returns a string unchanged, and anything else as JSON. */
 export const valueText = (value: unknown): string =>
   typeof value === 'string' ? value : (JSON.stringify(value) ?? 'nothing');
 
@@ -49,7 +49,7 @@ export function onlyKeys(
   }
 }
 
-/** A whole number from 0. Throws RangeError. */
+/** Parses a non-negative integer. Throws RangeError. */
 export function count(value: unknown, what: string): number {
   if (!Number.isSafeInteger(value) || Number(value) < 0) {
     throw new RangeError(`${what} is ${JSON.stringify(value)}; a whole number from 0 is needed`);
@@ -57,7 +57,7 @@ export function count(value: unknown, what: string): number {
   return Number(value);
 }
 
-/** `x=1`; undefined where it is not written like that. */
+/** Parses a write such as `x=1`. Returns undefined if it is malformed. */
 export function parseWrite(
   text: string,
 ): { readonly key: string; readonly value: unknown } | undefined {

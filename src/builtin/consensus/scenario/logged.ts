@@ -1,4 +1,6 @@
-/** What algorithms with a log have in common here: writes in an order, made by the code that real nodes run. */
+/**
+ * Scenario support shared by the log-based algorithms, which run the same code as on real nodes.
+ */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import { type Configuration, defaultLimits, defaultTiming } from '../algorithm.ts';
@@ -9,7 +11,7 @@ import type { Machine, MachineSetup } from './terms.ts';
 /** A node of an algorithm with a log. */
 export function createLogged(make: CreateLog, setup: MachineSetup): Machine {
   const { self, members, options, disk, random, nowMs, maxBatchEntries } = setup;
-  // Nothing stays behind a snapshot, so that followers that are late need it.
+  // Keep no entries behind a snapshot, so that lagging followers need it.
   const limits = { ...defaultLimits, maxBatchEntries, keptEntries: 0 };
   const algorithm = make(
     { self, members, timing: defaultTiming, limits },
@@ -39,7 +41,7 @@ export function createLogged(make: CreateLog, setup: MachineSetup): Machine {
   };
 }
 
-/** As it stands in a log. */
+/** The log command for a write. */
 export const writeCommand = (sequence: number, key: string, value: unknown): LogCommand => ({
   kind: 'command',
   session: 1,
@@ -47,7 +49,10 @@ export const writeCommand = (sequence: number, key: string, value: unknown): Log
   command: { f: 'write', key, value },
 });
 
-/** `[x=1@3, y=2@4]`: each write with the ballot or view in which it was proposed first. Throws RangeError with what is wrong. */
+/**
+ * Parses `[x=1@3, y=2@4]`: each write with the ballot or view in which it was proposed first.
+ * Throws RangeError if malformed.
+ */
 export function entriesOf(
   log: unknown,
   era: string,
@@ -83,7 +88,7 @@ export function commandLabel(command: unknown): string {
 export const membersLabel = ({ members, next }: Configuration): string =>
   next === undefined ? `{${members.join(',')}}` : `{${members.join(',')}}+{${next.join(',')}}`;
 
-/** The write that a command in the log asks for. */
+/** Extracts the write from a log command. */
 export function writeOf(
   command: unknown,
 ): { readonly key: string; readonly value: unknown } | undefined {

@@ -1,4 +1,6 @@
-/** The acceptor: the memory of Paxos. Two numbers and a value, and two rules about them. */
+/**
+ * The Paxos acceptor: its promised ballot, its accepted proposal, and the rules for updating them.
+ */
 
 import { broken } from '#packages/core/invariant';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
@@ -8,7 +10,7 @@ export class Acceptor<Value> {
   #promised: Ballot = zeroBallot;
   #accepted: AcceptedValue<Value> | undefined;
 
-  /** The highest ballot promised. Never goes down. */
+  /** The highest ballot promised. Never decreases. */
   get promised(): Ballot {
     return this.#promised;
   }
@@ -23,17 +25,21 @@ export class Acceptor<Value> {
     return compareBallots(ballot, this.#promised) >= 0;
   }
 
-  /** Returns whether this is news, which has to be made durable. Throws BrokenInvariant on a ballot lower than promised. */
+  /**
+   * Returns whether the state changed and must be persisted. Throws BrokenInvariant on a ballot
+   * lower than promised.
+   */
   promise(ballot: Ballot): boolean {
     if (!this.allows(ballot)) this.#refuse('promise of', ballot);
-    const news = compareBallots(ballot, this.#promised) > 0;
+    const isNew = compareBallots(ballot, this.#promised) > 0;
     this.#promised = ballot;
-    return news;
+    return isNew;
   }
 
   /**
-   * Accepting is promising too. Returns whether this is news, which has to be made durable. Throws BrokenInvariant on a
-   * ballot lower than promised, or on a second value in a ballot: its proposer was not allowed that.
+   * Accepts a proposal, which implies promising its ballot. Returns whether the state changed and
+   * must be persisted. Throws BrokenInvariant on a ballot lower than promised, or on a second value
+   * in one ballot.
    */
   accept(ballot: Ballot, value: Value): boolean {
     if (!this.allows(ballot)) this.#refuse('acceptance in', ballot);

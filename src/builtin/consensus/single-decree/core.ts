@@ -12,11 +12,11 @@ export interface SingleDecreeConfig extends HasInternalLimits {
   readonly self: NodeId;
   /** All members, this node included. */
   readonly members: readonly NodeId[];
-  /** How long an answer is waited for before the question is sent again, ms. */
+  /** The retransmission timeout. */
   readonly retransmitMs: number;
-  /** The shortest time a proposer steps back when it was preempted, ms. */
+  /** The minimum backoff of a preempted proposer. */
   readonly backoffMs: number;
-  /** Whether to emit `trace` effects; left out: yes. */
+  /** Whether to emit `trace` effects. Defaults to true. */
   readonly trace?: boolean;
 }
 
@@ -27,7 +27,7 @@ export type SingleDecreeEffect<Value> = Effect<
   Value
 >;
 
-/** What the proposer is doing. Its own acceptor counts like any other: once its answer is on disk. */
+/** The proposer's state. The local acceptor counts towards a quorum once its write is durable. */
 export type Proposer<Value> =
   | { readonly kind: 'idle' }
   | {
@@ -48,7 +48,7 @@ export type Proposer<Value> =
       readonly ownSequence: number;
       sentMs: number;
     }
-  /** Preempted: steps back for a random time, so that duelling proposers get out of each other's way. */
+  /** Preempted. A random backoff avoids livelock between duelling proposers. */
   | { readonly kind: 'backingOff'; readonly untilMs: number };
 
 export interface SingleDecree<Value> {
@@ -62,7 +62,7 @@ export interface SingleDecree<Value> {
   readonly trace: ((event: SingleDecreeTrace<Value>) => void) | undefined;
   nowMs: number;
   proposer: Proposer<Value>;
-  /** What the client of this node asked for. */
+  /** The value that this node's client proposed. */
   wanted: { readonly value: Value } | undefined;
   /** The highest round seen anywhere. */
   highestRound: number;
@@ -72,7 +72,6 @@ export interface SingleDecree<Value> {
   chosen: AcceptedValue<Value> | undefined;
 }
 
-/** Sends to everyone else. */
 export function broadcast<V>(
   node: SingleDecree<V>,
   message: SingleDecreeMessage<V>,

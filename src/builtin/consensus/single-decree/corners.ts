@@ -1,4 +1,4 @@
-/** Corners of single-decree Paxos. */
+/** Coverage points of single-decree Paxos. */
 
 import type { CornerPart } from '../invariants/corner-part.ts';
 

@@ -1,4 +1,7 @@
-/** What single-decree Paxos promises of every key, beside what both its phases do: one value, for ever. */
+/**
+ * The per-key invariants of single-decree Paxos: those of its two phases, and that only one value
+ * is ever chosen.
+ */
 
 import { hashJson } from '../hash.ts';
 import type { InvariantPart } from '../invariants/invariant-part.ts';
@@ -7,18 +10,18 @@ import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
 import { TwoPhases } from '../invariants/two-phases.ts';
 
-type Known = TracedOf<'decreeChosen'> | TracedOf<'decreeLearned'>;
+type Decision = TracedOf<'decreeChosen'> | TracedOf<'decreeLearned'>;
 
-interface Seen {
+interface KeyHistory {
   readonly phases: TwoPhases;
-  /** The first to say what is chosen. */
-  known: Known | undefined;
+  /** The first event that reported a chosen value. */
+  known: Decision | undefined;
 }
 
 export class DecreeInvariants implements InvariantPart {
   readonly #scene: Scene;
   readonly #report: Report;
-  readonly #keys = new Map<string, Seen>();
+  readonly #keys = new Map<string, KeyHistory>();
 
   constructor(scene: Scene, report: Report) {
     this.#scene = scene;
@@ -26,7 +29,7 @@ export class DecreeInvariants implements InvariantPart {
   }
 
   restarted(): void {
-    // Nothing that is checked here ends with an incarnation.
+    // All checked state survives a restart.
   }
 
   observe(node: number, event: Traced): void {
@@ -34,50 +37,50 @@ export class DecreeInvariants implements InvariantPart {
     switch (event.ev) {
       case 'decreePromised': {
         const accepted = event.accepted?.ballot ?? null;
-        return this.#seen(event.key).phases.promised(node, event, accepted);
+        return this.#historyOf(event.key).phases.promised(node, event, accepted);
       }
       case 'decreeProposed':
         return this.#proposed(event);
       case 'decreeAccepted':
-        return this.#seen(event.key).phases.accepted(node, event, hashJson(event.value));
+        return this.#historyOf(event.key).phases.accepted(node, event, hashJson(event.value));
       case 'decreeChosen':
-        this.#seen(event.key).phases.chosen(event);
-        return this.#knows(event);
+        this.#historyOf(event.key).phases.chosen(event);
+        return this.#checkAgreement(event);
       case 'decreeLearned':
-        return this.#knows(event);
+        return this.#checkAgreement(event);
       default:
     }
   }
 
-  #seen(key: string): Seen {
+  #historyOf(key: string): KeyHistory {
     const known = this.#keys.get(key);
     if (known !== undefined) return known;
-    const seen = { phases: new TwoPhases(this.#scene, this.#report), known: undefined };
-    this.#keys.set(key, seen);
-    return seen;
+    const history = { phases: new TwoPhases(this.#scene, this.#report), known: undefined };
+    this.#keys.set(key, history);
+    return history;
   }
 
   #proposed(event: TracedOf<'decreeProposed'>): void {
-    const { phases } = this.#seen(event.key);
+    const { phases } = this.#historyOf(event.key);
     phases.counted(event);
     const adopted = phases.numberOf(event.adopted?.ballot ?? null);
     const newest = Math.max(...(phases.toldTo(event) ?? [adopted]));
     const source = phases.acceptedIn(newest);
     if (newest !== adopted) {
-      const words = `${event.node} does not propose what its quorum accepted in the highest ballot`;
-      this.#report.violated('I25', words, source?.by, event);
+      const explanation = `${event.node} does not propose what its quorum accepted in the highest ballot`;
+      this.#report.violated('I25', explanation, source?.by, event);
     } else if (source !== undefined && source.hash !== hashJson(event.value)) {
-      const words = `${event.node} proposes a different value than the one that was accepted`;
-      this.#report.violated('I25', words, source.by, event);
+      const explanation = `${event.node} proposes a different value than the one that was accepted`;
+      this.#report.violated('I25', explanation, source.by, event);
     }
   }
 
-  #knows(event: Known): void {
-    const seen = this.#seen(event.key);
-    const before = seen.known;
-    seen.known ??= event;
+  #checkAgreement(event: Decision): void {
+    const history = this.#historyOf(event.key);
+    const before = history.known;
+    history.known ??= event;
     if (before === undefined || hashJson(before.value) === hashJson(event.value)) return;
-    const words = `${before.node} and ${event.node} know of two values that are chosen for ${event.key}`;
-    this.#report.violated('I24', words, before, event);
+    const explanation = `${before.node} and ${event.node} know of two values that are chosen for ${event.key}`;
+    this.#report.violated('I24', explanation, before, event);
   }
 }

@@ -5,7 +5,7 @@ import type { NodeId } from '../algorithm.ts';
 import { broadcast, type SingleDecree } from './core.ts';
 import type { AcceptedValue, MessageOf } from './messages.ts';
 
-/** An acceptor said that it accepted, durably, what this node proposed in this ballot. */
+/** Counts a durable acceptance of this node's current proposal. */
 export function countAccepted<V>(node: SingleDecree<V>, by: NodeId): void {
   const { proposer } = node;
   if (proposer.kind !== 'proposing') return;
@@ -17,7 +17,7 @@ export function countAccepted<V>(node: SingleDecree<V>, by: NodeId): void {
   broadcast(node, { kind: 'learn', ballot, value }, 0);
 }
 
-/** Somebody who knows says so. */
+/** Learns the chosen value from another node. */
 export function onLearn<V>(
   node: SingleDecree<V>,
   from: NodeId,
@@ -30,7 +30,10 @@ export function onLearn<V>(
   learn(node, { ballot, value });
 }
 
-/** Throws BrokenInvariant when another value was chosen before: then a disk forgot what it had promised. */
+/**
+ * Throws BrokenInvariant if another value was chosen before, which means that an acceptor lost
+ * durable state.
+ */
 function learn<V>(node: SingleDecree<V>, { ballot, value }: AcceptedValue<V>): void {
   if (node.chosen !== undefined) {
     if (JSON.stringify(node.chosen.value) !== JSON.stringify(value)) {

@@ -1,4 +1,4 @@
-/** What the nodes of single-decree Paxos say to each other and write down. JSON throughout. */
+/** The messages and durable records of single-decree Paxos. All are JSON. */
 
 import type { Ballot } from '../paxos/ballot.ts';
 
@@ -9,9 +9,12 @@ export interface AcceptedValue<Value> {
 }
 
 export type SingleDecreeMessage<Value> =
-  /** Phase 1a: promise me this ballot, and tell what you accepted. */
+  /** Phase 1a. */
   | { readonly kind: 'prepare'; readonly ballot: Ballot }
-  /** Phase 1b: nothing lower than `ballot` will be accepted here any more. No `accepted`: nothing was. */
+  /**
+   * Phase 1b: the acceptor rejects lower ballots from now on, and reports its accepted proposal, if
+   * any.
+   */
   | {
       readonly kind: 'promise';
       readonly ballot: Ballot;
@@ -21,9 +24,9 @@ export type SingleDecreeMessage<Value> =
   | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: Value }
   /** Phase 2b: durably accepted in exactly this ballot. */
   | { readonly kind: 'accepted'; readonly ballot: Ballot }
-  /** The answer to `ballot` when a higher one was promised: better than silence, which costs the proposer a timeout. */
+  /** Rejects `ballot` because a higher one was promised. This saves the proposer a timeout. */
   | { readonly kind: 'nack'; readonly ballot: Ballot; readonly promised: Ballot }
-  /** The value is chosen: the sender counted a majority, or was told by one who did. */
+  /** Announces the chosen value. */
   | { readonly kind: 'learn'; readonly ballot: Ballot; readonly value: Value };
 
 export type MessageOf<Kind extends SingleDecreeMessage<unknown>['kind'], Value> = Extract<
@@ -31,7 +34,7 @@ export type MessageOf<Kind extends SingleDecreeMessage<unknown>['kind'], Value> 
   { readonly kind: Kind }
 >;
 
-/** What survives a crash, in the order written. */
+/** WAL records, replayed in order on recovery. */
 export type SingleDecreeRecord<Value> =
   | { readonly kind: 'promise'; readonly ballot: Ballot }
   /** Accepting in a ballot includes having promised it. */

@@ -8,14 +8,20 @@ import { broadcast, type SingleDecree } from './core.ts';
 import { countAccepted } from './learner.ts';
 import type { AcceptedValue, MessageOf } from './messages.ts';
 
-/** What the client wants. The first value stays: a proposer must not change its mind while it proposes. */
+/**
+ * Proposes a client's value. Later values are ignored, because a proposal must not change while in
+ * progress.
+ */
 export function propose<V>(node: SingleDecree<V>, value: V, leastRound: number): void {
   node.wanted ??= { value };
   if (node.chosen !== undefined || node.proposer.kind !== 'idle') return;
   prepare(node, leastRound);
 }
 
-/** Phase 1a. This node's own durable promise, on which the messages wait, keeps the ballot from being used again. */
+/**
+ * Phase 1a. Prepares wait until the local promise is durable, so that a restart cannot reuse the
+ * ballot.
+ */
 export function prepare<V>(node: SingleDecree<V>, leastRound: number): void {
   const wanted = node.wanted ?? broken(`${node.self} prepares without a value`);
   const above = Math.max(node.highestRound, node.acceptor.promised.round) + 1;
@@ -55,7 +61,7 @@ export function onPromise<V>(
   countPromise(node, from, message.accepted);
 }
 
-/** Distinct acceptors, this ballot: with a majority of them, phase 2 begins. */
+/** Starts phase 2 once a majority of distinct acceptors has promised this ballot. */
 function countPromise<V>(
   node: SingleDecree<V>,
   from: NodeId,
@@ -83,11 +89,14 @@ function countPromise<V>(
   const ownSequence = node.out.persist({ kind: 'accept', ballot, value });
   const sentMs = node.nowMs;
   node.proposer = { kind: 'proposing', ballot, value, accepted: new Set(), ownSequence, sentMs };
-  // In parallel with this node's own disk: its own acceptance is not what the message speaks of.
+  // Sent in parallel with the local write, on which the message does not depend.
   broadcast(node, { kind: 'accept', ballot, value }, 0);
 }
 
-/** The report with the highest ballot: a value chosen before must be it, since every two majorities meet. */
+/**
+ * The reported proposal with the highest ballot. Majorities intersect, so it has the chosen value,
+ * if there is one.
+ */
 function highest<V>(
   promises: ReadonlyMap<NodeId, AcceptedValue<V> | undefined>,
 ): (AcceptedValue<V> & { readonly from: NodeId }) | undefined {
@@ -117,7 +126,7 @@ export function onNack<V>(node: SingleDecree<V>, message: MessageOf<'nack', V>):
   if (sameBallot(proposer.ballot, message.ballot)) preempt(node, message.promised);
 }
 
-/** Somebody promised, or prepares, a higher ballot: this one cannot be counted on any more. */
+/** Abandons the current ballot and backs off, if `by` is higher. */
 export function preempt<V>(node: SingleDecree<V>, by: Ballot): void {
   node.highestRound = Math.max(node.highestRound, by.round);
   const { proposer } = node;
@@ -133,7 +142,7 @@ export function preempt<V>(node: SingleDecree<V>, by: Ballot): void {
   node.proposer = { kind: 'backingOff', untilMs: node.nowMs + waitMs };
 }
 
-/** Its own acceptor's answers count when they are on disk. */
+/** Counts the local acceptor's promise or acceptance once it is durable. */
 export function countOwn<V>(node: SingleDecree<V>): void {
   if (
     node.proposer.kind === 'preparing' &&
@@ -150,7 +159,7 @@ export function countOwn<V>(node: SingleDecree<V>): void {
   }
 }
 
-/** Tries again after stepping back, and asks again those who did not answer: links lose messages. */
+/** Retries after a backoff, and retransmits to acceptors that have not responded. */
 export function onTick<V>(node: SingleDecree<V>): void {
   const { proposer } = node;
   if (proposer.kind === 'idle') return;

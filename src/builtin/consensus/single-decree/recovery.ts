@@ -1,4 +1,4 @@
-/** An acceptor from what its disk holds. */
+/** Recovers an acceptor from its write-ahead log. */
 
 import { broken } from '#packages/core/invariant';
 import { Acceptor } from './acceptor.ts';

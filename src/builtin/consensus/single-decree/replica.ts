@@ -1,9 +1,10 @@
 /**
- * Single-decree Paxos as a node: one instance for every key that somebody proposed for. The command `decide` proposes, and is
- * answered with the value that was chosen; every other command and every query is refused, since there is no log behind it.
+ * A replica that runs one single-decree Paxos instance per key. The `decide` command proposes a
+ * value and returns the chosen one. There is no log, so all other commands and queries are
+ * rejected.
  *
- * Instances share the disk: each counts its own persists from 1, and this file translates between those counts and the
- * node's.
+ * Instances share the WAL. Each numbers its own writes from 1, and this file maps those numbers to
+ * the node's.
  */
 
 import { broken, unreachable } from '#packages/core/invariant';
@@ -20,13 +21,13 @@ import {
 import type { DecreeTrace } from './trace.ts';
 import { describedKeys, proposerText } from './waiting.ts';
 
-/** One record of one instance, as it stands in the log. */
+/** A WAL record, tagged with its instance's key. */
 interface KeyedRecord {
   readonly key: string;
   readonly record: SingleDecreeRecord<Value>;
 }
 
-/** What travels between instances for the same key. */
+/** A message, tagged with its instance's key. */
 interface KeyedMessage {
   readonly key: string;
   readonly message: SingleDecreeMessage<Value>;
@@ -36,7 +37,7 @@ interface Instance {
   readonly node: SingleDecreeNode<Value>;
   /** globalOf[i] is the node's sequence for this instance's sequence i + 1. */
   readonly globalOf: number[];
-  /** Clients that wait for the choice. */
+  /** Requests that wait for a value to be chosen. */
   waiting: RequestId[];
 }
 
@@ -44,20 +45,20 @@ interface State {
   /** Without the recovered log, which would otherwise stay in memory until the next restart. */
   readonly setup: Pick<ReplicaSetup, 'config' | 'random'>;
   readonly instances: Map<string, Instance>;
-  /** Keys whose proposers are at work. Only they need to know that time passes. */
+  /** Keys whose proposers are not idle. Only these need ticks. */
   readonly active: Set<string>;
   /** Persists that are not on disk yet, oldest first. */
   unsynced: { readonly global: number; readonly key: string; readonly local: number }[];
   lastSequence: number;
   sessions: number;
-  /** Clients of all instances that wait. */
+  /** The number of pending requests across all instances. */
   waiting: number;
   chosen: number;
   nowMs: number;
   effects: ReplicaEffect[];
 }
 
-/** Throws RangeError on an unusable configuration and BrokenInvariant on records that make no sense. */
+/** Throws RangeError on an invalid configuration and BrokenInvariant on invalid records. */
 export function createDecreeReplica(setup: ReplicaSetup): Replica {
   const state: State = {
     setup: { config: setup.config, random: setup.random },
@@ -116,7 +117,7 @@ function instanceOf(state: State, key: string): Instance {
   return created;
 }
 
-/** Nobody leads: every node may propose. `commitIndex` counts the choices that this node knows. */
+/** There is no leader. `commitIndex` counts the keys that this node knows to be decided. */
 const status = ({ chosen, instances }: State): Status => ({
   role: 'follower',
   term: 0,
@@ -141,7 +142,7 @@ function step(state: State, input: ReplicaInput): readonly ReplicaEffect[] {
       onPeer(state, input.from, input.message);
       break;
     case 'compact':
-      // A decision is needed for ever, and there is one a key.
+      // Nothing to compact: each key's decision must be kept forever.
       break;
     default:
       unreachable(input);
@@ -169,7 +170,7 @@ function onPeer(
   from: NodeId,
   message: Extract<ReplicaInput, { readonly kind: 'peer' }>['message'],
 ): void {
-  // Nothing is ever handed on: every node proposes for its own clients.
+  // Requests are never forwarded: every node proposes for its own clients.
   if (message.kind !== 'algorithm') return;
   const { key, message: own } = message.message as KeyedMessage;
   run(state, key, { kind: 'message', nowMs: state.nowMs, from, message: own });
@@ -180,7 +181,7 @@ function onClient(state: State, request: RequestId, body: ClientRequest): void {
   if (problem !== undefined) return refuse(state, request, problem);
   switch (body.kind) {
     case 'open-session':
-      // Proposing twice is harmless, so sessions need no memory.
+      // Proposals are idempotent, so sessions need no state.
       state.sessions += 1;
       return reply(state, request, { kind: 'ok', result: state.sessions });
     case 'query':
@@ -205,7 +206,7 @@ function onCommand(
   }
   const chosen = state.instances.get(command.key)?.node.status().chosen;
   if (chosen !== undefined) return reply(state, request, { kind: 'ok', result: chosen.value });
-  // Without a majority nobody is answered, and clients ask again and again.
+  // Without a majority, client retries would accumulate without bound.
   if (state.waiting >= state.setup.config.limits.maxUncommitted) {
     return reply(state, request, { kind: 'error', code: 'overloaded' });
   }
@@ -215,7 +216,7 @@ function onCommand(
   run(state, command.key, { kind: 'propose', nowMs, value: command.value ?? null });
 }
 
-/** Gives an input to an instance, and makes its effects the node's. */
+/** Steps an instance and translates its effects. */
 function run(state: State, key: string, input: SingleDecreeInput<Value>): void {
   const instance = instanceOf(state, key);
   const knew = instance.node.status().chosen !== undefined;
@@ -240,7 +241,7 @@ function run(state: State, key: string, input: SingleDecreeInput<Value>): void {
         state.effects.push({ kind: 'trace', event: { ...effect.event, key } });
         break;
       case 'commit':
-        // Says that the value is chosen; the status below says so too.
+        // The chosen value is read from the status below.
         break;
       case 'readReady':
       case 'reject':

@@ -1,4 +1,4 @@
-/** Single-decree Paxos, the real one, in words. */
+/** Runs and narrates single-decree Paxos in scenarios. */
 
 import { unreachable } from '#packages/core/invariant';
 import type { TraceEvent } from '../algorithm.ts';
@@ -29,7 +29,7 @@ import { createSingleDecree, type SingleDecreeInput } from './single-decree.ts';
 
 type Message = SingleDecreeMessage<string>;
 
-/** What comes out of the mailbox was put there by the same algorithm. */
+/** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): Message => message as Message;
 
 function create({ self, members, options, disk, random, nowMs }: MachineSetup): Machine {

@@ -1,17 +1,18 @@
 /**
- * Single-decree Paxos (Lamport, "Paxos Made Simple"), pure: nodes agree on one value, once. Every node is proposer,
- * acceptor and learner.
+ * Single-decree Paxos (Lamport, "Paxos Made Simple"), pure: nodes agree on one value, once. Every
+ * node is proposer, acceptor and learner.
  *
  *     proposer                     acceptors
- *     prepare 1.A  ------------->  promise nothing below 1.A        (on disk before it is said)
+ *     prepare 1.A  ------------->  promise nothing below 1.A (persisted first)
  *                  <-------------  promise 1.A, accepted: ...
  *     a majority: take the value of the highest ballot reported, else its own
- *     accept 1.A v ------------->  unless something higher was promised: accept      (on disk before it is said)
+ *     accept 1.A v ------------->  unless something higher was promised: accept (persisted first)
  *                  <-------------  accepted 1.A
- *     a majority: v is chosen, for ever
+ *     a majority: v is chosen
  *     learn v      ------------->
  *
- * The parts: `acceptor` the memory; `proposer` both phases; `learner` what is chosen; `core` the state they share.
+ * The parts: `acceptor` the durable state; `proposer` both phases; `learner` what is chosen; `core`
+ * the state they share.
  */
 
 import { broken, unreachable } from '#packages/core/invariant';
@@ -53,19 +54,19 @@ export interface SingleDecreeStatus<Value> {
   readonly ballot: Ballot | undefined;
   /** Set once this incarnation knows that the value is chosen. */
   readonly chosen: { readonly value: Value } | undefined;
-  /** Who promised, or accepted, in that ballot so far. */
+  /** The acceptors that have responded in the current phase. */
   readonly answered: readonly NodeId[];
 }
 
 export interface SingleDecreeNode<Value> {
-  /** Pure but for the object's own state: the same inputs give the same effects. Throws on a broken invariant. */
+  /** Deterministic: the same inputs produce the same effects. Throws on a broken invariant. */
   step(input: SingleDecreeInput<Value>): readonly SingleDecreeEffect<Value>[];
   status(): SingleDecreeStatus<Value>;
 }
 
 /**
- * A node that continues from what its disk holds (no records: a new member). Values are JSON. Throws RangeError when the
- * configuration cannot be used and BrokenInvariant when the records are not a single-decree node's.
+ * Creates a node from its durable records, which are empty on first start. Values are JSON. Throws
+ * RangeError on an invalid configuration and BrokenInvariant on invalid records.
  */
 export function createSingleDecree<Value>(
   config: SingleDecreeConfig,
@@ -177,7 +178,7 @@ function onMessage<V>(node: SingleDecree<V>, from: NodeId, message: SingleDecree
 /** The acceptor's side of phase 1. */
 function onPrepare<V>(node: SingleDecree<V>, from: NodeId, message: MessageOf<'prepare', V>): void {
   const { ballot } = message;
-  if (answerKnown(node, from) || refuse(node, from, 'prepare', ballot)) return;
+  if (replyIfChosen(node, from) || refuse(node, from, 'prepare', ballot)) return;
   preempt(node, ballot);
   const { promised: before, accepted } = node.acceptor;
   if (node.acceptor.promise(ballot)) node.out.persist({ kind: 'promise', ballot });
@@ -190,28 +191,28 @@ function onPrepare<V>(node: SingleDecree<V>, from: NodeId, message: MessageOf<'p
   });
   const promise = { kind: 'promise', ballot } as const;
   const reply = accepted === undefined ? promise : { ...promise, accepted };
-  // The promise, and every acceptance it tells of, must be on disk before it is told.
+  // The promise and the accepted proposal that it reports must be durable before it is sent.
   node.out.send(from, reply, node.out.lastSequence);
 }
 
 /** The acceptor's side of phase 2. */
 function onAccept<V>(node: SingleDecree<V>, from: NodeId, message: MessageOf<'accept', V>): void {
   const { ballot, value } = message;
-  if (answerKnown(node, from) || refuse(node, from, 'accept', ballot)) return;
+  if (replyIfChosen(node, from) || refuse(node, from, 'accept', ballot)) return;
   preempt(node, ballot);
   if (node.acceptor.accept(ballot, value)) node.out.persist({ kind: 'accept', ballot, value });
   node.trace?.({ ev: 'decreeAccepted', term: ballot.round, ballot, value });
   node.out.send(from, { kind: 'accepted', ballot }, node.out.lastSequence);
 }
 
-/** The end of every retransmission and of every late proposal: who knows tells. */
-function answerKnown<V>(node: SingleDecree<V>, from: NodeId): boolean {
+/** Replies with the chosen value, if known, which ends retransmissions and late proposals. */
+function replyIfChosen<V>(node: SingleDecree<V>, from: NodeId): boolean {
   if (node.chosen === undefined) return false;
   node.out.send(from, { kind: 'learn', ...node.chosen }, 0);
   return true;
 }
 
-/** A lower ballot than the one promised is refused, and its proposer told which one it has to beat. */
+/** Nacks a ballot below the promised one, and returns whether it did. */
 function refuse<V>(
   node: SingleDecree<V>,
   from: NodeId,

@@ -1,4 +1,4 @@
-/** What a single-decree node says about its decisions: enough to explain each of them and to check them from outside. */
+/** The trace events of single-decree Paxos, used to explain decisions and check invariants. */
 
 import type { NodeId } from '../algorithm.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -6,7 +6,7 @@ import type { AcceptedValue } from './messages.ts';
 
 /** `term` is the round of the ballot. */
 export type SingleDecreeTrace<Value> =
-  /** The proposer starts a ballot. `value` is what it would like. */
+  /** The proposer starts a ballot. `value` is its client's value. */
   | {
       readonly ev: 'decreePrepared';
       readonly term: number;
@@ -28,7 +28,10 @@ export type SingleDecreeTrace<Value> =
       readonly ballot: Ballot;
       readonly promised: Ballot;
     }
-  /** Exactly this quorum promised. `adopted`: whose report settled the value, or null where the proposer was free. */
+  /**
+   * This quorum promised. `adopted` is the reported proposal that determined the value, or null if
+   * there was none.
+   */
   | {
       readonly ev: 'decreeProposed';
       readonly term: number;
@@ -59,7 +62,10 @@ export type SingleDecreeTrace<Value> =
       readonly value: Value;
       readonly from: NodeId;
     }
-  /** The proposer gives its ballot up and tries again after this long, unless it learns before. `proposed`: some may have accepted its value. */
+  /**
+   * The proposer was preempted, and retries after `waitMs` unless it learns the value. If
+   * `proposed`, some acceptors may have accepted its value.
+   */
   | {
       readonly ev: 'decreeOvertaken';
       readonly term: number;
@@ -69,8 +75,8 @@ export type SingleDecreeTrace<Value> =
       readonly waitMs: number;
     };
 
-/** The same of a node that decides for many keys. */
+/** The events of a replica with one instance per key. */
 export type DecreeTrace =
-  /** The first event of every incarnation: for how many keys there is something on its disk. */
+  /** The first event of every incarnation, with the number of recovered keys. */
   | { readonly ev: 'decreesRecovered'; readonly decrees: number }
   | (SingleDecreeTrace<unknown> & { readonly key: string });

@@ -4,7 +4,7 @@ import type { NodeId } from '../algorithm.ts';
 import { quorumOf } from '../waiting.ts';
 import type { SingleDecreeStatus } from './single-decree.ts';
 
-/** So many keys are described: the others usually wait for the same thing. */
+/** Only this many keys are described: the others usually wait for the same thing. */
 export const describedKeys = 3;
 
 export function proposerText(

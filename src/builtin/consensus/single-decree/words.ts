@@ -1,4 +1,4 @@
-/** Protocol events of single-decree Paxos in words. */
+/** Describes the trace events of single-decree Paxos for reports. */
 
 import type { Ballot } from '../paxos/ballot.ts';
 import type { EventTellers } from '../words.ts';

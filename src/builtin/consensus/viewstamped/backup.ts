@@ -1,11 +1,17 @@
-/** Normal operation, the backups' side: operations are taken in order, and acknowledged once they are on disk. */
+/**
+ * Normal operation on a backup: it appends operations in order, and acknowledges them once they are
+ * durable.
+ */
 
 import type { NodeId } from '../algorithm.ts';
 import { commitUpTo, reaches, type Viewstamped, writeLog } from './core.ts';
 import type { MessageOf } from './messages.ts';
 import { askForState } from './state-transfer.ts';
 
-/** All or nothing: with only a part of it the log would be taken for the newest, and lack what earlier views committed. */
+/**
+ * Must be atomic. A partial log with the new view would count as most up to date, yet lack
+ * operations that earlier views committed.
+ */
 export function onStartView<C>(
   vr: Viewstamped<C>,
   from: NodeId,
@@ -24,7 +30,7 @@ export function onStartView<C>(
   acknowledge(vr, from);
 }
 
-/** The log is that of the view: normal operation begins. */
+/** Enters normal status, once the log matches the view's. */
 export function followPrimary<C>(vr: Viewstamped<C>, leader: NodeId): void {
   const { view: term, log } = vr;
   vr.status = { kind: 'backup' };
@@ -48,14 +54,17 @@ export function onPrepare<C>(
   acknowledge(vr, from);
 }
 
-/** In one view the log only grows, so what is here is the primary's. */
+/** The log is append-only within a view, so existing entries match the primary's. */
 function extend<C>(vr: Viewstamped<C>, { after, entries }: MessageOf<'prepare' | 'startView', C>) {
   const { lastIndex } = vr.log;
   const fresh = after > lastIndex ? [] : entries.slice(lastIndex - after);
   if (fresh.length > 0) writeLog(vr, vr.view, { after: lastIndex, entries: fresh });
 }
 
-/** The answer speaks only of what is on disk by now: a slow disk keeps no primary from knowing that it is followed, and no reads. */
+/**
+ * Acknowledges only the durable prefix, so that a slow disk delays neither heartbeat responses nor
+ * reads.
+ */
 export function onCommit<C>(
   vr: Viewstamped<C>,
   from: NodeId,

@@ -1,4 +1,4 @@
-/** The state of one replica, and the few changes to it that several parts share. */
+/** The state of a replica, and the transitions that its roles share. */
 
 import { broken } from '#packages/core/invariant';
 import type { AlgorithmConfig, NodeId, RequestId } from '../algorithm.ts';
@@ -20,22 +20,22 @@ import type {
 } from './messages.ts';
 import type { ViewstampedOptions } from './options.ts';
 
-/** What a primary knows of another replica. */
+/** The primary's replication progress for one backup. */
 export interface Backup {
   readonly node: NodeId;
-  /** The log of this view is on its disk up to here. */
+  /** The highest op-number that it has acknowledged in this view. */
   op: number;
   /** The next operation to send. */
   next: number;
-  /** When it last said anything in this view. */
+  /** The time of its last message in this view. */
   heardMs: number;
-  /** The newest confirmation round that it answered. */
+  /** The latest confirmation round that it acknowledged. */
   round: number;
 }
 
 export interface PendingRead {
   readonly request: RequestId;
-  /** Everything acknowledged before the read was invoked is at or before this place. */
+  /** Everything acknowledged before the read was invoked is at or before this op-number. */
   readonly readIndex: number;
   /** The first confirmation round that begins after the read was invoked. */
   readonly round: number;
@@ -44,12 +44,15 @@ export interface PendingRead {
 export interface Primary {
   readonly kind: 'primary';
   readonly backups: readonly Backup[];
-  /** The last operation that the view began with: all that earlier views may have committed. */
+  /**
+   * The op-number at the start of the view, which covers everything that earlier views may have
+   * committed.
+   */
   readonly start: number;
-  /** By place in the log. */
+  /** By op-number. */
   readonly pending: Map<number, RequestId>;
   readonly backlog: Backlog;
-  /** In order of arrival, hence of round and of place. */
+  /** In order of arrival, hence of round and of op-number. */
   readonly reads: PendingRead[];
   round: number;
   nextRoundMs: number;
@@ -58,11 +61,11 @@ export interface Primary {
 /** The view is entered, but this replica does not have its log yet. */
 export interface ViewChange<Command> {
   readonly kind: 'view-change';
-  /** The others that want this view, and how much they know to be committed. */
+  /** The senders of `startViewChange`, with their commit-numbers. */
   readonly wanted: Map<NodeId, number>;
-  /** At the primary of the new view: what the others have told of their logs. */
+  /** On the new primary: the `doViewChange` messages received. */
   readonly told: Map<NodeId, MessageOf<'doViewChange', Command>>;
-  /** When to say it again. */
+  /** The time of the next retransmission. */
   nextMs: number;
 }
 
@@ -76,42 +79,48 @@ export interface Viewstamped<Command> {
   readonly trace: TraceSink;
   nowMs: number;
   view: number;
-  /** The last view in which the log was in use here. Equal to `view`: this replica takes part in normal operation. */
+  /** The last view in which the status was normal. Equals `view` during normal operation. */
   lastNormal: number;
   /** The writes that made `view` and `lastNormal` durable. */
   viewSequence: number;
   normalSequence: number;
   durableSequence: number;
   commit: number;
-  /** The last place handed over as a commit effect, or in a snapshot. */
+  /** The last op-number delivered to the state machine by a commit effect or snapshot. */
   emitted: number;
   status: { readonly kind: 'backup' } | Primary | ViewChange<Command>;
-  /** When the primary was last heard or, in a view change, when a majority came to want it. */
+  /**
+   * The time of the primary's last message or, in a view change, of reaching a `startViewChange`
+   * majority.
+   */
   heardMs: number;
-  /** View changes in a row that led to nothing. */
+  /** Consecutive failed view changes. */
   failures: number;
   snapshot: Snapshot | undefined;
   readonly gatherer: SnapshotGatherer;
   readonly sendings: SnapshotSendings;
-  /** What this replica asked for last, and when. */
+  /** The last `getState` request. */
   asked: { readonly view: number; readonly op: number; readonly atMs: number };
 }
 
-/** The replicas lead in turns: with A, B and C view 1 is A's, view 2 B's, view 4 A's again. Nobody leads view 0. */
+/** Primaries rotate round-robin, starting with the first member in view 1. View 0 has none. */
 export const primaryOf = (view: number, members: readonly NodeId[]): NodeId =>
   members[(view - 1) % members.length] ?? broken(`nobody leads view ${view}`);
 
-/** What is not answered for so long is said again. */
+/** The retransmission timeout. */
 export const retryMs = <C>({ config }: Viewstamped<C>): number =>
   config.timing.electionTimeoutMs / 2;
 
-/** Whether this log is the sender's up to where the message goes on. */
+/** Whether this log matches the sender's up to the start of its suffix. */
 export const reaches = <C>(
   { log, commit }: Viewstamped<C>,
   { after, afterView }: LogEnd<C>,
 ): boolean => after <= commit || log.termAt(after) === afterView;
 
-/** The end of this log, after `op`; without most of what is committed up to `known`, which who lacks it asks for. */
+/**
+ * The log suffix after `op`, with at most one batch of the operations committed up to `known`. The
+ * receiver gets earlier ones by state transfer.
+ */
 export function logEnd<C>(
   { log, commit, config }: Viewstamped<C>,
   op: number,
@@ -122,10 +131,13 @@ export function logEnd<C>(
   return { after, afterView, entries: log.from(after + 1, log.lastIndex) };
 }
 
-/** The log is what it was up to `after`, then these, all in use in `view`. What is there already is not written again. */
+/**
+ * Replaces the log after `tail.after` and records `view` as the last normal view. Entries that
+ * already match are not rewritten.
+ */
 export function writeLog<C>(vr: Viewstamped<C>, view: number, tail: Tail<C>): void {
   const { log, out, commit } = vr;
-  // What is committed is the same everywhere, and may go on behind the end of a message that was late.
+  // Never truncate the committed prefix, which may extend beyond a delayed message.
   const after = Math.max(tail.after, commit);
   const entries = tail.entries.slice(after - tail.after);
   const keep = after + log.countPresent(after, entries);
@@ -155,7 +167,7 @@ function traceAppend<C>(vr: Viewstamped<C>, after: number, entries: readonly Ent
   });
 }
 
-/** Everything up to `op` is committed. A smaller number than before changes nothing. */
+/** Advances the commit-number to `op`, if that is higher. */
 export function commitUpTo<C>(
   vr: Viewstamped<C>,
   op: number,
@@ -170,7 +182,7 @@ export function commitUpTo<C>(
   vr.trace?.(matches === undefined ? event : { ...event, matches });
 }
 
-/** Hand over what is committed, in order, a bounded number at a time. */
+/** Emits commit effects in order, a bounded number per step. */
 export function emitCommitted<C>(vr: Viewstamped<C>): void {
   const { status, log, out } = vr;
   const { maxCommitsPerStep } = internalLimitsOf(vr.config);

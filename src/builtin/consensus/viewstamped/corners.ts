@@ -1,9 +1,9 @@
-/** Corners that only Viewstamped Replication has. */
+/** Coverage points specific to Viewstamped Replication. */
 
 import type { CornerPart } from '../invariants/corner-part.ts';
 
 export const viewstampedCorners: CornerPart = {
-  // The next primary is known: nobody asks whether it is welcome.
+  // Primaries rotate, so there is no pre-vote.
   without: ['election-refused-in-advance', 'follower-read'],
   corners: {
     'view-change-joined': 'a replica joins a view change that another started',

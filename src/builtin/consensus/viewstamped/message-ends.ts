@@ -1,4 +1,4 @@
-/** Which events of Viewstamped Replication show that a message was sent or had arrived. */
+/** Maps the trace events of Viewstamped Replication to message sends and receipts. */
 
 import { arrivedAs, type MessageEndOf, sentAs } from '../message-ends.ts';
 

@@ -1,16 +1,21 @@
-/** What the replicas of Viewstamped Replication say to each other and write down. Named as in the paper; JSON throughout. */
+/**
+ * The messages and durable records of Viewstamped Replication, named as in the paper. All are JSON.
+ */
 
 import type { Entry } from '../raft/messages.ts';
 import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
 
-/** An operation in the log. `term`: the view in which it was proposed, which with its place makes its viewstamp. */
+/**
+ * An operation in the log. `term` is the view in which it was proposed; with the op-number it forms
+ * the viewstamp.
+ */
 export type { Entry };
 
-/** Everything up to `index`, which was proposed in view `term`, in one state. */
+/** The state after the operation at `index`, which was proposed in view `term`. */
 export interface Snapshot {
   readonly index: number;
   readonly term: number;
-  /** The replica's; never looked into. */
+  /** Opaque state machine data. */
   readonly state: unknown;
 }
 
@@ -20,28 +25,34 @@ export interface Tail<Command> {
   readonly entries: readonly Entry<Command>[];
 }
 
-/** The end of a log, up to its last operation. Whoever has the one at `after` from the same view, `afterView`, has all before it, too. */
+/**
+ * A log suffix. A log whose operation at `after` is from `afterView` also matches all earlier
+ * operations.
+ */
 export interface LogEnd<Command> extends Tail<Command> {
   readonly afterView: number;
 }
 
-/** What tells which of two logs has more to say: the one that was in use in the later view, then the longer one. */
+/** A log summary. The more up-to-date log has the later normal view, then the higher op-number. */
 export interface LogClaim {
   /** The last view in which the replica took part in normal operation. */
   readonly lastNormal: number;
-  /** The number of its last operation. */
+  /** The op-number. */
   readonly op: number;
 }
 
-/** `view`: the sender's. A lower one than the receiver's makes a message void. */
+/** `view` is the sender's. Messages from a lower view than the receiver's are ignored. */
 export type ViewstampedMessage<Command> =
-  /** Normal operation: the primary's order. */
+  /** Normal operation: the primary replicates operations. */
   | ({
       readonly kind: 'prepare';
       readonly view: number;
       readonly commit: number;
     } & Tail<Command>)
-  /** The primary is there. `op`: the receiver should have all up to here. `round`: an answer confirms the reads that wait for it. */
+  /**
+   * The primary's heartbeat. The backup should have the log up to `op`. Acknowledging `round`
+   * confirms pending reads.
+   */
   | {
       readonly kind: 'commit';
       readonly view: number;
@@ -49,36 +60,38 @@ export type ViewstampedMessage<Command> =
       readonly op: number;
       readonly round: number;
     }
-  /** The log of the view is on the sender's disk up to `op`. `round`: of the `commit` that is answered, else 0. */
+  /**
+   * The view's log is durable on the sender up to `op`. `round` echoes a `commit` message, or is 0.
+   */
   | {
       readonly kind: 'prepareOk';
       readonly view: number;
       readonly op: number;
       readonly round: number;
     }
-  /** View change: the sender wants this view, and knows so much to be committed. */
+  /** Requests a view change, and reports the sender's commit-number. */
   | { readonly kind: 'startViewChange'; readonly view: number; readonly commit: number }
-  /** To the primary of the new view: what follows the operations that both know to be committed. */
+  /** Sends the new primary the log suffix after the operations that both know to be committed. */
   | ({
       readonly kind: 'doViewChange';
       readonly view: number;
       readonly commit: number;
     } & LogClaim &
       LogEnd<Command>)
-  /** The view has begun with this log, or has come to it since. More may follow as `prepare`. */
+  /** Installs the view's log on a backup. Further operations may follow as `prepare`. */
   | ({
       readonly kind: 'startView';
       readonly view: number;
       readonly commit: number;
     } & LogEnd<Command>)
-  /** State transfer: what follows `op`, up to which the sender has what counts in this view? `chunk`: of a snapshot that is on its way. */
+  /** State transfer: requests the operations after `op`, or the next `chunk` of a snapshot. */
   | {
       readonly kind: 'getState';
       readonly view: number;
       readonly op: number;
       readonly chunk?: SnapshotPlace;
     }
-  /** All of these are committed, and more: up to `commit`. */
+  /** A batch of committed operations, with the sender's commit-number. */
   | ({
       readonly kind: 'newState';
       readonly view: number;
@@ -96,14 +109,14 @@ export type MessageOf<Kind extends ViewstampedMessage<unknown>['kind'], Command>
   { readonly kind: Kind }
 >;
 
-/** What survives a crash, in the order written. */
+/** WAL records, replayed in order on recovery. */
 export type ViewstampedRecord<Command> =
-  /** Nothing of a lower view counts any more. */
+  /** Lower views are abandoned. */
   | { readonly kind: 'view'; readonly view: number }
   /**
-   * The log is now what it was up to `after`, then these, and is in use in `view`. One record: between two, a crash could leave a new log
-   * that seems to be of an old view. `commit`: what was known then.
+   * Replaces the log after `after`, with `view` as the last normal view. This is one record, or a
+   * crash could leave the new log with the old view. `commit` is the commit-number at that time.
    */
   | ({ readonly kind: 'log'; readonly view: number; readonly commit: number } & Tail<Command>)
-  /** The log begins behind this, whatever was written before. */
+  /** Replaces the whole log. */
   | ({ readonly kind: 'snapshot' } & Snapshot);

@@ -4,15 +4,19 @@ import { type OptionTable, readOptions } from '../options.ts';
 
 export interface ViewstampedOptions {
   /**
-   * `quorum`: a primary answers a read only after a majority has confirmed its view since the read came in.
-   * `local-leader`: whoever takes itself for the primary answers at once. Unsafe (stale reads); for demonstration.
+   * - `quorum`: the primary serves a read once a majority has confirmed its view after the read
+   *   arrived.
+   * - `local-leader`: the primary serves it immediately, even if deposed. This demonstrates stale
+   *   reads.
    */
   readonly reads: 'quorum' | 'local-leader';
-  /** Whether a primary that no majority answers asks for the next view. The paper's does not. */
+  /** Whether a primary that loses its majority starts a view change. In the paper, it does not. */
   readonly checkQuorum: boolean;
   /**
-   * What a replica does that has missed the beginning of a view. `corrected`: it keeps its log until it has the new one. `published`: it first
-   * removes what it does not know to be committed, as the paper says. Unsafe (loses operations); for demonstration.
+   * How a replica catches up after missing a view change.
+   * - `corrected`: it keeps its log until it has the new one.
+   * - `published`: it first truncates to its commit-number, as in the paper. This demonstrates lost
+   *   operations.
    */
   readonly stateTransfer: 'corrected' | 'published';
 }
@@ -35,6 +39,6 @@ export const viewstampedOptionTable: OptionTable<ViewstampedOptions> = {
   },
 };
 
-/** Defaults for what is left out. Throws RangeError that names an unknown option or value and what is allowed. */
+/** Applies defaults. Throws RangeError for an unknown option or value. */
 export const viewstampedOptions = (given: Readonly<Record<string, unknown>>): ViewstampedOptions =>
   readOptions('viewstamped', viewstampedOptionTable, given);

@@ -1,12 +1,13 @@
 /**
- * Normal operation, the primary's side. It gives the order, and what a majority has on disk is committed:
+ * Normal operation, the primary's side. It assigns op-numbers, and commits an operation once it is
+ * durable on a majority:
  *
  *     client      primary                 backups
- *     write ----> at place 7
+ *     write ----> op-number 7
  *                 prepare 7 ------------>
- *                           <------------ prepareOk 7      on their disks, as on the primary's
+ *                           <------------ prepareOk 7      once durable
  *          <----- committed, executed
- *                 commit 7 ------------->                  with the next operation, or alone after a while
+ *                 commit 7 ------------->                  piggybacked, or sent when idle
  */
 
 import { isMajority, majorityOf } from '#packages/core/quorum';
@@ -22,7 +23,10 @@ import {
 } from './core.ts';
 import type { MessageOf } from './messages.ts';
 
-/** This replica has the log of the view, which nobody else can begin. `op`: what all who told their logs know to be committed. */
+/**
+ * Becomes primary after adopting the view's log. `op` is the lowest commit-number in the
+ * `doViewChange` quorum.
+ */
 export function beginView<C>(vr: Viewstamped<C>, op: number): void {
   const { view, log, commit, nowMs } = vr;
   const { lastIndex, lastTerm } = log;
@@ -48,11 +52,14 @@ export function beginView<C>(vr: Viewstamped<C>, op: number): void {
   for (const backup of primary.backups) sendStartView(vr, primary, backup, op);
 }
 
-/** Committed before the view began: who lacks much of it gets that first, in small parts. */
+/** The committed part of the view's initial log. A lagging backup first fetches it in batches. */
 export const committedBefore = <C>({ commit }: Viewstamped<C>, { start }: Primary): number =>
   Math.min(commit, start);
 
-/** Only what the view began with has to come whole. The rest may be too long for one message, and follows as usual. */
+/**
+ * Only the view's initial log must arrive atomically. Later operations may not fit in one message,
+ * and follow as prepares.
+ */
 export function sendStartView<C>(
   vr: Viewstamped<C>,
   primary: Primary,
@@ -86,7 +93,7 @@ export function propose<C>(vr: Viewstamped<C>, request: RequestId, command: C): 
   for (const backup of primary.backups) sendPrepares(vr, primary, backup);
 }
 
-/** The backups' disks and ours work at the same time: these messages wait for no write of operations. */
+/** Replicates in parallel with the primary's own disk write. */
 function sendPrepares<C>(vr: Viewstamped<C>, { start }: Primary, backup: Backup): void {
   const { log, view, commit, config } = vr;
   const { maxBatchEntries, maxInflight } = config.limits;
@@ -121,9 +128,12 @@ export function onPrepareOk<C>(
   sendPrepares(vr, primary, backup);
 }
 
-/** What a majority has on disk in this view, this replica like the others. */
+/**
+ * Commits the prefix that is durable on a majority in this view. The primary counts like any
+ * backup.
+ */
 export function commitByMajority<C>(vr: Viewstamped<C>, { backups }: Primary): void {
-  // The log may have been on this disk before: of an older view.
+  // Operations persisted in an older view count only once this normal view is durable.
   const own = vr.durableSequence >= vr.normalSequence ? vr.log.durableIndex : 0;
   const ops = [own, ...backups.map(({ op }) => op)].sort((a, b) => b - a);
   const op = ops[majorityOf(ops.length) - 1] ?? 0;
@@ -132,14 +142,17 @@ export function commitByMajority<C>(vr: Viewstamped<C>, { backups }: Primary): v
   commitUpTo(vr, op, { [vr.self]: own, ...matches });
 }
 
-/** Whether a majority answered within the last election timeout. Without one nothing can be committed. */
+/**
+ * Whether a majority responded within the last election timeout. Without one nothing can be
+ * committed.
+ */
 export function isHeard<C>({ nowMs, config }: Viewstamped<C>, { backups }: Primary): boolean {
   const sinceMs = nowMs - config.timing.electionTimeoutMs;
   const heard = backups.filter(({ heardMs }) => heardMs > sinceMs).length;
   return isMajority(heard + 1, backups.length + 1);
 }
 
-/** Shows that the primary is there, tells what is committed, and confirms reads. */
+/** Sends heartbeats with the commit-number. Their acknowledgements confirm reads. */
 export function startRound<C>(vr: Viewstamped<C>, primary: Primary): void {
   const { view, commit, log } = vr;
   primary.round += 1;
@@ -147,7 +160,8 @@ export function startRound<C>(vr: Viewstamped<C>, primary: Primary): void {
   const { round } = primary;
   vr.trace?.({ ev: 'roundStarted', term: view, round });
   for (const { node, next } of primary.backups) {
-    // What has left the log cannot be sent. It has to be asked for.
+    // If the backup needs compacted operations, advertise the end of the log to trigger a state
+    // transfer.
     const op = next > log.offset ? next - 1 : log.lastIndex;
     vr.out.send(node, { kind: 'commit', view, commit, op, round }, vr.viewSequence);
   }

@@ -1,4 +1,4 @@
-/** From the records of a write-ahead log back to the state they describe. */
+/** Recovers a replica's state from its write-ahead log. */
 
 import { broken } from '#packages/core/invariant';
 import { RaftLog } from '../raft/log.ts';
@@ -8,7 +8,7 @@ export interface Recovered<Command> {
   /** 0: this is the first start. */
   readonly view: number;
   readonly lastNormal: number;
-  /** More may be: this is what was known at the last write. */
+  /** A lower bound: the commit-number at the last write. */
   readonly commit: number;
   readonly log: RaftLog<Command>;
   readonly snapshot: Snapshot | undefined;

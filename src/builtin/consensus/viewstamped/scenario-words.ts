@@ -1,4 +1,4 @@
-/** What the trace events and messages of Viewstamped Replication mean, in sentences. */
+/** Narrates the trace events and messages of Viewstamped Replication in scenarios. */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import type { TraceEvent } from '../algorithm.ts';
@@ -7,7 +7,7 @@ import { commandLabel } from '../scenario/logged.ts';
 import type { Facts, LogPlace } from '../scenario/terms.ts';
 import type { Entry, ViewstampedMessage } from './messages.ts';
 
-/** What comes out of the mailbox was put there by the same algorithm. */
+/** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): ViewstampedMessage<LogCommand> =>
   message as ViewstampedMessage<LogCommand>;
 
@@ -96,7 +96,7 @@ function logSaid(self: string, event: TraceEvent): string | undefined {
   }
 }
 
-/** Refusals are silent: who has entered a later view does not answer. */
+/** Narrates the messages that have no narrated event, such as a silently ignored lower view. */
 export function viewstampedWhy(self: string, from: string, raw: unknown, before: Facts): string[] {
   const { kind, view } = decode(raw);
   if (view < before.term) {

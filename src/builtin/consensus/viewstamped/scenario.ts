@@ -1,4 +1,4 @@
-/** Viewstamped Replication, the real one, as a scenario sees it. */
+/** Runs Viewstamped Replication in scenarios. */
 
 import type { LogCommand } from '#packages/core/kv/command';
 import { enteredBy } from '../scenario/agreements.ts';
@@ -28,14 +28,14 @@ function facts(source: Parameters<ScenarioTerms['facts']>[0]): Facts {
   const { view, log } = recover<LogCommand>(source.records);
   const status = source.machine?.status();
   const places = Array.from({ length: log.lastIndex }, (_, i) => {
-    // What a snapshot stands for has left the log.
+    // Compacted operations are no longer in the log.
     if (i < log.offset) return source.decided[i] ?? { term: log.offsetTerm, label: 'snapshot' };
     const { term, command } = log.at(i + 1);
     return { term, label: commandLabel(command) };
   });
   return {
     role: status?.role ?? 'down',
-    // The first one begins by itself.
+    // The first view starts without a view change.
     term: Math.max(view, firstView),
     leader: status?.leader,
     vote: undefined,

@@ -1,17 +1,18 @@
 /**
- * State transfer: how a replica gets what it has missed. It keeps its log until it has the new one, and the view in which that was in use
- * stays the old one: in a view change that may come first, it still tells the truth.
+ * State transfer. A lagging replica keeps its log and its last normal view until it has the new
+ * log, so that it reports them correctly if a view change intervenes.
  *
- *     prepare, of a later view, or with a gap before it  <------- primary
- *     getState: I have all up to 10  ------->
- *                                    <-------  newState: 11 to 266, committed, of 9 000
- *     getState: I have all up to 266 ------->                     (or chunks of a snapshot that stands for them)
- *                                    <-------  ... until little is missing
- *                                    <-------  startView: the rest, at least all that the view began with
+ *                          <-------  prepare from a later view, or after a gap
+ *     getState after 10    ------->
+ *                          <-------  newState: 11 to 266 of 9 000 committed, or a snapshot chunk
+ *     getState after 266   ------->
+ *                          <-------  ... until the rest fits in one batch
+ *                          <-------  startView: at least the rest of the view's initial log
  *
- * The paper's replica removes first what it does not know to be committed. That may be the last copy but one of a committed operation; with
- * the option `stateTransfer: published` it is lost. What is committed is the same everywhere, so anybody may tell it, in any status: also the
- * replica whose log the next primary needs.
+ * In the paper, the replica first truncates its log to its commit-number. That can leave a
+ * committed operation on a minority and lose it, as `stateTransfer: published` demonstrates.
+ * Committed operations are identical on all replicas, so any replica may serve them in any status,
+ * also to the next primary.
  */
 
 import { broken } from '#packages/core/invariant';
@@ -22,27 +23,27 @@ import { commitUpTo, retryMs, type Viewstamped, writeLog } from './core.ts';
 import type { MessageOf, Snapshot, ViewstampedRecord } from './messages.ts';
 import { backupNamed, committedBefore, sendStartView } from './primary.ts';
 
-/** Up to here this log is for certain that of the view. */
+/** The op-number up to which this log is known to match the view's. */
 const certainOp = <C>({ lastNormal, view, log, commit }: Viewstamped<C>): number =>
   lastNormal === view ? log.lastIndex : commit;
 
-const isUnderWay = <C>(vr: Viewstamped<C>): boolean => vr.nowMs - vr.asked.atMs < retryMs(vr);
+const isInFlight = <C>(vr: Viewstamped<C>): boolean => vr.nowMs - vr.asked.atMs < retryMs(vr);
 
-/** Once: what is missing shows in every message until it is here. */
+/** Skips duplicate requests, because every message reveals the gap until it is filled. */
 export function askForState<C>(vr: Viewstamped<C>, from: NodeId): void {
   const isAsked = vr.asked.view === vr.view && vr.asked.op === certainOp(vr);
-  if (!isAsked || !isUnderWay(vr)) ask(vr, from);
+  if (!isAsked || !isInFlight(vr)) sendGetState(vr, from);
 }
 
-function ask<C>(vr: Viewstamped<C>, from: NodeId): void {
+function sendGetState<C>(vr: Viewstamped<C>, from: NodeId): void {
   const { view, nowMs, commit } = vr;
   const op = certainOp(vr);
   vr.asked = { view, op, atMs: nowMs };
   const chunk = vr.gatherer.wantedOf(from);
-  // What a snapshot covers may have come otherwise meanwhile.
-  const isOfUse = chunk !== undefined && chunk.index > commit;
-  const question = { kind: 'getState', view, op } as const;
-  vr.out.send(from, isOfUse ? { ...question, chunk } : question, vr.viewSequence);
+  // The operations that the snapshot covers may have arrived by another route meanwhile.
+  const isNeeded = chunk !== undefined && chunk.index > commit;
+  const request = { kind: 'getState', view, op } as const;
+  vr.out.send(from, isNeeded ? { ...request, chunk } : request, vr.viewSequence);
 }
 
 export function onGetState<C>(
@@ -69,10 +70,10 @@ function sendCommitted<C>(vr: Viewstamped<C>, to: NodeId, after: number): void {
   vr.out.send(to, { kind: 'newState', view, commit, after, entries }, vr.viewSequence);
 }
 
-function sendChunk<C>(vr: Viewstamped<C>, to: NodeId, question: SnapshotQuestion): void {
+function sendChunk<C>(vr: Viewstamped<C>, to: NodeId, request: SnapshotQuestion): void {
   const { nowMs, view, commit } = vr;
   const value = vr.snapshot ?? broken('committed operations are gone without a snapshot');
-  const chunk = vr.sendings.answer(to, question, { index: value.index, value }, nowMs);
+  const chunk = vr.sendings.answer(to, request, { index: value.index, value }, nowMs);
   if (chunk === undefined) return;
   vr.out.send(to, { kind: 'snapshot', view, commit, chunk }, vr.viewSequence);
 }
@@ -84,7 +85,7 @@ export function onNewState<C>(
 ): void {
   vr.heardMs = vr.nowMs;
   const { after, entries } = message;
-  // One that came twice must not double all that follows.
+  // Ignore duplicates, or each would start another stream of requests.
   if (vr.status.kind === 'primary' || after !== certainOp(vr)) return;
   const isPresent = vr.log.countPresent(after, entries) === entries.length;
   if (!isPresent) writeLog(vr, vr.lastNormal, message);
@@ -101,15 +102,15 @@ export function onSnapshot<C>(
   const before = vr.gatherer.wantedOf(from);
   const isOld =
     chunk.index <= vr.commit || (before?.index === chunk.index && before.number !== chunk.number);
-  if (vr.status.kind === 'primary' || (isOld && isUnderWay(vr))) return;
+  if (vr.status.kind === 'primary' || (isOld && isInFlight(vr))) return;
   if (chunk.index > vr.commit) {
     const gathered = vr.gatherer.take(from, chunk);
     if ('value' in gathered) install(vr, gathered.value as Snapshot);
   }
-  ask(vr, from);
+  sendGetState(vr, from);
 }
 
-/** The machine's state after `index`, which was handed over. */
+/** Compacts the log with a snapshot of the state machine at `index`. */
 export function compact<C>(vr: Viewstamped<C>, index: number, state: unknown): void {
   const { log } = vr;
   if (index > vr.emitted) broken(`a snapshot of ${index}, which is not applied`);
@@ -122,7 +123,7 @@ export function compact<C>(vr: Viewstamped<C>, index: number, state: unknown): v
   vr.sendings.forgetSilent(vr.nowMs);
 }
 
-/** What the disk has to hold from now on. */
+/** The contents of the WAL after compaction. */
 function generation<C>(
   { view, lastNormal, commit, log }: Viewstamped<C>,
   snapshot: Snapshot,
@@ -140,7 +141,8 @@ function install<C>(vr: Viewstamped<C>, snapshot: Snapshot): void {
   const { log, out, view } = vr;
   const { index, term, state } = snapshot;
   if (log.termAt(index) === term) {
-    // This log agrees up to there, and may go on with what the next primary needs: only that it is committed is news.
+    // The log matches the snapshot, and the next primary may need its suffix, so only advance the
+    // commit-number.
     commitUpTo(vr, index);
     return;
   }

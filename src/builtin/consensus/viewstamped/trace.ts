@@ -1,18 +1,19 @@
 /**
- * The protocol events that only Viewstamped Replication has. Its log tells of itself as Raft's and Omni-Paxos's do, with views for terms and
- * ballots: `voteSent` is a doViewChange, `synchronised` the moment from which a replica takes part in a view.
+ * The trace events specific to Viewstamped Replication. It also emits the log events of Raft and
+ * Omni-Paxos, with views as terms: `voteSent` is a `doViewChange`, and `synchronised` marks the
+ * return to normal status.
  */
 
 import type { NodeId } from '../algorithm.ts';
 
 export type ViewstampedTrace =
-  /** First event of an incarnation: the last view that this node entered, and the last one in which its log was in use. */
+  /** The first event of an incarnation: the recovered view and last normal view. */
   | { readonly ev: 'viewRecovered'; readonly term: number; readonly lastNormal: number }
-  /** This node has entered the view and asks all others to. */
+  /** This replica broadcast `startViewChange`. */
   | { readonly ev: 'viewWanted'; readonly term: number }
-  /** `from` wants the view, too. */
+  /** A `startViewChange` arrived from `from`. */
   | { readonly ev: 'viewWantedBy'; readonly term: number; readonly from: NodeId }
-  /** This node asks `from` for what follows `index`. */
+  /** This replica sent `from` a `getState` for the operations after `index`. */
   | {
       readonly ev: 'stateWanted';
       readonly term: number;

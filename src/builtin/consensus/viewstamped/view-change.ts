@@ -1,15 +1,17 @@
 /**
- * View changes. The next primary is known beforehand, so nobody competes; and it need not have the newest log, which the others tell it.
+ * View changes. The view number determines the next primary, so candidates do not compete. It need
+ * not have the latest log.
  *
- *     nothing of the primary for T      view + 1
- *     startViewChange ------> all       whoever hears of a later view enters it, and says so
- *     a majority wants it:
- *     doViewChange ---------> the new primary: my log, and the last view in which it was in use
- *                             from a majority: the log of the latest view, and of those the longest, holds all that was committed
- *                             <--------------- startView
- *     no startView in time              view + 1, and the timeout doubles
+ * 1. After a timeout, or on learning of a later view change, a replica broadcasts
+ *    `startViewChange`.
+ * 2. Once a majority has done so, it sends the new primary `doViewChange` with its log and last
+ *    normal view.
+ * 3. From a majority of these, the primary adopts the longest log of the latest normal view, which
+ *    holds all committed operations, and broadcasts `startView`.
+ * 4. If no `startView` arrives in time, replicas move to the next view and double the timeout.
  *
- * Who answers in a view has entered it on its disk: a restart finds it there, and nothing of an earlier view is accepted any more.
+ * A replica persists a view before sending in it, so that it rejects earlier views even after a
+ * restart.
  */
 
 import { unreachable } from '#packages/core/invariant';
@@ -31,10 +33,13 @@ import type { LogClaim, MessageOf, ViewstampedMessage } from './messages.ts';
 import { beginView, giveUpLead, isHeard, startRound } from './primary.ts';
 import { askForState } from './state-transfer.ts';
 
-/** Needs no change to begin: all logs are empty. A restart finds it on the disk, so that nobody begins it twice. */
+/**
+ * Starts without a view change, because all logs are empty. It is persisted, so a restart does not
+ * start it again.
+ */
 export const firstView = 1;
 
-/** From now on nothing of a lower view counts. */
+/** Persists the view and abandons all lower ones. */
 export function enterView<C>(vr: Viewstamped<C>, view: number): ViewChange<C> {
   giveUpLead(vr, 'higher-term');
   vr.view = view;
@@ -53,21 +58,21 @@ export function enterView<C>(vr: Viewstamped<C>, view: number): ViewChange<C> {
   return change;
 }
 
-/** Enters the view, and says so. */
+/** Starts a view change. */
 export function changeView<C>(vr: Viewstamped<C>, view: number): void {
   const change = enterView(vr, view);
   vr.trace?.({ ev: 'viewWanted', term: view });
   announce(vr, change);
 }
 
-/** What was lost is said again with it. */
+/** Sends or retransmits this replica's view change messages. */
 function announce<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
   const { view, viewSequence, commit } = vr;
   change.nextMs = vr.nowMs + retryMs(vr);
   for (const peer of vr.peers) {
     vr.out.send(peer, { kind: 'startViewChange', view, commit }, viewSequence);
   }
-  if (isWanted(vr, change)) tellLog(vr, change);
+  if (isWanted(vr, change)) sendDoViewChange(vr, change);
 }
 
 const isWanted = <C>({ peers }: Viewstamped<C>, { wanted }: ViewChange<C>): boolean =>
@@ -77,11 +82,14 @@ const changeTimeoutMs = <C>({ config, failures }: Viewstamped<C>): number =>
   config.timing.electionTimeoutMs *
   2 ** Math.min(failures, internalLimitsOf(config).viewstampedDoublings);
 
-/** When to give this view up. Without others who want it there is no use in going further. */
+/**
+ * When the view change times out. Without a majority it never does, since a higher view would not
+ * help.
+ */
 export const givesUpMs = <C>(vr: Viewstamped<C>, change: ViewChange<C>): number =>
   isWanted(vr, change) ? vr.heardMs + changeTimeoutMs(vr) : Number.POSITIVE_INFINITY;
 
-/** When this replica has waited long enough for whoever leads, or is to lead. */
+/** Handles the heartbeat and view change timers. */
 export function tickView<C>(vr: Viewstamped<C>): void {
   const { status, nowMs, view } = vr;
   switch (status.kind) {
@@ -107,7 +115,7 @@ export function tickView<C>(vr: Viewstamped<C>): void {
   }
 }
 
-/** Somebody is further: the view has begun, or is wanted. */
+/** Handles a message from a later view, which may or may not have started. */
 export function onLaterView<C>(
   vr: Viewstamped<C>,
   from: NodeId,
@@ -121,7 +129,8 @@ export function onLaterView<C>(
   enterView(vr, view);
   const isBegun = kind === 'prepare' || kind === 'commit';
   if (vr.options.stateTransfer === 'corrected' || !isBegun) return;
-  // As published: without what may not be committed, the replica is one of the view at once, and then asks for what it lacks.
+  // As published: truncate to the commit-number, enter normal status at once, and then fetch the
+  // rest.
   writeLog(vr, view, { after: vr.commit, entries: [] });
   followPrimary(vr, from);
 }
@@ -133,16 +142,16 @@ export function onStartViewChange<C>(
 ): void {
   const { status: change } = vr;
   if (change.kind !== 'view-change' || change.wanted.has(from)) return;
-  const wasWanted = isWanted(vr, change);
+  const hadMajority = isWanted(vr, change);
   change.wanted.set(from, commit);
   vr.trace?.({ ev: 'viewWantedBy', term: vr.view, from });
-  if (wasWanted || !isWanted(vr, change)) return;
+  if (hadMajority || !isWanted(vr, change)) return;
   vr.heardMs = vr.nowMs;
-  tellLog(vr, change);
+  sendDoViewChange(vr, change);
 }
 
-/** Leaves once everything written so far is on disk: the view, and the log that it speaks of. */
-function tellLog<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
+/** Sent once the view and the log that it describes are durable. */
+function sendDoViewChange<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
   const { view, lastNormal, log, commit, out } = vr;
   const primary = primaryOf(view, vr.config.members);
   if (primary === vr.self) tryToBegin(vr, change);
@@ -164,11 +173,14 @@ export function onDoViewChange<C>(
   tryToBegin(vr, change);
 }
 
-/** Whether `a` has more to say: it may hold committed operations that `b` lacks. */
-const saysMore = (a: LogClaim, b: LogClaim): boolean =>
+/** Whether log `a` may hold committed operations that `b` lacks. */
+const isMoreUpToDate = (a: LogClaim, b: LogClaim): boolean =>
   a.lastNormal > b.lastNormal || (a.lastNormal === b.lastNormal && a.op > b.op);
 
-/** The view begins as soon as a majority has told its logs, this replica included, and what the best of them holds is here. */
+/**
+ * Starts the view once a majority, including this replica, has reported its logs, and the most
+ * up-to-date one has arrived.
+ */
 export function tryToBegin<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
   const { self, view, log, peers } = vr;
   const { told } = change;
@@ -177,7 +189,7 @@ export function tryToBegin<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
   let best: LogClaim = { lastNormal: vr.lastNormal, op: log.lastIndex };
   let holder: readonly [NodeId, MessageOf<'doViewChange', C>] | undefined;
   for (const one of told) {
-    if (!saysMore(one[1], best)) continue;
+    if (!isMoreUpToDate(one[1], best)) continue;
     best = one[1];
     holder = one;
   }

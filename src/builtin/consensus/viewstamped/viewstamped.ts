@@ -1,21 +1,22 @@
 /**
- * Viewstamped Replication (Liskov and Cowling, "Viewstamped Replication Revisited", MIT 2012), pure.
+ * Viewstamped Replication (Liskov and Cowling, "Viewstamped Replication Revisited", MIT 2012),
+ * pure.
  *
  *     durable: view, lastNormal, log, commit          primary = members[(view - 1) mod n]
  *
  *     normal operation   prepare{view, entries, commit} -> in order, no gaps; on disk -> prepareOk{view, op}
  *                        a majority, the primary included -> committed        idle: commit{view, commit}
- *     view change        nothing heard for T, or a later view is wanted -> view on disk -> all: startViewChange{view}
- *                        a majority wants it -> the new primary: doViewChange{view, lastNormal, log, commit}
+ *     view change        nothing heard for T, or a later view change -> view on disk -> all: startViewChange{view}
+ *                        from a majority -> the new primary: doViewChange{view, lastNormal, log, commit}
  *                        from a majority: the log of max(lastNormal, op) -> all: startView{view, log, commit}
  *                        not done in time -> view + 1, and T doubles
  *
- * `primary` and `backup` are the two sides of normal operation, `view-change` and `state-transfer` the paper's other parts, `reads` an
- * addition, `core` the state. This file turns inputs into calls of them, and keeps the rule that holds for every message: only those of the
- * own view count, and one of a later view comes first of all a change of the own.
+ * `primary` and `backup` are the two sides of normal operation, `view-change` and `state-transfer`
+ * the paper's other parts, `reads` an addition, `core` the state. This file dispatches inputs. It
+ * drops messages from earlier views, and enters a later view before handling its message.
  *
- * Unlike the paper's replicas these have disks. A restart finds what was promised, so that nobody has to be asked for it, and a cluster comes
- * back that was down as a whole. Logs are told by their ends, not whole. Members cannot change.
+ * Unlike in the paper, replicas persist their state, so they need no recovery protocol and survive
+ * a whole-cluster crash. Messages carry log suffixes instead of whole logs. Membership is fixed.
  */
 
 import { broken, unreachable } from '#packages/core/invariant';
@@ -56,8 +57,8 @@ import { viewstampedWitness } from './witness.ts';
 type Message<C> = ViewstampedMessage<C>;
 
 /**
- * A replica that continues from what its disk holds (no records: its first start). Nothing here needs randomness. Throws RangeError when the
- * configuration cannot be used and BrokenInvariant when the records are not of this algorithm.
+ * Creates a replica from its durable records, which are empty on first start. Throws RangeError on
+ * an invalid configuration and BrokenInvariant on invalid records.
  */
 export function createViewstamped<Command>(
   config: AlgorithmConfig,
@@ -122,8 +123,8 @@ function stateOf<C>(
 }
 
 /**
- * A backup goes on where it was. A primary does not: it may have sent operations that its disk does not hold, and would give their places to
- * others. Somebody who was in a view change asks for it again.
+ * A backup resumes its view, and an interrupted view change restarts. A primary moves to the next
+ * view: it may have sent operations that it had not persisted, and would reuse their op-numbers.
  */
 function restart<C>(vr: Viewstamped<C>): void {
   const { view, lastNormal, self, config } = vr;
@@ -132,7 +133,7 @@ function restart<C>(vr: Viewstamped<C>): void {
   else if (lastNormal !== view) changeView(vr, view);
 }
 
-/** For the first time: everybody has the log of the first view, which is empty. */
+/** On first start, every replica already has the first view's log, which is empty. */
 function start<C>(vr: Viewstamped<C>): void {
   const primary = primaryOf(firstView, vr.config.members);
   enterView(vr, firstView);
@@ -213,7 +214,7 @@ function onDurable<C>(vr: Viewstamped<C>, sequence: number): void {
   else beginIfPossible(vr);
 }
 
-/** A new primary may have waited for its disk, or for what it lacked. */
+/** A new primary may have been waiting for a sync or a state transfer. */
 function beginIfPossible<C>(vr: Viewstamped<C>): void {
   if (vr.status.kind === 'view-change' && primaryOf(vr.view, vr.config.members) === vr.self) {
     tryToBegin(vr, vr.status);

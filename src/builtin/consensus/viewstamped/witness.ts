@@ -1,4 +1,4 @@
-/** What a replica says of its disk and of its promises: taken from the records and messages themselves. */
+/** Derives trace events from the records that a replica persists and the messages that it sends. */
 
 import type { AlgorithmConfig, NodeId } from '../algorithm.ts';
 import { chainOf, hashDecided } from '../hash.ts';
@@ -8,7 +8,7 @@ import { primaryOf } from './core.ts';
 import type { ViewstampedMessage, ViewstampedRecord } from './messages.ts';
 import type { Recovered } from './recovery.ts';
 
-/** Tells at once what this incarnation starts from. */
+/** Immediately traces the recovered state. */
 export function viewstampedWitness<C>(
   trace: NonNullable<TraceSink>,
   { view, lastNormal, log, snapshot }: Recovered<C>,

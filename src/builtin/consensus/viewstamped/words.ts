@@ -1,4 +1,4 @@
-/** The protocol events of Viewstamped Replication in words. */
+/** Describes the trace events of Viewstamped Replication for reports. */
 
 import { type EventTellers, span } from '../words.ts';
 

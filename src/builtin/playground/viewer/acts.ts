@@ -1,4 +1,4 @@
-/** What a reader does to the cluster, and how it stands in the address: `1200.kill.n3_1500.start.n3`. */
+/** The user's actions on the cluster, and their URL encoding: `1200.kill.n3_1500.start.n3`. */
 
 export type Deed = 'cut' | 'join' | 'kill' | 'start' | 'pause' | 'resume' | 'write' | 'read';
 
@@ -24,7 +24,7 @@ const deeds: readonly string[] = [
 export const actsText = (acts: readonly Act[]): string =>
   acts.map(({ ms, deed, node, other = '' }) => `${ms}.${deed}.${node}${other}`).join('_');
 
-/** What is nothing of the kind is left out, and so is a node that is not there. */
+/** Parses actions, skipping malformed ones and unknown nodes. */
 export function actsOf(text: string, nodes: readonly string[]): Act[] {
   return text.split('_').flatMap((part) => {
     const found = /^(\d+)\.([a-z]+)\.(n\d+)(n\d+)?$/.exec(part);
@@ -41,7 +41,7 @@ export function actsOf(text: string, nodes: readonly string[]): Act[] {
   });
 }
 
-/** Links that are cut at that time, as `n1n2`. */
+/** Links that are partitioned at that time, as `n1n2`. */
 export function cutsAt(acts: readonly Act[], ms: number): ReadonlySet<string> {
   const cut = new Set<string>();
   for (const { ms: atMs, deed, node, other } of acts) {

@@ -1,8 +1,8 @@
-/** Buttons and choices; time, and what moves it. */
+/** Buttons, drop-downs and playback controls. */
 
 import { h } from '#reports/kit/viewer/dom';
 
-/** Of a second, so much passes in a second. */
+/** Simulated seconds per real second. */
 const speeds = [
   ['1/100', 0.01],
   ['1/20', 0.05],
@@ -34,7 +34,7 @@ export function choice(
   return h('label', {}, `${label} `, select);
 }
 
-/** Buttons for time, and the clock. `next` goes to the next moment, or the one before. */
+/** The playback buttons and clock. `next` steps to the next or previous event. */
 export function timeControls(time: Time, next: (step: 1 | -1) => void) {
   const play = button('Play', 'Play or pause (space)', () => toggle());
   const clock = h('output', { class: 'clock' });

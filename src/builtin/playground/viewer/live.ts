@@ -1,4 +1,4 @@
-/** A world that runs in the page, which the reader can change. */
+/** An interactive simulation that runs in the browser. */
 
 import { recalled, remember } from '#reports/kit/viewer/address';
 import { traceKindOf } from '#src/builtin/consensus/algorithm-kind';
@@ -11,24 +11,27 @@ import { requestsTo } from './requests.ts';
 import type { Scene } from './show-scene.ts';
 import { namesOf, optionsOf, type Setup, World } from './world.ts';
 
-/** To come here takes a few seconds. */
+/** The latest start time that a URL may request. Simulating this far takes a few seconds. */
 const latestMs = 120_000;
 
-/** Those that tell what they do. */
+/** The algorithms that emit trace events. */
 const shown: readonly string[] = [...algorithms.values()]
   .filter((algorithm) => traceKindOf(algorithm) !== undefined)
   .map(({ name }) => name);
 
-/** More than half, or fewer to decide and more to elect a leader. None to choose from where the algorithm knows majorities only. */
+/**
+ * Majorities, and flexible quorums with a smaller replication quorum. Empty if the algorithm
+ * supports only majorities.
+ */
 const quorumsFor = (algorithm: string, nodes: number): readonly string[] =>
   'quorums' in algorithmNamed(algorithm).options
     ? ['majority', ...safeSizes(nodes).toReversed().slice(1)]
     : [];
 
-/** What the address says, or a cluster to begin with. */
+/** The setup from the URL, with defaults. */
 function setupOf(): Setup {
-  const asked = recalled('algorithm') ?? 'raft';
-  const algorithm = shown.includes(asked) ? asked : 'raft';
+  const requested = recalled('algorithm') ?? 'raft';
+  const algorithm = shown.includes(requested) ? requested : 'raft';
   const { fewestNodes = 1 } = algorithmNamed(algorithm);
   const count = Number(recalled('nodes'));
   const nodes = Number.isInteger(count) && count >= fewestNodes && count <= 9 ? count : 5;
@@ -42,7 +45,7 @@ function setupOf(): Setup {
   };
 }
 
-/** Another cluster, from its beginning. */
+/** Reloads the page with a new setup. */
 function restart(next: Setup): void {
   const { algorithm, nodes, seed, quorums } = next;
   location.hash = new URLSearchParams({
@@ -97,7 +100,7 @@ export class Live implements Scene {
     this.#world = new World(this.#setup, this.#acts);
   }
 
-  /** Goes to the time in the address; without one, to the first election, and plays. */
+  /** Seeks to the time in the URL, or else plays from the first election. */
   async begin(): Promise<void> {
     const at = Math.min(Number(recalled('at')) || 0, latestMs);
     if (at > 0) {
@@ -134,7 +137,7 @@ export class Live implements Scene {
   readonly onLink = (a: string, b: string): void =>
     this.onDeed(this.cuts().has(linkName(a, b)) ? 'join' : 'cut', a, b);
 
-  /** What was done later belongs to another course of things. */
+  /** Acting after a rewind starts a different execution, so later actions are discarded. */
   readonly onDeed = (deed: Deed, node: string, other?: string): void => {
     const ms = Math.ceil(this.time.ms);
     const done: Act = { ms, deed, node, ...(other === undefined ? {} : { other }) };

@@ -1,4 +1,4 @@
-/** What happened last, in sentences; the newest stands first. */
+/** The list of recent events, newest first. */
 
 import { h } from '#reports/kit/viewer/dom';
 import { lastBefore, type Moment, type Recording } from '../recording.ts';

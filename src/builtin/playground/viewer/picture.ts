@@ -1,4 +1,4 @@
-/** The nodes in a ring, the links between them, and messages on their way. */
+/** Draws the nodes in a ring, with their links and in-flight messages. */
 
 import { lostCross } from '#reports/kit/viewer/charts/messages';
 import { s } from '#reports/kit/viewer/dom';
@@ -8,8 +8,8 @@ import { linkName } from './acts.ts';
 
 const size = { width: 560, height: 440, ring: 160, node: 36 } as const;
 
-/** Where there are more messages at once, their names would hide each other. */
-const mostNames = 14;
+/** With more messages in flight, their labels would overlap. */
+const labelsMax = 14;
 
 interface Point {
   readonly x: number;
@@ -29,15 +29,15 @@ function pointOf(at: number, count: number): Point {
   };
 }
 
-const between = (a: Point, b: Point, share: number): Point => ({
-  x: a.x + (b.x - a.x) * share,
-  y: a.y + (b.y - a.y) * share,
+const between = (a: Point, b: Point, fraction: number): Point => ({
+  x: a.x + (b.x - a.x) * fraction,
+  y: a.y + (b.y - a.y) * fraction,
 });
 
 /** Where a line between two nodes leaves their circles. */
 function edges(a: Point, b: Point): readonly [Point, Point] {
-  const share = size.node / Math.hypot(b.x - a.x, b.y - a.y);
-  return [between(a, b, share), between(a, b, 1 - share)];
+  const fraction = size.node / Math.hypot(b.x - a.x, b.y - a.y);
+  return [between(a, b, fraction), between(a, b, 1 - fraction)];
 }
 
 const states = { down: 'down', paused: 'paused' } as const;
@@ -61,7 +61,7 @@ function nodeMark(name: string, { x, y }: Point) {
   };
 }
 
-/** `onLink` is told when the reader wants a link cut or whole again. */
+/** `onLink` is called when the user partitions or heals a link. */
 export function createPicture(
   nodes: readonly string[],
   onLink: ((a: string, b: string) => void) | undefined,
@@ -106,7 +106,7 @@ export function createPicture(
       }
       for (const { node, show } of marks) show(stateAt(recording, node, ms), recording.era);
       const messages = messagesAt(recording.messages, ms);
-      const named = messages.filter(({ purpose }) => purpose !== 'alive').length <= mostNames;
+      const named = messages.filter(({ purpose }) => purpose !== 'alive').length <= labelsMax;
       flying.replaceChildren(
         ...messages.map((message) =>
           dot(message, ms, placeOf, named && message.purpose !== 'alive'),
@@ -116,10 +116,10 @@ export function createPicture(
   };
 }
 
-/** No message takes longer, but for a few that a fault holds up. */
+/** The maximum message latency, except for a few messages that a fault delays. */
 const longestMs = 1000;
 
-/** Those on their way; they are sorted by when they were sent. */
+/** The messages in flight at `ms`. `messages` is sorted by send time. */
 function messagesAt(messages: readonly Message[], ms: number): Message[] {
   const found: Message[] = [];
   for (let at = messages.length - 1; at >= 0; at -= 1) {
@@ -137,14 +137,14 @@ function dot(
   placeOf: (node: string) => Point,
   isNamed: boolean,
 ): SVGElement {
-  const share = endMs === undefined ? 0.5 : (ms - sentMs) / (endMs - sentMs || 1);
+  const fraction = endMs === undefined ? 0.5 : (ms - sentMs) / (endMs - sentMs || 1);
   // A lost message ends halfway.
   const [a, b] = edges(placeOf(from), placeOf(to));
-  const { x, y } = between(a, b, isLost ? share / 2 : share);
+  const { x, y } = between(a, b, isLost ? fraction / 2 : fraction);
   return s(
     'g',
     { class: `message ${purpose}` },
-    isLost && share > 0.6
+    isLost && fraction > 0.6
       ? lostCross(x, y)
       : s('circle', { cx: x.toFixed(1), cy: y.toFixed(1), r: purpose === 'alive' ? '3' : '5' }),
     isNamed ? s('text', { x: (x + 8).toFixed(1), y: (y - 6).toFixed(1) }, name) : null,

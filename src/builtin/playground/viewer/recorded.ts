@@ -1,4 +1,4 @@
-/** A run that was recorded elsewhere: it can be looked at, and not changed. */
+/** A read-only scene that replays a recorded run. */
 
 import { recalled, remember } from '#reports/kit/viewer/address';
 import type { PlaygroundData } from '../data.ts';

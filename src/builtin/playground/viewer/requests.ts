@@ -1,4 +1,4 @@
-/** What the reader's clients ask for, and their answers in words. */
+/** The client requests that the user can send, and descriptions of their responses. */
 
 import type { Command, Query } from '#packages/core/kv/command';
 import { algorithmNamed } from '#src/builtin/consensus/algorithms';
@@ -6,7 +6,7 @@ import { algorithmNamed } from '#src/builtin/consensus/algorithms';
 interface Request {
   readonly call: Command | Query;
   readonly words: string;
-  /** What the result says. */
+  /** Describes the result. */
   readonly answer: (result: unknown) => string;
 }
 
@@ -16,11 +16,11 @@ const key = 'x';
 
 export const refusals = { fail: 'refused', unknown: 'no response (indeterminate)' } as const;
 
-/** Whether a key gets one value, for ever. Whoever proposes another one is told which. */
+/** Whether keys are write-once, so that later proposals return the chosen value. */
 const isChosenOnce = (algorithm: string): boolean =>
   algorithmNamed(algorithm).scenario.traits.includes('value');
 
-/** What can be asked for, as buttons call it. */
+/** The available requests, with their button labels. */
 export const requestsTo = (algorithm: string): readonly (readonly [Asking, string])[] =>
   isChosenOnce(algorithm)
     ? [['write', `propose ${key}`]]

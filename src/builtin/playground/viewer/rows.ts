@@ -1,4 +1,4 @@
-/** A row for each node: what it is, its log, and what can be done to it. */
+/** One row per node, with its role, log and action buttons. */
 
 import { h } from '#reports/kit/viewer/dom';
 import type { NodeState, Recording } from '../recording.ts';
@@ -6,12 +6,12 @@ import { stateAt } from '../recording.ts';
 import type { Deed } from './acts.ts';
 import type { Asking } from './requests.ts';
 
-/** `onDeed`: left out where nothing can be changed. */
+/** `onDeed` is absent in a read-only scene. */
 export interface Shown {
   readonly nodes: readonly string[];
-  /** Those that serve clients; left out: all. */
+  /** The nodes that serve clients. Defaults to all. */
   readonly servers?: readonly string[];
-  /** What these can be asked for, as buttons call it. */
+  /** The available requests, with their button labels. */
   readonly requests?: readonly (readonly [Asking, string])[];
   readonly onDeed?: (deed: Deed, node: string) => void;
 }

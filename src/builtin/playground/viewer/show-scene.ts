@@ -1,4 +1,4 @@
-/** The page of a scene: the cluster at a moment, moved on frame by frame. */
+/** Lays out a scene and animates it. */
 
 import { h } from '#reports/kit/viewer/dom';
 import type { Recording } from '../recording.ts';
@@ -7,10 +7,10 @@ import { createMoments, neighbour } from './moments.ts';
 import { createPicture } from './picture.ts';
 import { createRows, type Shown } from './rows.ts';
 
-/** How far the world is ahead of what is shown, so that it is known when a message arrives, ms. */
+/** How far the simulation runs ahead of the display, so that message arrival times are known. */
 const aheadMs = 300;
 
-/** `onLink`: left out where nothing can be changed. */
+/** `onLink` is absent in a read-only scene. */
 export interface Scene extends Shown {
   readonly title: string;
   readonly intro: string;

@@ -1,6 +1,6 @@
 /**
- * The simulated world in a page. It is the same for the same setup and acts: to change something at an earlier time it is built anew and
- * runs up to there, which takes a moment.
+ * The in-browser simulation. It is deterministic, so changing the past rebuilds it and replays the
+ * actions.
  */
 
 import type { Node } from '#nemesis/world/world';
@@ -19,11 +19,11 @@ export interface Setup {
   readonly algorithm: string;
   readonly nodes: number;
   readonly seed: number;
-  /** As the option says, where the algorithm has it. */
+  /** The `quorums` option, if the algorithm has one. */
   readonly quorums: string;
 }
 
-/** In full. */
+/** The algorithm's options, including defaults. */
 export function optionsOf({ algorithm, quorums }: Pick<Setup, 'algorithm' | 'quorums'>) {
   const defaults = defaultsOf(algorithmNamed(algorithm).options);
   return 'quorums' in defaults ? { ...defaults, quorums } : defaults;
@@ -34,7 +34,7 @@ export const namesOf = (count: number): Node[] =>
 
 /** Slow enough that messages can be followed with the eye. */
 const timing = { heartbeatMs: 100, electionTimeoutMs: 500 };
-/** In full: what fills in defaults would be two thirds of the page. */
+/** Spelled out, because the schema that applies defaults would be two thirds of the bundle. */
 const options: SimOptions = {
   network: {
     transport: 'stream',
@@ -51,7 +51,7 @@ const options: SimOptions = {
   startMs: { min: 20, mean: 60 },
 };
 
-/** A page has no queue of its own that runs after promises: a message to itself does. */
+/** Browsers lack `setImmediate`, so a MessageChannel schedules work after the microtasks. */
 function pageParts(): SimParts {
   const { port1, port2 } = new MessageChannel();
   const waiting: (() => void)[] = [];
@@ -75,7 +75,7 @@ export class World {
   readonly #signal = new AbortController().signal;
   readonly #algorithm: string;
   #written = 0;
-  #going: Promise<void> = Promise.resolve();
+  #running: Promise<void> = Promise.resolve();
   #reachedMs = 0;
 
   constructor(setup: Setup, acts: readonly Act[]) {
@@ -106,15 +106,15 @@ export class World {
     return this.#reachedMs;
   }
 
-  /** Lets time pass up to there. */
+  /** Advances the simulation to this time. */
   reach(ms: number): Promise<void> {
-    this.#going = this.#going.then(async () => {
+    this.#running = this.#running.then(async () => {
       if (ms <= this.#reachedMs) return;
       const { timeline } = this.#cluster;
       await timeline.until(timeline.sleepUntil(ms * 1e6, this.#signal));
       this.#reachedMs = ms;
     });
-    return this.#going;
+    return this.#running;
   }
 
   async #perform({ deed, node, other = '', ms }: Act): Promise<void> {
@@ -139,19 +139,19 @@ export class World {
         return processes.release(node);
       case 'write':
       case 'read':
-        return this.#ask(deed, node, ms);
+        return this.#request(deed, node, ms);
     }
   }
 
-  async #ask(deed: Asking, node: Node, ms: number): Promise<void> {
+  async #request(deed: Asking, node: Node, ms: number): Promise<void> {
     if (deed === 'write') this.#written += 1;
     const { call, words, answer } = requestOf(this.#algorithm, deed, this.#written);
     this.recorder.tell('client', ms, `a client asks ${node} to ${words}`);
     const connection = this.#cluster.connect(node);
     const outcome = await connection.call(call, 2000);
     connection.close();
-    const told = outcome.kind === 'ok' ? answer(outcome.result) : refusals[outcome.kind];
+    const result = outcome.kind === 'ok' ? answer(outcome.result) : refusals[outcome.kind];
     const endMs = this.#cluster.timeline.nowNs() / 1e6;
-    this.recorder.tell('client', endMs, `the request to ${node} to ${words} returns: ${told}`);
+    this.recorder.tell('client', endMs, `the request to ${node} to ${words} returns: ${result}`);
   }
 }
