@@ -1,10 +1,10 @@
 /**
- * What it takes to judge long runs: time and memory of `dissent analyze` on a recorded run, and of `dissent check` on its history,
- * side by side for a million operations and for ten million, so that growth shows.
+ * Measures the time and memory of `dissent analyze` on a recorded run, and of `dissent check` on
+ * its history, at one and ten million operations to show how they scale.
  *
  *     npm run bench:analyze [-- operations ...]
  *
- * A million operations take 250 MB of disk, which is given back.
+ * A million operations take 250 MB of temporary disk space.
  */
 
 import { spawn } from 'node:child_process';
@@ -20,29 +20,32 @@ const sizes = wanted.length > 0 ? wanted : [1_000_000, 10_000_000];
 const dissent = fileURLToPath(new URL('../bin/dissent.js', import.meta.url));
 const usage = new URL('./analyze/usage.ts', import.meta.url).href;
 
-/** Budget of a checker: on a machine that does other work as well, the usual minute may be too short for ten million operations. */
-const patienceMs = '600000';
+/** On a loaded host, the default minute may be too short for ten million operations. */
+const checkTimeoutMs = '600000';
 
 interface Used {
   readonly cpuSeconds: number;
   readonly peakMegabytes: number;
 }
 
-/** Runs a command of ours. Rejects when its verdict is not "valid": a quick wrong answer is worth nothing. */
+/**
+ * Runs a `dissent` command. Rejects unless the verdict is valid, since timing a wrong result is
+ * meaningless.
+ */
 async function measured(args: readonly string[]): Promise<Used & { readonly seconds: number }> {
   const startMs = performance.now();
   const child = spawn(process.execPath, ['--import', usage, dissent, ...args], {
     stdio: ['ignore', 'ignore', 'inherit', 'pipe'],
   });
-  let told = '';
+  let output = '';
   child.stdio[3]?.on('data', (text: Buffer) => {
-    told += text.toString();
+    output += text.toString();
   });
   const code = await new Promise((resolve) => {
     child.on('close', resolve);
   });
   if (code !== 0) throw new Error(`dissent ${args.join(' ')} ended with ${String(code)}`);
-  return { ...(JSON.parse(told) as Used), seconds: (performance.now() - startMs) / 1000 };
+  return { ...(JSON.parse(output) as Used), seconds: (performance.now() - startMs) / 1000 };
 }
 
 function show(name: string, operations: number, used: Awaited<ReturnType<typeof measured>>): void {
@@ -62,12 +65,16 @@ for (const operations of sizes) {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-bench-'));
   try {
     writeRecordedRun(folder, operations);
-    show('analyze', operations, await measured(['analyze', folder, '--check-timeout', patienceMs]));
+    show(
+      'analyze',
+      operations,
+      await measured(['analyze', folder, '--check-timeout', checkTimeoutMs]),
+    );
     const history = join(folder, 'history.jsonl');
     show(
       'check',
       operations,
-      await measured(['check', history, '--model', 'cas-register', '--time-limit', patienceMs]),
+      await measured(['check', history, '--model', 'cas-register', '--time-limit', checkTimeoutMs]),
     );
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,7 +1,9 @@
 /**
- * A node that was down while many entries were committed catches up by snapshot, while the cluster serves: how long that takes, how much
- * slower the others are meanwhile. Then full load goes on for some minutes: what the nodes take of memory and disk must not grow with it.
- * `npm run bench:catch-up [-- entries] [minutes] [algorithm]`
+ * Measures how long a lagging replica takes to catch up by snapshot under load, and the effect on
+ * throughput and latency. It then sustains full load to check that memory and disk use stay
+ * bounded.
+ *
+ *     npm run bench:catch-up [-- entries] [minutes] [algorithm]
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
@@ -19,7 +21,7 @@ const mebibyte = 2 ** 20;
 
 await using cluster = await Cluster.start({ nodes: 3, algorithm });
 const { node: leader } = await cluster.leader();
-const away = [...cluster.nodes.keys()].find((node) => node !== leader) ?? '';
+const lagging = [...cluster.nodes.keys()].find((node) => node !== leader) ?? '';
 const commitIndex = async (node: string): Promise<number> =>
   (await cluster.status(node))?.commitIndex ?? 0;
 
@@ -37,7 +39,7 @@ const client = async (worker: number): Promise<void> => {
   connection.close();
 };
 
-/** Of the writes since the last call. */
+/** The throughput and latency of the writes since the last call. */
 function served(sinceMs: number): string {
   const sorted = latencies.splice(0).toSorted((a, b) => a - b);
   const perSecond = (1000 * sorted.length) / (performance.now() - sinceMs);
@@ -46,10 +48,10 @@ function served(sinceMs: number): string {
 }
 
 /** MiB of memory and on disk. */
-function roomOf(node: string): { readonly memory: number; readonly disk: number } {
+function footprintOf(node: string): { readonly memory: number; readonly disk: number } {
   const { child, config } = cluster.node(node);
   const pages = Number(readFileSync(`/proc/${child.pid}/statm`, 'utf8').split(' ')[1]);
-  // A file may go between the two calls: a compacted log takes the place of the old one.
+  // Compaction may remove a file between the two calls.
   const files = readdirSync(config.dataDir).map(
     (file) => statSync(join(config.dataDir, file), { throwIfNoEntry: false })?.size ?? 0,
   );
@@ -58,11 +60,11 @@ function roomOf(node: string): { readonly memory: number; readonly disk: number 
 }
 
 function usage(node: string): string {
-  const { memory, disk } = roomOf(node);
+  const { memory, disk } = footprintOf(node);
   return `${node}: ${memory.toFixed(0)} MiB of memory, ${disk.toFixed(1)} MiB on disk`;
 }
 
-/** The most that any node took in each part of the time: equal parts, or it grows. */
+/** Prints the peak usage of any node in each interval, which should not grow. */
 async function loadOn(parts: number, partMs: number): Promise<void> {
   for (let part = 1; part <= parts; part += 1) {
     const startMs = performance.now();
@@ -70,9 +72,9 @@ async function loadOn(parts: number, partMs: number): Promise<void> {
     while (performance.now() - startMs < partMs) {
       await sleep(500);
       for (const node of cluster.nodes.keys()) {
-        const room = roomOf(node);
-        memory = Math.max(memory, room.memory);
-        disk = Math.max(disk, room.disk);
+        const footprint = footprintOf(node);
+        memory = Math.max(memory, footprint.memory);
+        disk = Math.max(disk, footprint.disk);
       }
     }
     console.log(
@@ -81,23 +83,23 @@ async function loadOn(parts: number, partMs: number): Promise<void> {
   }
 }
 
-await cluster.kill(away);
-console.log(`${away} is down; ${leader} leads`);
+await cluster.kill(lagging);
+console.log(`${lagging} is down; ${leader} leads`);
 const clients = Array.from({ length: connections }, (_, worker) => client(worker));
 const firstMs = performance.now();
 while ((await commitIndex(leader)) < entries) await sleep(200);
 console.log(`${entries} entries committed without it: ${served(firstMs)}`);
 console.log(
   [...cluster.nodes.keys()]
-    .filter((node) => node !== away)
+    .filter((node) => node !== lagging)
     .map(usage)
     .join('\n'),
 );
 
 const startMs = performance.now();
-cluster.restart(away);
+cluster.restart(lagging);
 const goal = await commitIndex(leader);
-const hasCaughtUp = async () => (await commitIndex(away)) >= goal || undefined;
+const hasCaughtUp = async () => (await commitIndex(lagging)) >= goal || undefined;
 await eventually('it has caught up', hasCaughtUp, 300_000);
 console.log(
   `caught up ${(performance.now() - startMs).toFixed(0)} ms after its start: ${served(startMs)}`,

@@ -1,6 +1,6 @@
 /**
- * How fast the checkers are on long valid histories, and whether the time grows in line with the length: each row is measured at
- * a tenth of its length and at the whole.
+ * How fast the checkers are on long valid histories, and whether they scale linearly: each row is
+ * measured at a tenth of its length and at full length.
  *
  *     npm run bench:checkers [-- name ...]
  */
@@ -27,7 +27,7 @@ interface Bench {
   /** A valid history with this many operations. */
   readonly history: (operations: number) => History;
   readonly operations: number;
-  /** What the whole length may take, in CPU seconds, and hold, in MB with the history. */
+  /** The budgets at full length. Memory includes the history. */
   readonly targetSeconds: number;
   readonly targetMegabytes: number;
 }

@@ -1,7 +1,9 @@
 /**
- * How fast clusters of three nodes on loopback are, without proxies and with every write synced: Raft, Multi-Paxos, etcd and what the disk alone
- * would take for the same puts, one after the other at every point, all in one run. Clients ask the leader, one request at a time each, and share one connection.
- * `npm run bench:cluster [-- seconds per figure] [rounds] [numbers of clients]`
+ * Measures the throughput and latency of three-node clusters on loopback, without proxies and with
+ * every write synced. Raft, Multi-Paxos, etcd and a disk-only baseline are interleaved in one run.
+ * Closed-loop clients share one connection to the leader.
+ *
+ *     npm run bench:cluster [-- seconds per measurement] [rounds] [client counts]
  */
 
 import { readFileSync } from 'node:fs';
@@ -20,11 +22,11 @@ const clientCounts = (process.argv[4] ?? '1,16,64,256').split(',').map(Number);
 interface Subject {
   readonly name: string;
   readonly pids: readonly number[];
-  /** To the leader: on a busy machine it may change. */
+  /** Connects to the current leader, which may change on a loaded host. */
   readonly connect: (clients: number) => Promise<Pipe>;
 }
 
-interface Figure {
+interface Measurement {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -34,7 +36,7 @@ interface Figure {
   readonly nodeCores: number;
 }
 
-/** Processor time of a process since it began, s. */
+/** A process's total CPU seconds. */
 function cpuOf(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return (Number(fields[11]) + Number(fields[12])) / 100;
@@ -52,13 +54,13 @@ async function measure(
   { connect, pids }: Subject,
   operation: Operation,
   clients: number,
-): Promise<Figure> {
+): Promise<Measurement> {
   const pipe = await connect(clients);
   await loadFor(pipe, operation, clients, 100);
   const [startMs, ownBefore, before] = [performance.now(), cpuOf(process.pid), cpuOfAll(pids)];
   const { latencies, failed } = await loadFor(pipe, operation, clients, seconds * 1000);
   const took = (performance.now() - startMs) / 1000;
-  const at = (share: number): number => latencies[Math.floor(latencies.length * share)] ?? 0;
+  const at = (quantile: number): number => latencies[Math.floor(latencies.length * quantile)] ?? 0;
   pipe.close();
   return {
     perSecond: latencies.length / took,
@@ -92,9 +94,9 @@ function ownSubject(name: string, cluster: Cluster): Subject {
   return { name, pids, connect };
 }
 
-/** The middle of the rounds, each figure for itself. */
-function middle(figures: readonly Figure[]): Figure {
-  const of = (name: keyof Figure): number =>
+/** The median of each metric over the rounds. */
+function medians(figures: readonly Measurement[]): Measurement {
+  const of = (name: keyof Measurement): number =>
     figures.map((figure) => figure[name]).toSorted((a, b) => a - b)[figures.length >> 1] ?? 0;
   return {
     perSecond: of('perSecond'),
@@ -130,15 +132,15 @@ console.log('|---|---:|---:|---:|---:|---:|');
 for (const operation of operations) {
   const measured = operation === 'put' ? subjects : subjects.slice(0, -1);
   for (const clients of clientCounts) {
-    const figures = new Map<string, Figure[]>(measured.map(({ name }) => [name, []]));
+    const figures = new Map<string, Measurement[]>(measured.map(({ name }) => [name, []]));
     for (let round = 0; round < rounds; round += 1) {
       for (const subject of measured) {
         figures.get(subject.name)?.push(await measure(subject, operation, clients));
       }
     }
-    const etcdPerSecond = middle(figures.get('etcd') ?? []).perSecond;
+    const etcdPerSecond = medians(figures.get('etcd') ?? []).perSecond;
     for (const [name, all] of figures) {
-      const { perSecond, p50Ms, p99Ms, failed, clientCores, nodeCores } = middle(all);
+      const { perSecond, p50Ms, p99Ms, failed, clientCores, nodeCores } = medians(all);
       const cells = [
         `${operation}, ${name}${failed > 0 ? ` (${failed} failed)` : ''}`,
         clients,

@@ -3,8 +3,9 @@
  *
  *     npm run bench:compare [-- --comparisons N --rounds R --seed S --world sim|real --json]
  *
- * Each comparison has a schedule of its own, which Raft plays, Raft again (equal: every difference named is wrong), and Raft with a doubled
- * election timeout (slower: to be named). Every run has its own seed, as if the systems had nothing in common but the schedule.
+ * Each comparison runs one schedule on Raft, on Raft again (any significant difference is a false
+ * positive), and on Raft with a doubled election timeout (a true difference). Every run has its own
+ * seed, as if the systems had nothing in common but the schedule.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -28,17 +29,17 @@ const subjects = {
 type Subject = keyof typeof subjects;
 const names = ['raft', 'again', 'slower'] as const satisfies readonly Subject[];
 
-type Play = (spec: TestSpec) => Promise<readonly Episode[]>;
+type Run = (spec: TestSpec) => Promise<readonly Episode[]>;
 
 interface Plan {
   readonly comparisons: number;
   readonly rounds: number;
-  /** Of the first comparison; the next has the next. */
+  /** The seed of the first comparison; later ones count up. */
   readonly seed: number;
   readonly world: 'sim' | 'real';
 }
 
-async function roundsOf(comparison: number, { rounds, world }: Plan, play: Play): Promise<Round[]> {
+async function roundsOf(comparison: number, { rounds, world }: Plan, run: Run): Promise<Round[]> {
   const test = {
     system: 'raft',
     nemesis: ['partition', 'kill', 'pause'],
@@ -54,7 +55,7 @@ async function roundsOf(comparison: number, { rounds, world }: Plan, play: Play)
     const episodes: Partial<Record<Subject, readonly Episode[]>> = {};
     for (const [place, name] of names.entries()) {
       const seed = (comparison * rounds + round) * names.length + place;
-      episodes[name] = await play(
+      episodes[name] = await run(
         buildSpec({ ...test, schedule, systemOptions: subjects[name] }, seed),
       );
     }
@@ -63,33 +64,35 @@ async function roundsOf(comparison: number, { rounds, world }: Plan, play: Play)
   return played;
 }
 
-/** The differences that are named between Raft and one of the others. */
-const named = (rounds: readonly Round[], other: Subject): ComparedMetric[] =>
+const significantDifferences = (rounds: readonly Round[], other: Subject): ComparedMetric[] =>
   compareEpisodes(
     rounds.map(({ raft = [], [other]: episodes = [] }) => ({ raft, [other]: episodes })),
   ).filter(({ verdict }) => verdict.kind === 'larger-than-noise');
 
-interface Tally {
+interface Counts {
   comparisons: number;
-  /** Comparisons of equal systems in which any difference was named. */
+  /** False positives: comparisons of equal systems with any significant difference. */
   wrong: number;
-  /** Comparisons in which less time was lost with the shorter timeout, in the whole run or under a fault, and none with the longer. */
+  /**
+   * True positives: the shorter timeout had significantly less downtime, overall or under some
+   * fault, and never more.
+   */
   right: number;
-  /** Comparisons in which one was shorter with the longer timeout. */
+  /** Comparisons in which the longer timeout had significantly less downtime in some row. */
   reversed: number;
 }
 
-function count(tally: Tally, rounds: readonly Round[]): void {
-  tally.comparisons += 1;
-  if (named(rounds, 'again').length > 0) tally.wrong += 1;
-  const better = named(rounds, 'slower').flatMap(({ isMain, verdict }) =>
+function count(counts: Counts, rounds: readonly Round[]): void {
+  counts.comparisons += 1;
+  if (significantDifferences(rounds, 'again').length > 0) counts.wrong += 1;
+  const better = significantDifferences(rounds, 'slower').flatMap(({ isMain, verdict }) =>
     isMain === true && verdict.kind === 'larger-than-noise' ? [verdict.better] : [],
   );
-  if (better.includes('slower')) tally.reversed += 1;
-  else if (better.length > 0) tally.right += 1;
+  if (better.includes('slower')) counts.reversed += 1;
+  else if (better.length > 0) counts.right += 1;
 }
 
-const inWords = ({ comparisons, wrong, right, reversed }: Tally): string => {
+const inWords = ({ comparisons, wrong, right, reversed }: Counts): string => {
   const share = (part: number): string =>
     `${part} of ${comparisons} (${((100 * part) / comparisons).toFixed(1)} %)`;
   return [
@@ -137,18 +140,20 @@ async function main(): Promise<void> {
   });
   const plan = planOf(values);
   const store = mkdtempSync(join(tmpdir(), 'dissent-bench-'));
-  const play: Play = plan.world === 'sim' ? simulatedEpisodes : (spec) => realEpisodes(spec, store);
-  const tally: Tally = { comparisons: 0, wrong: 0, right: 0, reversed: 0 };
+  const run: Run = plan.world === 'sim' ? simulatedEpisodes : (spec) => realEpisodes(spec, store);
+  const counts: Counts = { comparisons: 0, wrong: 0, right: 0, reversed: 0 };
   const every = plan.world === 'sim' ? 50 : 1;
   try {
     for (let comparison = 0; comparison < plan.comparisons; comparison += 1) {
-      count(tally, await roundsOf(plan.seed + comparison, plan, play));
-      if (tally.comparisons % every === 0) process.stderr.write(`${inWords(tally)}\n`);
+      count(counts, await roundsOf(plan.seed + comparison, plan, run));
+      if (counts.comparisons % every === 0) process.stderr.write(`${inWords(counts)}\n`);
     }
   } finally {
     rmSync(store, { recursive: true, force: true });
   }
-  process.stdout.write(`${values.json ? JSON.stringify({ ...plan, ...tally }) : inWords(tally)}\n`);
+  process.stdout.write(
+    `${values.json ? JSON.stringify({ ...plan, ...counts }) : inWords(counts)}\n`,
+  );
 }
 
 main().catch((error: unknown) => {

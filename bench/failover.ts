@@ -1,10 +1,11 @@
 /**
- * Whether a measurement of lost leaders can be relied on:
+ * Validates the statistics of `dissent failover`:
  *
  *     npm run bench:failover [-- --times N]
  *
- * Ten simulated measurements of Raft and of Raft with a doubled election timeout, each with its own seed: how often the budget is kept by the
- * one and broken by the other, and how often the p50 of all ten lies within the bounds that one of them states.
+ * It measures Raft, and Raft with a doubled election timeout, in simulation with ten seeds. It
+ * reports how often each meets the objective (SLO), and how often a confidence interval contains
+ * the pooled p50.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -20,8 +21,8 @@ const systems = ['raft', 'raft:electionTimeoutMs=600'];
 const seeds = Array.from({ length: 10 }, (_, i) => 1000 * (i + 1));
 const budget = 'kill p50 < 550ms';
 
-/** How many of the rows state bounds within which the p50 of all of them lies. */
-function holding(rows: readonly FailoverRow[]): string {
+/** How many of the rows' confidence intervals contain the pooled p50. */
+function intervalCoverage(rows: readonly FailoverRow[]): string {
   const all = rows.flatMap(({ outage }) => outage.values).toSorted((a, b) => a - b);
   const { value } = estimateQuantile(all, 0.5);
   const right = rows.filter(({ outage }) => {
@@ -60,6 +61,6 @@ for (const system of systems) {
   const own = outcomes.filter(([name]) => name === system).map(([, isKept]) => isKept);
   const count = (wanted: boolean | null): number => own.filter((one) => one === wanted).length;
   process.stdout.write(
-    `${system}: ${budget} kept ${count(true)}, broken ${count(false)}, unknown ${count(null)} times; ${holding(rows.filter((row) => row.system === system))}\n`,
+    `${system}: ${budget} kept ${count(true)}, broken ${count(false)}, unknown ${count(null)} times; ${intervalCoverage(rows.filter((row) => row.system === system))}\n`,
   );
 }

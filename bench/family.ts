@@ -1,5 +1,6 @@
 /**
- * Which of our algorithms survives what, how soon, and at which cost: five nodes in the simulated world, the same every time.
+ * Compares the built-in algorithms by downtime in each leader failure mode, and by cost per
+ * operation. It uses five nodes in deterministic simulation.
  *
  *     npm run bench:family [-- --seeds 10]
  */
@@ -24,17 +25,17 @@ const algorithms = [
   'pbft',
 ] as const;
 
-/** Ways to lose a leader, for the rest of the run. */
-const ways = {
+/** Each fault lasts for the rest of the run. */
+const failureModes = {
   'leader killed': { kind: 'kill', toAnother: false },
   'leader cut off': { kind: 'partition', toAnother: false },
   'leader paused': { kind: 'pause', toAnother: false },
   'leader and another killed': { kind: 'kill', toAnother: true },
 } as const;
-type Way = (typeof ways)[keyof typeof ways];
+type FailureMode = (typeof failureModes)[keyof typeof failureModes];
 
 const nodes = 5;
-/** So many that some are always free to ask: those who asked the lost leader wait. */
+/** Enough that some clients are free while others wait for the failed leader. */
 const clients = 100;
 const fromMs = 3000;
 const holdMs = 12_000;
@@ -42,8 +43,8 @@ const holdMs = 12_000;
 const { values } = parseArgs({ options: { seeds: { type: 'string', default: '10' } } });
 const seeds = Array.from({ length: Number(values.seeds) }, (_, i) => i + 1);
 
-/** Where nobody leads, two nodes stand for the leader and a follower. */
-function scheduleOf(system: string, { kind, toAnother }: Way): Schedule {
+/** In a leaderless system, two fixed nodes replace the leader and the follower. */
+function scheduleOf(system: string, { kind, toAnother }: FailureMode): Schedule {
   const [leader, follower] =
     systems.get(system)?.leaderless === true ? ['n1', 'n2'] : ['leader', 'follower'];
   const targets = toAnother ? [leader, follower] : [leader];
@@ -51,17 +52,17 @@ function scheduleOf(system: string, { kind, toAnother }: Way): Schedule {
   return entriesOf(validateSchedule(entries, { nodes: nodeNames(nodes) }));
 }
 
-/** Loses the leader in this way, or not at all. */
-async function run(system: string, seed: number, way?: Way): Promise<Simulated> {
-  const schedule = way === undefined ? [] : scheduleOf(system, way);
+/** Runs with this failure mode, or without faults. */
+async function run(system: string, seed: number, mode?: FailureMode): Promise<Simulated> {
+  const schedule = mode === undefined ? [] : scheduleOf(system, mode);
   const time = (fromMs + holdMs) / 1000;
   const size = { nodes, clients, time };
-  const played = await simulate(buildSpec({ system, world: 'sim', ...size, schedule }, seed));
-  const missed = played.faults.find(({ outcome }) => outcome.kind !== 'installed');
+  const result = await simulate(buildSpec({ system, world: 'sim', ...size, schedule }, seed));
+  const missed = result.faults.find(({ outcome }) => outcome.kind !== 'installed');
   if (missed !== undefined) {
     throw new Error(`${system}, seed ${seed}: ${JSON.stringify(missed.outcome)}`);
   }
-  return played;
+  return result;
 }
 
 const median = (values: readonly number[]): number =>
@@ -70,11 +71,11 @@ const median = (values: readonly number[]): number =>
     0.5,
   );
 
-/** The longest time without an answer in most runs; or that nobody is served any more. */
-async function survival(system: string, way: Way): Promise<string> {
+/** The median of the longest outage, or "stops" if the cluster does not recover. */
+async function downtime(system: string, mode: FailureMode): Promise<string> {
   const ms: number[] = [];
   for (const seed of seeds) {
-    const { history } = await run(system, seed, way);
+    const { history } = await run(system, seed, mode);
     const held = { fromNs: fromMs * 1e6, untilNs: (fromMs + holdMs) * 1e6, lateNs: 3e9 };
     const { kind, outageMs } = classifyOutcome(history, [], held);
     ms.push(kind === 'recovered' ? outageMs : Number.POSITIVE_INFINITY);
@@ -83,19 +84,19 @@ async function survival(system: string, way: Way): Promise<string> {
   return typical === Number.POSITIVE_INFINITY ? 'stops' : duration(typical);
 }
 
-/** Without any fault, for each operation that succeeded. */
+/** Messages and fsyncs per successful operation, without faults. */
 async function cost(system: string): Promise<readonly string[]> {
   const { history, counters } = await run(system, 1);
-  const answered = history.filter(({ type }) => type === 'ok').length;
-  return [counters.messages, counters.fsyncs].map((count) => (count / answered).toFixed(1));
+  const succeeded = history.filter(({ type }) => type === 'ok').length;
+  return [counters.messages, counters.fsyncs].map((count) => (count / succeeded).toFixed(1));
 }
 
 const line = (cells: readonly string[]): void => console.log(`| ${cells.join(' | ')} |`);
 
-line(['', ...Object.keys(ways), 'messages', 'syncs']);
-line(['---', ...Array.from({ length: Object.keys(ways).length + 2 }, () => '---:')]);
+line(['', ...Object.keys(failureModes), 'messages', 'syncs']);
+line(['---', ...Array.from({ length: Object.keys(failureModes).length + 2 }, () => '---:')]);
 for (const system of algorithms) {
   const cells: string[] = [];
-  for (const way of Object.values(ways)) cells.push(await survival(system, way));
+  for (const mode of Object.values(failureModes)) cells.push(await downtime(system, mode));
   line([`\`${system}\``, ...cells, ...(await cost(system))]);
 }

@@ -1,6 +1,8 @@
 /**
- * Clients that ask all nodes alike: what reads cost the leader where it answers them, and where the node does that was asked. Three nodes on
- * loopback, without proxies, all ways in turn. `npm run bench:follower-reads [-- seconds per figure] [rounds] [clients of each node]`
+ * Compares the leader's CPU cost of leader reads and follower reads, with clients spread evenly
+ * over three nodes on loopback. The modes are interleaved, and there are no proxies.
+ *
+ *     npm run bench:follower-reads [-- seconds per measurement] [rounds] [clients per node]
  */
 
 import { readFileSync } from 'node:fs';
@@ -14,21 +16,21 @@ const seconds = Number(process.argv[2] ?? 1);
 const rounds = Number(process.argv[3] ?? 3);
 const clients = Number(process.argv[4] ?? 32);
 
-/** Processor time of a process since it began, s. */
+/** A process's total CPU seconds. */
 function cpuOf(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return (Number(fields[11]) + Number(fields[12])) / 100;
 }
 
-interface Figure {
+interface Measurement {
   readonly perSecond: number;
   readonly p50Ms: number;
-  /** Processor time for a read, us. */
+  /** CPU time per read. */
   readonly leaderUs: number;
   readonly othersUs: number;
 }
 
-async function measure(cluster: Cluster, operation: Operation): Promise<Figure> {
+async function measure(cluster: Cluster, operation: Operation): Promise<Measurement> {
   const { node: leader } = await cluster.leader();
   const nodes = [...cluster.nodes].map(([name, { config, child }]) => ({
     pid: child.pid ?? 0,
@@ -56,21 +58,25 @@ async function measure(cluster: Cluster, operation: Operation): Promise<Figure> 
   };
 }
 
-const ways = [
+const readModes = [
   ['raft', 'read-index'],
   ['raft', 'follower'],
   ['paxos', 'acceptors'],
   ['paxos', 'follower'],
 ] as const;
 await using running = new AsyncDisposableStack();
-const subjects: { readonly name: string; readonly cluster: Cluster; readonly all: Figure[] }[] = [];
-for (const [algorithm, reads] of ways) {
+const subjects: {
+  readonly name: string;
+  readonly cluster: Cluster;
+  readonly all: Measurement[];
+}[] = [];
+for (const [algorithm, reads] of readModes) {
   const cluster = running.use(await Cluster.start({ nodes: 3, algorithm, options: { reads } }));
   subjects.push({ name: `${algorithm}, ${reads}`, cluster, all: [] });
 }
 for (const { cluster } of subjects) {
   await cluster.leader();
-  // The last one hears of it with the next heartbeat.
+  // Wait until a heartbeat has announced the leader to all followers.
   await setTimeout(2 * defaultTiming.heartbeatMs);
   await measure(cluster, 'put');
 }
@@ -81,14 +87,14 @@ for (let round = 0; round < rounds; round += 1) {
 console.log('| | reads/s | p50 ms | leader, us a read | the other two together |');
 console.log('|---|---:|---:|---:|---:|');
 for (const { name, all } of subjects) {
-  const middle = (of: keyof Figure): number =>
+  const median = (of: keyof Measurement): number =>
     all.map((figure) => figure[of]).toSorted((a, b) => a - b)[all.length >> 1] ?? 0;
   const cells = [
     name,
-    Math.round(middle('perSecond')),
-    middle('p50Ms').toFixed(2),
-    middle('leaderUs').toFixed(1),
-    middle('othersUs').toFixed(1),
+    Math.round(median('perSecond')),
+    median('p50Ms').toFixed(2),
+    median('leaderUs').toFixed(1),
+    median('othersUs').toFixed(1),
   ];
   console.log(`| ${cells.join(' | ')} |`);
 }

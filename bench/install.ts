@@ -1,7 +1,9 @@
 /**
- * What it costs to have `dissent`, beside three packages that its users have already: files, size, time to install from a filled
- * cache, and time to start. Every package is installed in an empty folder, rounds interleaved; times are the shortest, because whatever
- * else runs only makes them longer. `npm run bench:install [-- rounds]`
+ * Compares `dissent` with three popular packages by file count, size, install time from a warm
+ * cache, and start-up time. Each is installed in an empty folder, in interleaved rounds. Times are
+ * minima, because other load only adds to them.
+ *
+ *     npm run bench:install [-- rounds]
  */
 
 import { execFileSync } from 'node:child_process';

@@ -1,6 +1,7 @@
 /**
- * How many operations per second the interpreter can do and record, with a client that does nothing: it answers after one turn of
- * the event loop (setImmediate), as a real one would after its socket became readable. One operation = two lines of history.jsonl.
+ * How many operations per second the interpreter can run and record with a no-op client, which
+ * responds after one turn of the event loop (setImmediate), as a real one would after its socket
+ * became readable. One operation = two lines of history.jsonl.
  *
  *     npm run bench:interpreter [-- operations]
  */
@@ -25,14 +26,14 @@ import { type Client, interpret } from '#src/run/interpreter/interpreter';
 import { RealTimeline } from '#src/run/interpreter/real-timeline';
 import { fileRecorder, memoryRecorder } from '#src/run/interpreter/recorder';
 
-/** Recorded operations per second that are wanted at every concurrency. */
+/** The target in recorded operations per second, at every concurrency. */
 const target = 300_000;
 const operations = Number(process.argv[2] ?? 1_000_000);
 const concurrencies = [10, 100, 1000];
 
 const ok = { type: 'ok' } as const;
 
-/** Answers everything that was asked in one turn in the next. */
+/** Responds in the next event loop turn. */
 class IdleClient implements Client {
   invoke(op: Invocation): Promise<Completion> {
     return new Promise((resolve) => {
@@ -50,7 +51,9 @@ const cas = numbered((n) => ({ f: 'cas', value: [n, n + 1] }));
 const generators: Readonly<Record<string, (concurrency: number) => Generator>> = {
   /** One function: the cost of the interpreter itself. */
   plain: () => limit(operations, read),
-  /** What a real run does, without a rate: reads, writes and cas on fresh keys, two hundred operations each, for a time. */
+  /**
+   * A realistic closed-loop workload: reads, writes and cas on rotating keys, under a time limit.
+   */
   'mix over independent keys': (concurrency) =>
     clients(
       timeLimit(
@@ -133,14 +136,14 @@ async function compare(name: string, concurrency: number, folder: string): Promi
   return reached;
 }
 
-/** How late operations begin that are planned for a moment, and what waiting for it costs. */
+/** Measures how late scheduled operations start, and the CPU cost of waiting. */
 async function lateness(perSecond: number): Promise<void> {
   const ms = 1000 / perSecond;
   const count = 2 * perSecond;
   const recorder = memoryRecorder();
   using timeline = new RealTimeline();
   const client = new IdleClient();
-  // Without chance, operation i is due i intervals after the first.
+  // Without randomness, operation i is due i intervals after the first.
   const random = { below: (bound: number) => bound >> 1 };
   const generator = limit(count, stagger(ms, read));
   const startedCpu = process.cpuUsage();

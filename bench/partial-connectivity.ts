@@ -1,9 +1,10 @@
 /**
- * The partial-connectivity table of Omni-Paxos (EuroSys 2023) for our algorithms, in the simulated world:
+ * The partial-connectivity table of Omni-Paxos (EuroSys 2023) for the built-in algorithms, in
+ * deterministic simulation:
  *
  *     npm run partial-connectivity [-- --seeds N] [--json]
  *
- * Each graph of links is held until the end of the run. The same every time; docs/partial-connectivity.md explains it.
+ * Each topology lasts until the end of the run. See docs/partial-connectivity.md.
  */
 
 import { parseArgs } from 'node:util';

@@ -1,11 +1,12 @@
 /**
- * porcupine-ts against Porcupine in Go: the same files, interleaved in one run, on one thread of ours against all of Go's.
+ * porcupine-ts against Porcupine in Go: the same files, interleaved in one run, with one thread
+ * against Go's full parallelism.
  *
  *     npm run bench:porcupine [-- --rounds 9 --timeout 20000 --only warm,cold,diagnosis,synthetic,large --json]
  *
- * Ratios are Go / ours: above 1 ours is faster. The files are those of DISSENT_CORPUS (default ../shared/histories); what is
- * not there is not measured. Warm: medians of rounds in two processes that have seen every file before. Cold: one check
- * in a process of its own, file by file, its start not counted.
+ * Ratios are Go / ours: above 1 ours is faster. The files are those of DISSENT_CORPUS (default
+ * ../shared/histories); missing files are skipped. Warm: medians of rounds in two processes that
+ * have seen every file before. Cold: one check in a fresh process per file, excluding start-up.
  */
 
 import { join } from 'node:path';
@@ -33,7 +34,7 @@ const mb = (bytes: number): string => (bytes / 2 ** 20).toFixed(0);
 const ms = (value: number): string => value.toFixed(value < 10 ? 3 : 0);
 const times = (ratio: number): string => `${ratio.toFixed(2)}x`;
 
-/** Lines for people go to stderr when stdout is for a program. */
+/** With `--json`, readable output goes to stderr. */
 const say = (line: string): void => {
   if (values.json) console.error(line);
   else console.log(line);
@@ -96,7 +97,7 @@ async function coldRuns(binary: string | undefined): Promise<object> {
   return rows;
 }
 
-/** Every key of the kv files is to be explained, also after one turned out illegal. */
+/** Checks every key of the kv files, even after one is illegal. */
 async function diagnosis(binary: string | undefined): Promise<object> {
   say('\nall keys diagnosed (Porcupine: verbose)');
   const rows = [];
@@ -123,7 +124,7 @@ async function synthetic(binary: string | undefined): Promise<object> {
 async function one(file: File, binary: string | undefined): Promise<object> {
   const ours = await fresh('register', file.path, { timeLimitMs: timeoutMs });
   using go = binary === undefined ? undefined : new Go(binary);
-  // What Porcupine does not finish soon it fills the memory with.
+  // A short timeout, because Porcupine exhausts memory on histories that it cannot finish quickly.
   const theirs = await go?.check('check', 'register', Math.min(timeoutMs, 5000), file.path);
   const went = theirs === undefined ? 'died' : `${theirs.verdict} in ${ms(theirs.ns / 1e6)} ms`;
   say(

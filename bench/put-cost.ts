@@ -1,7 +1,8 @@
 /**
- * What a put costs each process of a cluster of three nodes on loopback: processor time, messages, writes. Other work on the machine disturbs
- * these figures far less than a throughput, so they show what a change to the nodes has saved.
- * `npm run bench:put-cost [-- algorithms] [numbers of clients] [puts per figure]`, with `NODE_OPTIONS=--cpu-prof` for a profile of every process.
+ * What a put costs each process of a cluster of three nodes on loopback: CPU time, messages,
+ * writes. These metrics are far less sensitive to other load than throughput, so they show what a
+ * change to the nodes has saved. `npm run bench:put-cost [-- algorithms] [numbers of clients] [puts
+ * per measurement]`, with `NODE_OPTIONS=--cpu-prof` for a profile of every process.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -13,7 +14,7 @@ const algorithms = (process.argv[2] ?? 'raft,paxos').split(',');
 const clientCounts = (process.argv[3] ?? '1,16,64,256').split(',').map(Number);
 const puts = Number(process.argv[4] ?? 20_000);
 
-/** Processor time of all threads of a process so far, µs. */
+/** CPU time of all threads of a process so far, µs. */
 function cpuOf(pid: number): number {
   let ns = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
@@ -36,7 +37,7 @@ async function read(cluster: Cluster, node: string): Promise<Reading> {
   return { cpu: cpuOf(status.pid), messages: messagesSent, bytes: bytesSent, syncs: fsyncs };
 }
 
-/** Puts so many. Returns the processor time of this process. */
+/** Sends `count` puts, and returns this process's CPU time for them. */
 async function put(cluster: Cluster, leader: string, clients: number, count: number) {
   const pipe = await ownPipe(cluster.node(leader).config.clientListen, clients);
   const before = cpuOf(process.pid);
@@ -76,7 +77,7 @@ async function measure(cluster: Cluster, algorithm: string, clients: number): Pr
   console.log(`| ${row.join(' | ')} |`);
 }
 
-/** So patient that a busy machine changes no leader. */
+/** A long election timeout, so that a loaded host causes no leader change. */
 const timing = { heartbeatMs: 50, electionTimeoutMs: 4000 };
 
 console.log('| | clients | µs: client | µs: leader, followers | messages | bytes | syncs |');

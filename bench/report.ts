@@ -21,7 +21,7 @@ const wanted = process.argv.slice(2).map(Number);
 const sizes = wanted.length > 0 ? wanted : [10_000, 100_000, 1_000_000];
 const dissent = fileURLToPath(new URL('../bin/dissent.js', import.meta.url));
 
-/** The page is opened so often; the median counts. */
+/** The number of page loads, whose median is reported. */
 const openings = 5;
 
 const logLinesMax = 200_000;
@@ -54,9 +54,9 @@ function analyze(folder: string): number {
 }
 
 interface Opened {
-  /** From asking for the page until all is drawn. */
+  /** From navigation until everything is drawn. */
   readonly seconds: number;
-  /** Of the thread that runs the page: does not depend on what else the machine does. */
+  /** The page thread's CPU time, which is independent of other load. */
   readonly cpuSeconds: number;
 }
 
@@ -68,7 +68,7 @@ async function open(browser: Browser, file: string): Promise<Opened> {
     const startMs = performance.now();
     await page.goto(pathToFileURL(file).href, { waitUntil: 'commit' });
     await page.waitForSelector('html[data-ready]');
-    // The frame in which charts are drawn, and the one that comes when it is done.
+    // Wait until the frame that draws the charts has finished.
     await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
     const seconds = (performance.now() - startMs) / 1000;
     const { metrics } = await session.send('Performance.getMetrics');

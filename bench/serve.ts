@@ -1,7 +1,7 @@
 /**
- * How long `dissent serve` takes to show a store with many runs: from its start, and from asking for the page, until a browser shows it.
- * The first start reads all runs, later ones have the index. CPU time is that of the command and of the page together until the page is
- * there; on Linux only.
+ * How long `dissent serve` takes to show a store with many runs: from its start, and from the page
+ * request, until a browser shows it. The first start reads all runs, later ones have the index. CPU
+ * time is that of the command and of the page together until the page is shown; on Linux only.
  *
  *     npm run bench:serve [-- runs]
  *
@@ -21,7 +21,7 @@ import { makeStore } from './serve/made-store.ts';
 const runs = Number(process.argv[2] ?? 5000);
 const dissent = fileURLToPath(new URL('../bin/dissent.js', import.meta.url));
 
-/** Starts with an index. The fastest counts: whatever else the machine does only adds to it. */
+/** The number of starts with an index. The fastest counts, because other load only adds time. */
 const starts = 8;
 
 interface Shown {
@@ -36,7 +36,7 @@ interface Shown {
 /** Linux counts in hundredths of a second. */
 const ticksPerSecond = 100;
 
-/** Of a process so far, s; NaN where nothing tells. */
+/** A process's total CPU seconds, or NaN if unavailable. */
 function cpuOf(pid: number | undefined): number {
   try {
     const [, stat = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ');

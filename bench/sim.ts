@@ -1,15 +1,17 @@
 /**
- * How fast the simulated world is: `npm run bench:sim`, or `node bench/sim.ts [--profile]`.
+ * Measures the simulator's speed: `npm run bench:sim`, or `node bench/sim.ts [--profile]`.
  *
  *     steady   virtual seconds per CPU second, 5 nodes at 100 operations/s without faults, tracing off
  *     short    whole short tests per CPU second: 3 nodes, 7 s, about 100 operations, partitions, kills and pauses
  *
- * CPU time of the process, all its threads included (the garbage collector's too); each figure is the best of several rounds,
- * because a machine that does other things as well makes everything slower, and the median beside it. With --profile, the functions that took longest.
+ * CPU time of the process, all its threads included (the garbage collector's too); each result is
+ * the best of several rounds, since other load only slows it down, and is shown with the median.
+ * With --profile, the functions that took longest.
  *
  *     node bench/sim.ts --against CHECKOUT [--systems raft,paxos] [--rounds 30] [--tests 500]
  *
- * compares with another checkout instead: `rounds` steady runs, and a hunt of `tests` tests with all checks. A count of 0 skips that part.
+ * compares with another checkout instead: `rounds` steady runs, and a hunt of `tests` tests with
+ * all checks. A count of 0 skips that part.
  */
 
 import { Session } from 'node:inspector/promises';
@@ -24,7 +26,7 @@ const { values: flags } = parseArgs({
   options: {
     against: { type: 'string' },
     systems: { type: 'string', default: 'raft,paxos' },
-    // Code is compiled for good only after the first dozen; a hunt goes on for minutes.
+    // The JIT reaches steady state only after a dozen rounds, and a hunt runs for minutes.
     rounds: { type: 'string', default: '30' },
     tests: { type: 'string', default: '500' },
     profile: { type: 'boolean', default: false },
@@ -41,12 +43,12 @@ const cpuSeconds = (): number => {
 
 const sim = { world: 'sim', trace: false } as const;
 
-interface Figure {
+interface Measurement {
   readonly best: number;
   readonly median: number;
 }
 
-function figure(values: readonly number[]): Figure {
+function summarize(values: readonly number[]): Measurement {
   const sorted = values.toSorted((a, b) => a - b);
   return { best: sorted.at(-1) ?? 0, median: sorted[sorted.length >> 1] ?? 0 };
 }
@@ -61,7 +63,7 @@ const steadyRequest = (system: string): TestRequest => ({
   time: 200,
 });
 
-async function steady(system: string): Promise<Figure> {
+async function steady(system: string): Promise<Measurement> {
   const spec = buildSpec(steadyRequest(system), steadySeed);
   const values: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
@@ -70,10 +72,10 @@ async function steady(system: string): Promise<Figure> {
     if (history.length < 35_000) throw new Error(`only ${history.length} lines of history`);
     values.push(endNs / 1e9 / (cpuSeconds() - start));
   }
-  return figure(values);
+  return summarize(values);
 }
 
-async function short(system: string): Promise<Figure> {
+async function short(system: string): Promise<Measurement> {
   const perRound = 100;
   const values: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
@@ -86,10 +88,10 @@ async function short(system: string): Promise<Figure> {
     }
     values.push(perRound / (cpuSeconds() - start));
   }
-  return figure(values);
+  return summarize(values);
 }
 
-/** Where the time went, by function, without what they called. */
+/** Self time by function. */
 async function profiled(work: () => Promise<unknown>): Promise<string[]> {
   const session = new Session();
   session.connect();
@@ -116,7 +118,7 @@ async function profiled(work: () => Promise<unknown>): Promise<string[]> {
     .map(([name, ms]) => `  ${ms.toFixed(0).padStart(6)} ms  ${name}`);
 }
 
-const words = (name: string, { best, median }: Figure, unit: string, goal: number): string =>
+const words = (name: string, { best, median }: Measurement, unit: string, goal: number): string =>
   `${name.padEnd(14)} ${best.toFixed(0).padStart(6)} ${unit} (median ${median.toFixed(0)}; goal ${goal}, ratio ${(best / goal).toFixed(2)})\n`;
 
 async function measure(system: string): Promise<void> {

@@ -39,7 +39,7 @@ interface Sample {
   readonly cpuMs: number;
 }
 
-interface Figure {
+interface Metric {
   readonly row: string;
   readonly unit: string;
   readonly moreIsBetter: boolean;
@@ -59,14 +59,14 @@ const cpuUs = ({ measured, cpuMs }: Sample): number =>
 
 const tickMs = 10;
 
-/** CPU time of a process so far, ms; NaN where that cannot be told. */
+/** CPU time of a process so far, ms; NaN if unavailable. */
 function cpuMsOf(pid: number | undefined): number {
   if (pid === undefined || process.platform !== 'linux') return Number.NaN;
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
   return (Number(fields[11]) + Number(fields[12])) * tickMs;
 }
 
-const figures: Readonly<Record<Job['kind'], readonly Figure[]>> = {
+const metrics: Readonly<Record<Job['kind'], readonly Metric[]>> = {
   ping: [
     { row: 'ping-pong 200 B', unit: 'rt/s', moreIsBetter: true, of: of((m) => m.perSecond) },
     { row: 'ping-pong 200 B p50', unit: 'us', moreIsBetter: false, of: of((m) => m.p50Us) },
@@ -138,14 +138,14 @@ function report(samples: ReadonlyMap<string, readonly Sample[]>, real: boolean) 
   const rows = [];
   for (const kind of ['ping', 'bulk'] as const) {
     for (const connections of [1, 20]) {
-      for (const figure of figures[kind]) {
+      for (const metric of metrics[kind]) {
         const value = (name: string) =>
-          median((samples.get(`${kind}/${connections}/${name}`) ?? []).map(figure.of));
+          median((samples.get(`${kind}/${connections}/${name}`) ?? []).map(metric.of));
         const [direct, embedded, shopify] = [value('direct'), value('embedded'), value('real')];
-        const ratio = figure.moreIsBetter ? embedded / shopify : shopify / embedded;
+        const ratio = metric.moreIsBetter ? embedded / shopify : shopify / embedded;
         rows.push({
-          what: `${figure.row}, ${connections} conn`,
-          unit: figure.unit,
+          what: `${metric.row}, ${connections} conn`,
+          unit: metric.unit,
           direct: Number.isNaN(direct) ? '-' : Math.round(direct),
           embedded: Math.round(embedded),
           real: real ? Math.round(shopify) : 'not found',
@@ -180,7 +180,7 @@ if (realServer === undefined)
   for (let round = 1; round <= rounds; round += 1) {
     for (const kind of ['ping', 'bulk'] as const) {
       for (const connections of [1, 20]) {
-        // In turns, and turned round every time, so that a slow moment of the machine hits all alike.
+        // Alternate the order in each round, so that load spikes affect all routes equally.
         for (const route of round % 2 === 0 ? routes.toReversed() : routes) {
           const port = kind === 'ping' ? route.echo : route.sink;
           const before = cpuMsOf(route.pid);

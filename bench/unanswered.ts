@@ -1,9 +1,11 @@
 /**
- * Histories in which one request in ten was never answered: how many of them are decided right, and how much processor time they take.
+ * Checks histories in which one operation in ten is indeterminate, and reports the number of
+ * correct verdicts and the CPU time.
  *
  *     npm run bench:unanswered [-- --seeds 10 --seed 1 --operations 5000 --unanswered 500 --clients 10 --limit 10000 --only 'one store, valid']
  *
- * Broken ones have one answer that cannot be: `stale` misses what was over long before, `torn` shows half of a transaction.
+ * Invalid histories have one anomaly: `stale` is a stale read, and `torn` observes half of a
+ * transaction.
  */
 
 import { parseArgs } from 'node:util';
@@ -29,12 +31,12 @@ const { values } = parseArgs({
 });
 
 const limitMs = Number(values.limit);
-const processorMs = (): number => {
+const cpuMs = (): number => {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 };
-// What other programs do must not matter: time limits are of processor time, too.
-performance.now = processorMs;
+// Time limits use CPU time too, so that other load does not matter.
+performance.now = cpuMs;
 
 interface Bench {
   readonly name: string;
@@ -78,10 +80,10 @@ interface Outcome {
   readonly ms: number;
 }
 
-async function judged(model: string, history: History, isValid: boolean): Promise<Outcome> {
-  const start = processorMs();
+async function timedCheck(model: string, history: History, isValid: boolean): Promise<Outcome> {
+  const start = cpuMs();
   const { valid } = await linearizable({ model }).check({ history, timeLimitMs: limitMs });
-  const ms = Math.round(processorMs() - start);
+  const ms = Math.round(cpuMs() - start);
   return { isRight: valid === isValid, ms };
 }
 
@@ -96,8 +98,8 @@ async function measure(bench: Bench, variant: string): Promise<void> {
       clients: Number(values.clients),
     });
     const spoil = bench.broken[variant];
-    const asked = spoil === undefined ? history : spoil(history);
-    outcomes.push(await judged(bench.model, asked, spoil === undefined));
+    const input = spoil === undefined ? history : spoil(history);
+    outcomes.push(await timedCheck(bench.model, input, spoil === undefined));
   }
   const right = outcomes.filter(({ isRight }) => isRight).length;
   const ms = outcomes.map((one) => one.ms).sort((a, b) => a - b);

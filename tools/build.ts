@@ -1,7 +1,8 @@
 /**
- * Builds `dist` for the package, as part of `npm pack`: declarations by `tsc -p tsconfig.build.json`, JavaScript by esbuild, which joins
- * it to few files, and the scripts and style sheets of report pages. `porcupine-ts` is carried along, so that nothing has to be found
- * elsewhere.
+ * Builds `dist` for the package, as part of `npm pack`: declarations by
+ * `tsc -p tsconfig.build.json`, JavaScript by esbuild, which bundles it into a few files, and the
+ * scripts and style sheets of report pages. `porcupine-ts` is bundled too, so the package does not
+ * depend on it.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -21,10 +22,13 @@ import {
 const dist = join(root, 'dist');
 const carried = 'checkers/porcupine-ts';
 
-/** An import by name of what `dist` holds: `porcupine-ts`, `porcupine-ts/history` or `#src/errors`. */
+/** A bare import of a module in `dist`: `porcupine-ts`, `porcupine-ts/history` or `#src/errors`. */
 const named = /(\bfrom\s*|\bimport\s*\(?\s*)(["'])(porcupine-ts|#)([^"']*)\2/g;
 
-/** Gives such an import the path of its file, which TypeScript finds in every mode. Throws an Error for what porcupine-ts does not export. */
+/**
+ * Rewrites such imports to relative paths, which work in every module resolution mode. Throws for a
+ * path that porcupine-ts does not export.
+ */
 function redirect(text: string, file: string, { exports }: Manifest): string {
   return text.replace(named, (_, before: string, quote: string, name: string, rest: string) => {
     const source = name === '#' ? `${rest}.ts` : exports[`.${rest}`];
@@ -35,7 +39,7 @@ function redirect(text: string, file: string, { exports }: Manifest): string {
   });
 }
 
-/** Declarations name types of Node, which TypeScript 6 and newer load only when they are told to. */
+/** The declarations use Node's types, which TypeScript 6 and newer load only on request. */
 const nodeTypes = '/// <reference types="node" />\n';
 
 function declare(): void {
@@ -51,7 +55,7 @@ function declare(): void {
 /** A relative import, also as a type. */
 const relative = /(?:\bfrom\s*|\bimport\s*\(?\s*)["'](\.[^"']*)["']/g;
 
-/** Removes the declarations that no export leads to: two thirds of them, which nobody could use. */
+/** Removes the declarations that are unreachable from the exports, about two thirds of them. */
 function prune(entries: readonly string[]): void {
   const needed = new Set<string>();
   const visit = (file: string): void => {
@@ -67,8 +71,8 @@ function prune(entries: readonly string[]): void {
   }
 }
 
-/** For programs; the command line says it without a stack. */
-const refusal =
+/** For library users. The CLI reports the same without a stack trace. */
+const versionCheck =
   'if (Number.parseInt(globalThis.process.versions.node) < 24) throw new Error("dissent needs Node 24 or newer, and this is "' +
   ' + globalThis.process.version + ": `npm install node@24` brings one into your folder.");';
 
@@ -80,8 +84,9 @@ function withoutComments(code: string): string {
 }
 
 /**
- * Joins the modules that are always loaded together, because Node needs a third of a millisecond for each file. Every module stays one
- * instance, however it is reached. Throws an Error for code that looks for files beside its own, which is in another place then.
+ * Bundles the modules that are always loaded together, because Node needs a third of a millisecond
+ * for each file. Every module stays one instance, however it is reached. Throws an Error for code
+ * that locates files relative to itself, because bundling moves it.
  */
 function bundle(entries: readonly string[], { dependencies, peerDependencies }: Manifest): void {
   const { outputFiles } = buildSync({
@@ -100,7 +105,7 @@ function bundle(entries: readonly string[], { dependencies, peerDependencies }: 
     charset: 'utf8',
     // Keeps names and line breaks, so stack traces stay readable.
     minifySyntax: true,
-    banner: { js: refusal },
+    banner: { js: versionCheck },
   });
   for (const { path, text } of outputFiles) {
     const [place] = /\bimport\.meta\.(url|dirname|filename|main)\b.*/.exec(text) ?? [];

@@ -23,7 +23,7 @@ export const exported = ({ exports }: Manifest): readonly string[] =>
     .filter((source) => source.endsWith('.ts'))
     .map((source) => posix.normalize(source));
 
-/** What Node is told to load by name: threads, and programs of their own, here or on another host. */
+/** Modules that are started by name: worker threads, and local or remote subprocesses. */
 const started = /\b(?:import\.meta\.resolve|mainFile)\(\s*'#([^']+)',?\s*\)/g;
 
 const startedByName = (): readonly string[] =>

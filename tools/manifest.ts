@@ -1,13 +1,14 @@
 /**
- * What is published differs from what is worked on: Node refuses to strip types below `node_modules`, so a package holds
- * `dist/**.js` and `dist/**.d.ts`, while in the repository the very sources are imported, with nothing to build and nothing
- * that can be stale. npm reads package.json after `prepack`, which therefore rewrites it. In the folder of the package:
+ * Switches package.json between the sources and the build. Node refuses to strip types below
+ * `node_modules`, so a package holds `dist/**.js` and `dist/**.d.ts`, while the repository imports
+ * its sources directly and needs no build. npm reads package.json after `prepack`, which therefore
+ * rewrites it. In the folder of the package:
  *
  *     node tools/manifest.ts publish      points package.json at dist/, which `tsc -p tsconfig.build.json` has made
  *     node tools/manifest.ts restore      puts back package.json and removes dist/
  *
- * npm runs no `postpack` when it is interrupted. So `publish` leaves a process behind that restores when npm has ended. It takes its
- * parent for npm, which is why the scripts say `exec`.
+ * npm runs no `postpack` when it is interrupted. So `publish` leaves a process behind that restores
+ * when npm has ended. It assumes that its parent is npm, which is why the scripts use `exec`.
  */
 
 import { spawn } from 'node:child_process';
@@ -17,10 +18,9 @@ import { setTimeout } from 'node:timers/promises';
 type Json = Readonly<Record<string, unknown>>;
 
 const manifestFile = 'package.json';
-const keptFile = 'package.source.json';
+const backupFile = 'package.source.json';
 
-/** Of use in the repository only. */
-const inner = ['scripts', 'devDependencies', 'workspaces', 'allowScripts'];
+const devOnlyFields = ['scripts', 'devDependencies', 'workspaces', 'allowScripts'];
 
 const isSource = (file: unknown): file is string =>
   typeof file === 'string' && file.endsWith('.ts');
@@ -47,16 +47,16 @@ const mapped = (
           .map(([name, target]) => [name, map(target)]),
       );
 
-/** Provenance says where a package was built, which its manifest has to name as well. Left out outside of GitHub's workflows. */
+/** npm provenance requires the manifest to name the repository. Omitted outside GitHub Actions. */
 function repositoryOf({ GITHUB_SERVER_URL, GITHUB_REPOSITORY }: NodeJS.ProcessEnv) {
   if (GITHUB_REPOSITORY === undefined) return undefined;
   return { type: 'git', url: `git+${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}.git` };
 }
 
-/** The manifest of the package: what pointed at a source points at what was built of it. */
+/** The published manifest, with source paths replaced by build paths. */
 export function published(manifest: Json): Json {
   const { exports, imports, sideEffects } = manifest;
-  const rest = Object.entries(manifest).filter(([name]) => !inner.includes(name));
+  const rest = Object.entries(manifest).filter(([name]) => !devOnlyFields.includes(name));
   const changed = {
     exports: mapped(exports, exported),
     imports: mapped(imports, compiled),
@@ -71,18 +71,19 @@ export function published(manifest: Json): Json {
 
 function publish(): void {
   if (!existsSync('dist')) throw new Error('dist is missing; run `npm pack`, which builds it');
-  // Left by a pack that was interrupted: it is the source, and package.json is not.
-  if (!existsSync(keptFile)) copyFileSync(manifestFile, keptFile);
-  // Of a git URL npm packs a clone, by another command and later than `npm run` ends.
+  // A backup left by an interrupted pack is the original, so do not overwrite it.
+  if (!existsSync(backupFile)) copyFileSync(manifestFile, backupFile);
+  // For a git URL, npm packs the clone after `npm run` has exited, so restoring then would be too
+  // early.
   if (!process.env['npm_command']?.startsWith('run')) watch(process.ppid);
-  const manifest: Json = JSON.parse(readFileSync(keptFile, 'utf8'));
+  const manifest: Json = JSON.parse(readFileSync(backupFile, 'utf8'));
   writeFileSync(manifestFile, `${JSON.stringify(published(manifest), null, 2)}\n`);
 }
 
 function restore(): void {
   rmSync('dist', { recursive: true, force: true });
   // Last, because this file says that there is something to restore.
-  if (existsSync(keptFile)) renameSync(keptFile, manifestFile);
+  if (existsSync(backupFile)) renameSync(backupFile, manifestFile);
 }
 
 /** In a session of its own, which Ctrl-C does not reach. */
@@ -100,8 +101,8 @@ function isRunning(pid: number): boolean {
 }
 
 async function restoreAfter(npm: number): Promise<void> {
-  while (existsSync(keptFile) && isRunning(npm)) await setTimeout(20);
-  if (existsSync(keptFile)) restore();
+  while (existsSync(backupFile) && isRunning(npm)) await setTimeout(20);
+  if (existsSync(backupFile)) restore();
 }
 
 if (import.meta.main) {

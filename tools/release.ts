@@ -28,7 +28,7 @@ const folders = ['checkers/porcupine-ts', '.'];
 const npm = (cwd: string, ...args: readonly string[]): string =>
   execFileSync('npm', args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
 
-/** What does not fit together, in sentences. A tag that is not there yet, and an unreleased version, are right only for a dry run. */
+/** Describes version mismatches. Only a dry run may lack a tag or have an unreleased changelog. */
 export function mismatches(
   tag: string | undefined,
   manifests: readonly Manifest[],
@@ -66,7 +66,7 @@ function publish(folder: string, manifest: Manifest, to: string, dryRun: boolean
   const [file]: readonly { readonly filename: string }[] = JSON.parse(packed);
   const tarball = join(to, file?.filename ?? '');
   const how = dryRun ? ['--dry-run'] : ['--provenance', '--access', 'public'];
-  // npm wants a name for what is not to be installed by default.
+  // npm requires a dist-tag for a prerelease.
   const channel = manifest.version.includes('-') ? ['--tag', 'next'] : [];
   npm(to, 'publish', tarball, '--loglevel', 'error', ...how, ...channel);
   console.log(`${manifest.name} ${manifest.version}: ${dryRun ? 'could be' : 'is'} published`);

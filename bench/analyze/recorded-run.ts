@@ -1,7 +1,7 @@
 /**
- * A run folder as a long test of the register workload leaves it, without the hours that the test would take: many keys that are
- * replaced when they are worn, refused and failed operations, timeouts, a leader that is killed every ten seconds, and the counters of
- * the nodes. A million operations are 80 minutes.
+ * Synthesizes the run folder of a long register test: rotating keys, failed preconditions,
+ * failures, timeouts, a leader kill every ten seconds, and node counters. A million operations
+ * represent 80 minutes.
  */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
@@ -20,9 +20,9 @@ const operationsPerKey = 150;
 const stepNs = 2_500_000;
 const faultEveryMs = 10_000;
 const outageMs = 400;
-/** Between two looks at the counters of the nodes. */
-const lookEveryMs = 250;
-/** One update in so many is never answered. */
+/** The sampling interval of the node counters. */
+const sampleEveryMs = 250;
+/** One in this many updates times out. */
 const timeoutOneIn = 1000;
 const chunkBytes = 1 << 20;
 
@@ -35,7 +35,7 @@ interface Register {
 
 type Line = Omit<Operation, 'index' | 'time'>;
 
-/** What clients do with registers that each hold one value. Every operation takes effect when it is answered. */
+/** Simulated register clients. Each operation takes effect at its completion. */
 class Clients {
   readonly #random: Random;
   readonly #nodes = nodeNames(5);
@@ -55,7 +55,7 @@ class Clients {
     const open = this.#open[client];
     if (open !== undefined) {
       this.#open[client] = undefined;
-      return this.#answer(client, ...open, isOutage);
+      return this.#complete(client, ...open, isOutage);
     }
     const at = this.#random.below(activeKeys);
     const register = this.#registers[at] as Register;
@@ -66,8 +66,8 @@ class Clients {
     }
     const node = this.#nodes[client % this.#nodes.length] as string;
     const process = this.#processes[client] as number;
-    const asked = client % 2 === 0 ? { f: 'read', value: null } : this.#update(register);
-    const line: Line = { type: 'invoke', process, ...asked, key: register.key, node };
+    const request = client % 2 === 0 ? { f: 'read', value: null } : this.#update(register);
+    const line: Line = { type: 'invoke', process, ...request, key: register.key, node };
     this.#open[client] = [line, register];
     this.invoked += 1;
     return line;
@@ -84,12 +84,12 @@ class Clients {
     return { f: 'cas', value: [this.#random.below(8) === 0 ? -1 : register.value, value] };
   }
 
-  #answer(client: number, line: Line, register: Register, isOutage: boolean): Line {
+  #complete(client: number, line: Line, register: Register, isOutage: boolean): Line {
     if (isOutage) return { ...line, type: 'fail', error: 'no session: no-leader' };
     if (line.f === 'read') return { ...line, type: 'ok', value: register.value };
     const [from, to] = line.f === 'cas' ? (line.value as readonly [unknown, number]) : [];
     if (this.#random.below(timeoutOneIn) === 0) {
-      // A process whose operation may still happen is never used again.
+      // A process is retired after an indeterminate operation.
       this.#processes[client] = (this.#processes[client] as number) + clients;
       return { ...line, type: 'info', error: 'timeout' };
     }
@@ -101,7 +101,7 @@ class Clients {
   }
 }
 
-/** Lines with their place and time, written in large pieces. */
+/** A buffered history writer that assigns indices and times. */
 class History {
   readonly #fd: number;
   readonly #lines = new LineEncoder(chunkBytes);
@@ -129,7 +129,7 @@ class History {
   }
 }
 
-/** Writes a run with so many operations into an empty folder. The same number gives the same run. */
+/** Writes a deterministic run of this many operations into an empty folder. */
 export function writeRecordedRun(folder: string, operations: number): void {
   const seconds = Math.ceil((2 * operations * stepNs) / 1e9);
   const schedule = Array.from({ length: Math.floor(seconds / (faultEveryMs / 1000)) }, (_, i) => ({
@@ -175,10 +175,10 @@ export function writeRecordedRun(folder: string, operations: number): void {
   writeSamples(join(folder, runFiles.samples), history.timeNs / 1e6);
 }
 
-/** What the nodes count grows evenly. */
+/** Writes linearly growing node counters. */
 function writeSamples(path: string, untilMs: number): void {
   const fd = openSync(path, 'w');
-  for (let ms = lookEveryMs; ms < untilMs; ms += lookEveryMs) {
+  for (let ms = sampleEveryMs; ms < untilMs; ms += sampleEveryMs) {
     const counters = { messagesSent: ms, bytesSent: 100 * ms, fsyncs: ms, bytesPersisted: 50 * ms };
     const lines = nodeNames(5).map((node, pid) => {
       const status = {

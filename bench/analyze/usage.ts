@@ -1,4 +1,7 @@
-/** Loaded before a command with `--import`: says on file descriptor 3 what its process has used when it ends. */
+/**
+ * Preloaded with `--import`: at exit, writes the process's CPU time and peak memory to file
+ * descriptor 3.
+ */
 
 import { writeSync } from 'node:fs';
 

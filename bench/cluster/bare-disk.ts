@@ -1,6 +1,6 @@
 /**
- * What three nodes ask of a disk that they share, and nothing else: all puts of a turn are one write to each of three files, and done when two of
- * them are synced. No cluster on one machine can be faster.
+ * A disk-only baseline: an upper bound for any three-node cluster on one host. The puts of an event
+ * loop turn are written to three files, and complete once two are synced.
  */
 
 import { closeSync, fdatasync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
@@ -13,7 +13,7 @@ interface Put {
   readonly answered: Answered;
 }
 
-/** Written over and over, so that no sync has to record a new size. */
+/** Preallocated and reused, so that no sync has to record a new size. */
 const fileBytes = 8 * 1024 * 1024;
 
 export class BareDisk implements Disposable {

@@ -1,4 +1,4 @@
-/** Three members of etcd on loopback, as Debian ships it and with its own settings. */
+/** A three-member etcd cluster on loopback, with default settings. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,13 +8,13 @@ import type { Address } from '#packages/core/address';
 import { freePorts } from '#src/cluster/ports';
 import { eventually } from '#test/builtin/node/support/cluster';
 
-/** Asked over its JSON gateway. */
+/** Queries the JSON gateway. */
 async function leads({ host, port }: Address): Promise<boolean> {
   const url = `http://${host}:${port}/v3/maintenance/status`;
   const signal = AbortSignal.timeout(500);
-  const asked = await fetch(url, { method: 'POST', body: '{}', signal }).catch(() => undefined);
-  if (asked?.ok !== true) return false;
-  const { header, leader } = (await asked.json()) as {
+  const response = await fetch(url, { method: 'POST', body: '{}', signal }).catch(() => undefined);
+  if (response?.ok !== true) return false;
+  const { header, leader } = (await response.json()) as {
     readonly header: { readonly member_id: string };
     readonly leader?: string;
   };

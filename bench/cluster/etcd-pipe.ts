@@ -1,9 +1,9 @@
 /**
- * Clients of etcd over one HTTP/2 connection, as etcd's own client shares it. It speaks only as much of gRPC as two unary calls need, so that it
- * takes less time than a library would: what the client takes, the nodes on the same machine do not have.
+ * A minimal gRPC client for etcd that multiplexes calls over HTTP/2, like etcd's own. It implements
+ * only two unary calls, because a library would take CPU from the nodes on the same host.
  *
- *     asks       HEADERS (the same few bytes each time: the server has them in its table)  DATA (the message)
- *     answered   HEADERS  DATA (the message)  HEADERS with the end of the stream; an error has no DATA
+ *     request    HEADERS (HPACK-indexed), DATA
+ *     response   HEADERS, DATA, HEADERS with END_STREAM; an error has no DATA
  */
 
 import type { Address } from '#packages/core/address';
@@ -23,11 +23,14 @@ const frame = (kind: number, flag: number, stream: number, payload: Buffer): Buf
   return out;
 };
 
-/** A text with its length, as headers and messages have it; shorter than 128 bytes. */
+/** A length-prefixed string under 128 bytes, for HPACK and protobuf. */
 const text = (value: string): Buffer =>
   Buffer.concat([Buffer.of(Buffer.byteLength(value)), Buffer.from(value)]);
 
-/** The first request says the headers; the server numbers them from 62, the newest first. */
+/**
+ * The first request adds its headers to the HPACK dynamic table, which is indexed from 62, newest
+ * first.
+ */
 const firstHeaders = (path: string, authority: string): Buffer =>
   Buffer.concat([
     Buffer.of(0x83, 0x86, 0x44),
@@ -56,7 +59,7 @@ class Calls {
   #stream = -1;
   #rest: Buffer = Buffer.alloc(0);
 
-  /** `leastBytes`: of an answer that says what was asked for. */
+  /** `leastBytes` is the minimum size of a successful response. */
   static async open(address: Address, path: string, leastBytes: number): Promise<Calls> {
     const socket = await dial(address);
     const calls = new Calls(
@@ -82,7 +85,7 @@ class Calls {
     this.#leastBytes = leastBytes;
     this.#writer = new Writer<Buffer>((parts) => write(Buffer.concat(parts)));
     this.close = close;
-    // All answers of a run fit into this window.
+    // This flow control window holds all responses of a run.
     const window = Buffer.alloc(4);
     window.writeUInt32BE(2 ** 30);
     this.#writer.push(Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'));
@@ -117,8 +120,8 @@ class Calls {
   }
 
   #take(kind: number | undefined, flag: number, stream: number, payload: Buffer): void {
-    const isAnswer = (flag & flags.ack) !== 0;
-    if ((kind === frames.settings || kind === frames.ping) && !isAnswer) {
+    const isAck = (flag & flags.ack) !== 0;
+    if ((kind === frames.settings || kind === frames.ping) && !isAck) {
       const echo = kind === frames.ping ? Buffer.from(payload) : Buffer.alloc(0);
       this.#writer.push(frame(kind, flags.ack, 0, echo));
       return;

@@ -1,4 +1,4 @@
-/** Clients that ask again as soon as they are answered. */
+/** A closed-loop load generator. */
 
 import type { Pipe } from './pipe.ts';
 
@@ -13,7 +13,7 @@ export interface Load {
   readonly failed: number;
 }
 
-/** `isOver` is asked before every call of a client. */
+/** `isOver` is checked before every request. */
 export async function load(
   pipe: Pipe,
   operation: Operation,

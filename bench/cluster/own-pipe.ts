@@ -1,4 +1,4 @@
-/** Clients of our own nodes, each with a session, over one connection. */
+/** Clients of the built-in nodes, each with a session, multiplexed over one connection. */
 
 import type { Address } from '#packages/core/address';
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
@@ -20,14 +20,14 @@ export async function ownPipe(address: Address, clients: number): Promise<Pipe> 
     }),
   );
   let last = 0;
-  const ask = (body: ClientRequest, answered: (response: ClientResponse) => void): void => {
+  const send = (body: ClientRequest, answered: (response: ClientResponse) => void): void => {
     last += 1;
     waiting.set(last, answered);
     writer.push(JSON.stringify({ id: last, body }));
   };
   const open = (): Promise<number> =>
     new Promise((resolve, reject) => {
-      ask({ kind: 'open-session' }, (response) => {
+      send({ kind: 'open-session' }, (response) => {
         if (response.kind === 'ok') resolve(response.result as number);
         else reject(new Error(`no session: ${response.code}`));
       });
@@ -39,12 +39,12 @@ export async function ownPipe(address: Address, clients: number): Promise<Pipe> 
       const sequence = (sequences[client] ?? 0) + 1;
       sequences[client] = sequence;
       const command = { f: 'write', key, value } as const;
-      ask({ kind: 'command', session: sessions[client] ?? 0, sequence, command }, ({ kind }) =>
+      send({ kind: 'command', session: sessions[client] ?? 0, sequence, command }, ({ kind }) =>
         answered(kind === 'ok'),
       );
     },
     get(_, key, answered) {
-      ask({ kind: 'query', query: { f: 'read', key } }, (response) =>
+      send({ kind: 'query', query: { f: 'read', key } }, (response) =>
         answered(response.kind === 'ok' && response.result !== null),
       );
     },

@@ -1,10 +1,15 @@
-/** A connection that many clients share. What they ask for in one turn of the event loop leaves in one write. */
+/**
+ * A connection that many clients share. The requests of one event loop turn are sent in one write.
+ */
 
 import { connect, type Socket } from 'node:net';
 import type { Address } from '#packages/core/address';
 
 export interface Pipe {
-  /** Clients count from 0; each has one request at a time. `answered` is told whether it was carried out. */
+  /**
+   * Clients are numbered from 0, and have one request in flight each. The callback receives whether
+   * it succeeded.
+   */
   put(client: number, key: string, value: string, answered: Answered): void;
   /** Linearizable. */
   get(client: number, key: string, answered: Answered): void;

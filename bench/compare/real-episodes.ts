@@ -1,4 +1,6 @@
-/** One run on real processes as a comparison sees it; its folder does not stay. */
+/**
+ * Runs a test on a real cluster, returns its measured intervals (episodes), and deletes its folder.
+ */
 
 import { rmSync } from 'node:fs';
 import { type Episode, episodesOf } from '#packages/core/metrics/episodes';

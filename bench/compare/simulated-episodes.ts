@@ -1,4 +1,7 @@
-/** One simulated run as a comparison sees it, without a folder: thousands of comparisons are a matter of minutes. */
+/**
+ * Returns the measured intervals (episodes) of a simulated run. It writes no folder, so thousands
+ * of comparisons take minutes.
+ */
 
 import { type Episode, episodesOf } from '#packages/core/metrics/episodes';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
@@ -9,7 +12,10 @@ import { simulate } from '#src/run/execute/simulate';
 import { workloadEndNs } from '#src/run/folder/recorded';
 import type { TestSpec } from '#src/run/spec/spec';
 
-/** Keeps the few events that tell who led: changes of role, and the first of each process. */
+/**
+ * Keeps the events needed to reconstruct leadership: role changes, and the first event of each
+ * process.
+ */
 class RoleEvents {
   readonly #lines = new Map<string, string[]>();
   readonly #incarnations = new Map<string, number>();

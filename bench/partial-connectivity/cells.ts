@@ -1,4 +1,4 @@
-/** What is put side by side: three graphs, and the algorithms with and without their switches; and what was published of them. */
+/** The table's three topologies and its algorithm variants, with their published outcomes. */
 
 import type { OutcomeKind } from '#src/batch/papers/outcome';
 
@@ -9,7 +9,7 @@ export interface Graph {
   readonly nodes: number;
   /** When the last link is cut, ms. */
   readonly cutMs: number;
-  /** Who has to lead by then; left out: whoever does, the schedule goes by roles. */
+  /** The node that must be leader by then. Omitted if the schedule targets roles. */
   readonly leader?: string;
 }
 
@@ -29,15 +29,16 @@ export interface Subject {
   readonly name: string;
   readonly system: 'raft' | 'paxos' | 'omni-paxos' | 'viewstamped' | 'caspaxos';
   readonly options: Readonly<Record<string, boolean>>;
-  /** Nobody leads. Where a schedule asks for a follower, any node will do. */
+  /** If set, any node serves as a schedule's follower target. */
   readonly isLeaderless?: true;
-  /** By graph, of the protocol in the paper that is like this one; left out: the paper measured none that is. */
+  /** The paper's outcome for the equivalent protocol, by topology, if it measured one. */
   readonly published?: Readonly<Record<string, OutcomeKind>>;
 }
 
 /**
- * Ng, Haridi and Carbone, Omni-Paxos: Breaking the Barriers of Partial Connectivity (EuroSys 2023), section 7.2 and the artifact. Of
- * the chained graph the artifact says that only Multi-Paxos loses to it.
+ * Ng, Haridi and Carbone, Omni-Paxos: Breaking the Barriers of Partial Connectivity (EuroSys 2023),
+ * section 7.2 and the artifact. According to the artifact, only Multi-Paxos fails in the chained
+ * topology.
  */
 const publishedRaft = {
   'quorum-loss': 'recovered',

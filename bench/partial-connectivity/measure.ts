@@ -1,4 +1,4 @@
-/** Holds one graph on one cluster in the simulated world until the end of the run, and says what became of the cluster. */
+/** Simulates one cluster under one partial partition, and classifies the outcome. */
 
 import { fileURLToPath } from 'node:url';
 import { faults } from '#nemesis/index';
@@ -10,13 +10,13 @@ import { buildSpec } from '#src/run/spec/build-spec';
 import type { TestSpec } from '#src/run/spec/spec';
 import type { Graph, Subject } from './cells.ts';
 
-/** T, ms: all times below are many of it. */
+/** T. The durations below are multiples of it. */
 export const electionTimeoutMs = 300;
 
-/** The graph is held for 100 T, which is longer than any election takes that comes to an end. */
+/** Longer than any election that terminates. */
 const holdMs = 100 * electionTimeoutMs;
 
-/** The last part of it, on which the outcome rests. */
+/** The final window, which determines the outcome. */
 const windowMs = 40 * electionTimeoutMs;
 
 export interface Measured extends Omit<Outcome, 'kind'> {
@@ -24,7 +24,7 @@ export interface Measured extends Omit<Outcome, 'kind'> {
   readonly outcome: OutcomeKind;
   /** Candidacies between the cut and the end. */
   readonly elections: number;
-  /** Who led when the links were cut, and at the end; null for nobody. */
+  /** The leader at the partition and at the end, or null. */
   readonly leaders: readonly [before: string | null, after: string | null];
 }
 
@@ -57,7 +57,10 @@ interface Role {
   readonly ev: 'becomeLeader' | 'becomeCandidate';
 }
 
-/** Throws when the run is no evidence: a cut did not take effect, the wrong node led, or a node ended itself. */
+/**
+ * Throws if the run is invalid: a partition did not take effect, the wrong node led, or a node
+ * crashed.
+ */
 export async function measure(graph: Graph, subject: Subject, seed: number): Promise<Measured> {
   const roles: Role[] = [];
   const run = await simulate(specOf(graph, subject, seed), {
@@ -66,9 +69,9 @@ export async function measure(graph: Graph, subject: Subject, seed: number): Pro
     },
   });
   const which = `${subject.name}, ${graph.name}, seed ${seed}`;
-  refuse(run, which);
+  assertValid(run, which);
   const fromNs = graph.cutMs * 1e6;
-  // The links are whole again a little later, once the last operations have been answered or given up.
+  // The partition heals slightly later, once the last operations have completed or timed out.
   const untilNs = fromNs + holdMs * 1e6;
   const led = roles.filter(({ ev }) => ev === 'becomeLeader');
   const before = led.findLast(({ timeNs }) => timeNs < fromNs);
@@ -91,7 +94,7 @@ export async function measure(graph: Graph, subject: Subject, seed: number): Pro
   };
 }
 
-function refuse({ faults: played, brokenNodes }: Simulated, which: string): void {
+function assertValid({ faults: played, brokenNodes }: Simulated, which: string): void {
   const missing = played.find(({ outcome }) => outcome.kind !== 'installed');
   if (missing !== undefined) {
     throw new Error(`${which}: a cut did not take effect: ${JSON.stringify(missing.outcome)}`);

@@ -8,14 +8,14 @@ import { type Measured, measure } from './measure.ts';
 export interface Cell {
   readonly graph: string;
   readonly subject: string;
-  /** Of most seeds; `isUnanimous` says whether of all. */
+  /** The most frequent outcome over the seeds. */
   readonly outcome: OutcomeKind;
   readonly isUnanimous: boolean;
   readonly published?: OutcomeKind;
   readonly runs: readonly Measured[];
 }
 
-/** Throws when a run is no evidence. */
+/** Throws if a run is invalid. */
 export async function measureCell(
   graph: Graph,
   subject: Subject,
@@ -42,7 +42,7 @@ function countOutcomes(runs: readonly Measured[]): [OutcomeKind, number][] {
   return [...counts].toSorted(([, a], [, b]) => b - a);
 }
 
-/** All of them, graph by graph. `onCell` is told of each as soon as it is known. */
+/** Measures all cells, calling `onCell` as each completes. */
 export async function measureAll(
   seeds: readonly number[],
   onCell: (cell: Cell) => void = () => undefined,
@@ -66,7 +66,7 @@ export const heading = (graph: string): string =>
 
 /** One line: medians over the seeds, and what differs between them in words. */
 export function row({ subject, published, runs, isUnanimous, outcome }: Cell): string {
-  const told = isUnanimous
+  const outcomeText = isUnanimous
     ? outcome
     : countOutcomes(runs)
         .map(([which, count]) => `${count}x ${which}`)
@@ -75,7 +75,7 @@ export function row({ subject, published, runs, isUnanimous, outcome }: Cell): s
   const served = median(runs.map((run) => run.served / run.asked));
   const cells = [
     `  ${subject}`,
-    told,
+    outcomeText,
     published === undefined ? '' : published === outcome ? published : `${published} (!)`,
     spread(runs.map(({ leaderChanges }) => leaderChanges)),
     spread(runs.map(({ elections }) => elections)),

@@ -1,4 +1,4 @@
-/** Both sides on the same files, in turns, warm. */
+/** Times both checkers on the same files, interleaved and warmed up. */
 
 import type { CheckOptions } from 'porcupine-ts';
 import type { Go } from './go.ts';
@@ -34,9 +34,11 @@ export const median = (values: readonly number[]): number => {
   return ordered.length % 2 === 1 ? upper : ((ordered[middle - 1] ?? Number.NaN) + upper) / 2;
 };
 
-/** Checks of every file before anything is measured: a compiler of ours optimises what ran some hundred times, Go's did it before. */
+/** V8's JIT needs a few hundred runs, whereas Go is compiled ahead of time. */
 const warmUps = 200;
-/** Of so many checks in a row, of each side, the fastest counts: the first finds the caches full of the other side's work. */
+/**
+ * The fastest of this many consecutive checks counts, because the first runs with cold CPU caches.
+ */
 const timesInARow = 3;
 
 /** How long one check takes, ms. */
@@ -59,7 +61,6 @@ export async function compare(
   timeoutMs: number,
 ): Promise<readonly Row[]> {
   const subjects = await Promise.all(files.map(read));
-  // For nothing: compilers need to see the code run.
   for (let i = 0; i < warmUps; i += 1) {
     for (const subject of subjects) {
       subject.check({ timeLimitMs: timeoutMs });
@@ -79,10 +80,10 @@ export async function compare(
       if (sample === undefined) continue;
       const goMs = [];
       for (let i = 0; i < timesInARow && go !== undefined; i += 1) {
-        const answer = await go.check('check', file.model, timeoutMs, file.path);
-        if (answer === undefined || answer.verdict === 'unknown') break;
-        goMs.push(answer.ns / 1e6);
-        sample.verdicts.add(answer.verdict);
+        const response = await go.check('check', file.model, timeoutMs, file.path);
+        if (response === undefined || response.verdict === 'unknown') break;
+        goMs.push(response.ns / 1e6);
+        sample.verdicts.add(response.verdict);
       }
       if (goMs.length > 0) sample.go.push(Math.min(...goMs));
       sample.ours.push(timed(subject, { timeLimitMs: timeoutMs }, sample.verdicts));

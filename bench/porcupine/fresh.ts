@@ -14,16 +14,16 @@ export interface Fresh {
   readonly cpuMs: number;
   readonly operations: number;
   readonly undecided: number;
-  /** The most memory before the check began, and in all. */
+  /** Peak memory before the check, and overall. */
   readonly beforeBytes: number;
   readonly peakBytes: number;
 }
 
-/** Ours. Throws what the process died of. */
+/** Runs porcupine-ts in a fresh process. Throws if that fails. */
 export async function fresh(kind: string, name: string, options: object = {}): Promise<Fresh> {
   const { stdout } = await execa(process.execPath, [script, kind, name, JSON.stringify(options)]);
-  const answer: Fresh = JSON.parse(stdout);
-  return answer;
+  const result: Fresh = JSON.parse(stdout);
+  return result;
 }
 
 export interface ColdRow {
@@ -43,15 +43,15 @@ export async function cold(
   const rows: ColdRow[] = [];
   for (const file of files) {
     using go = binary === undefined ? undefined : new Go(binary);
-    const answer = await go?.check('check', file.model, timeoutMs, file.path);
+    const result = await go?.check('check', file.model, timeoutMs, file.path);
     const ours = await fresh(file.model, file.path, { timeLimitMs: timeoutMs });
-    const isDecided = answer !== undefined && answer.verdict !== 'unknown';
+    const isDecided = result !== undefined && result.verdict !== 'unknown';
     rows.push({
       file: file.name,
       oursMs: ours.ms,
-      goMs: isDecided ? answer.ns / 1e6 : Number.NaN,
+      goMs: isDecided ? result.ns / 1e6 : Number.NaN,
       oursPeakBytes: ours.peakBytes,
-      goPeakBytes: answer?.peakBytes ?? Number.NaN,
+      goPeakBytes: result?.peakBytes ?? Number.NaN,
     });
   }
   return rows;

@@ -1,4 +1,4 @@
-/** Porcupine in Go, in a process of its own that answers one request at a time. */
+/** Drives Porcupine in Go through a subprocess, one request at a time. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ const usualPlace = '/usr/local/go/bin';
 export interface GoAnswer {
   readonly verdict: 'ok' | 'illegal' | 'unknown';
   readonly ns: number;
-  /** The most memory that the process ever had resident. */
+  /** The process's peak resident memory. */
   readonly peakBytes: number;
 }
 
@@ -34,9 +34,9 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
 function decode(line: string): GoAnswer {
-  const answer: unknown = JSON.parse(line);
-  if (!isRecord(answer)) throw new Error(`porcupine-go answered ${line}`);
-  const { verdict, ns, peakBytes, error } = answer;
+  const response: unknown = JSON.parse(line);
+  if (!isRecord(response)) throw new Error(`porcupine-go answered ${line}`);
+  const { verdict, ns, peakBytes, error } = response;
   if (typeof error === 'string' && error !== '') throw new Error(`porcupine-go: ${error}`);
   if (typeof ns !== 'number' || typeof peakBytes !== 'number') throw new Error(line);
   const known = { Ok: 'ok', Illegal: 'illegal', Unknown: 'unknown' } as const;

@@ -47,7 +47,7 @@ export interface Subject {
   readonly check: (options: CheckOptions) => CheckResult<unknown, unknown, unknown>;
 }
 
-/** A model and a history without their types, as nobody here looks into them. */
+/** Erases the type parameters, which the benchmark does not need. */
 export const subjectOf = <State, Input, Output>(
   file: File,
   model: Model<State, Input, Output>,
@@ -60,7 +60,10 @@ export const subjectOf = <State, Input, Output>(
 
 type Keyed = { readonly key: string | number; readonly input: unknown };
 
-/** Reads and translates; failed operations and reads that learnt nothing are left out, as the checker wants it. */
+/**
+ * Reads and translates a history. Failed operations and reads without a result are dropped, as the
+ * checker expects.
+ */
 export async function read(file: File): Promise<Subject> {
   const { history } = await readHistory(file.path);
   const translator = linearizableModel(file.model === 'kv' ? 'kv' : 'cas-register').create(

@@ -1,6 +1,6 @@
 /**
- * Stores of texts as Porcupine's kv files have them: many clients that put, append and get a few keys, a name of client and number
- * between x and y. Some clients share a name, so that some parts are appended twice. By seed.
+ * Generates seeded histories like Porcupine's kv files: many clients put, append and get strings
+ * `x CLIENT N y` on a few keys. Some clients share a name, so some strings are appended twice.
  */
 
 import { writeFile } from 'node:fs/promises';
@@ -14,7 +14,7 @@ export interface KvShape {
   readonly operations: number;
   readonly clients: number;
   readonly keys: number;
-  /** In so many keys a read misses something that had been appended, and seen, long before. */
+  /** The number of keys in which a read misses an append that was observed long before. */
   readonly brokenKeys: number;
 }
 
@@ -68,8 +68,11 @@ function plan({ seed, operations, clients, keys }: KvShape): Planned[] {
   return planned.sort((a, b) => a.effect - b.effect);
 }
 
-/** Lets operations take effect; in broken keys the last get that can misses the first part that an earlier get saw. */
-function play(shape: KvShape): readonly Planned[] {
+/**
+ * Applies the operations. In each broken key, the last eligible get drops the first part, which an
+ * earlier get observed.
+ */
+function execute(shape: KvShape): readonly Planned[] {
   const planned = plan(shape);
   const held = new Map<number, string>();
   for (const op of planned) {
@@ -93,20 +96,20 @@ function play(shape: KvShape): readonly Planned[] {
 
 /** The lines of a file in the order of time. */
 export function kvLines(shape: KvShape): readonly string[] {
-  const events = play(shape).flatMap((op) => {
+  const events = execute(shape).flatMap((op) => {
     const about = (type: string, value: string): string =>
       `{:process ${op.client}, :type :${type}, :f :${op.f}, :key "${op.key}", :value ${value}}`;
-    const asked = op.f === 'get' ? 'nil' : `"${op.part}"`;
-    const answered = op.f === 'get' ? `"${op.seen}"` : asked;
+    const input = op.f === 'get' ? 'nil' : `"${op.part}"`;
+    const output = op.f === 'get' ? `"${op.seen}"` : input;
     return [
-      { time: op.call, line: about('invoke', asked) },
-      { time: op.return, line: about('ok', answered) },
+      { time: op.call, line: about('invoke', input) },
+      { time: op.return, line: about('ok', output) },
     ];
   });
   return events.sort((a, b) => a.time - b.time).map(({ line }) => line);
 }
 
-/** Writes them all to a folder for temporary files; others are overwritten. */
+/** Writes all histories to the temporary directory, overwriting earlier copies. */
 export async function writeGeneratedKv(): Promise<readonly File[]> {
   return await Promise.all(
     Object.entries(generatedKv).map(async ([name, shape]): Promise<File> => {

@@ -1,4 +1,4 @@
-/** Histories too large to keep in a file, and what they may cost. */
+/** Generated histories that are too large to store, and their budgets. */
 
 import {
   type RegisterHistory,
@@ -6,7 +6,6 @@ import {
   type Shape,
 } from '#checkers/porcupine-ts/test/support/generated';
 
-/** Operations of so many keys. */
 export interface LargeShape extends Shape {
   readonly keys: number;
 }

@@ -1,8 +1,8 @@
-/** How much memory a process has had. */
+/** Measures a process's peak memory. */
 
 import { readFileSync } from 'node:fs';
 
-/** The most that this process ever had resident, bytes; what it has now where the system does not tell. */
+/** The peak resident set size, or the current one if the OS does not report a peak. */
 export function peakBytes(): number {
   try {
     const found = /VmHWM:\s+(\d+) kB/.exec(readFileSync('/proc/self/status', 'utf8'));

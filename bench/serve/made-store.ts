@@ -1,4 +1,4 @@
-/** A store with many runs: one that was really made, over and over, with other times, seeds and verdicts. */
+/** Builds a large results directory by copying one run with different times, seeds and verdicts. */
 
 import { linkSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,15 +8,15 @@ import { buildSpec } from '#src/run/spec/build-spec';
 /** Runs of one night. */
 const perNight = 100;
 
-/** One run in so many shows a failure. */
+/** One in this many runs fails. */
 const failureEach = 50;
 
-/** What differs from run to run; all else is linked, so that the store takes little room. */
+/** The files that differ between runs. The others are hard links, to save space. */
 const written = ['test.json', 'results.json'];
 
 const dayMs = 86_400_000;
 
-/** Folders are called by their local time. */
+/** Run folders are named by local time. */
 const nameOf = (date: Date): string =>
   new Date(date.getTime() - date.getTimezoneOffset() * 60_000)
     .toISOString()

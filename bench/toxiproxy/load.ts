@@ -1,6 +1,7 @@
 /**
- * The load generator, a process of its own: an echo server, a sink server, and clients that measure round trips or
- * throughput through whatever port they are told. Reads jobs from stdin, writes what it measured to stdout.
+ * The load generator, a process of its own: an echo server, a sink server, and clients that measure
+ * round trips or throughput through a given port. Reads jobs from stdin, writes what it measured to
+ * stdout.
  */
 
 import { once } from 'node:events';

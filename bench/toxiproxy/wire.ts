@@ -1,4 +1,4 @@
-/** What the bench and its load generator say to each other, as JSON lines. */
+/** The JSON-lines protocol between the benchmark and its load generator. */
 
 export interface Job {
   readonly kind: 'ping' | 'bulk';

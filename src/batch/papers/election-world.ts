@@ -1,4 +1,4 @@
-/** Raft in the simulated world, under the conditions of published measurements of elections. */
+/** Simulates Raft under the conditions of published election measurements. */
 
 import {
   SimCluster,

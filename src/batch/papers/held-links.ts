@@ -1,4 +1,6 @@
-/** A cluster whose links stay broken: whether it eventually elects a leader that serves requests. */
+/**
+ * Holds a partial partition, and observes whether the cluster elects a leader that serves requests.
+ */
 
 import type { Schedule } from '#nemesis/schedule/schedule';
 import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
@@ -22,13 +24,16 @@ export interface Broken {
   readonly leader: Node;
   /** The links that remain, in both directions. */
   readonly links: readonly (readonly [Node, Node])[];
-  /** Dies at that moment. */
+  /** A node that is killed at that moment. */
   readonly dead?: Node;
-  /** Is cut off from the leader a little earlier than the others, and so misses some writes. */
+  /**
+   * A node that is partitioned from the leader a little earlier than the others, and so misses some
+   * writes.
+   */
   readonly behind?: Node;
 }
 
-/** Clocks that nearly stand still keep all but one from campaigning at first. */
+/** Initially slows the other nodes' clocks, so that only the intended leader campaigns. */
 function scheduleOf({ nodes, leader, links, dead, behind }: Broken): Schedule {
   const names = nodeNames(nodes);
   const remains = (a: Node, b: Node): boolean =>
@@ -54,7 +59,7 @@ function scheduleOf({ nodes, leader, links, dead, behind }: Broken): Schedule {
   return entriesOf(validateSchedule(entries, { nodes: names }));
 }
 
-/** Throws Error when the run is no evidence: a fault did not take effect, or another node led. */
+/** Throws Error if the run is invalid: a fault did not take effect, or another node led. */
 export async function holdLinks(
   broken: Broken,
   system: string,

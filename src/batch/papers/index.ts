@@ -1,4 +1,4 @@
-/** Published measurements of consensus algorithms, repeated with our own in the simulated world. */
+/** Reproduces published measurements with the built-in algorithms in deterministic simulation. */
 
 import { byName } from '#packages/core/by-name';
 import * as all from './all.ts';

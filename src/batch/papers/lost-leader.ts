@@ -63,8 +63,8 @@ class Trial {
     await world.links.heal('behind');
     await written;
     connection.close();
-    const sentNs = await this.#next<number>((told) => {
-      this.#onHeartbeat = told;
+    const sentNs = await this.#next<number>((notify) => {
+      this.#onHeartbeat = notify;
     });
     // All nodes have received it at the same moment; the lagging ones get nothing more before the kill.
     await this.#sleep(arrivalMs);
@@ -76,8 +76,8 @@ class Trial {
     await world.links.heal('behind');
     const killedNs = world.nowNs();
     const led = await Promise.race([
-      this.#next<Led>((told) => {
-        this.#onFollowing = (heard) => heard.leader !== leader && told(heard);
+      this.#next<Led>((notify) => {
+        this.#onFollowing = (heard) => heard.leader !== leader && notify(heard);
       }),
       this.#sleep(givenUpMs),
     ]);
@@ -116,7 +116,7 @@ class Trial {
     return timeline.sleepUntil(untilNs, new AbortController().signal).then(() => undefined);
   }
 
-  #next<T>(subscribe: (told: (value: T) => void) => void): Promise<T> {
+  #next<T>(subscribe: (notify: (value: T) => void) => void): Promise<T> {
     return new Promise((resolve) => {
       subscribe((value) => {
         this.#cluster.timeline.touch();

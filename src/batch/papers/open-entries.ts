@@ -78,8 +78,9 @@ class Trial {
     await processes.kill('trial', leader);
     await links.heal('open');
     const { next, bytes } = await elected;
-    const answer = await sessions.get(next)?.call({ f: 'write', key: 'after', value: 1 }, 60_000);
-    if (answer?.kind !== 'ok') throw new Error(`${next} leads and does not write: ${answer?.kind}`);
+    const outcome = await sessions.get(next)?.call({ f: 'write', key: 'after', value: 1 }, 60_000);
+    if (outcome?.kind !== 'ok')
+      throw new Error(`${next} leads and does not write: ${outcome?.kind}`);
     const untilWriteMs = (this.#cluster.timeline.nowNs() - this.#campaignNs) / 1e6;
     return { electionBytes: bytes - before, untilWriteMs };
   }
@@ -100,8 +101,8 @@ class Trial {
     await Promise.all(
       clients.map((client, i) => client.call({ f: 'write', key: `k${i}`, value: 1 }, 10_000)),
     );
-    const answers = [...followers, late].map((from) => ({ from, to: leader }));
-    await this.#cluster.world.links.cut('open', [...answers, { from: leader, to: late }], 'drop');
+    const ackLinks = [...followers, late].map((from) => ({ from, to: leader }));
+    await this.#cluster.world.links.cut('open', [...ackLinks, { from: leader, to: late }], 'drop');
     clients.forEach((client, i) => {
       void client.call({ f: 'write', key: `k${i}`, value }, 60_000);
     });

@@ -107,11 +107,11 @@ async function replaced(operator: Operator | undefined, leaving: readonly Node[]
   const joining: Node[] = [];
   for (const _ of leaving) joining.push(await operator.startSpare());
   for (;;) {
-    const said = await operator.changeMembers((members) =>
+    const outcome = await operator.changeMembers((members) =>
       leaving.some((node) => members.includes(node))
         ? [...members.filter((node) => !leaving.includes(node)), ...joining]
         : undefined,
     );
-    if (said.kind === 'confirmed' || said.why === 'it is so already') return;
+    if (outcome.kind === 'confirmed' || outcome.why === 'it is so already') return;
   }
 }

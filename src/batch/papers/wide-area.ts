@@ -60,13 +60,13 @@ async function measure(cluster: SimCluster, { trips, leader, times }: Wanted) {
 
 async function meanAt(cluster: SimCluster, node: Node, times: number): Promise<number> {
   const connection = cluster.connect(node);
-  const ask = async (call: Call): Promise<void> => {
+  const request = async (call: Call): Promise<void> => {
     const { kind } = await connection.call(call, 20_000);
     if (kind !== 'ok') throw new Error(`${call.f} at ${node}: ${kind}`);
   };
   const both = async (value: number): Promise<void> => {
-    await ask({ f: 'read', key: node });
-    await ask({ f: 'write', key: node, value });
+    await request({ f: 'read', key: node });
+    await request({ f: 'write', key: node, value });
   };
   // The first change of a key costs more.
   await both(0);

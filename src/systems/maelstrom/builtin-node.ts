@@ -1,6 +1,7 @@
 /**
- * Our own algorithms as Maelstrom nodes: one replica on stdin and stdout, without a disk, since Maelstrom restarts nobody. Serves `lin-kv`,
- * `txn-list-append`, `txn-rw-register` and `unique-ids`.
+ * The built-in algorithms as Maelstrom nodes: one replica on stdin and stdout, without a disk,
+ * since Maelstrom never restarts nodes. Serves `lin-kv`, `txn-list-append`, `txn-rw-register` and
+ * `unique-ids`.
  *
  *     client  --> { type: write, ... }           --> session client --> driver --> replica
  *     node    --> { type: peer, message: ... }   ---------------------> driver --> replica
@@ -29,8 +30,8 @@ export interface OwnNodeOptions {
   readonly electionTimeoutMs: number;
 }
 
-/** Clients of Maelstrom give up after 5 s: an answer should come before. */
-const patienceMs = 4500;
+/** Just under the 5 s timeout of Maelstrom's clients. */
+const timeoutMsMax = 4500;
 
 const time = {
   nowMs: () => performance.now(),
@@ -40,12 +41,12 @@ const time = {
 class OwnNode {
   readonly #self: string;
   readonly #driver: Driver;
-  /** By client; one that works on a request is not among them. */
+  /** Idle connections, by client. */
   readonly #idle = new Map<string, Connection>();
-  readonly #asked = new Map<number, (response: ClientResponse) => void>();
+  readonly #pending = new Map<number, (response: ClientResponse) => void>();
   #requests = 0;
 
-  /** Throws RangeError for an algorithm that there is not. */
+  /** Throws RangeError for an unknown algorithm. */
   constructor(self: string, members: readonly string[], options: OwnNodeOptions) {
     const { algorithm, electionTimeoutMs } = options;
     this.#self = self;
@@ -61,10 +62,10 @@ class OwnNode {
       incarnation: 1,
     });
     this.#driver = new Driver(replica, {
-      // There is no disk: what is in memory is as safe as it gets.
+      // Without a disk, writes count as durable at once.
       persist: (sequence) => setImmediate(() => this.#driver.durable(sequence)),
       send: (to, message) => this.#send(to, { type: 'peer', message }),
-      reply: (request, response) => this.#asked.get(request)?.(response),
+      reply: (request, response) => this.#pending.get(request)?.(response),
       trace: () => undefined,
       nowMs: time.nowMs,
       stepped: () => undefined,
@@ -80,40 +81,43 @@ class OwnNode {
     else void this.#serve(src, body);
   }
 
-  /** A client that asks again has given up on what it asked before: that goes on by itself, and this gets a session of its own. */
+  /**
+   * If a client abandons a request and sends another, the old one keeps running and the new one
+   * gets its own session.
+   */
   async #serve(client: string, body: Body): Promise<void> {
     const call = callFor(body);
-    const answer =
+    const reply =
       call === undefined
         ? errorBody('not-supported', `there is no "${body.type}" here`)
-        : answerTo(body, await this.#perform(client, call));
-    this.#send(client, { ...answer, ...(body.msg_id && { in_reply_to: body.msg_id }) });
+        : replyTo(body, await this.#perform(client, call));
+    this.#send(client, { ...reply, ...(body.msg_id && { in_reply_to: body.msg_id }) });
   }
 
   async #perform(client: string, call: Call): Promise<Outcome> {
     const connection = this.#idle.get(client) ?? connectOver(this.#line(), time);
     this.#idle.delete(client);
-    const outcome = await connection.call(call, patienceMs);
+    const outcome = await connection.call(call, timeoutMsMax);
     this.#idle.set(client, connection);
     return outcome;
   }
 
-  /** To the replica of this process. */
+  /** An in-process transport to the local replica. */
   #line(): Line {
-    return { ask: (body, timeoutMs, settle) => this.#ask(body, timeoutMs, settle), close() {} };
+    return { ask: (body, timeoutMs, settle) => this.#submit(body, timeoutMs, settle), close() {} };
   }
 
-  #ask(body: ClientRequest, timeoutMs: number, settle: (answer: Answer) => void): void {
+  #submit(body: ClientRequest, timeoutMs: number, settle: (reply: Answer) => void): void {
     this.#requests += 1;
     const request = this.#requests;
-    const end = (answer: Answer): void => {
-      if (!this.#asked.delete(request)) return;
+    const end = (reply: Answer): void => {
+      if (!this.#pending.delete(request)) return;
       clearTimeout(timer);
-      settle(answer);
+      settle(reply);
     };
     const error = `no answer within ${Math.round(timeoutMs)} ms`;
     const timer = setTimeout(() => end({ kind: 'no-answer', error }), timeoutMs);
-    this.#asked.set(request, (response) => end({ kind: 'answered', response }));
+    this.#pending.set(request, (response) => end({ kind: 'answered', response }));
     this.#driver.client(request, body);
   }
 
@@ -122,7 +126,7 @@ class OwnNode {
   }
 }
 
-function answerTo(body: Body, outcome: Outcome): Body {
+function replyTo(body: Body, outcome: Outcome): Body {
   if (outcome.kind === 'ok') return answerOf(body, outcome.result);
   const name = outcome.kind === 'fail' ? 'temporarily-unavailable' : 'timeout';
   return errorBody(name, outcome.error);
@@ -136,8 +140,8 @@ export function runOwnNode(options: OwnNodeOptions): Promise<never> {
     const { src, dest, body } = message;
     if (body.type !== 'init') return node?.receive(message);
     node = new OwnNode(dest, body['node_ids'] as readonly string[], options);
-    const answer = { type: 'init_ok', in_reply_to: body.msg_id };
-    process.stdout.write(`${JSON.stringify({ src: dest, dest: src, body: answer })}\n`);
+    const reply = { type: 'init_ok', in_reply_to: body.msg_id };
+    process.stdout.write(`${JSON.stringify({ src: dest, dest: src, body: reply })}\n`);
   };
   process.stdin.setEncoding('utf8').on('data', splitLines(onLine));
   return new Promise(() => process.stdin.on('end', () => process.exit()));

@@ -1,10 +1,13 @@
-/** Requests of Maelstrom's clients as commands of our replicated store, and its results as answers. */
+/**
+ * Translates Maelstrom requests to commands of the built-in key-value store, and results to
+ * responses.
+ */
 
 import type { Call } from '#packages/core/client/connection';
 import type { TxnStep } from '#packages/core/kv/command';
 import { type Body, errorBody } from '../../maelstrom/protocol.ts';
 
-/** Keys are any JSON in Maelstrom, and texts here. */
+/** Keys are any JSON in Maelstrom, and strings here. */
 const keyOf = (key: unknown): string => JSON.stringify(key) ?? '';
 
 type Step = readonly [f: TxnStep[0], key: unknown, value: unknown];
@@ -30,7 +33,7 @@ export function callFor(body: Body): Call | undefined {
   }
 }
 
-/** The answer to a request that was carried out. */
+/** The response to an executed request. */
 export function answerOf({ type, txn }: Body, result: unknown): Body {
   switch (type) {
     case 'read':
@@ -42,10 +45,10 @@ export function answerOf({ type, txn }: Body, result: unknown): Body {
         ? { type: 'cas_ok' }
         : errorBody('precondition-failed', 'another value was there');
     case 'txn': {
-      const asked = txn as readonly Step[];
+      const requested = txn as readonly Step[];
       const steps = (result as readonly TxnStep[]).map(([f, , value], i) => [
         f,
-        asked[i]?.[1],
+        requested[i]?.[1],
         value,
       ]);
       return { type: 'txn_ok', txn: steps };

@@ -1,4 +1,4 @@
-/** Elections between distant places, as Ongaro simulated them. */
+/** Elections over a wide-area network, as Ongaro simulated them. */
 
 import { quantileOf } from '#packages/core/metrics/quantile-bounds';
 import { meanOf } from '#packages/core/metrics/student';

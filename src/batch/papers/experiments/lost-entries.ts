@@ -1,4 +1,6 @@
-/** Rules of algorithms that were found to be needed, and what happens without them. */
+/**
+ * Safety rules and corrections of Raft and Viewstamped Replication, and the data loss without them.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { parseScenario } from '../../../builtin/scenario/parse.ts';

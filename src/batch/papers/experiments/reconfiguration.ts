@@ -11,21 +11,21 @@ const seed = 1;
 const why = 'The log is much shorter here, and the hardware differs.';
 
 interface Loss {
-  /** The share of the usual throughput that was missing in the worst second. */
+  /** The fraction of baseline throughput lost in the worst second. */
   readonly share: number;
-  /** How long it was below nine tenths. */
+  /** The time below 90 % of the baseline. */
   readonly ms: number;
 }
 
 function lossOf({ written, askedAt }: Replaced): Loss {
-  const usual = meanOf(written.slice(0, askedAt));
+  const baseline = meanOf(written.slice(0, askedAt));
   const after = written.slice(askedAt);
   const perSecond = 1000 / stepMs;
   const seconds = after.map((_, step) => meanOf(after.slice(step, step + perSecond)));
   const worst = Math.min(...seconds.slice(0, 1 - perSecond));
   return {
-    share: 1 - worst / usual,
-    ms: after.filter((count) => count < 0.9 * usual).length * stepMs,
+    share: 1 - worst / baseline,
+    ms: after.filter((count) => count < 0.9 * baseline).length * stepMs,
   };
 }
 
