@@ -65,7 +65,7 @@ export const entries: readonly Entry[] = [
   {
     name: 'resume',
     takes: '<folder>',
-    description: 'Resume an interrupted hunt, campaign, comparison or failover measurement.',
+    description: 'Resume an interrupted hunt, campaign, comparison, failover measurement or sweep.',
     load: async () => (await import('./resume.ts')).resumeCommand(),
   },
   {

@@ -57,7 +57,10 @@ export const sweepCommand = (): Command =>
       'dissent sweep etcd --fault loss --from 1% --to 60% --target leader',
     ),
   )
-    .argument('<system>', 'a system (see `dissent list`), with options as in raft:preVote=false')
+    .argument(
+      '<system>',
+      'a system (see `dissent list`), with options as in raft:preVote=false, or an adapter file',
+    )
     .requiredOption('--fault <kind>', 'a fault with an intensity, such as slow-link or loss')
     .requiredOption('--from <amount>', 'the lowest intensity, such as 1ms or 1%')
     .requiredOption('--to <amount>', 'the highest intensity')
