@@ -7,20 +7,20 @@ import {
   crashes,
   crashLoop,
   crashOnSlowDisk,
-  type Episode,
+  type FaultSequence,
   isolation,
   longOutage,
   maintenanceCrash,
   staggered,
-} from './episodes.ts';
+} from './fault-sequences.ts';
 
 /** Whatever it omits is random. */
 export interface Focus {
   /** The fault kinds that the system must tolerate; of an inner list, any one. */
   readonly needs?: readonly (readonly string[])[];
   readonly needsReplicas?: true;
-  /** Most episodes of the test are one of these. An empty list means few faults. */
-  readonly episodes?: readonly Episode[];
+  /** Most sequences of the test are one of these. An empty list means few faults. */
+  readonly sequences?: readonly FaultSequence[];
   /** `replicated`: the smallest that survives the loss of a node, if there is one. */
   readonly size?: 'smallest' | 'replicated' | 'largest';
   readonly pace?: 'low' | 'steady' | 'closed';
@@ -41,7 +41,7 @@ const foci: Readonly<Record<string, Focus>> = {
   // The more entries a node applies, the likelier a crash falls between two of its writes.
   recovery: {
     needs: [crash],
-    episodes: [crashes, crashLoop],
+    sequences: [crashes, crashLoop],
     size: 'replicated',
     pace: 'closed',
     hasShortKeys: true,
@@ -50,7 +50,7 @@ const foci: Readonly<Record<string, Focus>> = {
   // Replication hides a node's missing sync.
   durability: {
     needs: [crash, ['disk']],
-    episodes: [crashOnSlowDisk],
+    sequences: [crashOnSlowDisk],
     size: 'smallest',
     pace: 'steady',
     hasShortKeys: true,
@@ -58,7 +58,7 @@ const foci: Readonly<Record<string, Focus>> = {
     disks: 'faulty',
   },
   races: {
-    episodes: [],
+    sequences: [],
     size: 'smallest',
     pace: 'closed',
     hasShortKeys: true,
@@ -69,7 +69,7 @@ const foci: Readonly<Record<string, Focus>> = {
   logCatchUp: {
     needs: [crash],
     needsReplicas: true,
-    episodes: [staggered],
+    sequences: [staggered],
     size: 'largest',
     pace: 'low',
     hasShortKeys: true,
@@ -80,16 +80,16 @@ const foci: Readonly<Record<string, Focus>> = {
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
     needs: [crash, ['maintenance']],
-    episodes: [maintenanceCrash],
+    sequences: [maintenanceCrash],
     size: 'replicated',
     pace: 'steady',
     workload: 'sensitive',
   },
-  diskErrors: { needs: [['disk']], episodes: [], pace: 'steady', disks: 'errors' },
+  diskErrors: { needs: [['disk']], sequences: [], pace: 'steady', disks: 'errors' },
   snapshotCatchUp: {
     needs: [['partition']],
     needsReplicas: true,
-    episodes: [longOutage],
+    sequences: [longOutage],
     size: 'replicated',
     pace: 'closed',
     hasDefaultOptions: true,
@@ -99,7 +99,7 @@ const foci: Readonly<Record<string, Focus>> = {
   failover: {
     needs: [['partition']],
     needsReplicas: true,
-    episodes: [isolation],
+    sequences: [isolation],
     size: 'replicated',
     pace: 'steady',
     workload: 'sensitive',

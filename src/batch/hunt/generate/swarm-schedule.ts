@@ -1,5 +1,5 @@
 /**
- * The schedule of a swarm test (Groce et al., ISSTA 2012): each test enables a random subset of the episodes and fault kinds. Features
+ * The schedule of a swarm test (Groce et al., ISSTA 2012): each test enables a random subset of the sequences and fault kinds. Features
  * suppress each other, as a restart hides what a disk error did, so tests that omit some find more than tests that have all.
  */
 
@@ -13,7 +13,7 @@ import { withoutRoles } from '../../../run/spec/build-spec.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { inTimeOrder } from './dense.ts';
-import { allows, crashEpisodes, type Episode } from './episodes.ts';
+import { allows, crashSequences, type FaultSequence } from './fault-sequences.ts';
 import type { Focus } from './focus.ts';
 import { drawReaction, type FaultSpace } from './reactions.ts';
 import { patterned } from './schedule.ts';
@@ -26,14 +26,14 @@ const logTriggers: readonly Trigger[] = [
   { log: '[Rr]ecover|[Rr]estor|[Tt]runcat|[Cc]atch' },
 ];
 
-const singleFault: Episode = {
+const singleFault: FaultSequence = {
   fits: () => true,
   generate: (random, space) =>
     drawReaction(random, { at: 0, target: pick(random, ['leader', 'leader', 'one']) }, space),
 };
 
-/** The entry waits while later episodes run, which cause the event. */
-const triggered: Episode = {
+/** The entry waits while later sequences run, which cause the event. */
+const triggered: FaultSequence = {
   fits: () => true,
   generate(random, space) {
     const on = pick(random, [...logTriggers, ...space.triggers]);
@@ -42,7 +42,7 @@ const triggered: Episode = {
 };
 
 /** One of the patterns for consensus protocols, for a few election timeouts. */
-const protocolPattern = (spec: TestSpec): Episode => ({
+const protocolPattern = (spec: TestSpec): FaultSequence => ({
   fits: ({ nodes }) => nodes.length > 2,
   generate(random, space) {
     const part = { ...spec, seed: random.below(2 ** 30), time: (10 * space.t) / 1000 };
@@ -53,23 +53,23 @@ const protocolPattern = (spec: TestSpec): Episode => ({
 const halfOf = <T>(random: Random, all: readonly T[]): readonly T[] =>
   all.filter(() => random.below(2) === 0);
 
-function inSequence(
+function concatenate(
   random: Random,
-  episodes: readonly Episode[],
-  spaceOf: (episode: Episode) => FaultSpace,
+  sequences: readonly FaultSequence[],
+  spaceOf: (sequence: FaultSequence) => FaultSpace,
   { gap, untilMs }: { readonly gap: number; readonly untilMs: number },
 ): readonly ScheduleEntry[] {
   const entries: ScheduleEntry[] = [];
-  let deck: Episode[] = [];
+  let deck: FaultSequence[] = [];
   for (let startMs = 0; ; ) {
-    // Without replacement, so that even a test with few episodes has the chosen mix.
-    if (deck.length === 0) deck = [...shuffle(random, episodes)];
-    const episode = deck.pop() as Episode;
-    const space = spaceOf(episode);
+    // Without replacement, so that even a test with few sequences has the chosen mix.
+    if (deck.length === 0) deck = [...shuffle(random, sequences)];
+    const sequence = deck.pop() as FaultSequence;
+    const space = spaceOf(sequence);
     startMs += between(random, space.t / 2, (entries.length === 0 ? 2 : gap) * space.t);
     if (startMs >= untilMs) return entries;
     const fromMs = startMs;
-    for (const entry of episode.generate(random, space, untilMs)) {
+    for (const entry of sequence.generate(random, space, untilMs)) {
       const at = fromMs + entry.at;
       if (at < untilMs) entries.push({ ...entry, at, for: Math.min(entry.for, untilMs - at) });
       if (entry.on === undefined) startMs = Math.max(startMs, at + entry.for);
@@ -114,18 +114,18 @@ function withOrWithoutDisks(random: Random, space: FaultSpace, { disks }: Focus)
   return { ...space, faults: others, triggers: space.triggers.filter(({ disk }) => !disk) };
 }
 
-function chooseEpisodes(random: Random, spec: TestSpec, space: FaultSpace, focus: Focus) {
+function chooseSequences(random: Random, spec: TestSpec, space: FaultSpace, focus: Focus) {
   const others = halfOf(random, [singleFault, triggered]);
-  const { episodes: focused } = focus;
+  const { sequences: focused } = focus;
   const chosen = (
     focused === undefined
-      ? [...halfOf(random, [...crashEpisodes, protocolPattern(spec)]), ...others]
+      ? [...halfOf(random, [...crashSequences, protocolPattern(spec)]), ...others]
       : [...focused, ...focused, ...focused, ...(focused.length > 0 ? others : [])]
-  ).filter((episode) => episode.fits(space));
+  ).filter((sequence) => sequence.fits(space));
   return chosen.some((one) => one !== triggered) ? chosen : [...chosen, singleFault];
 }
 
-export function episodeSchedule(
+export function sequenceSchedule(
   random: Random,
   spec: TestSpec,
   whole: FaultSpace,
@@ -140,17 +140,18 @@ export function episodeSchedule(
     [4, 1],
   ] as const);
   const few = { ...space, faults: shuffle(random, space.faults).slice(0, count) };
-  const episodes = chooseEpisodes(random, spec, space, focus);
-  const spaceOf = (episode: Episode) => ([singleFault, triggered].includes(episode) ? few : space);
-  const mayHaveErrors = space.faults.length === 1 || (!focus.episodes && random.below(3) === 0);
+  const sequences = chooseSequences(random, spec, space, focus);
+  const spaceOf = (sequence: FaultSequence) =>
+    [singleFault, triggered].includes(sequence) ? few : space;
+  const mayHaveErrors = space.faults.length === 1 || (!focus.sequences && random.below(3) === 0);
   const hasErrors = allows(space, 'disk') && (focus.disks === 'errors' || mayHaveErrors);
-  // Short gaps interrupt recovery. Long ones let clients write what the next episode may lose.
+  // Short gaps interrupt recovery. Long ones let clients write what the next sequence may lose.
   const gap =
-    focus.episodes?.length === 0 ? 20 : pick(random, focus.episodes ? [2, 4] : [2, 4, 10]);
+    focus.sequences?.length === 0 ? 20 : pick(random, focus.sequences ? [2, 4] : [2, 4, 10]);
   const untilMs = hasErrors ? Math.floor(0.7 * endMs) : endMs;
   const spare = expendable(space.nodes, rolesOf(spec)).length;
   const entries = [
-    ...inSequence(random, episodes, spaceOf, { gap, untilMs }).filter(
+    ...concatenate(random, sequences, spaceOf, { gap, untilMs }).filter(
       (entry) => !isDiskError(entry),
     ),
     ...(hasErrors ? diskErrors(random, space, spare, untilMs + 2 * space.t, focus) : []),

@@ -12,7 +12,7 @@ import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { toleratedKinds, variedOptions } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
 import { diskTriggers, type FaultSpace, faultSpaceOf } from './reactions.ts';
-import { episodeSchedule } from './swarm-schedule.ts';
+import { sequenceSchedule } from './swarm-schedule.ts';
 import { between, logUniform } from './timing-patterns.ts';
 import { drawWorkload } from './workload.ts';
 
@@ -145,7 +145,7 @@ export function generateAdapterTest(
   let schedule: TestSpec['schedule'] = [];
   // A subset of features may leave no fault at all.
   for (let attempt = 0; attempt < attemptsMax && schedule.length === 0; attempt += 1) {
-    schedule = episodeSchedule(scheduling, spec, adapterFaultSpace(spec, kinds), focus);
+    schedule = sequenceSchedule(scheduling, spec, adapterFaultSpace(spec, kinds), focus);
   }
   // With `nemesis`, the workload would continue until every kind has taken effect.
   return { ...spec, nemesis: [], schedule };

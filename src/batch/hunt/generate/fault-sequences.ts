@@ -1,5 +1,5 @@
 /**
- * Episodes: short sequences of faults that share a cause of bugs in storage and recovery. A swarm test strings several together.
+ * Short sequences of faults that share a cause of bugs in storage and recovery. A swarm test strings several together.
  *
  *     crashes              -xx--x---xxx-      restarts in quick succession
  *     crash loop           -x-x-x-x-x-x-      of one node, while the others serve
@@ -17,7 +17,7 @@ import { weighted } from '#packages/core/random/weighted';
 import type { FaultSpace } from './reactions.ts';
 import { between, logUniform } from './timing-patterns.ts';
 
-export interface Episode {
+export interface FaultSequence {
   /** Whether the space has the faults and nodes that it needs. */
   fits(space: FaultSpace): boolean;
   /** Its entries, from time 0. */
@@ -42,7 +42,7 @@ const crash = (random: Random, space: FaultSpace, powerWeight = 1): FaultSpec =>
 const stableTarget = (random: Random, { nodes, isLeaderless }: FaultSpace): string =>
   pick(random, [pick(random, nodes), 'all', ...(isLeaderless ? [] : ['leader', 'leader'])]);
 
-export const crashes: Episode = {
+export const crashes: FaultSequence = {
   fits: canCrash,
   generate(random, space) {
     const { t } = space;
@@ -58,7 +58,7 @@ export const crashes: Episode = {
 };
 
 /** The others keep serving, so every crash interrupts a node under full load, or while it catches up. */
-export const crashLoop: Episode = {
+export const crashLoop: FaultSequence = {
   fits: (space) => allows(space, 'kill') && space.nodes.length > 2,
   generate(random, { t }) {
     const fault = {
@@ -71,7 +71,7 @@ export const crashLoop: Episode = {
   },
 };
 
-export const crashOnSlowDisk: Episode = {
+export const crashOnSlowDisk: FaultSequence = {
   fits: (space) => canCrash(space) && allows(space, 'disk'),
   generate(random, space) {
     const target = stableTarget(random, space);
@@ -113,7 +113,7 @@ function someRestarts(random: Random, space: FaultSpace, others: readonly string
 }
 
 /** The absent node returns to peers whose logs, terms and caches have all changed. */
-export const staggered: Episode = {
+export const staggered: FaultSequence = {
   fits: (space) => canCrash(space) && space.nodes.length > 2,
   generate(random, space) {
     const { t } = space;
@@ -134,7 +134,7 @@ export const staggered: Episode = {
   },
 };
 
-export const maintenanceCrash: Episode = {
+export const maintenanceCrash: FaultSequence = {
   fits: (space) => canCrash(space) && allows(space, 'maintenance'),
   generate(random, space) {
     const { t } = space;
@@ -166,7 +166,7 @@ const canIsolate = (space: FaultSpace): boolean =>
   allows(space, 'partition') && space.nodes.length > 2;
 
 /** The isolated node keeps serving its clients while the others elect a leader. It may also lead other groups than the one that Dissent sees. */
-export const isolation: Episode = {
+export const isolation: FaultSequence = {
   fits: canIsolate,
   generate: (random, { t }) => [
     {
@@ -179,7 +179,7 @@ export const isolation: Episode = {
 };
 
 /** The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and its clients stay connected. */
-export const longOutage: Episode = {
+export const longOutage: FaultSequence = {
   fits: canIsolate,
   generate(random, space, testMs) {
     const [absent = '', ...others] = shuffle(random, space.nodes);
@@ -199,7 +199,7 @@ export const longOutage: Episode = {
   },
 };
 
-export const crashEpisodes: readonly Episode[] = [
+export const crashSequences: readonly FaultSequence[] = [
   crashes,
   crashLoop,
   crashOnSlowDisk,
