@@ -4,12 +4,19 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 import { limits } from '../../cluster/limits.ts';
 
 /** How many characters are kept for messages. */
-export const stderrKept = 4000;
+export const stderrKept = 16_000;
+
+/** Java and JavaScript print these after the exception, which they would push out of a quotation. */
+const stackFrame = /^(?:n\d+: )?\s+at /;
 
 /** The last lines, to append to a message. */
 export function quotedStderr(stderr: string): string {
   if (stderr.trim() === '') return '';
-  const lines = stderr.trimEnd().split(/\r?\n/).slice(-limits.logTailLines);
+  const lines = stderr
+    .trimEnd()
+    .split(/\r?\n/)
+    .filter((line) => !stackFrame.test(line))
+    .slice(-limits.logTailLines);
   return `\nIts stderr ends:${lines.map((line) => `\n    ${line}`).join('')}`;
 }
 
