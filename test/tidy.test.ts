@@ -39,20 +39,20 @@ const paraphrases: readonly (readonly [RegExp, string])[] = [
 
 /** The sources whose comments avoid them: what a newcomer reads first, and types that users see. */
 const plainlyWorded = [
+  '{bench,reports,tools}/**/*.ts',
+  'checkers/*.ts',
   'checkers/{causal,growth,linearizable,objects,transactions,weaker}/**/*.ts',
   'checkers/porcupine-ts/{src,tools}/**/*.ts',
   'packages/{core,process-clock,seeded-random,toxiproxy-server}/**/*.ts',
-  'reports/{campaign,compare,failover,run,sweep,trace}/types.ts',
-  'reports/run/results.ts',
   'src/*.ts',
-  'src/{check,cli,cluster,maelstrom,store}/**/*.ts',
   'src/adapter/*.ts',
   'src/adapter/{kv,running,simulated}/*.ts',
-  'src/builtin/consensus/*.ts',
-  'src/builtin/consensus/{invariants,paxos,raft,state-machine}/**/*.ts',
-  'src/builtin/machine/{check-machine,machine}.ts',
-  'src/builtin/node/embed.ts',
+  'src/batch/papers/**/*.ts',
+  'src/{builtin,run,systems}/**/*.ts',
+  // Excludes the overlays of the Go runtime, whose strings hold Go source.
+  'src/sim/**/!(overlay)/*.ts',
   'src/sim/*.ts',
+  'src/{check,cli,cluster,maelstrom,store}/**/*.ts',
 ];
 
 const sources = globSync('{src,packages,nemesis,workloads,checkers,reports}/**/*.ts', {

@@ -1,4 +1,4 @@
-/** The adapters that ship with a field `go`. A simulation loads their files anew for every run, as it does a user's. */
+/** The adapters that ship with a field `go`. A simulation loads their files again for every run, as it does a user's. */
 
 import { fileURLToPath } from 'node:url';
 

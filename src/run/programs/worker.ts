@@ -1,4 +1,4 @@
-/** A simulation worker as its parent sees it. It is a process of its own because it replaces its globals for good. */
+/** A simulation worker as its parent sees it. It is a process of its own because it replaces its globals permanently. */
 
 import { type ChildProcess, fork } from 'node:child_process';
 import type { Socket } from 'node:net';

@@ -1,5 +1,5 @@
 /**
- * Replaces this process's timers, clocks, randomness and sockets for good. It must run in a process of its own, before anything has
+ * Replaces this process's timers, clocks, randomness and sockets permanently. It must run in a process of its own, before anything has
  * loaded `node:http`. Outside a simulated process every replacement calls the original.
  */
 

@@ -1,6 +1,6 @@
 /**
- * Practical Byzantine Fault Tolerance (Castro and Liskov, OSDI 1999), as a pure state machine. Of n
- * = 3f + 1 replicas, f may behave arbitrarily and collude.
+ * Practical Byzantine Fault Tolerance (Castro and Liskov, OSDI 1999), as a pure state machine.
+ * Of n = 3f + 1 replicas, f may behave arbitrarily and collude.
  *
  *     durable: view, pre-prepares with their batches, certificates
  *     primary = members[(view - 1) mod n]

@@ -48,7 +48,7 @@ export class VirtualProcess {
   handles = 0;
   isDead = false;
   cwd = '/';
-  /** Called when the process ends by itself, not when it is killed. */
+  /** Called when the process exits, not when it is killed. */
   onExit: (exit: Exit) => void = () => undefined;
   onOutput: (stream: 'stdout' | 'stderr', text: string) => void;
   readonly #startNs: number;

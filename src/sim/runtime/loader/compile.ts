@@ -1,6 +1,6 @@
 /**
  * Compiles each source file once, to a function that every process calls for its own instance of the module. ES modules and TypeScript
- * are transformed by esbuild: a real `import()` would keep every instance in memory for good.
+ * are transformed by esbuild: a real `import()` would keep every instance in memory forever.
  */
 
 import { readFileSync } from 'node:fs';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { hasProgramFiles, isProgramFile } from './stacks.ts';
 
 let session: Session | undefined;
-/** Whether a run has left counts that nobody has taken. */
+/** Whether a run has left uncollected counts. */
 let hasCounts = false;
 
 /**

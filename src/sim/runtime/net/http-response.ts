@@ -21,7 +21,7 @@ export class HttpResponse {
   /** Names and values, alternating. */
   rawHeaders: string[] = [];
   contentEncoding: string | undefined;
-  /** The parts of the body that nobody has taken yet. */
+  /** The unread chunks of the body. */
   readonly chunks: Buffer[] = [];
   /** Whether the connection may carry another request afterwards. */
   keepsAlive = false;
