@@ -75,12 +75,42 @@ async function statuses(cluster: RealCluster<UserView>): Promise<readonly NodeSt
   });
 }
 
+/** Forms the cluster and waits for it. An error gets advice about the likely cause. */
+async function untilServing(
+  system: System,
+  file: string,
+  program: UserProgram,
+  cluster: RealCluster<UserView>,
+  context: StartContext<unknown>,
+): Promise<void> {
+  const { nodes, signal, hosts } = context;
+  try {
+    await formed(system, file, program, cluster);
+    await untilAllJoined(file, system, cluster, signal);
+    await untilAllAnswer(file, system, program, cluster, signal);
+  } catch (error) {
+    const advice = await program.advice();
+    if (advice !== undefined && error instanceof Error) error.message += `\n${advice}`;
+    const mayBeProxies =
+      hosts === undefined && context.network !== 'namespaces' && networksOf(system).length > 1;
+    if (
+      mayBeProxies &&
+      error instanceof BadInput &&
+      nodes.length > 1 &&
+      cluster.exits.length === 0
+    ) {
+      error.message += `\n  ${namespacesAdvice}`;
+    }
+    throw error;
+  }
+}
+
 async function start(
   system: System,
   path: string | undefined,
   context: StartContext<unknown>,
 ): Promise<RunningSystem> {
-  const { nodes, signal } = context;
+  const { nodes } = context;
   const isHere = context.hosts === undefined;
   const file = path ?? system.name;
   const cwd = path === undefined ? {} : { cwd: dirname(resolve(path)) };
@@ -94,25 +124,7 @@ async function start(
     await startNodes(program, context).catch(explainStartFailure(file, system, context)),
   );
   await program.openLinks();
-  try {
-    await formed(system, file, program, cluster);
-    await untilAllJoined(file, system, cluster, signal);
-    await untilAllAnswer(file, system, program, cluster, signal);
-  } catch (error) {
-    const advice = await program.advice();
-    if (advice !== undefined && error instanceof Error) error.message += `\n${advice}`;
-    const mayBeProxies =
-      isHere && context.network !== 'namespaces' && networksOf(system).length > 1;
-    if (
-      mayBeProxies &&
-      error instanceof BadInput &&
-      nodes.length > 1 &&
-      cluster.exits.length === 0
-    ) {
-      error.message += `\n  ${namespacesAdvice}`;
-    }
-    throw error;
-  }
+  await untilServing(system, file, program, cluster, context);
   const session = starting.use(
     await openClients(cluster, {
       system,
