@@ -26,13 +26,13 @@ function disk(key = 1, profile = 'ext4') {
       if (error) throw error;
     },
     truncate: (name, size) => volume.truncate(find(name), size),
-    losePowerAt(ms, how = 'lost') {
+    losePowerAt: (ms) => {
       let description = '';
       volume.nowMs = () => ms;
       volume.record = (_, text) => {
         description = text;
       };
-      volume.crash(how);
+      volume.crash('lost');
       return description;
     },
     files: () =>
