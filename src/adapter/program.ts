@@ -289,6 +289,9 @@ class Nodes implements UserProgram, Operated {
         ...env,
       },
       ...(cwd === undefined ? {} : { cwd }),
+      ...(wanted !== undefined &&
+        this.disk === 'folder' &&
+        process.platform === 'linux' && { hasFaultyCwd: true }),
       ...this.#containerOf(plan.node),
     };
   }

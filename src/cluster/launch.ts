@@ -35,6 +35,16 @@ function marked(command: NodeCommand): Pick<NodeCommand, 'file' | 'args'> & { ma
   return { file: prlimit, args: [`--locks=${mark}:`, '--', command.file, ...command.args], mark };
 }
 
+/**
+ * Lets the child enter a faulty working directory itself. execa inspects its `cwd` synchronously when a child is killed, which would
+ * deadlock the harness while a power loss holds the file system.
+ */
+function enteringCwd(command: NodeCommand): NodeCommand {
+  const { cwd, ...rest } = command;
+  if (cwd === undefined || !command.hasFaultyCwd || !exists(command)) return command;
+  return { ...rest, file: '/usr/bin/env', args: ['-C', cwd, command.file, ...command.args] };
+}
+
 /** For a program that talks to the harness on its standard streams. */
 export interface Pipes {
   /** Whether stderr is a pipe too, instead of going to the log. */
@@ -83,7 +93,7 @@ export async function launch(
   guardian: Pick<Guardian, 'guard' | 'release'>,
   pipes?: Pipes,
 ): Promise<Running> {
-  const { tree, ended, closeStdin } = spawn(node, command, logFile, pipes);
+  const { tree, ended, closeStdin } = spawn(node, enteringCwd(command), logFile, pipes);
   const { pid, mark } = tree.root;
   const running: Running = {
     pid,

@@ -19,6 +19,8 @@ export interface NodeCommand {
   /** Added to the harness's environment; undefined removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
+  /** Whether `cwd` may be on the fault-injecting file system. */
+  readonly hasFaultyCwd?: boolean;
   /** Set if the command is a container engine's client, and the program runs in this container. */
   readonly container?: Container;
 }

@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Undecided } from '#packages/core/errors';
+import { whyNoMounts } from '#packages/faulty-folder/mount';
 import { findServer } from '#src/adapter/server';
 import { runProgram } from '#src/run/programs/run-program';
 import { runTest } from '#src/run/run-test';
@@ -80,6 +81,15 @@ describe('a run of a YAML adapter', function () {
       assert.equal((await run(world, 'store.mjs busy', rules)).results.exitCode, 0);
     });
   }
+
+  it('cuts the power of a node whose `cwd` is on the faulty disk', async function () {
+    const reason = whyNoMounts();
+    if (reason !== undefined) skip(this, reason);
+    const { results } = await run('real', 'store.mjs plain', {}, [
+      { ...kill[0], at: 100, fault: 'power-loss' },
+    ]);
+    assert.equal(results.faults[0].outcome.kind, 'installed');
+  });
 
   it('joins a node once the first one leads, and sends requests only there', async () => {
     const fields = {
