@@ -109,12 +109,22 @@ export const withoutNumbers = (text: string): string =>
 /** Normalizes a crash message: the same assertion failing at another node or index is the same failure. */
 export const sameCrash = (error: string): string => withoutNumbers(error).slice(0, 120);
 
+const moreLines = ', and 0 more lines';
+
+/** A panic is the same failure however many lines match after it. Stored names may end with that count, whole or cut off. */
+function withoutLineCount(name: string): string {
+  const at = name.lastIndexOf(',');
+  return at >= 0 && moreLines.startsWith(name.slice(at)) ? name.slice(0, at) : name;
+}
+
 /** Whether a verdict shows this failure: one with the same detector and name. */
 export const isSameFailure = (
   verdict: Verdict,
   failure: { readonly by: FoundBy; readonly name: string },
 ): boolean =>
-  verdict.kind === 'failed' && verdict.by === failure.by && verdict.name === failure.name;
+  verdict.kind === 'failed' &&
+  verdict.by === failure.by &&
+  withoutLineCount(verdict.name) === withoutLineCount(failure.name);
 
 /** The verdict as `results.json` has it. Here a planned fault without effect counts: the run is no evidence for what it was to test. */
 export function outcomeOf(checkers: CheckResults, found: readonly Finding[]) {

@@ -8,6 +8,7 @@ import { realCandidates } from '#src/batch/hunt/run-real';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
 import { amplifications } from '#src/batch/hunt/shrink/amplify';
 import { shrinkFailure } from '#src/batch/hunt/shrink/shrink-failure';
+import { isSameFailure, verdictOf } from '#src/run/analyze/verdict';
 import { buildSpec } from '#src/run/spec/build-spec';
 
 const failure = { kind: 'failed', by: 'crash', name: 'panic', explanation: 'panic' };
@@ -45,6 +46,14 @@ describe('amplifying a rare failure', () => {
     const repro = await shrunk((test) => count(test, 'pause') > 5 && count(test, 'kill') > 5);
     assert.deepEqual(repro.again, { runs: 3, failed: 3 });
     assert.equal(count(repro.spec, 'partition') + count(repro.spec, 'clock'), 0);
+  });
+
+  it('counts a panic on several nodes as the same failure', () => {
+    const logged = (line) => verdictOf({ 'log-pattern': { valid: false, reason: line } }, []);
+    for (const line of ['panicked at node.rs:4', 'panicked at node.rs:4'.padStart(112, '.')]) {
+      assert.ok(isSameFailure(logged(`${line}, and 2 more lines`), logged(line)));
+      assert.ok(!isSameFailure(logged(line.replace('node', 'disk')), logged(line)));
+    }
   });
 
   it('starts no test that is longer than the budget', async () => {
