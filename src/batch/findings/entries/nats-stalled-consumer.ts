@@ -8,6 +8,8 @@ export const natsStalledConsumer: KnownFinding = {
   name: 'nats-stalled-consumer',
   summary: 'After a disk error on one NATS server, its consumers deliver no new messages',
   classification: 'bug',
+  conditions:
+    'the server is not restarted; its manual requires a restart, but also promises that another replica takes over',
   sources: [
     {
       title: 'The upgrade guide of NATS 2.14 promises that another replica takes over',
