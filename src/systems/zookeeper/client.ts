@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { callbackify } from 'node:util';
 import type { Stat } from 'node-zookeeper-client';
 import type { Address, At, Client } from '../../adapter/system.ts';
 
@@ -69,12 +70,7 @@ export async function hashOfKeys(address: Address): Promise<string> {
     const children = await request<string[]>((done) => zk.getChildren('/', done));
     const names = children.filter((name) => `/${name}`.startsWith(pathOf(''))).sort();
     // Pipelined, since a run may leave thousands of keys.
-    const znodes = await request<unknown[]>((done) => {
-      Promise.all(names.map(read)).then(
-        (all) => done(null, all),
-        (error: unknown) => done(error, []),
-      );
-    });
+    const znodes = await request<unknown[]>(callbackify(() => Promise.all(names.map(read))));
     const hash = createHash('sha256');
     for (const znode of znodes) hash.update(JSON.stringify(znode));
     return `${names.length} znodes, sha256 ${hash.digest('hex').slice(0, 16)}`;
