@@ -48,7 +48,7 @@ describe('--consistency-model', () => {
 
   it('restricts a hunt to workloads that can check it', () => {
     const subject = { system: 'raft', consistencyModels: ['read-committed'] };
-    const drawn = Array.from({ length: 20 }, (_, seed) => drawTest(subject, seed));
+    const drawn = Array.from({ length: 100 }, (_, seed) => drawTest(subject, seed));
     const names = new Set(drawn.map(({ workload }) => workload));
     assert.deepEqual([...names].sort(), ['list-append', 'log', 'rw-register', 'set-full']);
     for (const spec of drawn) assert.deepEqual(spec.consistencyModels, ['read-committed']);

@@ -87,8 +87,10 @@ function follow(page: string, server?: string): void {
       shell.stdin.write(`${commands}\necho "done:" "block ${i}"\n`);
       const next = blocks[i + 1];
       const shown = next?.language === '' ? patternOf(next.text) : /(?:)/;
-      const isOver = () => printed.includes(`done: block ${i}`) && shown.test(printed);
-      for (let ms = 0; !isOver() && ms < 300_000; ms += 50) await delay(50);
+      while (!printed.includes(`done: block ${i}`) && shell.exitCode === null) await delay(50);
+      // A server in the background prints later.
+      const waitMs = /&$/m.test(text) ? 60_000 : 0;
+      for (let ms = 0; !shown.test(printed) && ms < waitMs; ms += 50) await delay(50);
       assert.match(printed, shown, `${commands}\n${printed}${errors}`);
     }
   });

@@ -54,6 +54,9 @@ describe('all commands agree', function () {
         ),
       },
       workload: 'echo',
+      nodes: 3,
+      rate: 10,
+      time: 4,
     }),
   };
 
@@ -67,7 +70,7 @@ describe('all commands agree', function () {
       sweep: { ...slowLinks, nodes: 3, rate: 10 },
       failover: { ways: ['kill'], times: 1, nodes: 3, rate: 60 },
     },
-    'a Maelstrom node': { sweep: slowLinks },
+    'a Maelstrom node': { sweep: { ...slowLinks, nodes: 3, rate: 10 } },
   };
 
   for (const [kind, subjectOf] of Object.entries(kinds)) {
