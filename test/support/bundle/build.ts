@@ -42,11 +42,11 @@ function currentId(): string {
 /** An ES module has no `require`, with which an inlined CommonJS package loads built-in modules. */
 const requiredBuiltins: Plugin = {
   name: 'required-builtins',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^[a-z_]+$/ }, ({ kind, path }) =>
+  setup(bundler) {
+    bundler.onResolve({ filter: /^[a-z_]+$/ }, ({ kind, path }) =>
       kind === 'require-call' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
     );
-    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+    bundler.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
       contents: `module.exports = process.getBuiltinModule('${path}');`,
     }));
   },
@@ -54,8 +54,8 @@ const requiredBuiltins: Plugin = {
 
 const salting: Plugin = {
   name: 'salting',
-  setup({ onResolve }) {
-    onResolve({ filter: /random/ }, ({ path, importer }) =>
+  setup(bundler) {
+    bundler.onResolve({ filter: /random/ }, ({ path, importer }) =>
       isSalted(path, importer) ? { path: saltedModule } : undefined,
     );
   },
