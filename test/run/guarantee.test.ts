@@ -35,7 +35,7 @@ describe('--consistency-model', () => {
 
   it('refuses a workload that would blame the system for what its model allows', () => {
     assert.throws(() => specOf('counter', ['sequential']), /counter needs .* linearizable/);
-    assert.throws(() => specOf('register', ['serializable']), /register needs .* causal/);
+    assert.throws(() => specOf('register', ['serializable']), /register needs .* eventual/);
     assert.throws(
       () => specOf('bank', ['read-committed']),
       /list-append, rw-register, log, set-full/,

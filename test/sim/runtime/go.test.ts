@@ -27,9 +27,10 @@ describe('Go servers', () => {
       (serverVersion) => goSourceOf(adapter('example.com/kv@v1.0.0'), { serverVersion }).version,
     );
     assert.deepEqual(versions, ['v1.0.0', 'v3.5.0', 'v3.5.0', 'main', '1a2b3c4']);
-    for (const go of ['cmd/kv', '-toolexec=x@v1', 'example.com/kv@', { tags: [] }, 3]) {
+    for (const go of ['cmd/kv', '-toolexec=x@v1', 'example.com/kv@', 3]) {
       assert.throws(() => adapter(go), /go is .*; allowed: a directory such as/s);
     }
+    assert.throws(() => adapter({ tags: [] }), /go\.package is missing/);
   });
 
   it('are rejected for an unsupported Go release, or if the overlay does not apply', () => {
