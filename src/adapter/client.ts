@@ -13,7 +13,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection, Outcome } from '#packages/core/client/connection';
 import { retryPauseMs } from '#packages/core/client/retries';
 import { redact } from '#packages/core/credentials';
-import { Inapplicable, isMistake, messageOf, placeOf, UnexplainedResponse } from './mistakes.ts';
+import {
+  Inapplicable,
+  isMistake,
+  Mistake,
+  messageOf,
+  placeOf,
+  UnexplainedResponse,
+} from './mistakes.ts';
 import { isAborted, isRefusal } from './system.ts';
 
 /** A native or key-value client, reduced to what a connection needs. */
@@ -231,7 +238,9 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
   }
 
   #adapterBug(where: string, error: unknown): Outcome {
-    this.#dialler.onMistake(`${where} threw ${placeOf(error)}`);
+    // A Mistake is thrown by the harness, not by the adapter.
+    const prefix = error instanceof Mistake ? `in ${where}: ` : `${where} threw `;
+    this.#dialler.onMistake(`${prefix}${placeOf(error)}`);
     return { kind: 'unknown', error: messageOf(error) };
   }
 

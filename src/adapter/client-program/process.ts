@@ -104,7 +104,7 @@ export class ClientProcess {
   async #launch() {
     const { command, guardian, fifo } = this.#options;
     const input = await ProgramInput.create(fifo);
-    const args = ['-c', 'exec "$@" <"$0"', fifo, command.file, ...command.args];
+    const args = ['-c', 'exec <"$1"; shift; exec "$@"', 'sh', fifo, command.file, ...command.args];
     const pipes: Pipes = { stderr: true, connect: (streams) => this.#listen(streams) };
     const redirected = { ...command, file: '/bin/sh', args };
     const running = await launch('client', redirected, devNull, guardian, pipes).catch(

@@ -166,6 +166,11 @@ describe('a client program', () => {
     });
   }
 
+  it('is named if it does not exist', async () => {
+    const made = await adapter('correct', { program: ['no-such-client'] });
+    await assert.rejects(run(made), { message: /code 127: sh: .*no-such-client/ });
+  });
+
   it('does not outlive a killed Dissent, nor do its children', async () => {
     const { file, received } = await adapter('child');
     const words = ['test', file, '--time', '100', '--clients', '2', '--out', store.path];

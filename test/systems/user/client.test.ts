@@ -208,7 +208,7 @@ describe("an adapter's client", () => {
     }
     const cas = nodesWith({ n1: { cas: async () => 'OK' as unknown as boolean } });
     await cas.connection.call({ f: 'cas', key: 'k', from: 1, to: 2 }, 200);
-    assert.match(cas.mistakes.join(), /cas gave "OK"; it has to give whether it was set/);
+    assert.match(cas.mistakes.join(), /^in cas: cas gave "OK"; it has to give whether it was set/);
   });
 
   it('emulates single-key updates with read and cas, and reads with transactions', async () => {
