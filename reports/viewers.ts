@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
+import type { BuildOptions } from 'esbuild';
 
 const entryIn = (folder: string, script = 'main.ts', style = 'style.css') => ({
   script: `${folder}/viewer/${script}`,
@@ -73,20 +74,30 @@ export function bundleViewer(name: ViewerName): Viewer {
   };
 }
 
-function bundle(file: string, options: { readonly format?: 'iife' }): string {
+/** Ctrl-C also kills esbuild's service process, and an interrupted command still writes its report. */
+function build(options: BuildOptions) {
   // A development dependency: only the sources need it.
-  const { buildSync } = createRequire(here)('esbuild') as typeof import('esbuild');
-  const { outputFiles, metafile } = buildSync({
+  const { buildSync, stop } = createRequire(here)('esbuild') as typeof import('esbuild');
+  const attempt = () => buildSync({ ...options, write: false, metafile: true });
+  try {
+    return attempt();
+  } catch (error) {
+    if (!/The service (is no longer running|was stopped)/.test(String(error))) throw error;
+    void stop();
+    return attempt();
+  }
+}
+
+function bundle(file: string, options: { readonly format?: 'iife' }): string {
+  const { outputFiles, metafile } = build({
     ...options,
     entryPoints: [file],
     bundle: true,
-    write: false,
     minify: true,
     charset: 'utf8',
     target: 'es2022',
     legalComments: 'none',
     logLevel: 'silent',
-    metafile: true,
   });
   const code = outputFiles.map(({ text }) => text.trim());
   return [...licencesOf(Object.keys(metafile.inputs)), ...code].join('\n');
