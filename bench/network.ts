@@ -42,7 +42,7 @@ async function measure(options: Partial<NetworkOptions>): Promise<readonly numbe
       nodes,
       listeners: [],
       answersPeers: true,
-      mayGoAround: false,
+      mayBypassProxies: false,
       here: thisMachine(guardian),
       guardian,
       folder: folder.path,

@@ -3,7 +3,7 @@
  * count: they delay a quorum but remove no member.
  */
 
-import { allAlike, canGoOn, type Roles } from '#packages/core/roles';
+import { canMakeProgress, type Roles, uniformRoles } from '#packages/core/roles';
 import type { Node } from '../world/world.ts';
 
 export type Harm =
@@ -29,7 +29,7 @@ export const stoppedNodes = (harms: readonly Harm[]): ReadonlySet<Node> =>
 export function healthyNodes(
   nodes: readonly Node[],
   harms: readonly Harm[],
-  { servers }: Roles = allAlike(nodes),
+  { servers }: Roles = uniformRoles(nodes),
 ): readonly Node[] {
   const stopped = stoppedNodes(harms);
   const running = nodes.filter((node) => !stopped.has(node));
@@ -67,5 +67,5 @@ function maximumClique(nodes: readonly Node[], unreachable: Unreachable): readon
 export const hasQuorum = (
   nodes: readonly Node[],
   harms: readonly Harm[],
-  roles: Roles = allAlike(nodes),
-): boolean => canGoOn(healthyNodes(nodes, harms, roles), roles);
+  roles: Roles = uniformRoles(nodes),
+): boolean => canMakeProgress(healthyNodes(nodes, harms, roles), roles);

@@ -9,7 +9,7 @@
 
 import { HarnessFailure } from '#packages/core/errors';
 import { type Random, stream } from '#packages/core/random/random';
-import { allAlike, type Roles } from '#packages/core/roles';
+import { type Roles, uniformRoles } from '#packages/core/roles';
 import type { During, Injected } from '../fault.ts';
 import { type Node, Unavailable, Unconfirmed, type World } from '../world/world.ts';
 import type { Clock } from './clock.ts';
@@ -163,7 +163,7 @@ function resolveAndReserve(
   const others = [...active.values()].filter((other) => other.index !== index);
   const before = others.flatMap(({ harms }) => harms);
   const random = randomFor(options, `target/${index}`);
-  const roles = (options.rolesOf ?? allAlike)(nodes);
+  const roles = (options.rolesOf ?? uniformRoles)(nodes);
   const shardOf = (node: Node): string | undefined => world.shardOf?.(node);
   const members = { nodes, leaders, shardOf, harms: before, roles };
   const found =

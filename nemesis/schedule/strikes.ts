@@ -3,7 +3,7 @@
  * partition only those that lose their majority. Faults receive a wrapper of the world that does the recording.
  */
 
-import { allAlike, canGoOn, type Roles } from '#packages/core/roles';
+import { canMakeProgress, type Roles, uniformRoles } from '#packages/core/roles';
 import type { Link, Node, World } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 
@@ -25,7 +25,7 @@ interface Open extends Strike {
 export function cutOff(
   nodes: readonly Node[],
   links: readonly Link[],
-  roles: Roles = allAlike(nodes),
+  roles: Roles = uniformRoles(nodes),
 ): readonly Node[] {
   const lost = new Map(nodes.map((node) => [node, new Set<Node>()]));
   for (const { from, to } of links) {
@@ -34,7 +34,7 @@ export function cutOff(
   }
   return nodes.filter((node) => {
     const left = nodes.filter((other) => lost.get(node)?.has(other) !== true);
-    if (roles.servers.includes(node)) return !canGoOn(left, roles);
+    if (roles.servers.includes(node)) return !canMakeProgress(left, roles);
     return !roles.servers.some((server) => left.includes(server));
   });
 }
@@ -52,7 +52,7 @@ export class StrikeLog {
   constructor(
     world: World,
     clock: Pick<Clock, 'nowNs'>,
-    rolesOf: (nodes: readonly Node[]) => Roles = allAlike,
+    rolesOf: (nodes: readonly Node[]) => Roles = uniformRoles,
   ) {
     this.#rolesOf = rolesOf;
     this.#world = world;

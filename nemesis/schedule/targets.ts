@@ -2,7 +2,13 @@
 
 import { minorityThirdOf } from '#packages/core/quorum';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
-import { allAlike, canGoOn, expendable, outlivesElections, type Roles } from '#packages/core/roles';
+import {
+  canMakeProgress,
+  expendable,
+  hasSmallerCommitQuorum,
+  type Roles,
+  uniformRoles,
+} from '#packages/core/roles';
 import type { Node } from '../world/world.ts';
 import { type Harm, healthyNodes, stoppedNodes } from './harm.ts';
 import type { Target } from './schedule.ts';
@@ -84,15 +90,19 @@ function quorumLosing(
   random: Random,
 ): readonly Node[] {
   const healthy = healthyNodes(nodes, harms, roles);
-  if (!canGoOn(healthy, roles)) return [];
+  if (!canMakeProgress(healthy, roles)) return [];
   const leader = leaders.find((node) => healthy.includes(node));
-  const order = inOrder(shuffle(random, healthy), leader, outlivesElections(roles) || undefined);
-  const count = order.findIndex((_, i) => !canGoOn(order.slice(i + 1), roles)) + 1;
+  const order = inOrder(
+    shuffle(random, healthy),
+    leader,
+    hasSmallerCommitQuorum(roles) || undefined,
+  );
+  const count = order.findIndex((_, i) => !canMakeProgress(order.slice(i + 1), roles)) + 1;
   return order.slice(0, count).reduce(
     (lost: readonly Node[], node) => {
       const fewer = lost.filter((other) => other !== node);
       const left = healthy.filter((other) => !fewer.includes(other));
-      return canGoOn(left, roles) ? lost : fewer;
+      return canMakeProgress(left, roles) ? lost : fewer;
     },
     order.slice(0, count),
   );
@@ -100,7 +110,7 @@ function quorumLosing(
 
 /** The shortest prefix that is a quorum. */
 const firstQuorum = (order: readonly Node[], roles: Roles): readonly Node[] =>
-  order.slice(0, order.findIndex((_, i) => canGoOn(order.slice(0, i + 1), roles)) + 1);
+  order.slice(0, order.findIndex((_, i) => canMakeProgress(order.slice(0, i + 1), roles)) + 1);
 
 /** In each shard, the leader with the highest term. Deposed leaders count as followers. */
 export function primariesOf({ nodes, leaders, shardOf }: Members): readonly Node[] {
@@ -117,12 +127,12 @@ export function resolveTarget(
   random: Random,
   withLeader?: boolean,
 ): Resolution {
-  const { nodes, roles = allAlike(nodes) } = members;
+  const { nodes, roles = uniformRoles(nodes) } = members;
   const { group, role } = splitTarget(target);
   if (group !== undefined) {
     const own = nodes.filter((node) => roles.groups?.[group]?.includes(node));
     if (own.length === 0) return skipped(`the group ${group} has no nodes`);
-    return resolveTarget(role, { ...members, nodes: own, roles: allAlike(own) }, random);
+    return resolveTarget(role, { ...members, nodes: own, roles: uniformRoles(own) }, random);
   }
   const primaries = primariesOf(members);
   const leader = primaries.length > 1 ? pick(random, primaries) : primaries[0];

@@ -5,7 +5,7 @@
 
 import type { Node } from '#nemesis/world/world';
 import { minorityOf } from '#packages/core/quorum';
-import { allAlike, canGoOn, type Roles } from '#packages/core/roles';
+import { canMakeProgress, type Roles, uniformRoles } from '#packages/core/roles';
 import type { MembersInForce } from './members-in-force.ts';
 
 export class DamagedNodes {
@@ -13,7 +13,7 @@ export class DamagedNodes {
   readonly #rolesOf: (nodes: readonly Node[]) => Roles;
   readonly #nodes = new Set<Node>();
 
-  constructor(members: MembersInForce, rolesOf: (nodes: readonly Node[]) => Roles = allAlike) {
+  constructor(members: MembersInForce, rolesOf: (nodes: readonly Node[]) => Roles = uniformRoles) {
     this.#members = members;
     this.#rolesOf = rolesOf;
   }
@@ -43,14 +43,14 @@ export class DamagedNodes {
   /** Whether the intact members still form a quorum without this node. */
   #keepsQuorum(members: readonly Node[], without: Node): boolean {
     const intact = members.filter((node) => node !== without && !this.has(node));
-    return canGoOn(intact, this.#rolesOf(members));
+    return canMakeProgress(intact, this.#rolesOf(members));
   }
 
   /** Why this configuration must not be adopted; undefined if it may be. */
   refusalOf(members: readonly Node[]): string | undefined {
     const damaged = members.filter((node) => this.has(node));
     const intact = members.filter((node) => !this.has(node));
-    if (canGoOn(intact, this.#rolesOf(members))) return undefined;
+    if (canMakeProgress(intact, this.#rolesOf(members))) return undefined;
     return `the logs of ${damaged.join(', ')} are damaged: of the members ${members.join(', ')} no majority would be intact`;
   }
 }

@@ -19,7 +19,10 @@ export interface QuorumSizes {
 }
 
 /** Why these sizes are unsafe or impossible for this number of members; undefined if they are fine. */
-export function misfitOf({ elect, commit }: QuorumSizes, members: number): string | undefined {
+export function quorumSizeProblem(
+  { elect, commit }: QuorumSizes,
+  members: number,
+): string | undefined {
   const most = Math.max(elect, commit);
   if (most > members) return `there are not ${most} nodes`;
   if (elect + commit <= members) {
@@ -32,13 +35,13 @@ export function misfitOf({ elect, commit }: QuorumSizes, members: number): strin
 
 /** The requested sizes while they are safe, which a membership change can end. Otherwise, and by default, majorities. */
 export function sizesOf(members: number, wanted?: QuorumSizes): QuorumSizes {
-  if (wanted !== undefined && misfitOf(wanted, members) === undefined) return wanted;
+  if (wanted !== undefined && quorumSizeProblem(wanted, members) === undefined) return wanted;
   const majority = majorityOf(members);
   return { elect: majority, commit: majority };
 }
 
 /** Whether the quorums of two nested configurations of these sizes intersect, so that the change needs no joint consensus. */
-export function meetInOneStep(from: number, to: number, wanted?: QuorumSizes): boolean {
+export function quorumsIntersect(from: number, to: number, wanted?: QuorumSizes): boolean {
   const [a, b] = [sizesOf(from, wanted), sizesOf(to, wanted)];
   const least = Math.min(a.elect + b.elect, a.elect + b.commit, a.commit + b.elect);
   return least > Math.max(from, to);

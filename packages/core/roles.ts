@@ -14,17 +14,23 @@ export interface Roles {
   readonly groups?: Readonly<Record<string, readonly NodeId[]>>;
 }
 
-export const allAlike = (nodes: readonly NodeId[]): Roles => ({ servers: nodes, voters: nodes });
+export const uniformRoles = (nodes: readonly NodeId[]): Roles => ({
+  servers: nodes,
+  voters: nodes,
+});
 
 /** Whether these nodes, fully connected, can make progress without the others, whichever node was the leader. */
-export function canGoOn(nodes: readonly NodeId[], { servers, voters, sizes }: Roles): boolean {
+export function canMakeProgress(
+  nodes: readonly NodeId[],
+  { servers, voters, sizes }: Roles,
+): boolean {
   const { elect, commit } = sizesOf(voters.length, sizes);
   const left = voters.filter((node) => nodes.includes(node)).length;
   return left >= Math.max(elect, commit) && servers.some((node) => nodes.includes(node));
 }
 
 /** Whether the replication quorum is smaller than the election quorum, so that a leader can continue where none could be elected. */
-export function outlivesElections({ voters, sizes }: Roles): boolean {
+export function hasSmallerCommitQuorum({ voters, sizes }: Roles): boolean {
   const { elect, commit } = sizesOf(voters.length, sizes);
   return commit < elect;
 }
@@ -34,7 +40,7 @@ export function expendable(nodes: readonly NodeId[], roles: Roles): readonly Nod
   let left = nodes;
   return nodes.filter((node) => {
     const others = left.filter((other) => other !== node);
-    if (!canGoOn(others, roles)) return false;
+    if (!canMakeProgress(others, roles)) return false;
     left = others;
     return true;
   });

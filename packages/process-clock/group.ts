@@ -1,11 +1,11 @@
 /** Sets the clocks of a process and all its descendants. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { atRate, isTrue, type NsLine, rightRate, trueNsLine } from './line.ts';
+import { atRate, isTrueClock, type LinearClock, trueClock, unitRate } from './line.ts';
 import { ProcessVdso } from './patch.ts';
 import { eventually, isAlive } from './proc.ts';
-import type { Lines } from './state.ts';
-import { isStill, programCounters } from './stillness.ts';
+import type { Clocks } from './state.ts';
+import { isQuiescent, programCounters } from './stillness.ts';
 import { descendantsOf, treeOf } from './tree.ts';
 
 /** How long all threads may take to stop after SIGSTOP. */
@@ -15,27 +15,27 @@ const stoppedWithinMs = 5_000;
  * The target for every process. The monotonic clock gets only the rate: it starts unskewed in each
  * process and must never jump.
  */
-export interface Wanted {
-  readonly wall: NsLine;
+export interface ClockSetting {
+  readonly wall: LinearClock;
   /** The rate of both clocks, in units of 2^-32. */
   readonly rate: bigint;
 }
 
 /** A process group that can be stopped briefly without disturbing a pause fault. */
-export interface Holdable {
+export interface Freezable {
   /** undefined while there is no process. */
   readonly pid: number | undefined;
   /**
    * Runs the action while the group is stopped; a paused group stays paused. Resolves with
    * undefined if there is no process.
    */
-  holdStill<T>(action: (pid: number) => Promise<T>): Promise<T | undefined>;
+  whileFrozen<T>(action: (pid: number) => Promise<T>): Promise<T | undefined>;
 }
 
 /** For a process that nothing else pauses. It must be a group leader: spawn it with `detached`. */
-export const groupOf = (pid: number): Holdable => ({
+export const groupOf = (pid: number): Freezable => ({
   pid,
-  async holdStill(action) {
+  async whileFrozen(action) {
     if (!isAlive(pid)) return undefined;
     const tree = treeOf(pid);
     tree.signal('SIGSTOP');
@@ -61,16 +61,17 @@ class Transient extends Error {}
 
 const triesMax = 20;
 
-const isUnskewed = ({ wall, rate }: Wanted): boolean => rate === rightRate && isTrue(wall);
+const isUnskewed = ({ wall, rate }: ClockSetting): boolean =>
+  rate === unitRate && isTrueClock(wall);
 
 /** The result of applying a setting, effective at `fromNs`, to the current clocks `now`. */
-export const linesFor = (
-  { wall, rate }: Wanted,
-  now: Lines | undefined,
+export const clocksFor = (
+  { wall, rate }: ClockSetting,
+  now: Clocks | undefined,
   fromNs: bigint = process.hrtime.bigint() + aheadNs,
-): Lines => ({ wall, monotonic: atRate(now?.monotonic ?? trueNsLine, fromNs, rate) });
+): Clocks => ({ wall, monotonic: atRate(now?.monotonic ?? trueClock, fromNs, rate) });
 
-const isSameLine = (a: NsLine, b: NsLine): boolean =>
+const isSameLine = (a: LinearClock, b: LinearClock): boolean =>
   a.sinceNs === b.sinceNs &&
   a.shownNs === b.shownNs &&
   a.rateBefore === b.rateBefore &&
@@ -89,14 +90,14 @@ function withVdso<T>(pid: number, action: (vdso: ProcessVdso) => T): T | undefin
 }
 
 /** Reads a process's clocks from its memory; undefined if it is unpatched or has exited. */
-export const linesOf = (pid: number): Lines | undefined => withVdso(pid, ({ lines }) => lines);
+export const readClocks = (pid: number): Clocks | undefined => withVdso(pid, ({ lines }) => lines);
 
 /** Sets a process's clocks and reads them back. An unpatched process must be stopped. */
-function setClock(pid: number, target: Wanted, fromNs?: bigint): void {
+function setClock(pid: number, target: ClockSetting, fromNs?: bigint): void {
   const written = withVdso(pid, (vdso) => {
     const now = vdso.lines;
     if (now === undefined && isUnskewed(target)) return undefined;
-    const lines = linesFor(target, now, fromNs);
+    const lines = clocksFor(target, now, fromNs);
     // Only `setWhileStopped` passes `fromNs`. Without it, the process is running and has lost its patch
     // to an exec since it was inspected.
     if (now === undefined && fromNs === undefined) throw new Error('it is running');
@@ -105,7 +106,7 @@ function setClock(pid: number, target: Wanted, fromNs?: bigint): void {
     return lines;
   });
   if (written === undefined) return;
-  const readBack = linesOf(pid);
+  const readBack = readClocks(pid);
   const isSet =
     readBack !== undefined &&
     isSameLine(readBack.wall, written.wall) &&
@@ -119,9 +120,9 @@ function setClock(pid: number, target: Wanted, fromNs?: bigint): void {
  * Patching needs a stopped process. So does a rate change, which must be written before it takes
  * effect.
  */
-function needsStop(pid: number, target: Wanted): boolean {
+function needsStop(pid: number, target: ClockSetting): boolean {
   try {
-    const hasTargetRate = (lines: Lines | undefined) =>
+    const hasTargetRate = (lines: Clocks | undefined) =>
       lines === undefined ? isUnskewed(target) : lines.monotonic.rate === target.rate;
     return !(withVdso(pid, ({ lines }) => hasTargetRate(lines)) ?? true);
   } catch {
@@ -133,12 +134,12 @@ function needsStop(pid: number, target: Wanted): boolean {
 const hasThreadInPatch = (pid: number): boolean =>
   withVdso(pid, (vdso) => {
     if (vdso.lines !== undefined) return false;
-    return programCounters(pid).some((at) => at === undefined || vdso.isInTheWay(at));
+    return programCounters(pid).some((at) => at === undefined || vdso.isInsideJump(at));
   }) ?? false;
 
-async function setWhileStopped(leader: number, currentTarget: () => Wanted): Promise<true> {
+async function setWhileStopped(leader: number, currentTarget: () => ClockSetting): Promise<true> {
   const members = descendantsOf(leader);
-  if (!(await eventually(() => members.every(isStill), stoppedWithinMs))) {
+  if (!(await eventually(() => members.every(isQuiescent), stoppedWithinMs))) {
     throw new Error(`process ${leader} was sent SIGSTOP and is not stopped`);
   }
   if (members.some(hasThreadInPatch)) {
@@ -156,10 +157,10 @@ async function setWhileStopped(leader: number, currentTarget: () => Wanted): Pro
  * throws with the pid if a clock cannot be set. `onceStopped` recomputes the target after the group
  * has stopped, which can be slow: a rate that started in the past would step the wall clock.
  */
-export async function giveGroup(
-  group: Holdable,
-  target: Wanted,
-  onceStopped: () => Wanted = () => target,
+export async function setGroupClock(
+  group: Freezable,
+  target: ClockSetting,
+  onceStopped: () => ClockSetting = () => target,
 ): Promise<boolean> {
   for (let tries = 1; ; tries += 1) {
     try {
@@ -172,15 +173,15 @@ export async function giveGroup(
 }
 
 async function trySetGroup(
-  group: Holdable,
-  target: Wanted,
-  onceStopped: () => Wanted,
+  group: Freezable,
+  target: ClockSetting,
+  onceStopped: () => ClockSetting,
 ): Promise<boolean> {
   const { pid } = group;
   if (pid === undefined) return false;
   const members = descendantsOf(pid);
   if (members.some((member) => needsStop(member, target))) {
-    return (await group.holdStill((leader) => setWhileStopped(leader, onceStopped))) ?? false;
+    return (await group.whileFrozen((leader) => setWhileStopped(leader, onceStopped))) ?? false;
   }
   for (const member of members) setClock(member, target);
   return group.pid === pid;

@@ -7,7 +7,7 @@
  * Reads `shownNs` at true time `sinceNs`, with slope `rateBefore` before that and `rate` after.
  * Keeping the old slope avoids a step for a process that sees a change before it takes effect.
  */
-export interface NsLine {
+export interface LinearClock {
   readonly sinceNs: bigint;
   readonly shownNs: bigint;
   /** Both rates are fixed-point numbers, in units of 2^-32. */
@@ -16,14 +16,14 @@ export interface NsLine {
 }
 
 /** A rate of 1. */
-export const rightRate = 1n << 32n;
+export const unitRate = 1n << 32n;
 
 /** The unskewed clock. */
-export const trueNsLine: NsLine = {
+export const trueClock: LinearClock = {
   sinceNs: 0n,
   shownNs: 0n,
-  rateBefore: rightRate,
-  rate: rightRate,
+  rateBefore: unitRate,
+  rate: unitRate,
 };
 
 /** Converts a rate to fixed point. Throws RangeError unless it is positive. */
@@ -35,16 +35,19 @@ export function fixedRate(rate: number): bigint {
   return BigInt(fixed);
 }
 
-export const rateOf = ({ rate }: NsLine): number => Number(rate) / 2 ** 32;
+export const rateOf = ({ rate }: LinearClock): number => Number(rate) / 2 ** 32;
 
 /** The clock's reading at true time `trueNs`. */
-export function shownAt({ sinceNs, shownNs, rateBefore, rate }: NsLine, trueNs: bigint): bigint {
+export function readingAt(
+  { sinceNs, shownNs, rateBefore, rate }: LinearClock,
+  trueNs: bigint,
+): bigint {
   const elapsed = trueNs - sinceNs;
   return shownNs + ((elapsed * (elapsed < 0n ? rateBefore : rate)) >> 32n);
 }
 
 /** The clock stepped by `offsetNs`, which may be negative. */
-export const jumpedBy = (line: NsLine, offsetNs: bigint): NsLine => ({
+export const jumpedBy = (line: LinearClock, offsetNs: bigint): LinearClock => ({
   ...line,
   shownNs: line.shownNs + offsetNs,
 });
@@ -53,12 +56,12 @@ export const jumpedBy = (line: NsLine, offsetNs: bigint): NsLine => ({
  * Changes the rate at `fromNs` without a step. `fromNs` is clamped to the previous change, because
  * older slopes are not kept.
  */
-export function atRate(line: NsLine, fromNs: bigint, rate: bigint): NsLine {
+export function atRate(line: LinearClock, fromNs: bigint, rate: bigint): LinearClock {
   if (rate === line.rate) return line;
   const sinceNs = fromNs > line.sinceNs ? fromNs : line.sinceNs;
-  return { sinceNs, shownNs: shownAt(line, sinceNs), rateBefore: line.rate, rate };
+  return { sinceNs, shownNs: readingAt(line, sinceNs), rateBefore: line.rate, rate };
 }
 
 /** Whether the clock always equals the host's. */
-export const isTrue = ({ sinceNs, shownNs, rateBefore, rate }: NsLine): boolean =>
-  sinceNs === shownNs && rateBefore === rightRate && rate === rightRate;
+export const isTrueClock = ({ sinceNs, shownNs, rateBefore, rate }: LinearClock): boolean =>
+  sinceNs === shownNs && rateBefore === unitRate && rate === unitRate;

@@ -12,11 +12,11 @@
 import { blob } from './blob/built.ts';
 import { Memory, mapsOf } from './memory.ts';
 import {
+  type Clocks,
+  clocksOffset,
   decodeState,
-  encodeLines,
+  encodeClocks,
   encodeState,
-  type Lines,
-  linesOffset,
   nextSequence,
   stateBytes,
 } from './state.ts';
@@ -71,7 +71,7 @@ export function siteIn(image: Buffer, start: number): Site {
 }
 
 /** A copy of this kernel's vDSO, patched with these clocks. Throws if it cannot be patched. */
-export function patchedImage(lines: Lines): Buffer {
+export function patchedImage(lines: Clocks): Buffer {
   const mapping = findVdso(mapsOf(process.pid));
   if (mapping === undefined) throw new Error('this process has no vDSO');
   using memory = new Memory(process.pid, 'r');
@@ -106,7 +106,7 @@ export class ProcessVdso implements Disposable {
   }
 
   /** The process's clocks; undefined if it is unpatched. Throws if it is only partly patched. */
-  get lines(): Lines | undefined {
+  get lines(): Clocks | undefined {
     const at = this.#offset(this.#site.code);
     const code = this.#image.subarray(at, at + blob.state);
     const parts = [
@@ -123,14 +123,14 @@ export class ProcessVdso implements Disposable {
   }
 
   /** Whether a thread with this program counter would resume in the middle of a patched jump. */
-  isInTheWay(counter: number): boolean {
+  isInsideJump(counter: number): boolean {
     return this.#site.jumps.some(({ at }) => counter > at && counter < at + jumpBytes);
   }
 
   /**
    * The process must be stopped, with no thread inside a jump. Throws if the vDSO's tail is in use.
    */
-  patch(lines: Lines): void {
+  patch(lines: Clocks): void {
     const { code, jumps } = this.#site;
     if (this.#image.subarray(this.#offset(code)).some((byte) => byte !== 0)) {
       throw new Error('the end of its vDSO is in use');
@@ -141,10 +141,10 @@ export class ProcessVdso implements Disposable {
   }
 
   /** Atomically replaces the clocks of a patched process, which may be running. */
-  set(lines: Lines): void {
+  set(lines: Clocks): void {
     const at = this.#site.code + blob.state;
     const sequence = nextSequence(decodeState(this.#state()).sequence);
-    this.#memory.write(at + linesOffset(sequence), encodeLines(lines));
+    this.#memory.write(at + clocksOffset(sequence), encodeClocks(lines));
     this.#memory.write(at, Buffer.from([sequence]));
   }
 

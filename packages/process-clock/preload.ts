@@ -17,7 +17,7 @@ import { preloadLibrary } from './blob/built-preload.ts';
 import { mapsOf } from './memory.ts';
 import { patchedImage } from './patch.ts';
 import { isAlive } from './proc.ts';
-import type { Lines } from './state.ts';
+import type { Clocks } from './state.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -56,7 +56,7 @@ export class Preload {
   }
 
   /** Sets the clocks of programs that start from now on. */
-  inherit(lines: Lines): void {
+  inherit(lines: Clocks): void {
     publish(this.#image, patchedImage(lines));
   }
 }

@@ -32,7 +32,7 @@ const stateOf = (stat: string | undefined): string | undefined =>
   stat?.slice(stat.lastIndexOf(')') + 2)[0];
 
 /** Meaningful only after SIGSTOP was sent. */
-export const isStill = (pid: number): boolean =>
+export const isQuiescent = (pid: number): boolean =>
   threadsOf(pid).every((thread) => quiescentStates.includes(stateOf(tryRead(`${thread}/stat`))));
 
 /**

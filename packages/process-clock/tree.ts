@@ -10,7 +10,7 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { allPids, hasProc, isStopped, type Stat, startTimeOf, statOf } from './proc.ts';
-import { isStill } from './stillness.ts';
+import { isQuiescent } from './stillness.ts';
 
 /** How long a pid that belongs to another program is assumed not to be reused, ms. */
 const foreignForMs = 1_000;
@@ -92,7 +92,7 @@ export class ProcessTree {
     if (!hasProc) return true;
     const members = this.members();
     // The parent of a stopped vfork child never reaches the stopped state, but it does not run either.
-    const isQuiet = members.length === 1 ? isStopped : isStill;
+    const isQuiet = members.length === 1 ? isStopped : isQuiescent;
     const running = members.filter((pid) => isQuiet(pid) !== true);
     if (this.#lastSignal === 'SIGSTOP') for (const pid of running) send(pid, 'SIGSTOP');
     if (members.length === 0 || running.length > 0) return false;

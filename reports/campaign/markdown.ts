@@ -5,10 +5,10 @@ import {
   campaignNotes,
   campaignSentence,
   campaignWord,
-  contestProof,
   outcomeWords,
+  signTestText,
 } from './text.ts';
-import type { CampaignReportData, ImpactRow, Spreading } from './types.ts';
+import type { CampaignReportData, ImpactDistribution, ImpactRow } from './types.ts';
 
 /** GitHub rejects job summaries over 1 MiB, and longer lists go unread. */
 const failuresShown = 20;
@@ -46,7 +46,7 @@ function failures({ failures: all, failuresLeft }: CampaignReportData): string[]
   ];
 }
 
-const spread = ({ median, p90, max, n }: Spreading): string =>
+const spread = ({ median, p90, max, n }: ImpactDistribution): string =>
   n === 0
     ? '–'
     : [median, p90, max].map((ms) => (ms === null ? 'not seen' : duration(ms))).join(' / ');
@@ -72,7 +72,7 @@ function contest({ contest: rows, systems }: CampaignReportData): string[] {
     row.kind === null ? '**all faults**' : md(row.kind),
     ...systems.map((system) => duration(row.lostMs[system] ?? 0)),
     row.verdict === 'more-than-noise' ? `**${md(row.less)}**` : words[row.verdict],
-    md(contestProof(row)),
+    md(signTestText(row)),
   ]);
   const heads = ['downtime under', ...systems.map(md), 'less', 'proof'];
   return ['## Downtime by system', table(heads, body)];

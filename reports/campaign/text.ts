@@ -124,7 +124,7 @@ export function campaignNotes(data: CampaignReportData): string[] {
 }
 
 /** The sign test of a row: its counts and its p-value. */
-export const contestProof = ({
+export const signTestText = ({
   less,
   lessOften,
   moreOften,
@@ -145,7 +145,7 @@ export const contestProof = ({
 export function contestSentence(row: ContestRow, systems: readonly string[]): string {
   const what = row.kind === null ? 'over all faults' : `under ${row.kind}`;
   const each = listed(systems.map((system) => `${system} ${duration(row.lostMs[system] ?? 0)}`));
-  const proof = `(${contestProof(row)})`;
+  const proof = `(${signTestText(row)})`;
   const conclusion = {
     'more-than-noise': `${row.less} had significantly less downtime`,
     'within-noise': 'the difference is not statistically significant',

@@ -23,7 +23,7 @@ export interface CampaignFailure {
 }
 
 /** A distribution. Events that did not occur before the next fault are counted, and rank last. */
-export interface Spreading {
+export interface ImpactDistribution {
   readonly n: number;
   readonly missing: number;
   /** Null if the event did not occur, or there is no value. */
@@ -49,7 +49,7 @@ export interface ImpactRow {
   readonly tookEffect: number;
   readonly skipped: number;
   readonly failed: number;
-  readonly figures: Readonly<Record<ImpactMetric, Spreading>>;
+  readonly figures: Readonly<Record<ImpactMetric, ImpactDistribution>>;
 }
 
 /** Compares the downtime under one kind of fault. */

@@ -76,7 +76,7 @@ export const errorNote =
 export const intervalNote = 'Values are means of the rounds ± their 95 % confidence interval.';
 
 /** The row of another metric of the same fault and role. */
-export const besides = (
+export const siblingRow = (
   table: readonly TitledMetric[],
   row: ComparedMetric,
   metric: EpisodeMetric,
@@ -97,14 +97,14 @@ export const latencyRows = (
   (row.fault === wholeRun
     ? (['latencyDuringP50Ms', 'latencyDuringP99Ms'] as const)
     : (['latencyP50Ms', 'latencyP99Ms'] as const)
-  ).map((metric) => besides(table, row, metric));
+  ).map((metric) => siblingRow(table, row, metric));
 
 /** The headline metrics of the whole run that were measured. */
 function headlineRows(table: readonly TitledMetric[]): TitledMetric[] {
   const whole = mainRows(table).find(({ fault }) => fault === wholeRun);
   return whole === undefined
     ? []
-    : headlineMetrics.flatMap((metric) => besides(table, whole, metric) ?? []);
+    : headlineMetrics.flatMap((metric) => siblingRow(table, whole, metric) ?? []);
 }
 
 /** Throughput, and the cost per operation as far as the systems report it. */
@@ -133,7 +133,7 @@ export function accessInWords(
   system: string,
 ): string {
   const [reads, writes] = (['readDowntimeMs', 'writeDowntimeMs'] as const).map(
-    (metric) => besides(table, row, metric)?.values[system]?.mean,
+    (metric) => siblingRow(table, row, metric)?.values[system]?.mean,
   );
   if (reads === undefined || writes === undefined || !downtimesDiffer(reads, writes)) return '';
   return `reads ${inWords('lostMs', reads)}, writes ${inWords('lostMs', writes)}`;
@@ -189,7 +189,7 @@ function roundedUp({ metric }: ComparedMetric, value: number): string {
 }
 
 /** Describes the difference and its uncertainty, without naming the metric. */
-export function judgedInWords(row: ComparedMetric): string {
+export function describeDifference(row: ComparedMetric): string {
   const { metric, verdict, smallest } = row;
   switch (verdict.kind) {
     case 'larger-than-noise': {
@@ -215,7 +215,7 @@ export function judgedInWords(row: ComparedMetric): string {
 /** The rows that rank the downtime of a main row: writes and reads where they differ, otherwise that row. */
 export function downtimeRows(table: readonly TitledMetric[], row: TitledMetric): TitledMetric[] {
   const separate = accessMetrics
-    .flatMap((metric) => besides(table, row, metric) ?? [])
+    .flatMap((metric) => siblingRow(table, row, metric) ?? [])
     .filter(({ isSeparate }) => isSeparate);
   return separate.length === 0 ? [row] : separate;
 }
@@ -226,10 +226,10 @@ const accessName = ({ metric }: ComparedMetric): string =>
 /** The difference in the downtime of a main row: one phrase, or one each for writes and reads. */
 export function downtimeDifferences(table: readonly TitledMetric[], row: TitledMetric): string[] {
   const rows = downtimeRows(table, row);
-  const phrases = new Set(rows.map(judgedInWords));
+  const phrases = new Set(rows.map(describeDifference));
   return phrases.size === 1
     ? [...phrases]
-    : rows.map((one) => `${accessName(one)}s: ${judgedInWords(one)}`);
+    : rows.map((one) => `${accessName(one)}s: ${describeDifference(one)}`);
 }
 
 export interface Compared extends Pick<Overview, 'systems' | 'time' | 'table' | 'invalid'> {

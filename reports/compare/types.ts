@@ -7,7 +7,7 @@ import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Timeline } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
-import type { FaultLooks, FaultWords } from '../run/types.ts';
+import type { FaultStyles, FaultWords } from '../run/types.ts';
 
 /** Describes a table row or a fault injection: `the leader is killed`. */
 export interface Titled {
@@ -93,7 +93,7 @@ export interface CompareReportData extends Overview {
   readonly warnings: readonly string[];
   /** Whether all runs of a round had the same faults; stored runs may not. */
   readonly isSameSchedule: boolean;
-  readonly faultLooks: FaultLooks;
+  readonly faultLooks: FaultStyles;
   readonly rounds: readonly ComparedRound[];
   /** The time axis of every chart runs from 0 to this. */
   readonly durationMs: number;

@@ -12,14 +12,14 @@ import { plain, printableLines, shorten, show } from '../kit/text.ts';
 import { causeOf } from '../verdict/cause.ts';
 import { indexAttempts, reportAnomaly } from '../verdict/evidence.ts';
 import { sceneOf } from '../verdict/scene.ts';
-import { missed, verdictOf } from '../verdict/verdict.ts';
+import { ineffectiveFaults, verdictOf } from '../verdict/verdict.ts';
 import { assertionRows } from './assertion-text.ts';
 import { columnsOf } from './columns.ts';
 import type { Results } from './results.ts';
 import type {
   CheckerSummary,
   CornerRow,
-  FaultLooks,
+  FaultStyles,
   ReportAnomaly,
   ReportData,
   RunEvents,
@@ -33,7 +33,7 @@ const binsMax = 240;
 /** A broken system can have thousands of equivalent anomalies. */
 const anomaliesMax = 20;
 
-export interface RunPieces {
+export interface ReportInputs {
   readonly results: Results;
   readonly test: TestFacts;
   readonly history: History;
@@ -42,7 +42,7 @@ export interface RunPieces {
   readonly workloadEndMs?: number;
   readonly controls?: Readonly<Record<string, string | number | boolean>>;
   /** If omitted, every kind of fault looks the same. */
-  readonly faultLooks?: FaultLooks;
+  readonly faultLooks?: FaultStyles;
   /** The description of a coverage point. */
   readonly describeCorner?: (name: string) => string | undefined;
   /** What the system calls its terms. Default: `term`. */
@@ -82,7 +82,7 @@ function summaryOf(name: string, result: CheckResult): CheckerSummary {
 }
 
 /** The most frequent first. */
-const cornerRows = (counts: unknown, { describeCorner }: RunPieces): CornerRow[] =>
+const cornerRows = (counts: unknown, { describeCorner }: ReportInputs): CornerRow[] =>
   Object.entries(typeof counts === 'object' && counts !== null ? counts : {})
     .map(([name, times]) => ({
       name: plain(name),
@@ -92,7 +92,7 @@ const cornerRows = (counts: unknown, { describeCorner }: RunPieces): CornerRow[]
     .toSorted((a, b) => b.times - a.times);
 
 function anomaliesOf(
-  { results, leaderships, era }: RunPieces,
+  { results, leaderships, era }: ReportInputs,
   attempts: Attempts,
 ): ReportAnomaly[] {
   const all = Object.entries(results.checkers)
@@ -126,7 +126,7 @@ const namedIn = (anomalies: readonly ReportAnomaly[], { evidence }: Results): Re
   );
 
 /** The time of the last event, ms. */
-function endMs(pieces: RunPieces): number {
+function endMs(pieces: ReportInputs): number {
   const times = [
     (pieces.history.at(-1)?.time ?? 0) / 1e6,
     ...pieces.results.faults.map((fault) => fault.endMs),
@@ -137,7 +137,7 @@ function endMs(pieces: RunPieces): number {
 }
 
 /** Linear in the history. Everything that may come from a history is made printable on the way. */
-export function reportData(pieces: RunPieces): ReportData {
+export function reportData(pieces: ReportInputs): ReportData {
   const { results, test, history, leaderships } = pieces;
   const attempts = attemptsOf(history);
   const { checkers, ...rest } = results;
@@ -151,7 +151,9 @@ export function reportData(pieces: RunPieces): ReportData {
   const anomalies = anomaliesOf(pieces, attempts);
   const cause = causeOf(
     verdict.kind,
-    [...results.reasons, ...missed(results)].map((reason) => printableLines(reason).join('\n')),
+    [...results.reasons, ...ineffectiveFaults(results)].map((reason) =>
+      printableLines(reason).join('\n'),
+    ),
     anomalies,
   );
   return {

@@ -203,7 +203,7 @@ export interface UpgradedNode {
 }
 
 /** How charts show each kind of fault: the name of an affected node's state, and the fill pattern. */
-export type FaultLooks = Readonly<
+export type FaultStyles = Readonly<
   Record<
     string,
     { readonly state: string; readonly texture: 'cross' | 'diagonal' | 'upright' | 'dots' }
@@ -231,7 +231,7 @@ export interface ReportData {
   /** The assertions of the program under test, if it has any. */
   readonly assertions?: readonly AssertionRow[];
   readonly anomalies: readonly ReportAnomaly[];
-  readonly faultLooks: FaultLooks;
+  readonly faultLooks: FaultStyles;
   readonly faultWords: FaultWords;
   readonly leaderships: readonly Leadership[];
   /** What the system calls its terms. Default: `term`. */

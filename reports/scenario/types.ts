@@ -1,7 +1,7 @@
 /** The result of a scenario run: the only input of the narration and the HTML report. */
 
 /** A node's state as name-value rows. */
-export interface NodePicture {
+export interface NodeSummary {
   readonly node: string;
   /** `stopped`: the node detected an invariant violation. */
   readonly health: 'up' | 'down' | 'stopped';
@@ -50,7 +50,7 @@ export interface Frame {
   readonly text: string;
   readonly say: string;
   readonly events: readonly FrameEvent[];
-  readonly nodes: readonly NodePicture[];
+  readonly nodes: readonly NodeSummary[];
   /** The undelivered messages after the step. `held` ones need an explicit delivery. */
   readonly mail: readonly {
     readonly mail: number;

@@ -2,24 +2,29 @@
 
 import { duration } from '../kit/text.ts';
 import type { Cause, ReportAnomaly, VerdictKind } from '../run/types.ts';
-import { contradictionIn, firstWords, isTooLongToTell, perhapsLastBefore } from './evidence.ts';
+import {
+  contradictionIn,
+  explanationSummary,
+  isTooLongToQuote,
+  latestPredecessors,
+} from './evidence.ts';
 
 /**
  * `At 2.59 s n1 returned “read k2 → 24”, which is illegal after “write k2 27”.` Undefined if no single operation is illegal,
  * or if it is too long for a sentence.
  */
-export function seenIn({
+export function illegalOperationText({
   name,
   explanation,
   operations,
   scene,
 }: ReportAnomaly): string | undefined {
-  if (name === 'lost-write') return firstWords(explanation);
+  if (name === 'lost-write') return explanationSummary(explanation);
   const blamed = operations.find(({ impossible }) => impossible);
-  if (blamed === undefined || isTooLongToTell(blamed.text)) return undefined;
+  if (blamed === undefined || isTooLongToQuote(blamed.text)) return undefined;
   const { node, process, text } = blamed;
   const who = node === '' ? `process ${process} received` : `${node} returned`;
-  const before = perhapsLastBefore(operations, blamed).map((one) => `“${one.text}”`);
+  const before = latestPredecessors(operations, blamed).map((one) => `“${one.text}”`);
   const after = before.length === 0 ? '' : ` after ${before.toReversed().join(' and ')}`;
   const when = scene === undefined ? '' : `At ${duration(scene.toMs)} `;
   const { observed } = contradictionIn(operations);
@@ -43,8 +48,8 @@ function cycleText({ cycle }: ReportAnomaly): string | undefined {
 }
 
 /** A one-sentence summary of an anomaly. */
-export const toldIn = (anomaly: ReportAnomaly): string =>
-  seenIn(anomaly) ?? cycleText(anomaly) ?? firstWords(anomaly.explanation);
+export const summarizeAnomaly = (anomaly: ReportAnomaly): string =>
+  illegalOperationText(anomaly) ?? cycleText(anomaly) ?? explanationSummary(anomaly.explanation);
 
 /** `reasons`: worst first. The first anomaly belongs to the first of them, if any does. */
 export function causeOf(
@@ -54,7 +59,7 @@ export function causeOf(
 ): Cause | undefined {
   if (kind === 'valid') return undefined;
   const proof = kind === 'violation' ? first : undefined;
-  const summary = proof === undefined ? '' : toldIn(proof);
+  const summary = proof === undefined ? '' : summarizeAnomaly(proof);
   const seen = summary === '' ? (reasons[0] ?? '') : summary;
   const bare = (text: string): string => text.replace(/\.$/, '');
   return {

@@ -6,7 +6,7 @@ import { firingInWords } from '../kit/fault-sentence.ts';
 import { duration, listed, plain } from '../kit/text.ts';
 
 /** The state of a node under each kind of fault. */
-export const struck: Readonly<Record<string, string>> = {
+export const faultStateText: Readonly<Record<string, string>> = {
   killed: 'was down',
   paused: 'was paused',
   cut: 'was isolated',
@@ -21,7 +21,7 @@ export interface Span {
 }
 
 /** What is known of a run besides its history. */
-export interface Surroundings {
+export interface RunContext {
   readonly faults: readonly FaultFigures[];
   readonly leaderships: readonly Leadership[];
   /** What the system calls its terms. Default: `term`. */
@@ -37,7 +37,7 @@ const overlaps = (
 function strikesInWords(strikes: readonly FaultStrike[]): string[] {
   const byState = new Map<string, string[]>();
   for (const { kind, node } of strikes) {
-    const state = struck[kind];
+    const state = faultStateText[kind];
     if (state === undefined) continue;
     const nodes = byState.get(state) ?? [];
     if (!nodes.includes(plain(node))) nodes.push(plain(node));
@@ -87,7 +87,7 @@ const nextLeader = (leaderships: readonly Leadership[], { toMs }: Span): Leaders
   leaderships.find(({ startMs }) => startMs > toMs && startMs <= toMs + pollLagMs);
 
 /** `n1, a follower, served the read.` Empty if that node may have been a leader, or if no other was. */
-export function followerRead({ leaderships }: Surroundings, node: string, span: Span): string[] {
+export function followerRead({ leaderships }: RunContext, node: string, span: Span): string[] {
   const leaders = leaderships.filter((one) =>
     overlaps({ ...span, toMs: span.toMs + pollLagMs }, one),
   );
@@ -96,7 +96,7 @@ export function followerRead({ leaderships }: Surroundings, node: string, span: 
 }
 
 /** `n3 was the leader in term 2; n1 still acted as leader of term 1.` Empty if the system reports no leaders. */
-function leadersThen({ leaderships, era = 'term' }: Surroundings, span: Span): string[] {
+function leadersThen({ leaderships, era = 'term' }: RunContext, span: Span): string[] {
   const leaders = leaderships
     .filter((one) => overlaps(span, one))
     .toSorted((a, b) => b.term - a.term);
@@ -158,7 +158,7 @@ export function faultsAroundLoss(
 
 /** One sentence about faults and, where leaders are known, one about them. */
 export const circumstancesOf = (
-  around: Surroundings,
+  around: RunContext,
   span: Span,
   sinceMs?: number,
 ): readonly string[] => [faultsThen(around.faults, span, sinceMs), ...leadersThen(around, span)];

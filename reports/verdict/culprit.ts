@@ -5,8 +5,8 @@ import { type Attempt, attemptsOf, nodeOf } from '#packages/core/metrics/attempt
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { duration, plain, shorten } from '../kit/text.ts';
 import type { Results } from '../run/results.ts';
-import { faultsAroundLoss, struck } from './circumstances.ts';
-import { firstWords, isTooLongToTell, operationText } from './evidence.ts';
+import { faultStateText, faultsAroundLoss } from './circumstances.ts';
+import { explanationSummary, isTooLongToQuote, operationText } from './evidence.ts';
 
 /** `, while n5 was isolated`; empty if no fault affected the node. */
 function underFault(
@@ -18,7 +18,7 @@ function underFault(
   const strike = faults
     .flatMap(({ strikes = [] }) => strikes)
     .find((one) => one.node === node && one.startMs <= toMs && one.endMs >= fromMs);
-  const state = strike && struck[strike.kind];
+  const state = strike && faultStateText[strike.kind];
   return state === undefined ? '' : `, while ${plain(node)} ${state}`;
 }
 
@@ -45,7 +45,7 @@ export function culpritOf(
   const { invoke, completion } = blamed;
   const node = nodeOf(blamed);
   const what = operationText(blamed);
-  if (isTooLongToTell(what)) return firstWords(first.explanation).replace(/\.$/, '');
+  if (isTooLongToQuote(what)) return explanationSummary(first.explanation).replace(/\.$/, '');
   const at = node === '' ? '' : ` at ${plain(node)}`;
   const from = duration(invoke.time / 1e6);
   const to = completion === undefined ? 'the end' : duration(completion.time / 1e6);

@@ -39,12 +39,12 @@ export const operationText = (attempt: Attempt): string =>
 /** Longer responses, such as all elements of a set, do not fit into a sentence; the checker's explanation names the wrong part. */
 const quotedTextMax = 80;
 
-export const isTooLongToTell = (text: string): boolean => text.length > quotedTextMax;
+export const isTooLongToQuote = (text: string): boolean => text.length > quotedTextMax;
 
 const firstWordsMax = 400;
 
 /** The first line of an explanation that says what is wrong. Lines before it only introduce transactions, and are abbreviated. */
-export function firstWords(explanation: string): string {
+export function explanationSummary(explanation: string): string {
   const lines = explanation.split('\n');
   const names = lines.map((line) => /^T\d+ is operation \d+ of process \w+/.exec(line)?.[0]);
   const at = Math.max(0, names.indexOf(undefined));
@@ -111,7 +111,7 @@ export function contradictionIn(
 }
 
 /** Those of them that no other one followed: each may have been the last to take effect. */
-export function perhapsLastBefore(
+export function latestPredecessors(
   operations: readonly EvidenceOperation[],
   blamed: EvidenceOperation,
 ): readonly EvidenceOperation[] {

@@ -1,7 +1,7 @@
 /** The display name of a failure. */
 
 import { plain } from '../kit/text.ts';
-import { firstWords } from './evidence.ts';
+import { explanationSummary } from './evidence.ts';
 
 interface Failure {
   readonly by: string;
@@ -11,7 +11,7 @@ interface Failure {
 
 /** The `name` of a crash is its fingerprint, in which every number is 0, so a crash is named by what happened. */
 export const failureTitle = ({ by, name, explanation }: Failure): string =>
-  by === 'crash' ? `crash: ${firstWords(explanation)}` : `${by} ${plain(name)}`;
+  by === 'crash' ? `crash: ${explanationSummary(explanation)}` : `${by} ${plain(name)}`;
 
 /** The title and the whole explanation. */
 export const failureText = ({ by, name, explanation }: Failure): string =>

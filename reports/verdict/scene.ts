@@ -6,8 +6,8 @@ import {
   circumstancesOf,
   faultsAroundLoss,
   followerRead,
+  type RunContext,
   type Span,
-  type Surroundings,
 } from './circumstances.ts';
 import { contradictionIn } from './evidence.ts';
 
@@ -28,7 +28,7 @@ export function spanOf(
 export function sceneOf(
   operations: readonly EvidenceOperation[],
   anomaly: Anomaly,
-  around: Surroundings,
+  around: RunContext,
 ): Scene | undefined {
   const span = spanOf(operations, anomaly);
   if (span === undefined) return undefined;

@@ -10,7 +10,7 @@ import { duration, listed, plain, plural, seconds, shorten } from '../kit/text.t
 import { shapeOf } from '../run/event-window.ts';
 import type { EvidenceStep, Harm } from '../run/results.ts';
 import type { EvidenceOperation, RunEvent, RunEvents } from '../run/types.ts';
-import type { Surroundings } from './circumstances.ts';
+import type { RunContext } from './circumstances.ts';
 import { hasMessageChain, type Place } from './message-chain.ts';
 
 /** The steps must fit on the first screen; the timeline has the rest. */
@@ -108,7 +108,7 @@ function faultSteps(faults: readonly FaultFigures[], toMs: number): EvidenceStep
 }
 
 /** The last leaderships that began in the interval. */
-function leaderSteps({ leaderships, era }: Surroundings, [fromMs, toMs]: Interval): EvidenceStep[] {
+function leaderSteps({ leaderships, era }: RunContext, [fromMs, toMs]: Interval): EvidenceStep[] {
   return leaderships
     .filter(
       (one, i) =>
@@ -294,7 +294,7 @@ function finalSteps({ kind, replicas, error, betweenMs }: Harm, endMs: number): 
   return [{ kind: 'operation', timeMs: betweenMs?.[1] ?? endMs, text }];
 }
 
-export interface RecordedFacts extends Surroundings {
+export interface RecordedFacts extends RunContext {
   readonly events: RunEvents;
   /** The end of the run. */
   readonly endMs: number;

@@ -67,7 +67,7 @@ function evidence(results: Results): string[] {
 const listedMax = 4;
 
 /** The planned faults that did not take effect, even if others of their kind did. */
-export function missed({ faults }: Results): string[] {
+export function ineffectiveFaults({ faults }: Results): string[] {
   const others = faults.filter(({ outcome }) => outcome.kind !== 'installed');
   if (others.length === 0) return [];
   const listed = others.slice(0, listedMax).map(({ kind, target, startMs, outcome }) => {
@@ -93,7 +93,10 @@ const lowThroughput = 0.5;
 export function caveats(results: Results): string[] {
   const { load } = results;
   const isSlow = load !== undefined && load.throughput < lowThroughput * (load.offered ?? 0);
-  return [...missed(results), ...(isSlow ? [`Throughput was only ${throughputText(load)}.`] : [])];
+  return [
+    ...ineffectiveFaults(results),
+    ...(isSlow ? [`Throughput was only ${throughputText(load)}.`] : []),
+  ];
 }
 
 /** Each reason, and with that of a checker the operation that it blames. */
@@ -164,7 +167,7 @@ export function verdictOf(results: Results): Verdict {
   const kind = kindOf(results);
   const why = [
     ...(kind === 'valid' ? evidence(results) : reasonsOf(results)),
-    ...(kind === 'valid' ? caveats(results) : missed(results)),
+    ...(kind === 'valid' ? caveats(results) : ineffectiveFaults(results)),
     ...adviceOf(results),
   ];
   return { kind, ...headlineOf(kind, results), why };

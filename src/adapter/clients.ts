@@ -7,7 +7,7 @@ import { methodsOf } from './client-program/clients.ts';
 import { programSession } from './client-program/session.ts';
 import { unwatched } from './driver-errors.ts';
 import { refuseLeftoverData } from './leftover-data.ts';
-import { type ProxiedCluster, refuseWrongRefusals } from './lost-answers.ts';
+import { checkLostResponses, type ProxiedCluster } from './lost-answers.ts';
 import { type AdapterSession, keyValueSession, nativeSession, type Target } from './session.ts';
 
 type Clients = Session & Pick<RunningSystem, 'session' | 'lostAnswersUntried'>;
@@ -23,7 +23,7 @@ async function verified<Request>(
 ): Promise<Clients> {
   const { file } = target;
   try {
-    const isConclusive = checked.get(client) ?? (await refuseWrongRefusals(file, cluster, session));
+    const isConclusive = checked.get(client) ?? (await checkLostResponses(file, cluster, session));
     if (session.marker !== undefined) checked.set(client, isConclusive);
     return isConclusive ? session : { ...session, lostAnswersUntried: true };
   } catch (error) {

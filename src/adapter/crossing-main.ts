@@ -1,14 +1,14 @@
 /**
- * The relay process of one host (see `crossing.ts`). Its argument is `Crossings` as JSON. It prints
+ * The relay process of one host (see `crossing.ts`). Its argument is `RelayConfig` as JSON. It prints
  * `ready` once, and exits when stdin closes, so it cannot outlive the harness.
  */
 
 import { once } from 'node:events';
 import type { Server } from 'node:net';
 import type { Address } from '#packages/core/address';
-import { arrival, departure, strangerPrefix } from './crossing.ts';
+import { arrival, departure, unknownSourcePrefix } from './crossing.ts';
 
-export interface Crossings {
+export interface RelayConfig {
   /** Per local node: the address at which its incoming links end, and its program's ports. */
   readonly arrivals: readonly { readonly at: Address; readonly ports: readonly number[] }[];
   /**
@@ -32,12 +32,12 @@ const reported = new Set<string>();
 
 /** Once for each pair: a node may retry many times a second. */
 function reportUnknownSource(source: string, { host, port }: Address): void {
-  const line = `${strangerPrefix}${source} to ${host}:${port}\n`;
+  const line = `${unknownSourcePrefix}${source} to ${host}:${port}\n`;
   if (!reported.has(line)) process.stdout.write(line);
   reported.add(line);
 }
 
-const { arrivals, departures } = JSON.parse(process.argv[2] ?? '') as Crossings;
+const { arrivals, departures } = JSON.parse(process.argv[2] ?? '') as RelayConfig;
 try {
   for (const { at, ports } of arrivals) await listen(arrival(new Set(ports), at.host), at);
   for (const { at, port, links } of departures) {

@@ -16,7 +16,7 @@ export const sharedHost = (number: number): string => `127.0.1.${number}`;
 export const sourceHost = (number: number): string => `127.0.2.${number}`;
 
 /** Starts the line in `links.log` for a connection from an unknown source address. */
-export const strangerPrefix = 'closed a connection from ';
+export const unknownSourcePrefix = 'closed a connection from ';
 
 /** Routes connections for `port` to the link proxy that `links` has for their source address. */
 export const departure = (

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { Address } from '#packages/core/address';
 import { HarnessFailure } from '#packages/core/errors';
 import type { NodePlan } from '../cluster/plan.ts';
-import { startBeside } from '../cluster/side-program.ts';
-import { sharedHost, sourceHost, strangerPrefix } from './crossing.ts';
-import type { Crossings } from './crossing-main.ts';
+import { startSidecar } from '../cluster/side-program.ts';
+import { sharedHost, sourceHost, unknownSourcePrefix } from './crossing.ts';
+import type { RelayConfig } from './crossing-main.ts';
 import type { System } from './system.ts';
 
 type Addressing = Pick<System, 'addresses' | 'peerPorts'>;
@@ -46,7 +46,7 @@ const portsOf = (plan: NodePlan): readonly number[] =>
 function sharedDepartures(
   localNodes: readonly NodePlan[],
   plans: readonly NodePlan[],
-): Crossings['departures'] {
+): RelayConfig['departures'] {
   // A node may dial itself, which bypasses the proxies.
   const linksTo = (to: NodePlan) =>
     localNodes.map((from): [string, Address] => [
@@ -62,7 +62,7 @@ function sharedDepartures(
   );
 }
 
-const departuresOf = (from: NodePlan, plans: readonly NodePlan[]): Crossings['departures'] =>
+const departuresOf = (from: NodePlan, plans: readonly NodePlan[]): RelayConfig['departures'] =>
   plans.flatMap((to) =>
     Object.entries<Address>(listenersOf(to)).flatMap(([name, { port }]) => {
       const [at, link] = [from.listeners[relayListener(to.node, name)], from.peers[to.node]];
@@ -74,10 +74,10 @@ const logOf = (localNodes: readonly NodePlan[]): string =>
   join(localNodes[0]?.folder ?? '', 'links.log');
 
 /** Advice for a cluster that did not form because its nodes dial from addresses that no link belongs to; undefined if none did. */
-export async function strangersAdvice(plans: readonly NodePlan[]): Promise<string | undefined> {
+export async function unknownSourceAdvice(plans: readonly NodePlan[]): Promise<string | undefined> {
   for (const [machine, localNodes] of Map.groupBy(plans, (plan) => plan.machine)) {
     const line = (await machine.lastLines(logOf(localNodes), 20)).find((one) =>
-      one.startsWith(strangerPrefix),
+      one.startsWith(unknownSourcePrefix),
     );
     if (line === undefined) continue;
     return (
@@ -92,7 +92,7 @@ export async function strangersAdvice(plans: readonly NodePlan[]): Promise<strin
  * Throws HarnessFailure if a relay does not start, as when 127.0.1.1 cannot be bound. `onDied` is
  * called if one crashes.
  */
-export async function startCrossings(
+export async function startRelays(
   system: Addressing,
   plans: readonly NodePlan[],
   onDied: (reason: string) => void,
@@ -102,14 +102,14 @@ export async function startCrossings(
   await using starting = new AsyncDisposableStack();
   for (const [machine, localNodes] of Map.groupBy(plans, (plan) => plan.machine)) {
     const main = await machine.mainFile('#src/adapter/crossing-main');
-    const config: Crossings = {
+    const config: RelayConfig = {
       arrivals: localNodes.map((plan) => ({ at: plan.peerListen, ports: portsOf(plan) })),
       departures: isShared
         ? sharedDepartures(localNodes, plans)
         : localNodes.flatMap((from) => departuresOf(from, plans)),
     };
     try {
-      const program = await startBeside(machine, main, config, logOf(localNodes));
+      const program = await startSidecar(machine, main, config, logOf(localNodes));
       starting.use(program);
       void program.died.then(onDied);
     } catch (error) {

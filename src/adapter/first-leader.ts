@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { limits } from '../cluster/limits.ts';
 import type { NodePlan } from '../cluster/plan.ts';
-import { messageOf, wrongAdapter } from './mistakes.ts';
+import { adapterError, messageOf } from './mistakes.ts';
 import type { UserProgram } from './program.ts';
 
 const pollMs = 50;
@@ -19,14 +19,14 @@ export async function untilLeads(
   const timeoutMs = setup.startTimeoutMs ?? limits.nodeReady;
   for (const deadlineMs = performance.now() + timeoutMs; ; await delay(pollMs)) {
     const { leads, answer = '`leads` returned false' } = await program
-      .probe(plan, limits.statusAnswer)
+      .probe(plan, limits.statusRequest)
       .then(
         ({ status }) => status,
         (error: unknown) => ({ leads: false, answer: messageOf(error) }),
       );
     if (leads) return;
     if (performance.now() <= deadlineMs) continue;
-    throw wrongAdapter(
+    throw adapterError(
       file,
       `within ${timeoutMs / 1000} s ${plan.node} did not become the leader on its own: ${answer}\n  next: read its log and check \`leads\`; if it needs its peers for that, set \`startOrder: together\``,
     );

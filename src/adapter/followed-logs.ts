@@ -21,7 +21,7 @@ class FollowedLog {
     this.#onLine = onLine;
   }
 
-  look(): void {
+  poll(): void {
     if (this.#fd === undefined && !existsSync(this.#file)) return;
     this.#fd ??= openSync(this.#file, 'r');
     for (;;) {
@@ -40,7 +40,7 @@ class FollowedLog {
 
 export interface FollowedLogs extends Disposable {
   /** Delivers all lines written so far. */
-  look(): void;
+  poll(): void;
 }
 
 /** `files` maps nodes to their logs. Disposal delivers the remaining lines. */
@@ -52,11 +52,11 @@ export function followLogs(
     ([node, file]) => new FollowedLog(file, (line) => onLine(node, line)),
   );
   const poll = (): void => {
-    for (const log of logs) log.look();
+    for (const log of logs) log.poll();
   };
   const timer = setInterval(poll, pollMs);
   return {
-    look: poll,
+    poll,
     [Symbol.dispose]() {
       clearInterval(timer);
       poll();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { all } from '#nemesis/world/serial';
 import type { Address } from '#packages/core/address';
 import type { NodePlan } from '../cluster/plan.ts';
-import { startBeside } from '../cluster/side-program.ts';
+import { startSidecar } from '../cluster/side-program.ts';
 import type { Forwarder } from './http-forwarder-main.ts';
 
 export interface HttpLinks extends AsyncDisposable {
@@ -59,7 +59,7 @@ export function httpLinks(
           const log = join(localNodes[0]?.folder ?? '', 'links.log');
           const main = await machine.mainFile('#src/adapter/http-forwarder-main');
           const program = owned.use(
-            await startBeside(machine, main, localNodes.map(forwarderOf), log),
+            await startSidecar(machine, main, localNodes.map(forwarderOf), log),
           );
           void program.died.then(onDied);
         },

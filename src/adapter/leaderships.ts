@@ -50,7 +50,7 @@ export class Leaderships {
     this.#traces.get(node)?.event({ ev: roleEvents[role], term, ...marks });
   }
 
-  see(node: string, status: Status): UserView {
+  observe(node: string, status: Status): UserView {
     const { leads, shard } = status;
     const known = this.#terms.get(node);
     if (leads && (known === undefined || (status.term ?? known) !== known)) {

@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RealCluster } from '../cluster/real-world.ts';
 import type { ToxicState } from '../cluster/toxiproxy/toxic.ts';
 import type { Invoker } from './client.ts';
-import { messageOf, wrongAdapter } from './mistakes.ts';
+import { adapterError, messageOf } from './mistakes.ts';
 import type { AdapterSession } from './session.ts';
 import { isAborted, isRefusal } from './system.ts';
 
@@ -79,7 +79,7 @@ async function writableNode<Request>(dial: Dial<Request>, cluster: ProxiedCluste
 }
 
 /** Returns whether the check was conclusive. Throws BadInput if the client reports a definite failure for a write that took effect. */
-export async function refuseWrongRefusals<Request>(
+export async function checkLostResponses<Request>(
   file: string,
   cluster: ProxiedCluster,
   { dial, marker }: Pick<AdapterSession<Request>, 'dial' | 'marker'>,
@@ -98,7 +98,7 @@ export async function refuseWrongRefusals<Request>(
     await closeQuietly(client);
     if (failure === undefined) return true;
     if (!marker.shows((await attempt(dial, node, marker.read))?.result, value)) continue;
-    throw wrongAdapter(
+    throw adapterError(
       file,
       `its client threw ${failure} for a write that took effect: only the response was lost.\n` +
         'next: throw refused() or aborted() only when the system reports that the operation had no effect, and any other error after a timeout or a broken connection',

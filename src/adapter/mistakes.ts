@@ -35,7 +35,7 @@ export function isMistake(error: unknown): boolean {
 /**
  * BadInput if `file` is a user's adapter, and HarnessFailure if it is the name of a shipped system.
  */
-export const wrongAdapter = (file: string, what: string, cause?: unknown): Error =>
+export const adapterError = (file: string, what: string, cause?: unknown): Error =>
   isUserFile(file)
     ? new BadInput(`${file}: ${what}`, { cause })
     : new HarnessFailure(`${file}: ${what}`, { cause });

@@ -19,13 +19,13 @@ const defaultTiming = { patienceMs: 10_000, pauseMs: 100 };
 const pollMs = 5;
 
 /** What the operator needs of the program on the nodes. */
-export interface Operated {
+export interface OperatorHooks {
   at(node: Node): At;
   /** Before the first start of a node that joins. */
   prepareSpare(node: Node): Promise<void>;
   setMembers(members: readonly Node[]): void;
   /** A leaving node may exit, and its status is ignored. Cleared if the removal fails. */
-  leaves(node: Node, isLeaving: boolean): void;
+  setLeaving(node: Node, isLeaving: boolean): void;
   /** Sets the options for the node's next start. Resolves with them, as evidence. */
   setOptions(node: Node, options: Options | undefined): Promise<unknown>;
 }
@@ -36,7 +36,7 @@ const sameNodes = (a: readonly Node[], b: readonly Node[]): boolean =>
 class UserOperator implements Operator {
   readonly maintenance: Operator['maintenance'];
   readonly #system: System;
-  readonly #nodes: Operated;
+  readonly #nodes: OperatorHooks;
   readonly #cluster: ClusterAccess;
   readonly #spares: Node[];
   /** The initial members and all spares. */
@@ -48,7 +48,7 @@ class UserOperator implements Operator {
 
   constructor(
     system: System,
-    nodes: Operated,
+    nodes: OperatorHooks,
     cluster: ClusterAccess,
     timing: typeof defaultTiming,
   ) {
@@ -86,7 +86,7 @@ class UserOperator implements Operator {
       for (const node of before.filter((one) => !wanted.includes(one))) {
         const rest = this.#cluster.members.nodes.filter((one) => one !== node);
         const outcome = await this.#changeTo(rest, () => this.#remove(node));
-        if (this.#cluster.members.nodes.includes(node)) this.#nodes.leaves(node, false);
+        if (this.#cluster.members.nodes.includes(node)) this.#nodes.setLeaving(node, false);
         if (outcome.kind === 'unconfirmed') return outcome;
       }
       return { kind: 'confirmed' };
@@ -167,7 +167,7 @@ class UserOperator implements Operator {
 
   async #remove(node: Node): Promise<void> {
     if (this.#system.remove === undefined) throw new Unavailable('its adapter has no `remove`');
-    this.#nodes.leaves(node, true);
+    this.#nodes.setLeaving(node, true);
     await this.#system.remove(this.#nodes.at(node), await this.#others(node));
   }
 
@@ -250,7 +250,7 @@ class UserOperator implements Operator {
 
 export const userOperator = (
   system: System,
-  nodes: Operated,
+  nodes: OperatorHooks,
   cluster: ClusterAccess,
   timing = defaultTiming,
 ): Operator => new UserOperator(system, nodes, cluster, timing);

@@ -7,7 +7,7 @@ import { limits } from '../cluster/limits.ts';
 /** Resolves when the address accepts a TCP connection. */
 export const accepts = (
   { host, port }: Address,
-  timeout: number = limits.statusAnswer,
+  timeout: number = limits.statusRequest,
 ): Promise<void> =>
   new Promise((done, failed) => {
     const socket = connect({ host, port, timeout });

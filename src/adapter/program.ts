@@ -20,14 +20,14 @@ import type { NodePlan } from '../cluster/plan.ts';
 import type { ClusterAccess, Program, StartUp } from '../cluster/real-world.ts';
 import { temporaryFolder } from '../cluster/temporary-folder.ts';
 import { atOf } from './at.ts';
-import { relayListeners, startCrossings, strangersAdvice } from './crossings.ts';
+import { relayListeners, startRelays, unknownSourceAdvice } from './crossings.ts';
 import { untilLeads } from './first-leader.ts';
 import { type FollowedLogs, followLogs } from './followed-logs.ts';
 import { type Layout, layoutOf } from './groups.ts';
 import { type HttpLinks, httpLinks, httpProxyListener } from './http-links.ts';
 import { Leaderships, type UserView } from './leaderships.ts';
-import { Mistake, placeOf, wrongAdapter } from './mistakes.ts';
-import { type Operated, userOperator } from './operator.ts';
+import { adapterError, Mistake, placeOf } from './mistakes.ts';
+import { type OperatorHooks, userOperator } from './operator.ts';
 import { Poll, PollTimeout } from './poll.ts';
 import { accepts } from './probes.ts';
 import { type Account, accountOf } from './run-as.ts';
@@ -52,7 +52,7 @@ export interface UserProgramOptions {
   readonly spares?: readonly string[] | undefined;
   readonly trace: boolean;
   /** Whether the nodes run on the local host. */
-  readonly isHere: boolean;
+  readonly isLocal: boolean;
   readonly isSimulated?: boolean;
   readonly faultyDisks: boolean;
   readonly faultyClocks?: boolean | undefined;
@@ -66,7 +66,7 @@ export interface UserProgram extends Program<UserView>, AsyncDisposable {
   at(node: string): At;
   readonly layout: Layout;
   /** Why `ready` or `leads` last failed on this node. */
-  trouble(node: string): string | undefined;
+  lastError(node: string): string | undefined;
   notJoined(nodes: readonly string[]): Promise<readonly string[]>;
   /** What the relays saw that may explain why the cluster did not form. */
   advice(): Promise<string | undefined>;
@@ -75,11 +75,15 @@ export interface UserProgram extends Program<UserView>, AsyncDisposable {
 }
 
 /** Runs adapter code. An exception becomes an error that ends the test and names its location. */
-export async function own<T>(file: string, what: string, work: () => T): Promise<Awaited<T>> {
+export async function callAdapter<T>(
+  file: string,
+  what: string,
+  work: () => T,
+): Promise<Awaited<T>> {
   try {
     return await work();
   } catch (error) {
-    throw wrongAdapter(file, `${what} threw ${placeOf(error)}`, error);
+    throw adapterError(file, `${what} threw ${placeOf(error)}`, error);
   }
 }
 
@@ -100,9 +104,9 @@ interface Polls {
   readonly leads: Poll<boolean | Status>;
 }
 
-class Nodes implements UserProgram, Operated {
+class Nodes implements UserProgram, OperatorHooks {
   readonly answersPeers = true;
-  readonly mayGoAround = true;
+  readonly mayBypassProxies = true;
   readonly clock?: ClockKind;
   readonly disk?: 'folder';
   readonly listeners: readonly string[];
@@ -129,10 +133,10 @@ class Nodes implements UserProgram, Operated {
   #httpLinks: HttpLinks | undefined;
 
   constructor(options: UserProgramOptions) {
-    const { system, nodes, spares = [], faultyDisks, faultyClocks = true, isHere } = options;
+    const { system, nodes, spares = [], faultyDisks, faultyClocks = true, isLocal } = options;
     this.#options = options;
     this.layout = layoutOf(system, nodes, options.options);
-    this.#leaderships = new Leaderships(isHere && system.roleIn !== undefined);
+    this.#leaderships = new Leaderships(isLocal && system.roleIn !== undefined);
     this.listeners = [
       ...this.layout.ports,
       ...relayListeners(this.#relayed, [...nodes, ...spares]),
@@ -169,7 +173,7 @@ class Nodes implements UserProgram, Operated {
     });
   }
 
-  trouble(node: string): string | undefined {
+  lastError(node: string): string | undefined {
     return this.#lastErrors.get(node);
   }
 
@@ -203,7 +207,7 @@ class Nodes implements UserProgram, Operated {
   #whyNotReady(nodes: readonly string[]): string {
     return nodes
       .filter((node) => this.layout.setupOf(node).ready !== undefined && this.#lastErrors.has(node))
-      .map((node) => `\n  \`ready\` of ${node} last failed with: ${this.trouble(node)}`)
+      .map((node) => `\n  \`ready\` of ${node} last failed with: ${this.lastError(node)}`)
       .join('');
   }
 
@@ -216,17 +220,17 @@ class Nodes implements UserProgram, Operated {
   }
 
   async prepare(plans: readonly NodePlan[], members: readonly string[]): Promise<AsyncDisposable> {
-    const { system, trace, isHere, onHarnessFailure } = this.#options;
+    const { system, trace, isLocal, onHarnessFailure } = this.#options;
     await using links = new AsyncDisposableStack();
-    links.use(await startCrossings(this.#relayed, plans, onHarnessFailure));
+    links.use(await startRelays(this.#relayed, plans, onHarnessFailure));
     if (this.#relayed.addresses === 'http-proxy') {
       const hostOf = (node: string) => this.at(node).host(node);
       this.#httpLinks = links.use(httpLinks(plans, hostOf, onHarnessFailure));
     }
-    if (trace && isHere && system.roleIn !== undefined) {
+    if (trace && isLocal && system.roleIn !== undefined) {
       this.#followLogs(system.roleIn.bind(system));
     }
-    if (!isHere) await this.#checkHosts(members);
+    if (!isLocal) await this.#checkHosts(members);
     return links.move();
   }
 
@@ -242,7 +246,7 @@ class Nodes implements UserProgram, Operated {
     this.#members = members;
   }
 
-  leaves(node: string, isLeaving: boolean): void {
+  setLeaving(node: string, isLeaving: boolean): void {
     if (isLeaving) this.#removed.add(node);
     else this.#removed.delete(node);
   }
@@ -268,14 +272,14 @@ class Nodes implements UserProgram, Operated {
     const { trace } = this.#options;
     const { words: given, env } = await this.#launchSettings(plan.node);
     const at = this.at(plan.node);
-    const wanted = await own(this.#options.file, 'cwd', () =>
+    const wanted = await callAdapter(this.#options.file, 'cwd', () =>
       this.layout.setupOf(plan.node).cwd?.(at),
     );
     const { cwd, words } = relocated(given, wanted, at.home, this.#options.cwd);
     const [program, ...args] = this.#accounts.get(plan.node)?.wrap(words) ?? words;
     this.#polls.delete(plan.node);
     if (this.layout.setupOf(plan.node).joined !== undefined) this.#joining.add(plan.node);
-    this.#logs?.look();
+    this.#logs?.poll();
     const start = this.#leaderships.started(plan, trace);
     // One file per start, because the assertion SDK truncates the file that it opens.
     const assertions = resolve(plan.machine.path(join(plan.folder, `assertions-${start}.jsonl`)));
@@ -315,7 +319,7 @@ class Nodes implements UserProgram, Operated {
     try {
       const seen = await this.#pollsOf(node).leads.within(timeoutMs);
       this.#lastErrors.delete(node);
-      return this.#leaderships.see(node, typeof seen === 'boolean' ? { leads: seen } : seen);
+      return this.#leaderships.observe(node, typeof seen === 'boolean' ? { leads: seen } : seen);
     } catch (error) {
       this.#lastErrors.set(node, placeOf(error));
       throw error;
@@ -327,7 +331,7 @@ class Nodes implements UserProgram, Operated {
       .filter((node) => this.#joining.has(node))
       .map(async (node) => {
         const { joined } = this.#pollsOf(node);
-        const hasJoined = await joined.within(limits.statusAnswer).catch(() => false);
+        const hasJoined = await joined.within(limits.statusRequest).catch(() => false);
         // The node may have restarted meanwhile.
         if (hasJoined && this.#polls.get(node)?.joined === joined) this.#joining.delete(node);
       });
@@ -340,12 +344,12 @@ class Nodes implements UserProgram, Operated {
     if (system.needsRestart === undefined) return undefined;
     return (node) =>
       new Poll(async () => (await system.needsRestart?.(this.at(node))) === true)
-        .within(limits.statusAnswer)
+        .within(limits.statusRequest)
         .catch(() => true);
   }
 
   advice(): Promise<string | undefined> {
-    return strangersAdvice([...this.#plans.values()]);
+    return unknownSourceAdvice([...this.#plans.values()]);
   }
 
   async openLinks(): Promise<void> {
@@ -424,33 +428,35 @@ class Nodes implements UserProgram, Operated {
 
   /** `backingDir`: where `init` can write without passing through the fault-injecting file system. */
   async #provision(nodes: readonly string[], backingDir?: StartUp['backingDir']): Promise<void> {
-    const { file, isHere } = this.#options;
+    const { file, isLocal } = this.#options;
     const peersOf = (at: At) => at.nodes.map((one) => this.at(one));
     const initialized = nodes.map(async (node) => {
       const setup = this.layout.setupOf(node);
       const plan = this.#plans.get(node) as NodePlan;
       await plan.machine.makeFolder(plan.dataDir);
       const dataDir = backingDir?.(node) ?? plan.dataDir;
-      if (setup.user !== undefined && isHere) {
+      if (setup.user !== undefined && isLocal) {
         const { user } = setup;
-        const account = await own(file, 'user', () => accountOf(user, plan.folder));
+        const account = await callAdapter(file, 'user', () => accountOf(user, plan.folder));
         if (account !== undefined) this.#accounts.set(node, account);
         await account?.own(plan.dataDir, plan.folder);
         // Servers that insist on an account of their own also insist on a private directory.
         await chmod(plan.dataDir, 0o700);
       }
-      if (isHere && this.#options.system.engine === undefined) {
+      if (isLocal && this.#options.system.engine === undefined) {
         const path = await temporaryFolder(node, this.#owned);
         await this.#accounts.get(node)?.own(path, path);
         this.#temporary.set(node, { TMPDIR: path });
       }
       const at = { ...this.at(node), dir: resolve(plan.machine.path(dataDir)) };
-      await own(file, `init of ${node}`, () => setup.init?.(at, peersOf(at)));
+      await callAdapter(file, `init of ${node}`, () => setup.init?.(at, peersOf(at)));
     });
     await all(initialized);
     for (const node of nodes) {
       const at = this.at(node);
-      await own(file, `setup of ${node}`, () => this.layout.setupOf(node).setup?.(at, peersOf(at)));
+      await callAdapter(file, `setup of ${node}`, () =>
+        this.layout.setupOf(node).setup?.(at, peersOf(at)),
+      );
     }
   }
 
@@ -467,9 +473,11 @@ class Nodes implements UserProgram, Operated {
     const { system, file } = this.#options;
     const at = this.at(node);
     const setup = this.layout.setupOf(node);
-    const [program, ...args] = await own(file, 'command', () => commandOf(system, setup, at));
+    const [program, ...args] = await callAdapter(file, 'command', () =>
+      commandOf(system, setup, at),
+    );
     const words = [this.#options.executable ?? program, ...args] as const;
-    return { words, env: await own(file, 'env', () => setup.env?.(at) ?? {}) };
+    return { words, env: await callAdapter(file, 'env', () => setup.env?.(at) ?? {}) };
   }
 
   #containerOf(node: string): Pick<NodeCommand, 'container'> {

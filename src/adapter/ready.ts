@@ -6,12 +6,12 @@ import type { Connection } from '#packages/core/client/connection';
 import { Undecided } from '#packages/core/errors';
 import { limits } from '../cluster/limits.ts';
 import { unusedLinks } from '../cluster/network/proven-links.ts';
-import { endedEarly } from '../cluster/node-process.ts';
+import { earlyExitText } from '../cluster/node-process.ts';
 import type { RealCluster } from '../cluster/real-world.ts';
 import { isLeaderless } from './groups.ts';
 import type { UserView } from './leaderships.ts';
-import { wrongAdapter } from './mistakes.ts';
-import { own, type UserProgram } from './program.ts';
+import { adapterError } from './mistakes.ts';
+import { callAdapter, type UserProgram } from './program.ts';
 import type { System } from './system.ts';
 
 /** The timeout for all nodes to respond, and separately for `form`. */
@@ -35,15 +35,15 @@ function noLeaderText(views: ReadonlyMap<string, UserView>): string {
 function throwIfExited(file: string, cluster: RealCluster<UserView>): void {
   const [exit] = cluster.exits;
   if (exit === undefined) return;
-  const why = endedEarly(exit, cluster.logFile(exit.node));
-  throw wrongAdapter(file, `the cluster did not start: ${why}`);
+  const why = earlyExitText(exit, cluster.logFile(exit.node));
+  throw adapterError(file, `the cluster did not start: ${why}`);
 }
 
 /**
  * Waits until every node reports its status and one is the leader. Throws BadInput for a user's
  * system.
  */
-export async function untilAllAnswer(
+export async function untilAllRespond(
   file: string,
   system: System,
   program: UserProgram,
@@ -61,14 +61,14 @@ export async function untilAllAnswer(
     if (performance.now() > deadlineMs) {
       const silent = cluster.nodes.filter((node) => !views.has(node));
       const details = silent.map(
-        (node) => `\n  ${node}: ${program.trouble(node) ?? 'no response'}`,
+        (node) => `\n  ${node}: ${program.lastError(node) ?? 'no response'}`,
       );
       const why =
         silent.length === 0 ? noLeaderText(views) : `not all nodes are ready:${details.join('')}`;
       const logs = (silent.length === 0 ? cluster.nodes : silent).map((node) =>
         cluster.logFile(node),
       );
-      throw wrongAdapter(
+      throw adapterError(
         file,
         `within ${formTimeoutMs / 1000} s ${why}\n  next: open ${logs.join(', ')}`,
       );
@@ -90,7 +90,7 @@ export async function untilAllJoined(
     const nodes = (await world.notJoined?.()) ?? [];
     if (nodes.length === 0) return;
     if (performance.now() <= deadlineMs) continue;
-    throw wrongAdapter(
+    throw adapterError(
       file,
       `within ${timeoutMs / 1000} s \`joined\` did not return true for ${nodes.join(', ')}\n  next: read their logs, or raise \`startTimeoutMs\``,
     );
@@ -117,7 +117,7 @@ async function untilFormFails(
  * Runs the adapter's `form`. Throws BadInput if it fails or times out, or if a node exits
  * meanwhile.
  */
-export async function formed(
+export async function formCluster(
   system: System,
   file: string,
   program: UserProgram,
@@ -128,7 +128,7 @@ export async function formed(
   const failed = untilFormFails(cluster, formTimeoutOf(system), over.signal);
   try {
     const all = cluster.nodes.map((node) => program.at(node));
-    await own(file, 'form', () => Promise.race([system.form?.(all), failed]));
+    await callAdapter(file, 'form', () => Promise.race([system.form?.(all), failed]));
   } catch (error) {
     throwIfExited(file, cluster);
     throw error;

@@ -12,7 +12,7 @@ import { connectUser, type Dialler, type Invoker } from './client.ts';
 import { keyValueInvoker, keyValueMarker } from './kv/invoker.ts';
 import { canServe, emulationOf } from './kv/requests.ts';
 import { leaderOnly } from './leader-only.ts';
-import { isMistake, Mistake, messageOf, placeOf, wrongAdapter } from './mistakes.ts';
+import { adapterError, isMistake, Mistake, messageOf, placeOf } from './mistakes.ts';
 import { watchReplicas } from './replicas.ts';
 import {
   type At,
@@ -84,7 +84,7 @@ const diallerOf = <Request extends { readonly f: string }>(
 
 /** With a running cluster, the likely cause of an error is the user's address, credentials or permissions. */
 const failure = ({ file, external }: Target, what: string, cause?: unknown): Error =>
-  external ? new BadInput(`${file}: ${what}`, { cause }) : wrongAdapter(file, what, cause);
+  external ? new BadInput(`${file}: ${what}`, { cause }) : adapterError(file, what, cause);
 
 async function openFirst<T>(
   target: Target,
@@ -194,7 +194,7 @@ export async function nativeSession(
   const open = async (node: string) => connect(target.address(node), target.at(node), run);
   const first = await openFirst(target, `the ${name} client`, open);
   if (typeof first?.invoke !== 'function') {
-    throw wrongAdapter(file, `the ${name} client has no invoke function`);
+    throw adapterError(file, `the ${name} client has no invoke function`);
   }
   await first.close?.();
   const tearDown = await setUpData(target, run, first, open);

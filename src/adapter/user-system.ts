@@ -17,9 +17,9 @@ import { watched } from './driver-errors.ts';
 import { nativeServer } from './go/server.ts';
 import { hasVersions, versionOption, versionPattern } from './go/source.ts';
 import type { UserView } from './leaderships.ts';
-import { wrongAdapter } from './mistakes.ts';
+import { adapterError } from './mistakes.ts';
 import { type UserProgram, userProgram } from './program.ts';
-import { formed, untilAllAnswer, untilAllJoined, untilLinksAreUsed } from './ready.ts';
+import { formCluster, untilAllJoined, untilAllRespond, untilLinksAreUsed } from './ready.ts';
 import type { Options, System } from './system.ts';
 
 const defaultElectionTimeoutMs = 1000;
@@ -65,7 +65,7 @@ const explainStartFailure =
       : hosts.length > 0 || network === 'namespaces'
         ? listening
         : '';
-    throw wrongAdapter(file, `${error.message}${next}`, error);
+    throw adapterError(file, `${error.message}${next}`, error);
   };
 
 async function statuses(cluster: RealCluster<UserView>): Promise<readonly NodeStatus[]> {
@@ -85,9 +85,9 @@ async function untilServing(
 ): Promise<void> {
   const { nodes, signal, hosts } = context;
   try {
-    await formed(system, file, program, cluster);
+    await formCluster(system, file, program, cluster);
     await untilAllJoined(file, system, cluster, signal);
-    await untilAllAnswer(file, system, program, cluster, signal);
+    await untilAllRespond(file, system, program, cluster, signal);
   } catch (error) {
     const advice = await program.advice();
     if (advice !== undefined && error instanceof Error) error.message += `\n${advice}`;
@@ -111,14 +111,14 @@ async function start(
   context: StartContext<unknown>,
 ): Promise<RunningSystem> {
   const { nodes } = context;
-  const isHere = context.hosts === undefined;
+  const isLocal = context.hosts === undefined;
   const file = path ?? system.name;
   const cwd = path === undefined ? {} : { cwd: dirname(resolve(path)) };
   await using starting = new AsyncDisposableStack();
   const options = context.options as Options;
   const built = await nativeServer(system, path, { ...context, options });
   const program = starting.use(
-    userProgram({ ...context, system, file, ...cwd, options, isHere, executable: built?.file }),
+    userProgram({ ...context, system, file, ...cwd, options, isLocal, executable: built?.file }),
   );
   const cluster = starting.use(
     await startNodes(program, context).catch(explainStartFailure(file, system, context)),

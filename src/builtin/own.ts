@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { Call } from '#packages/core/client/connection';
 import { BadInput } from '#packages/core/errors';
 import { storeRequests } from '#packages/core/kv/probes';
-import { allAlike } from '#packages/core/roles';
+import { uniformRoles } from '#packages/core/roles';
 import type { WorkloadKind } from '#workloads/workload';
 import { networkKinds } from '../cluster/network/network.ts';
 import { bytesCarried } from '../cluster/network/proven-links.ts';
@@ -188,7 +188,7 @@ const topologyOf = (algorithm: AlgorithmKind) => ({
   ...(algorithm.roles && {
     roles: (nodes: readonly string[], given: unknown) =>
       algorithm.roles?.(nodes, algorithmOptions(algorithm, given as Record<string, unknown>)) ??
-      allAlike(nodes),
+      uniformRoles(nodes),
   }),
 });
 

@@ -8,7 +8,7 @@ import { execa } from 'execa';
  * resolves once the command has finished. `prefix`, such as sudo, runs immediately, because its
  * authorization may expire.
  */
-export function afterwards(
+export function runOnExit(
   command: readonly string[],
   prefix: readonly string[] = [],
 ): () => Promise<void> {

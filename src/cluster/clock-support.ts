@@ -3,8 +3,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { giveGroup, groupOf, linesOf } from '#packages/process-clock/group';
-import { fixedRate, rateOf, trueNsLine } from '#packages/process-clock/line';
+import { groupOf, readClocks, setGroupClock } from '#packages/process-clock/group';
+import { fixedRate, rateOf, trueClock } from '#packages/process-clock/line';
 import { isAlive } from '#packages/process-clock/proc';
 
 /**
@@ -35,8 +35,11 @@ async function patchTestProcess(): Promise<void> {
     await once(child, 'spawn');
     const { pid } = child;
     if (pid === undefined) throw new Error('a process to try it on could not be started');
-    await giveGroup(groupOf(pid), { wall: { ...trueNsLine, shownNs: 1n }, rate: fixedRate(rate) });
-    const seen = linesOf(pid);
+    await setGroupClock(groupOf(pid), {
+      wall: { ...trueClock, shownNs: 1n },
+      rate: fixedRate(rate),
+    });
+    const seen = readClocks(pid);
     if (seen === undefined || rateOf(seen.monotonic) !== rate || !isAlive(pid)) {
       throw new Error('what was written to the memory of a process was not there afterwards');
     }

@@ -15,8 +15,8 @@ import type { Folders } from './folders.ts';
 import { limits } from './limits.ts';
 import type { NodeCommand } from './machine.ts';
 import { type NodeExit, NodeProcess } from './node-process.ts';
-import type { OuterClock } from './outer-clock.ts';
-import { outerClock } from './outer-clocks.ts';
+import type { ExternalClock } from './outer-clock.ts';
+import { createExternalClock } from './outer-clocks.ts';
 import { ownedProcesses } from './owned-processes.ts';
 import type { ClusterPlan, NodePlan } from './plan.ts';
 
@@ -66,20 +66,20 @@ export function createNodes(parts: NodesParts): Nodes {
   const exits: NodeExit[] = [];
   const children = new Map<Node, NodeProcess>();
   const clocks = new Map<Node, NodeClock>();
-  const externalClocks: OuterClock[] = [];
+  const externalClocks: ExternalClock[] = [];
   const diskNodes = new Map<Node, DiskNode>();
   const byzantineNodes = new Map<Node, LyingNode>();
   for (const [node, nodePlan] of plan.nodes) {
     const hooks = devices?.(nodePlan, () => child);
     const externalClock = hooks
       ? undefined
-      : outerClock(parts.clock, node, nodePlan.folder, () => child);
+      : createExternalClock(parts.clock, node, nodePlan.folder, () => child);
     const disk = hooks?.disk ?? externalDisk(parts, nodePlan);
     let lateRestart: Promise<void> = Promise.resolve();
     const child: NodeProcess = createNode(
       parts,
       nodePlan,
-      { own: hooks, clock: externalClock, disk },
+      { hooks, clock: externalClock, disk },
       (exit) => {
         if (exit.expected === undefined) exits.push(exit);
         parts.onExit(exit);
@@ -147,15 +147,15 @@ async function wipe(plan: ClusterPlan, folders: Folders | undefined, node: Node)
 
 /** The parts of a node that faults act on. */
 interface FaultTargets {
-  readonly own: NodeDevices | undefined;
-  readonly clock: OuterClock | undefined;
+  readonly hooks: NodeDevices | undefined;
+  readonly clock: ExternalClock | undefined;
   readonly disk: NodeDisk | undefined;
 }
 
 function createNode(
   { damaged, command, probe, hasLeft, nowNs, readyTimeoutMs }: NodesParts,
   nodePlan: NodePlan,
-  { own, clock, disk }: FaultTargets,
+  { hooks, clock, disk }: FaultTargets,
   onUnexpectedExit: (exit: NodeExit) => void,
 ): NodeProcess {
   const { node, machine, dataDir, logFile } = nodePlan;
@@ -183,9 +183,9 @@ function createNode(
     expected: async (code, lines) =>
       hasLeft?.(node) === true
         ? { kind: 'lost', line: 'it ended after it had been removed from the members' }
-        : disk?.expectedEnd(code, lines, damaged.has(node)),
+        : disk?.expectedExit(code, lines, damaged.has(node)),
     onUnexpectedExit,
-    onResumed: async () => own?.resumed(),
+    onResumed: async () => hooks?.resumed(),
     readyTimeoutMs: readyTimeoutMs(node) ?? limits.nodeReady,
   });
 }
@@ -196,7 +196,7 @@ async function restart(
   child: NodeProcess,
   processes: World['processes'],
 ): Promise<void> {
-  if ((await child.expectedEnd())?.kind !== 'stopped') return;
+  if ((await child.expectedExit())?.kind !== 'stopped') return;
   // Killing a crashed node marks it as killed, so the release restarts it.
   await processes.kill('restart after a disk error', node);
   await processes.release('restart after a disk error');

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
-import { afterwards } from './afterwards.ts';
+import { runOnExit } from './afterwards.ts';
 import type { Running } from './machine.ts';
 
 export interface Container {
@@ -61,7 +61,7 @@ async function sendSignal(
 
 /** `client` is the launched engine client. */
 export function inContainer(client: Running, container: Container): Running {
-  const remove = afterwards([...container.engine, 'rm', '--force', container.name]);
+  const remove = runOnExit([...container.engine, 'rm', '--force', container.name]);
   let signalsSent: Promise<unknown> = Promise.resolve();
   /** Its name may belong to the node's next container by now. */
   let hasEnded = false;

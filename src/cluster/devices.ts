@@ -15,7 +15,7 @@ export interface NodeDevices {
 
 export interface DeviceOwner {
   /** Whether the node's process is running and not paused. */
-  readonly isAnswering: boolean;
+  readonly isRunning: boolean;
 }
 
 /** Called once per node, before its process exists. */

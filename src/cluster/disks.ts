@@ -14,11 +14,11 @@ import {
 } from '#nemesis/world/world';
 import { type Random, stream } from '#packages/core/random/random';
 import type { DiskOperation } from '#packages/faulty-folder/commands';
-import type { ExpectedEnd } from './node-process.ts';
+import type { ExpectedExit } from './node-process.ts';
 import type { PowerOff } from './owned-processes.ts';
 
 /** `id` identifies a fault, so that a one-time error is not injected twice. */
-export type NumberedTrouble = DiskTrouble & { readonly id: string };
+export type NumberedDiskFault = DiskTrouble & { readonly id: string };
 
 /** The disk of one node. Callers serialize their updates. */
 export interface NodeDisk {
@@ -31,9 +31,9 @@ export interface NodeDisk {
   /** Makes everything written so far durable. */
   settle?(): Promise<void>;
   /** Replaces the active faults, and resolves with evidence of them; undefined if the node is down and gets them at its start. */
-  setTroubles(troubles: readonly NumberedTrouble[]): Promise<unknown>;
+  setTroubles(troubles: readonly NumberedDiskFault[]): Promise<unknown>;
   /** Stops executing and acknowledging I/O. Undefined if the node had already exited. */
-  powerOff(): Promise<Strike | undefined>;
+  powerOff(): Promise<DiscardUnsynced | undefined>;
   /** The calls that faults have affected; undefined if the disk does not count them. */
   effects(): Promise<DiskEffects | undefined>;
   /** See `World['disks']`. */
@@ -43,15 +43,18 @@ export interface NodeDisk {
   /** The node must be down. Resolves with a description of the corruption. */
   damage(damage: DiskDamage, random: Random): Promise<string>;
   /** Whether a disk fault explains an unexpected exit. `lines`: the tail of the node's log. */
-  expectedEnd(
+  expectedExit(
     code: number | null,
     lines: readonly string[],
     isDamaged: boolean,
-  ): Promise<ExpectedEnd | undefined>;
+  ): Promise<ExpectedExit | undefined>;
 }
 
 /** Applies a power loss to the files once the process has exited, and resolves with what it discarded. */
-export type Strike = (unsynced: Exclude<Unsynced, 'kept'>, random: Random) => Promise<string>;
+export type DiscardUnsynced = (
+  unsynced: Exclude<Unsynced, 'kept'>,
+  random: Random,
+) => Promise<string>;
 
 /** A node as disk faults see it. */
 export interface DiskNode {
@@ -109,10 +112,10 @@ export function disksOf(
 }
 
 function ioFaultsOf(nodeOf: (name: Node) => DiskNode): Pick<World['disks'], 'trouble' | 'release'> {
-  const claims = new Claims<NumberedTrouble>();
+  const claims = new Claims<NumberedDiskFault>();
   const serially = serial();
   let count = 0;
-  const numbered = (trouble: DiskTrouble): NumberedTrouble => {
+  const numbered = (trouble: DiskTrouble): NumberedDiskFault => {
     count += 1;
     return { ...trouble, id: String(count) };
   };

@@ -11,11 +11,11 @@
 
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { type ClockReading, type Node, Unavailable } from '#nemesis/world/world';
-import type { Holdable } from '#packages/process-clock/group';
+import type { Freezable } from '#packages/process-clock/group';
 import { mapsOf } from '#packages/process-clock/memory';
 import { isAlive } from '#packages/process-clock/proc';
 import { descendantsOf } from '#packages/process-clock/tree';
-import type { Environment, OuterClock } from './outer-clock.ts';
+import type { Environment, ExternalClock } from './outer-clock.ts';
 
 export interface Faketime {
   /** Path of the library. */
@@ -40,15 +40,15 @@ const sharedMemoryFiles = (pid: number): readonly string[] => [
   `/dev/shm/sem.faketime_sem_${pid}`,
 ];
 
-export class FaketimeClock implements OuterClock {
+export class FaketimeClock implements ExternalClock {
   readonly #node: Node;
-  readonly #group: Holdable;
+  readonly #group: Freezable;
   readonly #faketime: Faketime;
   #offsetMs = 0;
   /** Processes that may have left something in shared memory. */
   readonly #pids = new Set<number>();
 
-  constructor(node: Node, group: Holdable, faketime: Faketime) {
+  constructor(node: Node, group: Freezable, faketime: Faketime) {
     this.#node = node;
     this.#group = group;
     this.#faketime = faketime;

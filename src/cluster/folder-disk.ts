@@ -6,10 +6,10 @@ import { type DiskDamage, type DiskEffects, Unavailable } from '#nemesis/world/w
 import type { Random } from '#packages/core/random/random';
 import type { DiskOperation } from '#packages/faulty-folder/commands';
 import type { FaultyFolder } from '#packages/faulty-folder/faulty-folder';
-import type { NodeDisk, NumberedTrouble, Strike } from './disks.ts';
+import type { DiscardUnsynced, NodeDisk, NumberedDiskFault } from './disks.ts';
 import { damageFiles, whyNoDamage } from './file-damage.ts';
 import { emptyFolder } from './folders.ts';
-import type { ExpectedEnd } from './node-process.ts';
+import type { ExpectedExit } from './node-process.ts';
 
 export class FolderDisk implements NodeDisk {
   readonly choosesFiles = true;
@@ -50,7 +50,7 @@ export class FolderDisk implements NodeDisk {
     if (typeof this.#mounted !== 'string') await this.#mounted.settle();
   }
 
-  async setTroubles(troubles: readonly NumberedTrouble[]): Promise<unknown> {
+  async setTroubles(troubles: readonly NumberedDiskFault[]): Promise<unknown> {
     // A plain directory has no faults to heal.
     if (typeof this.#mounted === 'string' && troubles.length === 0) return undefined;
     const { faults: active } = await this.#folder().setFaults(troubles);
@@ -68,7 +68,7 @@ export class FolderDisk implements NodeDisk {
     return { failed, delayed };
   }
 
-  async powerOff(): Promise<Strike> {
+  async powerOff(): Promise<DiscardUnsynced> {
     const folder = this.#folder();
     await folder.powerOff();
     return async (unsynced, random) => {
@@ -96,11 +96,11 @@ export class FolderDisk implements NodeDisk {
   }
 
   /** Any exit is expected after an injected error since the process started, or after corruption. */
-  async expectedEnd(
+  async expectedExit(
     code: number | null,
     lines: readonly string[],
     isDamaged: boolean,
-  ): Promise<ExpectedEnd | undefined> {
+  ): Promise<ExpectedExit | undefined> {
     const last = lines.findLast((line) => line.trim() !== '') ?? 'no last words';
     const how = code === null ? 'by a signal' : `with exit code ${code}`;
     // The log checker parses this range, so that it does not report a panic that the fault caused.

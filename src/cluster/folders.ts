@@ -13,7 +13,7 @@ import {
 } from '#packages/faulty-folder/faulty-folder';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 
-export interface DataPlace {
+export interface DataLocation {
   readonly node: Node;
   /** `nodes/<n>` in the run folder. */
   readonly folder: string;
@@ -28,14 +28,14 @@ export interface Folders extends AsyncDisposable {
   readonly reason: string | undefined;
 }
 
-const backingDirOf = ({ folder }: DataPlace): string => join(folder, 'disk');
+const backingDirOf = ({ folder }: DataLocation): string => join(folder, 'disk');
 
 /**
  * Mounts one file system per node, or none if FUSE is unavailable. Throws HarnessFailure if a server does not start. `onDied` is called
  * if a server exits unexpectedly, after which the run says nothing about the program.
  */
 export async function startFolders(
-  locations: readonly DataPlace[],
+  locations: readonly DataLocation[],
   profile: DiskProfile | undefined,
   onDied: (reason: string) => void,
 ): Promise<Folders> {
@@ -78,7 +78,7 @@ export async function startFolders(
 }
 
 /** Call after the unmount. */
-async function restoreDataDir(location: DataPlace): Promise<void> {
+async function restoreDataDir(location: DataLocation): Promise<void> {
   const files = backingDirOf(location);
   if (!existsSync(files)) return;
   if (existsSync(location.dataDir)) await rmdir(location.dataDir);

@@ -27,7 +27,7 @@ const errorAt = (lines: readonly string[]): number =>
   );
 
 /** The tail of the log, preceded by the error line if that is not part of it. */
-export function lastWords(log: readonly string[]): readonly string[] {
+export function crashExcerpt(log: readonly string[]): readonly string[] {
   const lines = log.map((line) => line.slice(0, limits.logLineShown));
   const tail = lines.slice(-limits.logTailLines);
   const at = errorAt(lines);

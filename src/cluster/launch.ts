@@ -12,7 +12,7 @@ import { inContainer } from './container.ts';
 import { executableIn, isExecutable } from './executable.ts';
 import type { Guardian } from './guardian.ts';
 import { recordLogTimes } from './log-times.ts';
-import type { Ended, NodeCommand, Running } from './machine.ts';
+import type { ExitStatus, NodeCommand, Running } from './machine.ts';
 
 /** Poll interval while waiting for the descendants of an exited program. */
 const orphanPollMs = 250;
@@ -76,7 +76,7 @@ function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipe
     // The other end of this pipe is how the node notices that the harness is gone.
     stdin.on('error', () => undefined);
     pipes?.connect(child.nodeChildProcess);
-    const ended = new Promise<Ended>((done) => {
+    const ended = new Promise<ExitStatus>((done) => {
       child.nodeChildProcess.once('exit', (code, signal) => done({ code, signal }));
     });
     return { tree: new ProcessTree(rootAt(pid, mark)), ended, closeStdin: () => stdin.end() };

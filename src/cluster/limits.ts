@@ -7,16 +7,16 @@ export const limits = {
    */
   nodeReady: 30_000,
   /** Timeout of a status request. */
-  statusAnswer: 500,
+  statusRequest: 500,
   /**
    * Timeout of a clock, disk or power request to a node. Exceeds the scheduling delays of a busy
    * host.
    */
-  innerAnswer: 5_000,
+  deviceRequest: 5_000,
   /** Between the two clock samples that measure a rate. */
-  clockLooksApart: 40,
+  clockSampleGap: 40,
   /** The longest such gap, for slow responses. If it is not enough, the rate is not measured. */
-  clockLooksApartMost: 2_000,
+  clockSampleGapMax: 2_000,
   /** Between readiness probes. */
   readyPoll: 15,
   /** How long a signal may take to have a visible effect. */
@@ -28,14 +28,14 @@ export const limits = {
   /** Log lines shown for a crash. */
   logTailLines: 6,
   /** Log lines searched for a crash's error message, which a stack trace may follow. */
-  logLastWords: 100,
+  logErrorSearchLines: 100,
   /** Characters shown per log line. */
   logLineShown: 1_000,
   /**
    * Timeout of a Toxiproxy request. The server responds immediately unless the proxy has
    * deadlocked.
    */
-  proxyAnswer: 2_500,
+  proxyRequest: 2_500,
   /** Initial retransmission timeout, doubled on each further loss. Linux's minimum for TCP. */
   retransmitMs: 200,
   /** Maximum doublings of that timeout, which gives 3.2 s. */

@@ -8,13 +8,13 @@ import type { ClockKind } from './clock-support.ts';
 /** `mount`: the fault-injecting file system. */
 export type Mechanism = 'mount' | ClockKind;
 
-export interface Lack {
+export interface MissingSupport {
   readonly reason: string;
   /** What the user can do about it, if anything. */
   readonly remedy?: string;
 }
 
-function remedyFor(mechanism: Mechanism): Pick<Lack, 'remedy'> {
+function remedyFor(mechanism: Mechanism): Pick<MissingSupport, 'remedy'> {
   if (process.platform !== 'linux' || mechanism === 'preloaded') return {};
   if (process.getuid?.() !== 0) return { remedy: 'run Dissent as root' };
   if (mechanism !== 'mount') return {};
@@ -22,7 +22,7 @@ function remedyFor(mechanism: Mechanism): Pick<Lack, 'remedy'> {
 }
 
 /** In a child process, because the probes are asynchronous and schedules are generated synchronously. */
-function probe(mechanism: Mechanism): Lack | undefined {
+function probe(mechanism: Mechanism): MissingSupport | undefined {
   const main = fileURLToPath(import.meta.resolve('#src/cluster/machine-support-main'));
   const { status, stdout, stderr, error } = spawnSync(process.execPath, [main, mechanism], {
     encoding: 'utf8',
@@ -35,10 +35,10 @@ function probe(mechanism: Mechanism): Lack | undefined {
   return stdout === '' ? undefined : { reason: stdout, ...remedyFor(mechanism) };
 }
 
-const probed = new Map<Mechanism, Lack | undefined>();
+const probed = new Map<Mechanism, MissingSupport | undefined>();
 
 /** Undefined if the mechanism works. It is tried for real, once per process. */
-export function lackOf(mechanism: Mechanism): Lack | undefined {
+export function missingSupportFor(mechanism: Mechanism): MissingSupport | undefined {
   if (!probed.has(mechanism)) probed.set(mechanism, probe(mechanism));
   return probed.get(mechanism);
 }

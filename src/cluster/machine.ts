@@ -25,7 +25,7 @@ export interface NodeCommand {
   readonly container?: Container;
 }
 
-export interface Ended {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: string | null;
 }
@@ -33,7 +33,7 @@ export interface Ended {
 /** A launched program, with all its descendants. */
 export interface Running {
   readonly pid: number;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<ExitStatus>;
   /** How long a signal may take to show its effect, if that differs from the default. */
   readonly signalSeenMs?: number;
   closeStdin(): void;

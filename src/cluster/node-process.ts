@@ -1,9 +1,9 @@
 /** A node's child process: starts, kills, pauses and resumes it, and detects crashes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { lastWords } from './last-words.ts';
+import { crashExcerpt } from './last-words.ts';
 import { limits } from './limits.ts';
-import type { Ended, Machine, NodeCommand, Running } from './machine.ts';
+import type { ExitStatus, Machine, NodeCommand, Running } from './machine.ts';
 import type { ProcessControl } from './owned-processes.ts';
 
 export interface NodeExit {
@@ -14,7 +14,7 @@ export interface NodeExit {
   /** The tail of its log, preceded by the error line. */
   readonly lastLines: readonly string[];
   /** Set if a fault explains the exit, which is then not a finding. */
-  readonly expected?: ExpectedEnd;
+  readonly expected?: ExpectedExit;
 }
 
 const notReadyText = (
@@ -27,11 +27,11 @@ const notReadyText = (
   return `node ${what}; seen: ${seen}; its last log lines:${lines || ' none'}\n  next: open ${logFile}`;
 };
 
-const exitStatusText = ({ code, signal }: Ended): string =>
+const exitStatusText = ({ code, signal }: ExitStatus): string =>
   `it exited with ${signal ?? `code ${code}`}`;
 
 /** The message for a node that exited before it became ready. */
-export const endedEarly = (exit: NodeExit, logFile: string): string =>
+export const earlyExitText = (exit: NodeExit, logFile: string): string =>
   notReadyText(
     `${exit.node} exited before it became ready`,
     exitStatusText(exit),
@@ -49,7 +49,7 @@ export function exitText({ code, signal, lastLines }: NodeExit): string {
  * An exit caused by a fault. `stopped`: the node can restart after healing. `lost`: it is down
  * permanently, as after corruption.
  */
-export interface ExpectedEnd {
+export interface ExpectedExit {
   readonly kind: 'stopped' | 'lost';
   /** The log line that explains the exit. */
   readonly line: string;
@@ -70,7 +70,7 @@ export interface NodeProcessOptions {
   readonly expected?: (
     code: number | null,
     lines: readonly string[],
-  ) => Promise<ExpectedEnd | undefined>;
+  ) => Promise<ExpectedExit | undefined>;
   /** Called when the process exits without the harness having terminated it. */
   readonly onUnexpectedExit: (exit: NodeExit) => void;
   /** Called after every SIGCONT. */
@@ -91,12 +91,12 @@ type State =
       readonly stopped: boolean;
       readonly ready: boolean;
     }
-  /** `byUs` is false after a crash. */
+  /** `byHarness` is false after a crash. */
   | {
       readonly kind: 'down';
-      readonly byUs: boolean;
-      readonly ended?: Ended;
-      readonly expected?: Promise<ExpectedEnd | undefined>;
+      readonly byHarness: boolean;
+      readonly ended?: ExitStatus;
+      readonly expected?: Promise<ExpectedExit | undefined>;
     };
 
 const signalTimeoutMs = ({ signalSeenMs = limits.signalSeen }: Running): number => signalSeenMs;
@@ -105,7 +105,7 @@ export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
   #state: State = { kind: 'never-started' };
   #closing = false;
-  /** Settles when all queued `holdStill` actions have finished. */
+  /** Settles when all queued `whileFrozen` actions have finished. */
   #frozen: Promise<unknown> = Promise.resolve();
   /** The last program that was started, until all its descendants are known to have exited. */
   #lastLaunched: Running | undefined;
@@ -117,16 +117,16 @@ export class NodeProcess implements ProcessControl {
   }
 
   /** Whether the process exists and is not paused, as far as the harness knows. */
-  get isAnswering(): boolean {
+  get isRunning(): boolean {
     return this.#state.kind === 'running' && !this.#state.stopped;
   }
 
-  get hasEndedByItself(): boolean {
-    return this.#state.kind === 'down' && !this.#state.byUs;
+  get hasCrashed(): boolean {
+    return this.#state.kind === 'down' && !this.#state.byHarness;
   }
 
   /** Undefined unless the node is down after a crash that a fault explains. */
-  async expectedEnd(): Promise<ExpectedEnd | undefined> {
+  async expectedExit(): Promise<ExpectedExit | undefined> {
     return this.#state.kind === 'down' ? this.#state.expected : undefined;
   }
 
@@ -143,15 +143,15 @@ export class NodeProcess implements ProcessControl {
 
   /** A node that a fault crashed stays down; healing that fault restarts it. */
   async ensureUp(): Promise<void> {
-    if (this.#state.kind === 'down' && !this.#state.byUs) {
-      if ((await this.expectedEnd()) !== undefined) return;
+    if (this.#state.kind === 'down' && !this.#state.byHarness) {
+      if ((await this.expectedExit()) !== undefined) return;
       throw new NodeNotReady(await this.#explain('is down, it ended by itself'));
     }
     await this.start();
   }
 
   async kill(): Promise<void> {
-    this.#state = { kind: 'down', byUs: true };
+    this.#state = { kind: 'down', byHarness: true };
     await this.#killSurvivors();
   }
 
@@ -171,7 +171,7 @@ export class NodeProcess implements ProcessControl {
    * Runs the action between SIGSTOP and SIGCONT; a paused node stays paused. Actions are
    * serialized, and `resume` waits for them. Resolves with undefined if the node is down.
    */
-  holdStill<T>(action: (pid: number) => Promise<T>): Promise<T | undefined> {
+  whileFrozen<T>(action: (pid: number) => Promise<T>): Promise<T | undefined> {
     const result = this.#frozen.then(async () => {
       if (this.#state.kind !== 'running') return undefined;
       const { child } = this.#state;
@@ -212,7 +212,7 @@ export class NodeProcess implements ProcessControl {
     await this.#frozen;
     if (this.#state.kind === 'running') {
       const { child, stopped } = this.#state;
-      this.#state = { kind: 'down', byUs: true };
+      this.#state = { kind: 'down', byHarness: true };
       if (stopped) child.signal('SIGCONT');
       child.closeStdin();
       child.signal('SIGTERM');
@@ -239,29 +239,29 @@ export class NodeProcess implements ProcessControl {
     throwIfClosing();
   }
 
-  #onExit(child: Running, ended: Ended): void {
+  #onExit(child: Running, ended: ExitStatus): void {
     const { machine, node, nowNs, logFile, onUnexpectedExit } = this.#options;
     if (this.#state.kind !== 'running' || this.#state.child !== child) return;
     const atNs = nowNs();
     // A node that is recorded as down must not go on serving through its children.
     child.signal('SIGKILL');
     const expected = this.#expected(ended);
-    this.#state = { kind: 'down', byUs: false, ended, expected };
-    void Promise.all([machine.lastLines(logFile, limits.logLastWords), expected]).then(
+    this.#state = { kind: 'down', byHarness: false, ended, expected };
+    void Promise.all([machine.lastLines(logFile, limits.logErrorSearchLines), expected]).then(
       ([lines, why]) =>
         onUnexpectedExit({
           node,
           atNs,
           ...ended,
-          lastLines: lastWords(lines),
+          lastLines: crashExcerpt(lines),
           ...(why === undefined ? {} : { expected: why }),
         }),
     );
   }
 
-  async #expected({ code }: Ended): Promise<ExpectedEnd | undefined> {
+  async #expected({ code }: ExitStatus): Promise<ExpectedExit | undefined> {
     const { expected, logFile, machine } = this.#options;
-    return expected?.(code, await machine.lastLines(logFile, limits.logLastWords));
+    return expected?.(code, await machine.lastLines(logFile, limits.logErrorSearchLines));
   }
 
   async #untilReady(): Promise<void> {
@@ -276,14 +276,14 @@ export class NodeProcess implements ProcessControl {
           await this.#explain(`did not become ready within ${readyTimeoutMs} ms`),
         );
       }
-      const isReady = await probe(Math.min(left, limits.statusAnswer)).then(
+      const isReady = await probe(Math.min(left, limits.statusRequest)).then(
         () => true,
         () => false,
       );
       if (this.#isCurrent(child)) this.#state = { ...this.#state, ready: isReady };
       if (!isReady) await Promise.race([delay(limits.readyPoll), child.ended]);
     }
-    if (this.#state.kind === 'running' || (await this.expectedEnd()) !== undefined) return;
+    if (this.#state.kind === 'running' || (await this.expectedExit()) !== undefined) return;
     throw new NodeNotReady(await this.#explain('exited before it became ready'));
   }
 
@@ -315,7 +315,7 @@ export class NodeProcess implements ProcessControl {
         : state.kind === 'down' && state.ended !== undefined
           ? exitStatusText(state.ended)
           : 'there is no process';
-    const last = await machine.lastLines(logFile, limits.logLastWords);
-    return notReadyText(`${node} ${what}`, seen, lastWords(last), logFile);
+    const last = await machine.lastLines(logFile, limits.logErrorSearchLines);
+    return notReadyText(`${node} ${what}`, seen, crashExcerpt(last), logFile);
   }
 }

@@ -2,7 +2,7 @@
 
 import type { NodeClock } from './clocks.ts';
 
-export interface OuterClock extends NodeClock {
+export interface ExternalClock extends NodeClock {
   /** Adds the variables that the mechanism needs to the environment of a starting process. */
   environment(env: Environment): Promise<Environment>;
   /**

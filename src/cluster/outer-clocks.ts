@@ -2,28 +2,28 @@
 
 import { join } from 'node:path';
 import type { Node } from '#nemesis/world/world';
-import type { Holdable } from '#packages/process-clock/group';
+import type { Freezable } from '#packages/process-clock/group';
 import type { Support } from './clock-support.ts';
 import { FaketimeClock } from './faketime-clock.ts';
-import type { OuterClock } from './outer-clock.ts';
+import type { ExternalClock } from './outer-clock.ts';
 import { ProcessClock } from './process-clock.ts';
 
 /**
  * `folder` is the node's folder, for libfaketime's file. Returns undefined if clock faults are
  * unsupported.
  */
-export function outerClock(
+export function createExternalClock(
   support: Support | undefined,
   node: Node,
   folder: string,
-  process: () => Holdable,
-): OuterClock | undefined {
+  process: () => Freezable,
+): ExternalClock | undefined {
   // Resolved lazily, because the process is created after its clock.
-  const group: Holdable = {
+  const group: Freezable = {
     get pid() {
       return process().pid;
     },
-    holdStill: (action) => process().holdStill(action),
+    whileFrozen: (action) => process().whileFrozen(action),
   };
   switch (support?.kind) {
     case 'vdso':

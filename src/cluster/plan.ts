@@ -24,7 +24,7 @@ export interface NodePlan {
   readonly clientProxy: Address;
   /** Where it reaches each of the others: a proxy per direction, or their own addresses if the network is routed. */
   readonly peers: Readonly<Record<Node, Address>>;
-  /** As in `Places`. */
+  /** As in `Placement`. */
   readonly isRouted?: true;
 }
 
@@ -43,7 +43,7 @@ export const orderedPairs = (nodes: readonly Node[]): Link[] =>
   nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 
 /** The placement of a cluster. */
-export interface Places {
+export interface Placement {
   /** The host of the harness and of the client proxies. */
   readonly here: Machine;
   readonly nodes: ReadonlyMap<Node, Machine>;
@@ -58,7 +58,7 @@ export interface Places {
  * also a client proxy per node.
  */
 export function portsNeeded(
-  { here, nodes, listeners, isRouted }: Places,
+  { here, nodes, listeners, isRouted }: Placement,
   machine: Machine,
 ): number {
   const own = [...nodes.values()].filter((one) => one === machine).length;
@@ -90,7 +90,7 @@ const filesIn = (folder: string) => ({
 
 /** `ports` are the free ports of each host, as many as `portsNeeded`. `prefix` makes the proxy names unique on a shared server. */
 export function planCluster(
-  { here, nodes: machines, listeners, isRouted }: Places,
+  { here, nodes: machines, listeners, isRouted }: Placement,
   ports: ReadonlyMap<Machine, readonly number[]>,
   folder: string,
   prefix: string,

@@ -7,28 +7,28 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { serial } from '#nemesis/world/serial';
 import { type ClockReading, type Node, Unavailable } from '#nemesis/world/world';
 import {
-  giveGroup,
-  type Holdable,
-  linesFor,
-  linesOf,
-  type Wanted,
+  type ClockSetting,
+  clocksFor,
+  type Freezable,
+  readClocks,
+  setGroupClock,
 } from '#packages/process-clock/group';
 import {
   atRate,
   fixedRate,
   jumpedBy,
-  type NsLine,
+  type LinearClock,
   rateOf,
-  rightRate,
-  shownAt,
-  trueNsLine,
+  readingAt,
+  trueClock,
+  unitRate,
 } from '#packages/process-clock/line';
 import { Preload, whyWaitsBreak } from '#packages/process-clock/preload';
 import { eventually } from '#packages/process-clock/proc';
-import type { Lines } from '#packages/process-clock/state';
+import type { Clocks } from '#packages/process-clock/state';
 import { descendantsOf } from '#packages/process-clock/tree';
-import { afterwards } from './afterwards.ts';
-import type { Environment, OuterClock } from './outer-clock.ts';
+import { runOnExit } from './afterwards.ts';
+import type { Environment, ExternalClock } from './outer-clock.ts';
 
 /** CLOCK_REALTIME, rounded down to ms. */
 const wallNowNs = (): bigint => BigInt(Date.now()) * 1_000_000n;
@@ -44,9 +44,9 @@ const bareCaveat = "with `clock: 'vdso'`, waits with an absolute deadline stall 
 const loadsWithinMs = 500;
 
 /** Undefined for a process that is exiting or in the middle of an exec. */
-function linesIfKnown(pid: number | undefined): Lines | undefined {
+function linesIfKnown(pid: number | undefined): Clocks | undefined {
   try {
-    return pid === undefined ? undefined : linesOf(pid);
+    return pid === undefined ? undefined : readClocks(pid);
   } catch {
     return undefined;
   }
@@ -57,12 +57,12 @@ function linesIfKnown(pid: number | undefined): Lines | undefined {
  * belongs to the node and survives restarts. A new process's monotonic clock starts unskewed, as
  * after a reboot, and then runs at the node's rate.
  */
-export class ProcessClock implements OuterClock {
+export class ProcessClock implements ExternalClock {
   readonly #node: Node;
-  readonly #group: Holdable;
+  readonly #group: Freezable;
   readonly #serialize = serial();
-  #wall: NsLine = trueNsLine;
-  #rate = rightRate;
+  #wall: LinearClock = trueClock;
+  #rate = unitRate;
   /** Whether the clock has ever been changed. */
   #isSkewed = false;
   /** Why a new process could not be patched. The next clock change throws it. */
@@ -74,7 +74,7 @@ export class ProcessClock implements OuterClock {
   #whyWaitsBreak: string | undefined;
 
   /** `isBare`: only the vDSO is patched, and the program is trusted to pass no absolute deadlines to the kernel. */
-  constructor(node: Node, group: Holdable, isBare = false) {
+  constructor(node: Node, group: Freezable, isBare = false) {
     this.#isBare = isBare;
     this.#node = node;
     this.#group = group;
@@ -100,7 +100,7 @@ export class ProcessClock implements OuterClock {
     if (this.#preload === undefined) {
       // Not in the run folder, whose path may have spaces or be closed to the node's user.
       const folder = mkdtempSync(join(tmpdir(), 'dissent-clock-'));
-      this.#preload = { remove: afterwards(['rm', '-rf', folder]), files: new Preload(folder) };
+      this.#preload = { remove: runOnExit(['rm', '-rf', folder]), files: new Preload(folder) };
     }
     this.#publish();
     return this.#preload.files.environment(env);
@@ -126,9 +126,9 @@ export class ProcessClock implements OuterClock {
     });
   }
 
-  async #change(jumped: NsLine, rate: bigint): Promise<void> {
+  async #change(jumped: LinearClock, rate: bigint): Promise<void> {
     const isNewRate = rate !== this.#rate;
-    const fromNow = (): Wanted => {
+    const fromNow = (): ClockSetting => {
       this.#wall = atRate(jumped, wallNowNs() + ms, rate);
       return { wall: this.#wall, rate };
     };
@@ -138,7 +138,7 @@ export class ProcessClock implements OuterClock {
     // Publish before patching, so that a process that starts meanwhile is not missed, and again
     // with the exact instant of a new rate.
     this.#publish();
-    await giveGroup(this.#group, wanted, fromNow);
+    await setGroupClock(this.#group, wanted, fromNow);
     if (isNewRate) this.#publish();
     if (isNewRate) await delay(rateDelayMs);
     const startError = this.#startError;
@@ -170,11 +170,11 @@ export class ProcessClock implements OuterClock {
   #publish(): void {
     if (!this.#isSkewed) return;
     const now = linesIfKnown(this.#group.pid);
-    this.#preload?.files.inherit(linesFor({ wall: this.#wall, rate: this.#rate }, now));
+    this.#preload?.files.inherit(clocksFor({ wall: this.#wall, rate: this.#rate }, now));
   }
 
   async #apply(): Promise<void> {
-    await giveGroup(this.#group, { wall: this.#wall, rate: this.#rate });
+    await setGroupClock(this.#group, { wall: this.#wall, rate: this.#rate });
   }
 
   /** Reads the clock back from the process's memory. */
@@ -184,7 +184,7 @@ export class ProcessClock implements OuterClock {
     const now = wallNowNs();
     const wall = seen?.wall ?? this.#wall;
     const reading = {
-      offsetMs: Math.round(Number(shownAt(wall, now) - now) / 1e4) / 100,
+      offsetMs: Math.round(Number(readingAt(wall, now) - now) / 1e4) / 100,
       rate: Math.round(rateOf(wall) * 1000) / 1000,
     };
     const unmeasured = `${this.#node} is down; it gets its clock when it starts`;

@@ -111,7 +111,7 @@ export interface Program<View extends NodeView> {
   /**
    * Whether nodes might bypass the proxies, so that link faults must prove that they took effect.
    */
-  readonly mayGoAround?: boolean;
+  readonly mayBypassProxies?: boolean;
   /** The Byzantine behaviours that `devices` supports. Default: none. */
   readonly lying?: Omit<LyingNodes, 'nodeOf'> | undefined;
   /** The clock and disk of a node that injects these faults itself. If omitted, `clock` and `disk` apply. */
@@ -256,12 +256,10 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   }
 
   async statuses(): Promise<ReadonlyMap<Node, View>> {
-    const running = [...this.#children].flatMap(([node, child]) =>
-      child.isAnswering ? [node] : [],
-    );
+    const running = [...this.#children].flatMap(([node, child]) => (child.isRunning ? [node] : []));
     const responses = await Promise.allSettled(
       running.map(async (node) => {
-        const view = await this.#options.program.probe(this.#planOf(node), limits.statusAnswer);
+        const view = await this.#options.program.probe(this.#planOf(node), limits.statusRequest);
         return [node, view] as const;
       }),
     );
@@ -318,7 +316,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   async revive(): Promise<void> {
     // Killing a crashed node marks it as killed, so the release restarts it.
     const crashed = [...this.#children].flatMap(([node, child]) =>
-      child.hasEndedByItself ? [node] : [],
+      child.hasCrashed ? [node] : [],
     );
     await all(crashed.map((node) => this.processes.kill('revive', node)));
     await this.processes.release('revive');
@@ -345,7 +343,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
       spares,
       planOf: (node) => this.#planOf(node),
       start: (node) => this.#child(node).start(),
-      isUp: (node) => this.#child(node).isAnswering,
+      isUp: (node) => this.#child(node).isRunning,
       leaders: () => this.leaders(),
     });
   }
@@ -429,7 +427,7 @@ export async function startCluster<View extends NodeView>(
       nodes: [...members, ...spares],
       listeners: program.listeners ?? [],
       answersPeers: program.answersPeers === true,
-      mayGoAround: program.mayGoAround === true,
+      mayBypassProxies: program.mayBypassProxies === true,
       here: thisMachine(guardian),
       guardian,
       pidOf: (node) => pidOf(node),

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { HarnessFailure } from '#packages/core/errors';
 import type { Machine } from './machine.ts';
 
-export interface SideProgram extends AsyncDisposable {
+export interface Sidecar extends AsyncDisposable {
   /** Resolves with the reason if the process exits unexpectedly. */
   readonly died: Promise<string>;
 }
@@ -17,12 +17,12 @@ const pollMs = 20;
  * Runs `file` on the host with `setting` as its JSON argument, and waits until it prints `ready`.
  * It must exit when its stdin closes. Throws HarnessFailure with the log tail if it does not start.
  */
-export async function startBeside(
+export async function startSidecar(
   machine: Machine,
   file: string,
   setting: unknown,
   logFile: string,
-): Promise<SideProgram> {
+): Promise<Sidecar> {
   await machine.makeFolder(dirname(logFile));
   const args = [file, JSON.stringify(setting)];
   const running = await machine.launch(file, { file: machine.node, args }, logFile);

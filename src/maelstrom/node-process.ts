@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { Unavailable } from '#nemesis/world/world';
 import { splitLines } from '#packages/core/lines';
 import type { Guardian } from '../cluster/guardian.ts';
-import { lastWords } from '../cluster/last-words.ts';
+import { crashExcerpt } from '../cluster/last-words.ts';
 import { launch } from '../cluster/launch.ts';
 import { limits } from '../cluster/limits.ts';
 import { lastLines, type Running } from '../cluster/machine.ts';
@@ -48,7 +48,7 @@ class NodeProcess implements MaelstromNode {
       this.#hasExited = true;
       if (this.#isStopping) return;
       const how = `it ended ${signal === null ? `with exit code ${code}` : `by ${signal}`}`;
-      const lines = lastWords(await lastLines(logFile, limits.logLastWords));
+      const lines = crashExcerpt(await lastLines(logFile, limits.logErrorSearchLines));
       onExit([how, ...lines.filter((line) => line !== '')]);
     });
   }

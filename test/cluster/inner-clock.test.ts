@@ -1,22 +1,28 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import { InnerClock } from '#src/builtin/cluster/inner-clock';
-import { type FaultHooks, InnerFaults } from '#src/builtin/cluster/inner-faults';
+import { InProcessClock } from '#src/builtin/cluster/inner-clock';
+import { type FaultHooks, InProcessFaults } from '#src/builtin/cluster/inner-faults';
 import { monotonicMs } from '#src/builtin/node/clock';
-import { readLine, trueLine } from '#src/builtin/node/clock-line';
+import { readingAt, trueClock } from '#src/builtin/node/clock-line';
 import { planHere } from './support.ts';
 
 /**
  * A fake node that reads its clock halfway through each request. With `obeys: false` it
  * acknowledges adjustments but ignores them.
  */
-function clockOf({ latencyMs, obeys = true }: { latencyMs: number; obeys?: boolean }): InnerClock {
-  let clock = trueLine;
+function clockOf({
+  latencyMs,
+  obeys = true,
+}: {
+  latencyMs: number;
+  obeys?: boolean;
+}): InProcessClock {
+  let clock = trueClock;
   const hooks: FaultHooks = {
     async faults(_plan, set) {
       if (set !== undefined && obeys) ({ clock } = set);
       await delay(latencyMs / 2);
-      const clockMs = readLine(clock, monotonicMs());
+      const clockMs = readingAt(clock, monotonicMs());
       await delay(latencyMs / 2);
       return { clockMs, faults: { clock, troubles: [] }, spent: [] };
     },
@@ -24,7 +30,7 @@ function clockOf({ latencyMs, obeys = true }: { latencyMs: number; obeys?: boole
     logFile: () => '/nowhere',
   };
   const plan = planHere(['n1'], '/nowhere').nodes.get('n1') ?? assert.fail();
-  return new InnerClock('n1', new InnerFaults(plan, hooks, () => ({ isAnswering: true })));
+  return new InProcessClock('n1', new InProcessFaults(plan, hooks, () => ({ isRunning: true })));
 }
 
 describe("a built-in node's clock", () => {

@@ -1,7 +1,7 @@
 /** The log excerpt shown for a program that exited. The error is often not the last line. */
 
 import assert from 'node:assert/strict';
-import { lastWords } from '#src/cluster/last-words';
+import { crashExcerpt } from '#src/cluster/last-words';
 
 const trace = (line: string) => Array.from({ length: 90 }, () => line);
 
@@ -30,18 +30,18 @@ describe('the log excerpt after an exit', () => {
         ...errorLines,
         ...trace(after),
       ];
-      assert.deepEqual(lastWords(lines), [...errorLines, '...', ...trace(after).slice(0, 6)]);
+      assert.deepEqual(crashExcerpt(lines), [...errorLines, '...', ...trace(after).slice(0, 6)]);
     });
   }
 
   it('is just the tail if that contains the error or there is none', () => {
-    assert.deepEqual(lastWords(['ready', 'Error: no disk', '    at a']), [
+    assert.deepEqual(crashExcerpt(['ready', 'Error: no disk', '    at a']), [
       'ready',
       'Error: no disk',
       '    at a',
     ]);
-    assert.deepEqual(lastWords(trace('ready')), trace('ready').slice(0, 6));
-    assert.deepEqual(lastWords([]), []);
-    assert.equal(lastWords(['x'.repeat(5000)])[0]?.length, 1000);
+    assert.deepEqual(crashExcerpt(trace('ready')), trace('ready').slice(0, 6));
+    assert.deepEqual(crashExcerpt([]), []);
+    assert.equal(crashExcerpt(['x'.repeat(5000)])[0]?.length, 1000);
   });
 });

@@ -1,10 +1,10 @@
 /** Cluster plans for tests that start no processes. */
 
 import type { Machine } from '#src/cluster/machine';
-import { type ClusterPlan, type Places, planCluster, portsNeeded } from '#src/cluster/plan';
+import { type ClusterPlan, type Placement, planCluster, portsNeeded } from '#src/cluster/plan';
 
 /** All nodes on one machine. */
-export function placesHere(nodes: readonly string[]): Places {
+export function placesHere(nodes: readonly string[]): Placement {
   const here = { address: '127.0.0.1', path: (file: string) => file } as unknown as Machine;
   return { here, nodes: new Map(nodes.map((node) => [node, here])), listeners: [] };
 }

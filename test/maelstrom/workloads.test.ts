@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { parseEDNString } from 'edn-data';
 import { summarize } from '#checkers/stats';
 import { simulate } from '#packages/core/generator/index';
-import { firstWords } from '#reports/verdict/evidence';
+import { explanationSummary } from '#reports/verdict/evidence';
 import { figuresOf } from '#src/maelstrom/figures';
 import { resultsEdn } from '#src/maelstrom/results-edn';
 import { maelstromWorkloads } from '#src/maelstrom/workloads/index';
@@ -142,7 +142,7 @@ describe('the workloads of Maelstrom', () => {
     const explanation =
       'T1 is operation 2 of process 0: r k1 0.\nT1 read 0, which was never written.\nMore.';
     assert.equal(
-      firstWords(explanation),
+      explanationSummary(explanation),
       'T1 read 0, which was never written (T1 is operation 2 of process 0).',
     );
   });

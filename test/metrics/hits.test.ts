@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FaultWindow, StrikeWindow } from '#packages/core/metrics/faults';
-import { whomItHit } from '#packages/core/metrics/hits';
+import { describeTargets } from '#packages/core/metrics/hits';
 
 const leaderships = [{ node: 'n1', term: 1, startMs: 0, endMs: 9000 }];
 
@@ -18,7 +18,7 @@ const fault = (given: Partial<FaultWindow>): FaultWindow => ({
 });
 
 const hit = (given: Partial<FaultWindow>, led = leaderships): string =>
-  whomItHit(fault(given), led, 5);
+  describeTargets(fault(given), led, 5);
 
 describe('metrics: the role that a fault hit', () => {
   it('distinguishes minorities with and without the leader', () => {

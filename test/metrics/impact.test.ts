@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Operation } from '#packages/core/history/operation';
 import { attemptsOf } from '#packages/core/metrics/attempts';
 import type { FaultWindow } from '#packages/core/metrics/faults';
-import { type CommitLook, impactsOf } from '#packages/core/metrics/impact';
+import { type CommitSample, impactsOf } from '#packages/core/metrics/impact';
 
 const fault = (
   startMs: number,
@@ -50,7 +50,7 @@ const every20 = (fromMs: number, toMs: number, of: Omit<TimedRequest, 'ms'>): Ti
 const impactOf = (
   requests: readonly TimedRequest[],
   faults: readonly FaultWindow[],
-  more: { readonly campaignsNs?: readonly number[]; readonly looks?: readonly CommitLook[] } = {},
+  more: { readonly campaignsNs?: readonly number[]; readonly looks?: readonly CommitSample[] } = {},
 ) =>
   impactsOf({
     attempts: attemptsOf(history(requests)),
@@ -138,7 +138,7 @@ describe('metrics: the impact of a fault', () => {
   });
 
   it('measures catch-up until every affected node reaches the commit index at healing', () => {
-    const sample = (ms: number, node: string, commitIndex: number): CommitLook => ({
+    const sample = (ms: number, node: string, commitIndex: number): CommitSample => ({
       timeNs: ms * 1e6,
       node,
       commitIndex,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { chanceMax, comparePairs, fewestPairs } from '#packages/core/metrics/paired';
+import { comparePairs, minPairs, significanceLevel } from '#packages/core/metrics/paired';
 
 const wins = (first: number, second: number, ties = 0): [number, number][] => [
   ...Array.from({ length: first }, (): [number, number] => [1, 2]),
@@ -17,9 +17,9 @@ describe('metrics: sign test', () => {
     assert.equal(comparePairs([]).chance, 1);
   });
 
-  it('needs fewestPairs pairs to reach significance', () => {
-    assert.ok(comparePairs(wins(fewestPairs, 0)).chance <= chanceMax);
-    assert.ok(comparePairs(wins(fewestPairs - 1, 0)).chance > chanceMax);
+  it('needs minPairs pairs to reach significance', () => {
+    assert.ok(comparePairs(wins(minPairs, 0)).chance <= significanceLevel);
+    assert.ok(comparePairs(wins(minPairs - 1, 0)).chance > significanceLevel);
   });
 
   it('is symmetric, and the p-value falls as the imbalance grows', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import { boundRisk, estimateQuantile, fewestFor } from '#packages/core/metrics/quantile-bounds';
+import { boundRisk, estimateQuantile, minSamplesFor } from '#packages/core/metrics/quantile-bounds';
 
 /** The binomial CDF, by dynamic programming. */
 function binomialCdf(k: number, n: number, q: number): number {
@@ -31,9 +31,9 @@ describe('metrics: confidence intervals of quantiles', () => {
   });
 
   it('need a minimum sample size for an upper bound', () => {
-    assert.deepEqual([0.5, 0.9, 0.99].map(fewestFor), [5, 29, 299]);
+    assert.deepEqual([0.5, 0.9, 0.99].map(minSamplesFor), [5, 29, 299]);
     for (const q of [0.5, 0.9, 0.99]) {
-      const values = Array.from({ length: fewestFor(q) }, (_, i) => i);
+      const values = Array.from({ length: minSamplesFor(q) }, (_, i) => i);
       assert.equal(estimateQuantile(values, q).to, values.at(-1));
       assert.equal(estimateQuantile(values.slice(1), q).to, null);
     }

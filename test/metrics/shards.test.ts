@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { leaderFigures, roleEventsOf } from '#packages/core/metrics/leaderships';
 import { strikesOf } from '#packages/core/metrics/strikes';
-import { reignsOf } from '#reports/kit/viewer/charts/reigns';
+import { leaderTermsOf } from '#reports/kit/viewer/charts/reigns';
 
 describe('the leaders of several shards', () => {
   const elected = (node, timeMs, term, shard) => [
@@ -15,7 +15,7 @@ describe('the leaders of several shards', () => {
   it('change only within a shard', () => {
     assert.equal(changes, 1);
     assert.deepEqual(
-      reignsOf(leaderships).map(({ overtakenMs }) => overtakenMs),
+      leaderTermsOf(leaderships).map(({ overtakenMs }) => overtakenMs),
       [100, 50, 100],
     );
   });

@@ -28,7 +28,7 @@ function responseOf(work: () => unknown): ClientResponse {
 }
 
 /** Wraps results as client responses. An exception becomes `bad-command`, deterministically on every replica. */
-export const answering = <Command, Query>(
+export const withClientResponses = <Command, Query>(
   machine: StateMachine<Command, Query>,
 ): StateMachine<Command, Query, ClientResponse> => ({
   apply: (command) => responseOf(() => machine.apply(command)),

@@ -1,6 +1,6 @@
 /** Fault coverage: which faults took effect on which roles. Being scheduled does not count. */
 
-import { mostAtOnce } from './strikes.ts';
+import { maxConcurrentTargets } from './strikes.ts';
 import type { FaultFigures } from './types.ts';
 
 /**
@@ -70,7 +70,7 @@ function whomItHit({
     return {
       hasLeader: strikes.some(({ wasLeader }) => wasLeader === true),
       hasFollower: strikes.some(({ wasLeader }) => wasLeader === false),
-      count: mostAtOnce(strikes),
+      count: maxConcurrentTargets(strikes),
     };
   }
   // Faults on links, disks and the like affect all targets from the start.

@@ -1,6 +1,6 @@
 /** A distribution of durations, some of which are right-censored. */
 
-import { estimateQuantile, fewestFor, type QuantileEstimate } from './quantile-bounds.ts';
+import { estimateQuantile, minSamplesFor, type QuantileEstimate } from './quantile-bounds.ts';
 
 export interface Distribution {
   /** The completed durations in ms, ascending. */
@@ -51,7 +51,7 @@ export interface DistributionFigures extends Distribution {
 export function figuresOf(distribution: Distribution): DistributionFigures {
   const count = distribution.values.length + distribution.open;
   const quantile = (q: number): Estimate | null =>
-    count < fewestFor(q) ? null : estimate(distribution, q);
+    count < minSamplesFor(q) ? null : estimate(distribution, q);
   return {
     ...distribution,
     quantiles: { p50: quantile(shown.p50), p90: quantile(shown.p90), p99: quantile(shown.p99) },

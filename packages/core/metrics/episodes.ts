@@ -12,7 +12,7 @@ import { availability } from './availability.ts';
 import type { CounterSample } from './cost.ts';
 import { faultFigures } from './faults.ts';
 import { firstAtLeast } from './gaps.ts';
-import { whomItHit } from './hits.ts';
+import { describeTargets } from './hits.ts';
 import { impactsOf } from './impact.ts';
 import { quantiles } from './latency.ts';
 import { leaderChanges } from './leaderships.ts';
@@ -147,7 +147,8 @@ export function episodesOf(evidence: EpisodeEvidence): Episode[] {
     const recovery = inTime(figures[i]?.recoveryMs, fault.endNs, limitNs);
     return {
       fault: fault.kind,
-      role: nodes === undefined ? fault.target : whomItHit(fault, evidence.leaderships, nodes),
+      role:
+        nodes === undefined ? fault.target : describeTargets(fault, evidence.leaderships, nodes),
       target: fault.target,
       firing: String(fault.index ?? i),
       span: { startMs: fault.startNs / 1e6, endMs: fault.endNs / 1e6 },

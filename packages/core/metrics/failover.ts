@@ -16,7 +16,7 @@ import { type Attempts, accesses, attemptsOf } from './attempts.ts';
 import { faultWindowsOf, injectionsIn } from './fault-windows.ts';
 import { type FaultWindow, hitBy } from './faults.ts';
 import { firstAtLeast } from './gaps.ts';
-import { whomItHit } from './hits.ts';
+import { describeTargets } from './hits.ts';
 import { outcomeCodes } from './outcome-codes.ts';
 import type { Leadership } from './types.ts';
 import { Outages, type Requests, type Span } from './waits.ts';
@@ -31,7 +31,7 @@ const usualShare = 0.8;
 const longestNs = 60e9;
 
 /** Whether both bins from `fromNs` on reach baseline throughput. `perSecond` is the offered rate. */
-export const isAsUsual = (
+export const isAtBaseline = (
   answered: (fromNs: number, toNs: number) => number,
   fromNs: number,
   perSecond: number,
@@ -65,17 +65,17 @@ export interface Failover {
 }
 
 /** The result of one schedule entry. */
-export type Struck = { readonly index: number } & (
+export type InjectionResult = { readonly index: number } & (
   | { readonly kind: 'lost'; readonly failover: Failover }
   /** The fault did not take effect, or not on the leader. */
   | { readonly kind: 'missed'; readonly why: string }
 );
 
 /** In chronological order, without entries that were never attempted. */
-export function failoversIn(history: History, test: FailoverTest): readonly Struck[] {
+export function failoversIn(history: History, test: FailoverTest): readonly InjectionResult[] {
   const attempts = attemptsOf(history);
   const injections = injectionsIn(history);
-  return faultWindowsOf(history).map((fault, at): Struck => {
+  return faultWindowsOf(history).map((fault, at): InjectionResult => {
     const { index = at } = fault;
     const why = whyMissed(fault, test);
     if (why !== undefined) return { index, kind: 'missed', why };
@@ -89,7 +89,7 @@ function whyMissed(fault: FaultWindow, { leaderships, nodes }: FailoverTest): st
   const { outcome } = fault;
   if ('reason' in outcome) return outcome.reason;
   if (outcome.kind === 'failed') return outcome.error;
-  const hit = whomItHit(fault, leaderships, nodes);
+  const hit = describeTargets(fault, leaderships, nodes);
   return hit.startsWith('leader') ? undefined : `it hit ${hit}: the leader had changed`;
 }
 
@@ -112,7 +112,7 @@ function failoverOf(
     firstAtLeast(all, toNs) - firstAtLeast(all, fromNs);
   const perSecond = rate * (1 - hit.size / nodes);
   const usualNs = all.find(
-    (ns) => ns >= outage.toNs && ns < span.toNs && isAsUsual(answered, ns, perSecond, spanMs),
+    (ns) => ns >= outage.toNs && ns < span.toNs && isAtBaseline(answered, ns, perSecond, spanMs),
   );
   const isOver = outage.toNs < span.toNs;
   return {

@@ -4,7 +4,7 @@
  */
 
 import { type FaultWindow, hitBy } from './faults.ts';
-import { mostAtOnce, strikesOf } from './strikes.ts';
+import { maxConcurrentTargets, strikesOf } from './strikes.ts';
 import type { Leadership } from './types.ts';
 
 interface Hit {
@@ -31,7 +31,7 @@ function hitOf(fault: FaultWindow, leaderships: readonly Leadership[]): Hit {
     count,
     hasLeader: known.length === 0 ? undefined : known.some(({ wasLeader }) => wasLeader === true),
     isCutOff: strikes.some(({ kind }) => kind === 'cut'),
-    isInTurn: mostAtOnce(strikes) < count,
+    isInTurn: maxConcurrentTargets(strikes) < count,
   };
 }
 
@@ -39,7 +39,7 @@ function hitOf(fault: FaultWindow, leaderships: readonly Leadership[]): Hit {
  * `leader`, `follower`, `followers`, `all`, or a phrase such as `minority with the leader`. Ends in `cut off` for a partition, and in
  * `in turn` if the nodes were hit one after another. The scheduled target if no leader is known.
  */
-export function whomItHit(
+export function describeTargets(
   fault: FaultWindow,
   leaderships: readonly Leadership[],
   nodes: number,

@@ -26,7 +26,7 @@ export const degradedFactor = 1.5;
 export const latencySample = 10;
 
 /** A sample of one node's commit index. */
-export interface CommitLook {
+export interface CommitSample {
   readonly timeNs: number;
   readonly node: string;
   /** Omitted if the system does not report it. */
@@ -41,7 +41,7 @@ export interface ImpactEvidence {
   /** Start times of elections and pre-votes in ns, ascending. Undefined without traces. */
   readonly campaignsNs: readonly number[] | undefined;
   /** In chronological order. */
-  readonly looks: readonly CommitLook[];
+  readonly looks: readonly CommitSample[];
 }
 
 /** The intervals around one fault. */
@@ -164,12 +164,12 @@ function slowest(all: readonly (number | null | undefined)[]): number | null | u
 
 /** The samples of the nodes' commit indices, in chronological order. */
 class CommitSamples {
-  readonly #looks: readonly CommitLook[];
+  readonly #looks: readonly CommitSample[];
   readonly #timesNs: Float64Array;
   /** The highest commit index in the first n samples. */
   readonly #mostKnown: Float64Array;
 
-  constructor(looks: readonly CommitLook[]) {
+  constructor(looks: readonly CommitSample[]) {
     this.#looks = looks.filter(({ commitIndex }) => commitIndex !== undefined);
     this.#timesNs = Float64Array.from(this.#looks, ({ timeNs }) => timeNs);
     this.#mostKnown = new Float64Array(this.#looks.length + 1);
@@ -191,7 +191,7 @@ class CommitSamples {
     const goal = this.#mostKnown[first] as number;
     if (goal === 0) return undefined;
     for (let i = first; i < this.#looks.length; i += 1) {
-      const { timeNs, node, commitIndex = 0 } = this.#looks[i] as CommitLook;
+      const { timeNs, node, commitIndex = 0 } = this.#looks[i] as CommitSample;
       if (timeNs > limitNs) return null;
       if (commitIndex >= goal) missing.delete(node);
       if (missing.size === 0) return (timeNs - fault.endNs) / 1e6;

@@ -5,7 +5,7 @@ import { countOutcomes } from './attempts.ts';
 import { availability } from './availability.ts';
 import { type Cost, type CounterSample, costPerOp } from './cost.ts';
 import { type FaultWindow, faultFigures } from './faults.ts';
-import { type CommitLook, impactsOf } from './impact.ts';
+import { type CommitSample, impactsOf } from './impact.ts';
 import { correctedLatencyByF, latencyByF, type Pace } from './latency.ts';
 import { campaignsOf, leaderFigures, type RoleEvent } from './leaderships.ts';
 import { measuredAttempts } from './outage-threshold.ts';
@@ -34,7 +34,7 @@ export interface Evidence extends Workload {
   readonly history: History;
   /** From the nodes' traces; empty if there are none. */
   readonly roleEvents?: Iterable<RoleEvent>;
-  readonly samples?: Iterable<CounterSample & Partial<CommitLook>>;
+  readonly samples?: Iterable<CounterSample & Partial<CommitSample>>;
   /** Omitted if clients ran in a closed loop, without a target rate. */
   readonly pace?: Pace;
 }

@@ -19,10 +19,10 @@ export interface PairedCount {
 }
 
 /** The significance level. */
-export const chanceMax = 0.05;
+export const significanceLevel = 0.05;
 
 /** Fewer pairs can never be significant: 2 / 2^5 is 6 %. */
-export const fewestPairs = 6;
+export const minPairs = 6;
 
 /** The binomial tail probability, by a recurrence that cannot overflow. */
 function tail(n: number, most: number): number {

@@ -33,7 +33,7 @@ export interface PermutationTest {
 const shuffles = 2000;
 
 /** A floor for the standard error, as a fraction of the mean. Without it, three equal counts would make any difference significant. */
-export const leastErrorShare = 0.02;
+export const minRelativeError = 0.02;
 
 interface Moments {
   readonly difference: number;
@@ -61,7 +61,7 @@ function momentsOf(figure: Figure, order: readonly number[], firstCount: number)
   const [mean, other] = [sum / n, otherSum / m];
   const variance = Math.max(0, squares - n * mean * mean) / (n - 1);
   const otherVariance = Math.max(0, otherSquares - m * other * other) / (m - 1);
-  const floor = (leastErrorShare * (Math.abs(mean) + Math.abs(other))) / 2;
+  const floor = (minRelativeError * (Math.abs(mean) + Math.abs(other))) / 2;
   return {
     difference: mean - other,
     standardError: Math.sqrt(variance / n + otherVariance / m + floor * floor),

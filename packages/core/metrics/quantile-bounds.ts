@@ -49,4 +49,4 @@ export function estimateQuantile(sorted: readonly number[], q: number): Quantile
 }
 
 /** The number of values needed for an upper confidence bound on this quantile. */
-export const fewestFor = (q: number): number => Math.ceil(Math.log(boundRisk) / Math.log(q));
+export const minSamplesFor = (q: number): number => Math.ceil(Math.log(boundRisk) / Math.log(q));

@@ -8,7 +8,7 @@
  * t test then takes its place, for the few continuous metrics that were named beforehand.
  */
 
-import { leastErrorShare, permutationTest, type Tested } from './permutation.ts';
+import { minRelativeError, permutationTest, type Tested } from './permutation.ts';
 import { criticalT, meanOf, squaresOf, twoSidedP } from './student.ts';
 
 export interface Hypothesis {
@@ -41,7 +41,7 @@ function tTest(hypothesis: Hypothesis, level: number, familyLevel: number): Sign
     (squaresOf(a) + squaresOf(b)) / freedom,
     (hypothesis.leastDeviation ?? 0) ** 2,
   );
-  const floor = (leastErrorShare * (Math.abs(meanOf(a)) + Math.abs(meanOf(b)))) / 2;
+  const floor = (minRelativeError * (Math.abs(meanOf(a)) + Math.abs(meanOf(b)))) / 2;
   const standardError = Math.sqrt(variance * (1 / a.length + 1 / b.length) + floor * floor);
   const difference = meanOf(a) - meanOf(b);
   const p = standardError === 0 ? 1 : twoSidedP(difference / standardError, freedom);

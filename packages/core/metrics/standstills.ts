@@ -10,7 +10,7 @@
 
 import type { History, Operation } from '../history/operation.ts';
 import { isRefusal } from '../history/refusal.ts';
-import { allAlike, canGoOn, type Roles } from '../roles.ts';
+import { canMakeProgress, type Roles, uniformRoles } from '../roles.ts';
 
 /** An injected fault, as the liveness check sees it. Times are in ns since the start of the run. */
 export interface PlayedFault {
@@ -45,7 +45,7 @@ export interface ProgressOptions {
 }
 
 /** For a network with almost no loss. */
-export const usualFewestAttempts = 5;
+export const defaultMinAttempts = 5;
 
 /** The attempts must span this fraction of the interval. Otherwise all may have coincided with one election. */
 const leastSpan = 1 / 4;
@@ -96,7 +96,7 @@ function healthyQuorumAt(
   const hears = (a: string, b: string): boolean => a === b || !cut.has(`${b}->${a}`);
   const linked = (node: string): string[] =>
     up.filter((other) => hears(node, other) || hears(other, node));
-  const members = up.map(linked).find((group) => canGoOn(group, roles)) ?? [];
+  const members = up.map(linked).find((group) => canMakeProgress(group, roles)) ?? [];
   const isWhole = members.every(
     (node) =>
       !disturbed.has(node) &&
@@ -121,7 +121,12 @@ export function standstills(
     const stableUntilNs = Math.min(endNs, times[i + 1] ?? endNs);
     if (stableUntilNs - fromNs < limitMs * 1e6) return [];
     const members = options.membersAt?.(fromNs) ?? nodes;
-    const core = healthyQuorumAt(members, faults, fromNs, (options.rolesOf ?? allAlike)(members));
+    const core = healthyQuorumAt(
+      members,
+      faults,
+      fromNs,
+      (options.rolesOf ?? uniformRoles)(members),
+    );
     if (core.length === 0) return [];
     const untilNs = fromNs + limitMs * 1e6 * (patience?.(core.length) ?? 1);
     if (stableUntilNs < untilNs) return [];
@@ -147,7 +152,7 @@ function changesOf(faults: readonly PlayedFault[], endNs: number): readonly numb
 const isStalled = (
   { served, attempts, spanNs }: Demand,
   { fromNs, untilNs }: StableInterval,
-  { fewestAttempts = usualFewestAttempts }: ProgressOptions,
+  { fewestAttempts = defaultMinAttempts }: ProgressOptions,
 ): boolean => !served && attempts >= fewestAttempts && spanNs >= leastSpan * (untilNs - fromNs);
 
 interface StableInterval {

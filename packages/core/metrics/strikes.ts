@@ -56,7 +56,7 @@ export const strikesOf = (
   });
 
 /** The largest number of nodes affected at the same time. */
-export function mostAtOnce(strikes: readonly FaultStrike[]): number {
+export function maxConcurrentTargets(strikes: readonly FaultStrike[]): number {
   const together = ({ startMs: atMs }: FaultStrike): number =>
     new Set(
       strikes

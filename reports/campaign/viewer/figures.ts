@@ -5,13 +5,13 @@ import { capital, errorNote, spreadInWords } from '../../compare/text.ts';
 import { duration } from '../../kit/text.ts';
 import { type Child, h, s, table } from '../../kit/viewer/dom.ts';
 import { systemClass, systemName } from '../../kit/viewer/system-mark.ts';
-import { contestProof, contestSentence } from '../text.ts';
+import { contestSentence, signTestText } from '../text.ts';
 import type {
   CampaignReportData,
   ContestRow,
+  ImpactDistribution,
   ImpactMetric,
   ImpactRow,
-  Spreading,
 } from '../types.ts';
 
 const barWidth = 90;
@@ -34,7 +34,7 @@ function downtimeCell(ms: number, most: number, at: number): Child {
 }
 
 function verdictCell(row: ContestRow, systems: readonly string[]): Child {
-  const proof = h('small', {}, contestProof(row));
+  const proof = h('small', {}, signTestText(row));
   if (row.verdict === 'more-than-noise') {
     return h(
       'div',
@@ -115,7 +115,10 @@ const columns: readonly (readonly [ImpactMetric, string])[] = [
 ];
 
 /** The median, p90 and maximum. Censored values read "not seen". */
-function spreadCell({ n, missing, median, p90, max }: Spreading, metric: ImpactMetric): Child {
+function spreadCell(
+  { n, missing, median, p90, max }: ImpactDistribution,
+  metric: ImpactMetric,
+): Child {
   if (n === 0) return h('span', { class: 'none' }, '–');
   const word = (ms: number | null): string => (ms === null ? 'not seen' : inWords(metric, ms));
   return h(

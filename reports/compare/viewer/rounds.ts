@@ -4,7 +4,7 @@ import type { Chart } from '../../kit/viewer/charts/chart.ts';
 import { faultsChart } from '../../kit/viewer/charts/faults-chart.ts';
 import { laneKeys } from '../../kit/viewer/charts/lanes.ts';
 import { lanesChart } from '../../kit/viewer/charts/lanes-chart.ts';
-import { mostPerSecond, throughputChart } from '../../kit/viewer/charts/rates-chart.ts';
+import { peakRate, throughputChart } from '../../kit/viewer/charts/rates-chart.ts';
 import { h, key } from '../../kit/viewer/dom.ts';
 import { numbered } from '../../kit/viewer/fault-words.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
@@ -53,7 +53,7 @@ function runCharts(
 
 function roundCharts(round: ComparedRound, data: CompareReportData, shared: Shared): RoundCharts {
   const most = Math.max(
-    ...data.rounds.flatMap(({ runs }) => runs.map((run) => mostPerSecond(run.throughput))),
+    ...data.rounds.flatMap(({ runs }) => runs.map((run) => peakRate(run.throughput))),
   );
   const parts = round.runs.map((run) => runCharts(run, data, most, shared));
   return {

@@ -16,7 +16,7 @@ export const measuredOf = (
 ): Measured => ({ values, openMs, count, at: systems.indexOf(system) });
 
 /** The chart of one failure mode, with a line for each system that supports it. */
-export function wayChart(way: string, result: FailoverResult, range: Range): HTMLElement {
+export function failureModeChart(way: string, result: FailoverResult, range: Range): HTMLElement {
   const { systems, ways } = result;
   const rows = result.rows.filter((row) => row.way === way && row.events > 0);
   const label = rows

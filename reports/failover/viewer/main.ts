@@ -17,7 +17,7 @@ import {
   measuredInWords,
 } from '../text.ts';
 import type { FailoverResult } from '../types.ts';
-import { legend, measuredOf, wayChart } from './curves.ts';
+import { failureModeChart, legend, measuredOf } from './curves.ts';
 
 const toneOf = ({ valid }: FailoverResult): string =>
   valid === true ? 'valid' : valid === false ? 'violation' : 'unknown';
@@ -52,7 +52,11 @@ function charts(result: FailoverResult): HTMLElement {
     { id: 'curves' },
     h('h2', {}, 'Cumulative distribution of downtime'),
     legend(result),
-    h('div', { class: 'ways' }, ...[...measured].map((way) => wayChart(way, result, range))),
+    h(
+      'div',
+      { class: 'ways' },
+      ...[...measured].map((way) => failureModeChart(way, result, range)),
+    ),
   );
 }
 

@@ -19,27 +19,27 @@ function write(): void {
     else parts.set(name, value);
   }
   changes.clear();
-  putBehindHash(parts.toString());
+  replaceFragment(parts.toString());
 }
 
 /** Replaces the fragment. The URL is absolute, because in an iframe `#...` resolves against the embedding page. */
-export function putBehindHash(text: string): void {
+export function replaceFragment(text: string): void {
   const [page = ''] = location.href.split('#');
   history.replaceState(null, '', text === '' ? page : `${page}#${text}`);
 }
 
 /** Sets a parameter of the fragment; undefined removes it. */
-export function remember(name: string, value: string | undefined): void {
+export function setHashParam(name: string, value: string | undefined): void {
   if (changes.size === 0) setTimeout(write, quietMs);
   changes.set(name, value);
 }
 
 /** The current value of a parameter. */
-export const recalled = (name: string): string | undefined => written().get(name) ?? undefined;
+export const getHashParam = (name: string): string | undefined => written().get(name) ?? undefined;
 
 /** Calls back with the value of a parameter, now and on every change of the fragment. */
-export function recall(name: string, use: (value: string | undefined) => void): void {
-  const tell = (): void => use(recalled(name));
+export function watchHashParam(name: string, use: (value: string | undefined) => void): void {
+  const tell = (): void => use(getHashParam(name));
   tell();
   addEventListener('hashchange', tell);
 }

@@ -1,6 +1,6 @@
 /** The time range that all charts show, kept in the URL. */
 
-import { rangeOf, rangeText, recall, remember } from './address.ts';
+import { rangeOf, rangeText, setHashParam, watchHashParam } from './address.ts';
 import { type TimeView, timeView } from './time-view.ts';
 
 /** Earlier versions had space-time diagrams, whose links are `#diagram`, `#nodes=FROM-TO` and `#nodes-ID=FROM-TO`. */
@@ -11,13 +11,13 @@ export const linksToDiagram = (): boolean => diagramLink() !== null;
 
 export function linkedView(durationMs: number): TimeView {
   const view = timeView(durationMs);
-  recall('time', (value) => {
+  watchHashParam('time', (value) => {
     const range = rangeOf(value ?? diagramLink()?.[1]);
     if (range !== undefined) view.show(...range);
     else if (view.zoomed) view.reset();
   });
   view.onChange((changed) => {
-    if (changed) remember('time', view.zoomed ? rangeText(view.fromMs, view.toMs) : undefined);
+    if (changed) setHashParam('time', view.zoomed ? rangeText(view.fromMs, view.toMs) : undefined);
   });
   return view;
 }

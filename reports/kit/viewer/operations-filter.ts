@@ -2,7 +2,7 @@
 
 import { type OperationColumns, type OutcomeName, outcomeNames } from '../../run/types.ts';
 import { grouped } from '../text.ts';
-import { listOf, listText, recall, remember } from './address.ts';
+import { listOf, listText, setHashParam, watchHashParam } from './address.ts';
 import { type ShapeName, shapeOf, shapePath } from './charts/shapes.ts';
 import { h, s } from './dom.ts';
 
@@ -56,12 +56,12 @@ function link(toggles: readonly Toggle[], changed: () => void): void {
   for (const one of toggles) {
     one.button.addEventListener('click', () => {
       one.set(!one.isOn());
-      remember('hide', listText(hidden()));
+      setHashParam('hide', listText(hidden()));
       changed();
     });
   }
   let isFirst = true;
-  recall('hide', (value) => {
+  watchHashParam('hide', (value) => {
     const names = listOf(value);
     for (const one of toggles) one.set(!names.includes(one.name));
     if (!isFirst) changed();

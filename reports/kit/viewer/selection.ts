@@ -1,7 +1,7 @@
 /** The selected operation, which is described below the chart and kept in the URL. */
 
 import type { OperationColumns } from '../../run/types.ts';
-import { recall, remember } from './address.ts';
+import { setHashParam, watchHashParam } from './address.ts';
 import { linesOf } from './charts/operations-chart.ts';
 import { h } from './dom.ts';
 
@@ -21,7 +21,7 @@ export function selection(operations: OperationColumns, changed: () => void): Se
     element.replaceChildren(...lines.map((line, i) => h(i === 0 ? 'strong' : 'div', {}, line)));
   };
   let isFirst = true;
-  recall('operation', (value) => {
+  watchHashParam('operation', (value) => {
     show(value === undefined ? -1 : operations.index.indexOf(Number(value)));
     if (!isFirst) changed();
     isFirst = false;
@@ -33,7 +33,7 @@ export function selection(operations: OperationColumns, changed: () => void): Se
     },
     select(at) {
       show(at);
-      remember('operation', at < 0 ? undefined : String(operations.index[at]));
+      setHashParam('operation', at < 0 ? undefined : String(operations.index[at]));
       changed();
     },
   };

@@ -5,7 +5,7 @@ import { h, table } from '../../kit/viewer/dom.ts';
 import { intervals } from '../../kit/viewer/intervals.ts';
 import type { TimeView } from '../../kit/viewer/time-view.ts';
 import { groupsOf } from '../../verdict/anomaly-groups.ts';
-import { toldIn } from '../../verdict/cause.ts';
+import { summarizeAnomaly } from '../../verdict/cause.ts';
 import type { EvidenceOperation, ReportAnomaly, ReportData } from '../types.ts';
 import { cycleDrawing } from './cycle.ts';
 import { cycleColumn } from './cycle-column.ts';
@@ -166,7 +166,7 @@ function group(anomalies: readonly ReportAnomaly[], view: TimeView): readonly HT
       ? []
       : [
           h('h4', {}, plural(others.length, 'more like it', 'more like it')),
-          ...others.map((one) => folded(toldIn(one), () => proof(one, view))),
+          ...others.map((one) => folded(summarizeAnomaly(one), () => proof(one, view))),
         ]),
   ];
 }
@@ -182,7 +182,7 @@ export function anomaliesSection({ anomalies }: ReportData, view: TimeView): HTM
     h('article', { class: 'anomaly' }, ...group(first, view)),
     ...(others.length === 0 ? [] : [h('h3', {}, 'More anomalies')]),
     ...others.map((one) =>
-      folded(one[0] === undefined ? '' : toldIn(one[0]), () => group(one, view)),
+      folded(one[0] === undefined ? '' : summarizeAnomaly(one[0]), () => group(one, view)),
     ),
   );
 }

@@ -1,6 +1,6 @@
 /** Entry point of a scenario's report: navigation controls, the diagram and the step panel. */
 
-import { putBehindHash } from '../../kit/viewer/address.ts';
+import { replaceFragment } from '../../kit/viewer/address.ts';
 import { h } from '../../kit/viewer/dom.ts';
 import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
@@ -31,7 +31,7 @@ function show(main: HTMLElement, played: PlayedScenario): void {
     panel.replaceChildren(...stepPanel(frame, played.frames[next - 1]));
     picture.replaceChildren(...diagram(played, next, go));
     picture.scrollTop = picture.scrollHeight;
-    putBehindHash(String(next));
+    replaceFragment(String(next));
   };
   const button = (label: string, title: string, to: () => number): HTMLElement => {
     const element = h('button', { type: 'button', title, 'aria-label': title }, label);

@@ -1,7 +1,7 @@
 /** The panel for one step: narration, quorums, outcome, expectations and node states. */
 
 import { type Child, h } from '../../kit/viewer/dom.ts';
-import type { Frame, FrameEvent, NodePicture } from '../types.ts';
+import type { Frame, FrameEvent, NodeSummary } from '../types.ts';
 
 export function outcomeBadge({ outcome }: Frame): HTMLElement {
   return h('span', { class: `outcome ${outcome.kind}` }, outcome.words);
@@ -25,7 +25,7 @@ export function nodeCards(frame: Frame, before: Frame | undefined): HTMLElement[
   });
 }
 
-const isNew = (was: NodePicture | undefined, at: number, value: string): boolean =>
+const isNew = (was: NodeSummary | undefined, at: number, value: string): boolean =>
   was !== undefined && was.rows[at]?.[1] !== value;
 
 export function stepPanel(frame: Frame, before: Frame | undefined): HTMLElement[] {

@@ -5,7 +5,7 @@ import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import type { StorePageData, TimedRow } from '../types.ts';
 import { rowFilter } from './filter.ts';
 import { kindWords, reportLink, systemText, verdictBadge } from './row-words.ts';
-import { type Ticked, ticked } from './ticked.ts';
+import { createRunSelection, type RunSelection } from './ticked.ts';
 
 /** Rows are paged, because rendering thousands is slow. */
 const pageSize = 100;
@@ -20,7 +20,7 @@ const columns = [
   { head: 'figures' },
 ];
 
-const cellsOf = (row: TimedRow, data: StorePageData, { box }: Ticked): Child[] => [
+const cellsOf = (row: TimedRow, data: StorePageData, { box }: RunSelection): Child[] => [
   row.alike === undefined || row.figures === '' ? '' : box(row),
   reportLink(row, data, row.time),
   kindWords[row.kind],
@@ -32,7 +32,7 @@ const cellsOf = (row: TimedRow, data: StorePageData, { box }: Ticked): Child[] =
 
 export function entriesSection(data: StorePageData): HTMLElement {
   const { rows } = data;
-  const ticks = ticked(data);
+  const ticks = createRunSelection(data);
   const list = h('div', {});
   const count = h('p', { class: 'note', role: 'status' });
   let most = pageSize;
@@ -75,7 +75,7 @@ export function entriesSection(data: StorePageData): HTMLElement {
 }
 
 /** null where everything in the store is from Dissent. */
-export const oddSection = ({ odd }: StorePageData): HTMLElement | null =>
+export const unrecognizedSection = ({ odd }: StorePageData): HTMLElement | null =>
   odd.length === 0
     ? null
     : h(

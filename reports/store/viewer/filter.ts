@@ -1,6 +1,6 @@
 /** Filters entries by search terms and drop-downs, which are kept in the URL. */
 
-import { recall, remember } from '../../kit/viewer/address.ts';
+import { setHashParam, watchHashParam } from '../../kit/viewer/address.ts';
 import { h } from '../../kit/viewer/dom.ts';
 import type { TimedRow } from '../types.ts';
 import { kindWords, verdictWords } from './row-words.ts';
@@ -52,10 +52,10 @@ export function rowFilter(rows: readonly TimedRow[], changed: () => void): RowFi
   let isReady = false;
   for (const field of [search, ...selects]) {
     field.addEventListener('input', () => {
-      remember(field.name, field.value === '' ? undefined : field.value);
+      setHashParam(field.name, field.value === '' ? undefined : field.value);
       changed();
     });
-    recall(field.name, (value = '') => {
+    watchHashParam(field.name, (value = '') => {
       field.value = value;
       if (isReady) changed();
     });

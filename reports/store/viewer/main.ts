@@ -3,7 +3,7 @@
 import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
 import type { StorePageData } from '../types.ts';
-import { entriesSection, oddSection } from './entries.ts';
+import { entriesSection, unrecognizedSection } from './entries.ts';
 import { findingsSection } from './findings.ts';
 import { storeHeader, storeHelp } from './top.ts';
 import { trendsSection } from './trends.ts';
@@ -14,7 +14,7 @@ const page = (data: StorePageData): readonly HTMLElement[] =>
     findingsSection(data),
     trendsSection(data),
     entriesSection(data),
-    oddSection(data),
+    unrecognizedSection(data),
     storeHelp(),
   ].filter((part) => part !== null);
 

@@ -5,7 +5,7 @@ import { copyable } from '../../kit/viewer/copyable.ts';
 import { h } from '../../kit/viewer/dom.ts';
 import type { StorePageData, TimedRow } from '../types.ts';
 
-export interface Ticked {
+export interface RunSelection {
   /** Shows the compare link and command. Empty without a selection. */
   readonly element: HTMLElement;
   /** Creates the checkbox for a run's row. */
@@ -30,7 +30,7 @@ function offer([one, other]: readonly TimedRow[], { isServed, store }: StorePage
   ];
 }
 
-export function ticked(data: StorePageData): Ticked {
+export function createRunSelection(data: StorePageData): RunSelection {
   const element = h('div', { class: 'ticked', role: 'status' });
   const boxes = new Map<TimedRow, HTMLInputElement>();
   let rows: readonly TimedRow[] = [];

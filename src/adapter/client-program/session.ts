@@ -6,7 +6,7 @@ import type { NativeWorkload } from '#workloads/native';
 import { startGuardian } from '../../cluster/guardian.ts';
 import type { NodeCommand } from '../../cluster/machine.ts';
 import type { StartContext } from '../../system-kind/system.ts';
-import { messageOf, wrongAdapter } from '../mistakes.ts';
+import { adapterError, messageOf } from '../mistakes.ts';
 import { type AdapterSession, runOf, setUpData, type Target } from '../session.ts';
 import type { Address, At, ClientProgram, NativeClient, Run, System } from '../system.ts';
 import { keyValueClient, nativeClient } from './clients.ts';
@@ -64,7 +64,7 @@ export async function programSession<Request>(
   );
   const signal = AbortSignal.any([mistaken.signal, context.signal]);
   const failure = (problem: string, advice: string): unknown =>
-    signal.reason ?? wrongAdapter(file, `${problem}${log.tail()}\nnext: ${advice}`);
+    signal.reason ?? adapterError(file, `${problem}${log.tail()}\nnext: ${advice}`);
   await pool.fill(target.nodes(), signal).catch((error: unknown) => {
     throw failure(messageOf(error), "run its command by hand, in the adapter's folder");
   });

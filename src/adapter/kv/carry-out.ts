@@ -3,14 +3,17 @@
 import type { ClientResponse, Command } from '#packages/core/kv/command';
 import { createKv } from '#packages/core/kv/kv';
 
-export interface CarriedOut {
+export interface Evaluation {
   readonly response: ClientResponse;
   /** The changed keys, with their new values. */
   readonly changed: readonly (readonly [key: string, value: unknown])[];
 }
 
 /** Applies the command to these values, using the state machine of the built-in nodes. */
-export function carryOut(command: Command, before: ReadonlyMap<string, unknown>): CarriedOut {
+export function evaluateCommand(
+  command: Command,
+  before: ReadonlyMap<string, unknown>,
+): Evaluation {
   const kv = createKv();
   kv.restore([...before]);
   const response = kv.apply(command);

@@ -13,7 +13,7 @@ import type { Command, TxnStep } from '#packages/core/kv/command';
 import { lockAsValue } from '#workloads/store';
 import { Inapplicable, Mistake, NotServed } from '../mistakes.ts';
 import { aborted, type Client } from '../system.ts';
-import { type CarriedOut, carryOut, keysOf, refusalText } from './carry-out.ts';
+import { type Evaluation, evaluateCommand, keysOf, refusalText } from './carry-out.ts';
 import { withSortedValues } from './sorted-values.ts';
 
 const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
@@ -118,9 +118,9 @@ async function byUpdating(client: Client, call: Call): Promise<unknown> {
     return call.f === 'read' ? seen[0] : seen;
   }
   const keys = keysOf(call);
-  let evaluation: CarriedOut | undefined;
+  let evaluation: Evaluation | undefined;
   await client.update?.(keys, (values) => {
-    evaluation = carryOut(call, new Map(keys.map((key, i) => [key, values[i] ?? null])));
+    evaluation = evaluateCommand(call, new Map(keys.map((key, i) => [key, values[i] ?? null])));
     return evaluation.changed;
   });
   if (evaluation === undefined) throw new Mistake('update did not call `change`');
@@ -133,7 +133,7 @@ async function byUpdating(client: Client, call: Call): Promise<unknown> {
 async function byCasLoop(client: Client, command: Command, key: string): Promise<unknown> {
   for (;;) {
     const value = (await client.read?.(key)) ?? null;
-    const { response, changed } = carryOut(command, new Map([[key, value]]));
+    const { response, changed } = evaluateCommand(command, new Map([[key, value]]));
     if (response.kind === 'error') throw new Inapplicable(refusalText(response));
     const [change] = changed;
     if (change === undefined) return response.result;

@@ -80,7 +80,7 @@ function statusesOf(system: System, all: readonly At[], leaderships: Leaderships
     const seen = await Promise.race([system.leads?.(at), timeout]);
     if (seen === undefined) return [];
     const status = typeof seen === 'boolean' ? { leads: seen } : seen;
-    const { role, term } = leaderships.see(at.node, status);
+    const { role, term } = leaderships.observe(at.node, status);
     return [{ node: at.node, role, term, leader: status.leader }];
   };
   return async (): Promise<readonly NodeStatus[]> =>

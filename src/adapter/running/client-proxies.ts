@@ -40,7 +40,7 @@ export async function startClientProxies(
     listen: address(node),
     upstream: upstreams[i] as Address,
   }));
-  const api = connectProxies(server.url, { timeoutMs: limits.proxyAnswer });
+  const api = connectProxies(server.url, { timeoutMs: limits.proxyRequest });
   const fleet = owner.use(await createProxies(api, plans, server.kind !== 'embedded'));
   const clientLine = (node: string): LineProxy => fleet.line(`${prefix}-${node}`);
   const proxies = new Map(nodes.map((node) => [node, clientLine(node)]));

@@ -2,7 +2,7 @@
 
 import { clientCut } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
-import { allAlike } from '#packages/core/roles';
+import { uniformRoles } from '#packages/core/roles';
 import type { SystemKind } from '../../system-kind/system.ts';
 import { watched } from '../driver-errors.ts';
 import { requireDrivers } from '../server.ts';
@@ -27,7 +27,7 @@ export function withEndpoints(
       count(options) || (kind.defaultNodes?.(options, usual) ?? usual),
     roles: (members, options, first) =>
       (count(options) === 0 ? kind.roles?.(members, options, first) : undefined) ??
-      allAlike(members),
+      uniformRoles(members),
     check(nodes, options) {
       const given = count(options);
       if (given === 0) return kind.check?.(nodes, options);

@@ -47,7 +47,7 @@ export class AdapterCluster {
       options: context.options as Options,
       // Nodes dial each other directly, and have no accounts, traces or mounts on this machine.
       network: 'namespaces',
-      isHere: false,
+      isLocal: false,
       isSimulated: true,
       trace: false,
       faultyDisks: false,
@@ -84,7 +84,7 @@ export class AdapterCluster {
   async views(): Promise<ReadonlyMap<string, UserView>> {
     const responsive = [...this.nodes.values()].filter(({ isResponsive }) => isResponsive);
     const probes = responsive.map(async ({ id }) => {
-      const view = await this.program.probe(this.planOf(id), limits.statusAnswer);
+      const view = await this.program.probe(this.planOf(id), limits.statusRequest);
       if (this.#system.roleIn === undefined) this.traces.changed(id, view);
       return [id, view] as const;
     });
@@ -132,7 +132,7 @@ export class AdapterCluster {
         };
         return { words: [file, ...args], cwd, env: own, hasInput: false, goModule };
       },
-      ready: async () => program.isUp?.(this.planOf(node), limits.statusAnswer),
+      ready: async () => program.isUp?.(this.planOf(node), limits.statusRequest),
       startTimeoutMs: program.startTimeoutMs?.(node) ?? limits.nodeReady,
       ...(this.#system.roleIn && { onLog: splitLines(onLine) }),
       onEnd: (end) => program.hasLeft?.(node) || onEnd(end),

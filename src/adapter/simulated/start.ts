@@ -7,7 +7,7 @@ import { useRealWorld } from '../../sim/runtime/kernel/escapes.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { isLeaderless } from '../groups.ts';
 import { refuseLeftoverData } from '../leftover-data.ts';
-import { own } from '../program.ts';
+import { callAdapter } from '../program.ts';
 import { untilAllJoined } from '../ready.ts';
 import { keyValueSession, nativeSession, type Target } from '../session.ts';
 import type { Options, System } from '../system.ts';
@@ -42,7 +42,7 @@ async function untilServing(system: System, cluster: AdapterCluster): Promise<vo
     const hasLeader = [...views.values()].some(({ role }) => role === 'leader');
     if (silent.length === 0 && (hasLeader || isLeaderless(system))) return;
     if (performance.now() <= deadlineMs) continue;
-    const reasons = silent.map((node) => `${node} is not ready: ${program.trouble(node)}`);
+    const reasons = silent.map((node) => `${node} is not ready: ${program.lastError(node)}`);
     const reason = reasons[0] ?? 'no node leads';
     throw new Error(`after ${timeoutMs / 1000} virtual seconds, ${reason}`);
   }
@@ -54,7 +54,7 @@ async function form(system: System, file: string, cluster: AdapterCluster): Prom
   const timeout = delay(timeoutMs).then(() =>
     Promise.reject(new Error('it did not finish in time')),
   );
-  await own(file, 'form', () => Promise.race([system.form?.(all), timeout]));
+  await callAdapter(file, 'form', () => Promise.race([system.form?.(all), timeout]));
 }
 
 function startFailure(

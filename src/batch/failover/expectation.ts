@@ -2,7 +2,7 @@
 
 import { BadInput } from '#packages/core/errors';
 import { type Distribution, estimate } from '#packages/core/metrics/distribution';
-import { fewestFor } from '#packages/core/metrics/quantile-bounds';
+import { minSamplesFor } from '#packages/core/metrics/quantile-bounds';
 import { readUserText } from '#packages/core/user-files/text';
 import type { BudgetOutcome } from '#reports/failover/types';
 import { duration } from '#reports/kit/text';
@@ -81,7 +81,7 @@ export function outcomeOf(
   if (from !== null && from >= limitMs) {
     return { ...about, isKept: false, sentence: `${name} is at least ${duration(from)}` };
   }
-  const needed = fewestFor(quantile);
+  const needed = minSamplesFor(quantile);
   const sentence =
     count < needed
       ? `${count} events are too few for a ${name}, which needs ${needed}`

@@ -1,7 +1,7 @@
 /** One run with many leader failures. */
 
 import { z } from 'zod';
-import { failoversIn, type Struck } from '#packages/core/metrics/failover';
+import { failoversIn, type InjectionResult } from '#packages/core/metrics/failover';
 import type { RunOptions } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { attemptsIn, measuredRun } from '../measured-run.ts';
@@ -43,7 +43,7 @@ export async function runFailovers(
   if (options.signal?.aborted === true) return undefined;
   const { outageThresholdMs } = attemptsIn(history, {});
   const struck = failoversIn(history, { ...spec, leaderships, outageThresholdMs });
-  const wayOf = ({ index }: Struck): string => ways[index] ?? '';
+  const wayOf = ({ index }: InjectionResult): string => ways[index] ?? '';
   return {
     system,
     lost: struck.flatMap((one) =>

@@ -8,11 +8,11 @@ import type {
   CampaignReportData,
   CounterRow,
   GroupRow,
+  ImpactDistribution,
   ImpactRow,
   impactMetrics,
   Outcome,
   RunRow,
-  Spreading,
 } from '#reports/campaign/types';
 import { reproSize } from '#reports/hunt/console';
 import { titled } from '#reports/kit/fault-sentence';
@@ -81,7 +81,7 @@ const huntFailures = ({ group, result }: CampaignHunt, prefix: string): Campaign
   }));
 
 /** Nearest-rank percentiles, with an interpolated median as in a comparison. Unobserved values rank last. */
-function distributionOf(values: readonly (number | null)[]): Spreading {
+function distributionOf(values: readonly (number | null)[]): ImpactDistribution {
   const sorted = values.filter((value) => value !== null).toSorted((a, b) => a - b);
   const ranked = (rank: number): number | null => sorted[Math.max(1, rank) - 1] ?? null;
   const at = (share: number): number | null => ranked(Math.ceil(share * values.length));
@@ -99,7 +99,7 @@ function impactRow(kind: string, system: string, faults: readonly CampaignFault[
   const count = (outcome: CampaignFault['outcome']) =>
     faults.filter((fault) => fault.outcome === outcome).length;
   const hits = faults.filter(({ outcome }) => outcome === 'installed');
-  const of = (metric: (typeof impactMetrics)[number]): Spreading => {
+  const of = (metric: (typeof impactMetrics)[number]): ImpactDistribution => {
     const values = hits.flatMap((fault) => {
       const value = fault[metric];
       if (value === undefined) return [];

@@ -4,7 +4,7 @@ import { countedRoles } from '#nemesis/schedule/schedule';
 import { exitCodes } from '#packages/core/errors';
 import { type ComparedMetric, compareEpisodes } from '#packages/core/metrics/compare';
 import type { Episode } from '#packages/core/metrics/episodes';
-import { chanceMax, comparePairs, fewestPairs } from '#packages/core/metrics/paired';
+import { comparePairs, minPairs, significanceLevel } from '#packages/core/metrics/paired';
 import type { ContestRow } from '#reports/campaign/types';
 import { stormName } from '../chaos/fault-groups.ts';
 import type { Campaign, CampaignFault, CampaignRun } from './campaign.ts';
@@ -79,8 +79,8 @@ function rowOf(
   const { first, second, ties } = counted;
   // The best and the worst were selected after the fact, so the test corrects for the number of pairs.
   const chance = Math.min(1, (counted.chance * systems.length * (systems.length - 1)) / 2);
-  const isClear = chance <= chanceMax && first > second;
-  const unclear = first + second < fewestPairs ? 'too-few' : 'within-noise';
+  const isClear = chance <= significanceLevel && first > second;
+  const unclear = first + second < minPairs ? 'too-few' : 'within-noise';
   const tested = isClear ? 'more-than-noise' : unclear;
   return {
     kind,

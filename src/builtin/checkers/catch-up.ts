@@ -3,7 +3,7 @@
  * it, restarts it, and pauses other nodes so that the leader depends on the follower while it installs a snapshot.
  */
 
-import { canGoOn, expendable } from '#packages/core/roles';
+import { canMakeProgress, expendable } from '#packages/core/roles';
 import type { SimNode } from '../sim/node.ts';
 import {
   type Failure,
@@ -43,7 +43,7 @@ async function lostLeader(healthy: HealthyCluster): Promise<string | undefined> 
   const [leader, follower] = (await leaderAndFollower(healthy)) ?? [];
   if (leader === undefined || follower === undefined) return undefined;
   const others = nodes.filter((node) => node !== leader && node !== follower).map(({ id }) => id);
-  if (!canGoOn([leader.id, ...others], roles)) return undefined;
+  if (!canMakeProgress([leader.id, ...others], roles)) return undefined;
   const term = leader.status()?.term;
   const leads = (): boolean => leader.status()?.role === 'leader' && leader.status()?.term === term;
 

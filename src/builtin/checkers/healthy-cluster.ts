@@ -2,7 +2,7 @@
 
 import type { Call } from '#packages/core/client/connection';
 import type { Roles } from '#packages/core/roles';
-import { usuallyKeptEntries } from '../consensus/limits.ts';
+import { defaultKeptEntries } from '../consensus/limits.ts';
 import { defaultMaxSessions } from '../consensus/state-machine/sessions.ts';
 import type { PortableCluster } from '../sim/cluster.ts';
 import type { SimNode } from '../sim/node.ts';
@@ -49,7 +49,7 @@ export async function leaderAndFollower(
 /** The most entries, sessions or sequence numbers that a node may keep of the past. */
 export const retentionOf = ({ program: { limits, options }, internalLimits }: SimNode): number =>
   Math.max(
-    limits.keptEntries ?? usuallyKeptEntries,
+    limits.keptEntries ?? defaultKeptEntries,
     limits.maxSessions ?? defaultMaxSessions,
     internalLimits.forwardWindow,
     2 * Number(options['checkpointEvery'] ?? 0),

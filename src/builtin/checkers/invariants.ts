@@ -16,7 +16,7 @@ import {
   membersMax,
   type Violation,
 } from '#src/builtin/consensus/invariants/index';
-import { earliest, endsWhole, type NodeTrace, openTraces } from './trace-files.ts';
+import { earliest, endsWithNewline, type NodeTrace, openTraces } from './trace-files.ts';
 
 /** The number of events between two checks of the deadline. */
 const deadlineCheckInterval = 4096;
@@ -53,7 +53,7 @@ export const invariants = (): Checker => ({
       };
       const complete =
         test.isLossless &&
-        members.every((node) => endsWhole(join(folder, 'nodes', node, 'trace.jsonl')));
+        members.every((node) => endsWithNewline(join(folder, 'nodes', node, 'trace.jsonl')));
       return checkTraces(traces, settings, complete, { timeLimitMs, originNs: test.originNs });
     } finally {
       for (const trace of traces) trace.close();

@@ -127,7 +127,7 @@ export function openTraces(folder: string, expected: readonly string[] = []): No
 }
 
 /** Whether the file exists and ends with a newline. */
-export function endsWhole(path: string): boolean {
+export function endsWithNewline(path: string): boolean {
   if (!existsSync(path)) return false;
   const fd = openSync(path, 'r');
   try {

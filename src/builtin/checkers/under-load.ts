@@ -5,7 +5,7 @@
 
 import { linksAround } from '#nemesis/links-around';
 import { Unavailable, type World } from '#nemesis/world/world';
-import { canGoOn } from '#packages/core/roles';
+import { canMakeProgress } from '#packages/core/roles';
 import type { SimNode } from '../sim/node.ts';
 import {
   type Failure,
@@ -90,7 +90,7 @@ const transfer: Attempt = async (healthy, leader, follower) => {
 
 const catchUp: Attempt = async (healthy, leader, follower) => {
   const others = runningNodes(healthy).filter((node) => node !== follower);
-  const canSpare = canGoOn(
+  const canSpare = canMakeProgress(
     others.map(({ id }) => id),
     healthy.roles,
   );

@@ -1,6 +1,6 @@
 /** Recognizes exits of a built-in node that an injected fault caused, which are not failures. */
 
-import type { ExpectedEnd } from '../../cluster/node-process.ts';
+import type { ExpectedExit } from '../../cluster/node-process.ts';
 
 /** The exit code of a built-in node after it logs a FATAL line. */
 const fatalCode = 70;
@@ -10,11 +10,11 @@ const fatalCode = 70;
  * WAL is expected only after injected corruption. Any other exit is a failure, whatever faults are
  * active.
  */
-export function expectedEnd(
+export function classifyExit(
   code: number | null,
   lines: readonly string[],
   isDamaged: boolean,
-): ExpectedEnd | undefined {
+): ExpectedExit | undefined {
   const line = lines.findLast((text) => text.startsWith('FATAL '));
   if (code !== fatalCode || line === undefined) return undefined;
   if (/^FATAL disk: .*\(injected\)$/.test(line)) return { kind: 'stopped', line };

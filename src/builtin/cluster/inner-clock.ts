@@ -5,8 +5,8 @@ import type { ClockReading, Node } from '#nemesis/world/world';
 import type { NodeClock } from '../../cluster/clocks.ts';
 import { limits } from '../../cluster/limits.ts';
 import { monotonicMs } from '../node/clock.ts';
-import { type ClockLine, jumped, readLine, withRate } from '../node/clock-line.ts';
-import type { InnerFaults } from './inner-faults.ts';
+import { jumped, type LinearClock, readingAt, withRate } from '../node/clock-line.ts';
+import type { InProcessFaults } from './inner-faults.ts';
 
 /**
  * The node's clock read `clockMs` at some point between `fromMs` and `untilMs` on the host's clock.
@@ -17,7 +17,7 @@ interface Sample {
   readonly untilMs: number;
 }
 
-async function sampleClock(faults: InnerFaults): Promise<Sample | undefined> {
+async function sampleClock(faults: InProcessFaults): Promise<Sample | undefined> {
   const fromMs = monotonicMs();
   const seen = await faults.read();
   return seen === undefined ? undefined : { clockMs: seen.clockMs, fromMs, untilMs: monotonicMs() };
@@ -28,11 +28,11 @@ const midpoint = ({ fromMs, untilMs }: Sample): number => (fromMs + untilMs) / 2
 /**
  * Throws if a sample contradicts the requested clock, allowing for the sample's round-trip time.
  */
-function confirm(node: Node, line: ClockLine, samples: readonly Sample[]): void {
+function confirm(node: Node, line: LinearClock, samples: readonly Sample[]): void {
   const slackMs = 0.2 + 0.2 * line.rate;
   for (const { clockMs, fromMs, untilMs } of samples) {
-    const least = readLine(line, fromMs) - slackMs;
-    const most = readLine(line, untilMs) + slackMs;
+    const least = readingAt(line, fromMs) - slackMs;
+    const most = readingAt(line, untilMs) + slackMs;
     if (clockMs >= least && clockMs <= most) continue;
     throw new Error(
       `the clock of ${node} was set and did not follow: it shows ${clockMs.toFixed(1)} ms, which should be between ${least.toFixed(1)} and ${most.toFixed(1)}`,
@@ -52,24 +52,28 @@ const canEstimateRate = (first: Sample, second: Sample): boolean =>
  * Takes a second sample, late enough to estimate the rate. On a loaded host, slower round trips
  * require a longer wait.
  */
-async function sampleAgain(faults: InnerFaults, first: Sample): Promise<Sample | undefined> {
-  for (let waitMs: number = limits.clockLooksApart; ; waitMs *= 2) {
-    await delay(Math.min(waitMs, limits.clockLooksApartMost));
+async function sampleAgain(faults: InProcessFaults, first: Sample): Promise<Sample | undefined> {
+  for (let waitMs: number = limits.clockSampleGap; ; waitMs *= 2) {
+    await delay(Math.min(waitMs, limits.clockSampleGapMax));
     const second = await sampleClock(faults);
     if (second === undefined || canEstimateRate(first, second)) return second;
-    if (midpoint(second) - midpoint(first) >= limits.clockLooksApartMost) return second;
+    if (midpoint(second) - midpoint(first) >= limits.clockSampleGapMax) return second;
   }
 }
 
 /** Measures the offset from one sample, or the offset and rate from two. */
-async function measure(node: Node, faults: InnerFaults, withRates: boolean): Promise<ClockReading> {
+async function measure(
+  node: Node,
+  faults: InProcessFaults,
+  withRates: boolean,
+): Promise<ClockReading> {
   const line = faults.clock;
   const first = await sampleClock(faults);
   const second = withRates && first !== undefined ? await sampleAgain(faults, first) : first;
   if (first === undefined || second === undefined) {
     const now = monotonicMs();
     const unmeasured = `${node} does not answer; it is told when it comes back`;
-    return { offsetMs: readLine(line, now) - now, rate: line.rate, unmeasured };
+    return { offsetMs: readingAt(line, now) - now, rate: line.rate, unmeasured };
   }
   confirm(node, line, [first, second]);
   const offsetMs = second.clockMs - midpoint(second);
@@ -87,11 +91,11 @@ const rounded = ({ offsetMs, rate, ...rest }: ClockReading): ClockReading => ({
   ...rest,
 });
 
-export class InnerClock implements NodeClock {
+export class InProcessClock implements NodeClock {
   readonly #node: Node;
-  readonly #faults: InnerFaults;
+  readonly #faults: InProcessFaults;
 
-  constructor(node: Node, faults: InnerFaults) {
+  constructor(node: Node, faults: InProcessFaults) {
     this.#node = node;
     this.#faults = faults;
   }

@@ -7,19 +7,19 @@ import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { type DiskDamage, type Node, Unavailable } from '#nemesis/world/world';
 import type { Random } from '#packages/core/random/random';
-import type { NodeDisk, Strike } from '../../cluster/disks.ts';
-import type { ExpectedEnd } from '../../cluster/node-process.ts';
-import type { DiskTrouble } from '../node/fault-hooks.ts';
-import { expectedEnd } from './expected-end.ts';
-import type { InnerFaults } from './inner-faults.ts';
+import type { DiscardUnsynced, NodeDisk } from '../../cluster/disks.ts';
+import type { ExpectedExit } from '../../cluster/node-process.ts';
+import type { DiskFault } from '../node/fault-hooks.ts';
+import { classifyExit } from './expected-end.ts';
+import type { InProcessFaults } from './inner-faults.ts';
 import { damaged, withoutUnsynced, withTornWrites } from './log-damage.ts';
 
-export class InnerDisk implements NodeDisk {
+export class InProcessDisk implements NodeDisk {
   readonly #node: Node;
-  readonly #faults: InnerFaults;
+  readonly #faults: InProcessFaults;
   readonly #logFile: string;
 
-  constructor(node: Node, faults: InnerFaults, logFile: string) {
+  constructor(node: Node, faults: InProcessFaults, logFile: string) {
     this.#node = node;
     this.#faults = faults;
     this.#logFile = logFile;
@@ -29,11 +29,11 @@ export class InnerDisk implements NodeDisk {
     return this.#faults.isFailing;
   }
 
-  async setTroubles(troubles: readonly DiskTrouble[]): Promise<unknown> {
+  async setTroubles(troubles: readonly DiskFault[]): Promise<unknown> {
     return (await this.#faults.setTroubles(troubles))?.faults.troubles;
   }
 
-  async powerOff(): Promise<Strike | undefined> {
+  async powerOff(): Promise<DiscardUnsynced | undefined> {
     const left = await this.#faults.powerOff();
     if (left === undefined) return undefined;
     return async (unsynced, random) => {
@@ -63,12 +63,12 @@ export class InnerDisk implements NodeDisk {
     return done;
   }
 
-  async expectedEnd(
+  async expectedExit(
     code: number | null,
     lines: readonly string[],
     isDamaged: boolean,
-  ): Promise<ExpectedEnd | undefined> {
-    const why = expectedEnd(code, lines, isDamaged);
+  ): Promise<ExpectedExit | undefined> {
+    const why = classifyExit(code, lines, isDamaged);
     if (why?.kind === 'stopped') this.#faults.ended();
     return why;
   }

@@ -9,8 +9,8 @@ import { eventually } from '#packages/process-clock/proc';
 import type { DeviceOwner } from '../../cluster/devices.ts';
 import { limits } from '../../cluster/limits.ts';
 import type { NodePlan } from '../../cluster/plan.ts';
-import { type ClockLine, trueLine } from '../node/clock-line.ts';
-import type { DiskTrouble, FaultsSeen, NodeFaults, Unsynced } from '../node/fault-hooks.ts';
+import { type LinearClock, trueClock } from '../node/clock-line.ts';
+import type { DiskFault, FaultsSeen, NodeFaults, Unsynced } from '../node/fault-hooks.ts';
 
 /** Control requests for in-process faults. Each rejects on timeout. */
 export interface FaultHooks {
@@ -29,12 +29,12 @@ const sumOf = (a: Counts, b: Counts): Counts =>
     Object.keys({ ...a, ...b }).map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)]),
   );
 
-export class InnerFaults {
+export class InProcessFaults {
   readonly #plan: NodePlan;
   readonly #hooks: FaultHooks;
   readonly #listener: () => DeviceOwner;
-  #clock: ClockLine = trueLine;
-  #troubles: readonly DiskTrouble[] = [];
+  #clock: LinearClock = trueClock;
+  #troubles: readonly DiskFault[] = [];
   #lies: readonly string[] = [];
   /**
    * Byzantine behaviour counts as last reported by the current process, and the totals of earlier
@@ -51,7 +51,7 @@ export class InnerFaults {
     this.#listener = listener;
   }
 
-  get clock(): ClockLine {
+  get clock(): LinearClock {
     return this.#clock;
   }
 
@@ -66,12 +66,12 @@ export class InnerFaults {
     return this.wanted.troubles.some(({ kind }) => kind === 'error');
   }
 
-  setClock(line: ClockLine): Promise<FaultsSeen | undefined> {
+  setClock(line: LinearClock): Promise<FaultsSeen | undefined> {
     this.#clock = line;
     return this.deliver();
   }
 
-  setTroubles(troubles: readonly DiskTrouble[]): Promise<FaultsSeen | undefined> {
+  setTroubles(troubles: readonly DiskFault[]): Promise<FaultsSeen | undefined> {
     this.#troubles = troubles;
     return this.deliver();
   }
@@ -119,15 +119,15 @@ export class InnerFaults {
 
   /** Retries until the node, which may still be starting, responds or stops running. */
   async #request<T>(send: (timeoutMs: number) => Promise<T>): Promise<T | undefined> {
-    const deadlineMs = performance.now() + limits.innerAnswer;
-    while (this.#listener().isAnswering) {
+    const deadlineMs = performance.now() + limits.deviceRequest;
+    while (this.#listener().isRunning) {
       const leftMs = deadlineMs - performance.now();
       try {
         return await send(Math.max(1, leftMs));
       } catch (error) {
         if (leftMs > limits.readyPoll) {
           await delay(limits.readyPoll);
-        } else if (await eventually(() => !this.#listener().isAnswering, limits.readyPoll)) {
+        } else if (await eventually(() => !this.#listener().isRunning, limits.readyPoll)) {
           return undefined;
         } else {
           throw error;

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { algorithms } from '../consensus/algorithms.ts';
-import { usuallyKeptEntries } from '../consensus/limits.ts';
+import { defaultKeptEntries } from '../consensus/limits.ts';
 import { defaultsOf } from '../consensus/options.ts';
 import { defaultMaxSessions } from '../consensus/state-machine/sessions.ts';
 import { defaultLogBounds } from '../node/compaction.ts';
@@ -53,7 +53,7 @@ const nonDefault = (settings: Settings, defaults: Settings): Settings =>
  * The configuration for another build. Nodes reject unknown settings and older builds know fewer,
  * so defaults are omitted. `hasRun` is needed only if the WAL is missing.
  */
-export function toldToOthers(config: NodeConfig): Settings {
+export function compatibleConfig(config: NodeConfig): Settings {
   const { hasRun, log, limits, options, ...rest } = config;
   const bounds = nonDefault({ ...log }, { ...defaultLogBounds });
   const isLost = hasRun === true && !existsSync(join(config.dataDir, walFileName));
@@ -65,7 +65,7 @@ export function toldToOthers(config: NodeConfig): Settings {
       { ...limits },
       {
         maxSessions: defaultMaxSessions,
-        keptEntries: usuallyKeptEntries,
+        keptEntries: defaultKeptEntries,
         pieceSize: defaultLogBounds.pieceSize,
       },
     ),

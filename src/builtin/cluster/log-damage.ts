@@ -3,13 +3,13 @@
 import { type DiskDamage, Unavailable } from '#nemesis/world/world';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { UnsyncedWrite } from '../node/fault-hooks.ts';
-import { type BatchPlace, batchPlaces, fileHeaderBytes } from '../node/wal-format.ts';
+import { type BatchLocation, batchLocations, fileHeaderBytes } from '../node/wal-format.ts';
 
 /** The atomic write units of the disk and of the kernel's page cache. */
 const sectorBytes = 512;
 const pageBytes = 4096;
 
-export interface Changed {
+export interface DamagedLog {
   readonly bytes: Buffer;
   /** A description for the history. */
   readonly done: string;
@@ -23,7 +23,7 @@ export function withoutUnsynced(
   log: Buffer,
   syncedBytes: number,
   writes: readonly UnsyncedWrite[],
-): Changed {
+): DamagedLog {
   const bytes = Buffer.from(log.subarray(0, syncedBytes));
   const within = (offset: number): number => Math.min(offset, bytes.length);
   for (const { position, bytes: length } of writes) {
@@ -41,7 +41,7 @@ export function withTornWrites(
   syncedBytes: number,
   writes: readonly UnsyncedWrite[],
   random: Random,
-): Changed {
+): DamagedLog {
   const { bytes: whole } = withoutUnsynced(log, syncedBytes, writes);
   const bytes = Buffer.concat([whole], Math.max(syncedBytes, log.length));
   let kept = 0;
@@ -78,8 +78,8 @@ export function damaged(
   log: Buffer,
   damage: DiskDamage,
   random: Random,
-): Changed | { readonly bytes: undefined; readonly done: string } {
-  const places = batchPlaces(log);
+): DamagedLog | { readonly bytes: undefined; readonly done: string } {
+  const places = batchLocations(log);
   switch (damage.kind) {
     case 'bit-rot':
       return flipBits(log, provenEnd(places), damage.sectors, random);
@@ -97,12 +97,12 @@ export function damaged(
  * The end of the prefix that a later batch header marks as synced. Corruption there cannot be
  * mistaken for a torn write.
  */
-function provenEnd(places: readonly BatchPlace[]): number {
+function provenEnd(places: readonly BatchLocation[]): number {
   const proven = places.reduce((most, { synced }) => Math.max(most, synced), 0);
   return places[proven - 1]?.end ?? fileHeaderBytes;
 }
 
-function flipBits(log: Buffer, end: number, sectors: number, random: Random): Changed {
+function flipBits(log: Buffer, end: number, sectors: number, random: Random): DamagedLog {
   if (end <= fileHeaderBytes) throw new Unavailable('the log has nothing yet that can be damaged');
   const bytes = Buffer.from(log);
   const count = Math.ceil(end / sectorBytes);
@@ -119,7 +119,7 @@ function flipBits(log: Buffer, end: number, sectors: number, random: Random): Ch
   return { bytes, done: `a flipped bit at ${offsets.toSorted((a, b) => a - b).join(', ')}` };
 }
 
-function misdirected(log: Buffer, end: number, random: Random): Changed {
+function misdirected(log: Buffer, end: number, random: Random): DamagedLog {
   const count = Math.floor(end / sectorBytes);
   if (count < 2) throw new Unavailable('the log has no two whole sectors yet');
   const sector = (n: number): Buffer => log.subarray(n * sectorBytes, (n + 1) * sectorBytes);
@@ -134,7 +134,7 @@ function misdirected(log: Buffer, end: number, random: Random): Changed {
   return { bytes, done: `sector ${from} in the place of sector ${to}` };
 }
 
-function truncated(log: Buffer, places: readonly BatchPlace[], cut: number): Changed {
+function truncated(log: Buffer, places: readonly BatchLocation[], cut: number): DamagedLog {
   const end = places.at(-1)?.end ?? fileHeaderBytes;
   const keep = Math.max(0, end - cut);
   // A truncated file header is detectable, but any other truncation looks like an older log.

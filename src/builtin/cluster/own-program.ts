@@ -11,23 +11,23 @@ import {
   startCluster,
 } from '../../cluster/real-world.ts';
 import type { Limits, Timing } from '../consensus/algorithm.ts';
-import { lyingIn, rolesIn } from '../consensus/algorithms.ts';
+import { byzantineBehavioursOf, rolesIn } from '../consensus/algorithms.ts';
 import { control, operate, status, wallTime } from '../node/client.ts';
-import { trueLine } from '../node/clock-line.ts';
+import { trueClock } from '../node/clock-line.ts';
 import type { LogBounds } from '../node/compaction.ts';
 import type { NodeConfig } from '../node/config.ts';
 import type { Keys } from '../node/keys.ts';
 import type { NodeStatus } from '../node/protocol.ts';
 import { walFileName } from '../node/wal-files.ts';
-import { InnerClock } from './inner-clock.ts';
-import { InnerDisk } from './inner-disk.ts';
-import { type FaultHooks, InnerFaults } from './inner-faults.ts';
-import { installedIn, toldToOthers } from './installed.ts';
+import { InProcessClock } from './inner-clock.ts';
+import { InProcessDisk } from './inner-disk.ts';
+import { type FaultHooks, InProcessFaults } from './inner-faults.ts';
+import { compatibleConfig, installedIn } from './installed.ts';
 import { createOperator, type OperatorParts } from './operator.ts';
 
-type Settings = Pick<OwnProgramOptions, 'options' | 'timing' | 'limits' | 'log' | 'program'>;
+type Settings = Pick<BuiltinProgramOptions, 'options' | 'timing' | 'limits' | 'log' | 'program'>;
 
-export interface OwnProgramOptions {
+export interface BuiltinProgramOptions {
   readonly algorithm: NodeConfig['algorithm'];
   /** The algorithm's own options. */
   readonly options: Readonly<Record<string, unknown>>;
@@ -74,13 +74,13 @@ const faultHooks: FaultHooks = {
 
 /** Records each node's faults in `injected`, for its next start. */
 const innerDevices =
-  (injected: Map<string, InnerFaults>): DevicesOf =>
+  (injected: Map<string, InProcessFaults>): DevicesOf =>
   (plan, owner) => {
-    const faults = new InnerFaults(plan, faultHooks, owner);
+    const faults = new InProcessFaults(plan, faultHooks, owner);
     injected.set(plan.node, faults);
     return {
-      clock: new InnerClock(plan.node, faults),
-      disk: new InnerDisk(plan.node, faults, faultHooks.logFile(plan)),
+      clock: new InProcessClock(plan.node, faults),
+      disk: new InProcessDisk(plan.node, faults, faultHooks.logFile(plan)),
       liar: faults,
       resumed: () => faults.deliver(),
     };
@@ -107,11 +107,11 @@ function operatorOf(cluster: ClusterAccess, reconfigure: OperatorParts['reconfig
 }
 
 /** Writes each node's configuration next to its log, and asks nodes for their status. */
-export function ownProgram(program: OwnProgramOptions): Program<NodeStatus> {
+export function builtinProgram(program: BuiltinProgramOptions): Program<NodeStatus> {
   const { algorithm, machine, seed, trace, upgraded } = program;
   const changed = new Map<string, Settings>();
   const haveRun = new Set<string>();
-  const injected = new Map<string, InnerFaults>();
+  const injected = new Map<string, InProcessFaults>();
   const reconfigure: OperatorParts['reconfigure'] = (node, options) => {
     if (options === 'first' || upgraded === undefined) {
       changed.delete(node);
@@ -147,11 +147,11 @@ export function ownProgram(program: OwnProgramOptions): Program<NodeStatus> {
         ...(machine === undefined ? {} : { machine }),
         ...(keys && { keys }),
         seed,
-        faults: injected.get(plan.node)?.wanted ?? { clock: trueLine, troubles: [] },
+        faults: injected.get(plan.node)?.wanted ?? { clock: trueClock, troubles: [] },
         options,
       };
       const file = join(plan.folder, 'config.json');
-      const nodeConfig = other === undefined ? config : toldToOthers(config);
+      const nodeConfig = other === undefined ? config : compatibleConfig(config);
       await at.write(file, `${JSON.stringify(nodeConfig, null, 2)}\n`);
       const mainFile = other?.mainFile ?? (await at.mainFile('#src/builtin/node/main'));
       return { file: at.node, args: [mainFile, at.path(file)] };
@@ -169,9 +169,9 @@ export function ownProgram(program: OwnProgramOptions): Program<NodeStatus> {
 
 /** Starts a cluster of built-in nodes. Throws as `startCluster` does. */
 export const createRealCluster = (
-  options: Omit<ClusterOptions<NodeStatus>, 'program'> & OwnProgramOptions,
+  options: Omit<ClusterOptions<NodeStatus>, 'program'> & BuiltinProgramOptions,
 ): Promise<RealCluster<NodeStatus>> =>
   startCluster({
     ...options,
-    program: { ...ownProgram(options), lying: lyingIn(options, options.nodes) },
+    program: { ...builtinProgram(options), lying: byzantineBehavioursOf(options, options.nodes) },
   });

@@ -17,7 +17,7 @@ export interface Adversary extends Replica {
   readonly told: ReadonlyMap<string, number>;
 }
 
-export interface LyingKind {
+export interface ByzantineKind {
   /** The description of each behaviour, by name. */
   readonly lies: Readonly<Record<string, string>>;
   /** How many distinct nodes may be Byzantine over a whole run. */

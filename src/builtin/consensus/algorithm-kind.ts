@@ -7,7 +7,7 @@ import type { Command, LogCommand, Query } from '#packages/core/kv/command';
 import type { OptionFlag } from '#packages/core/option-flag';
 import type { Roles } from '#packages/core/roles';
 import type { MessageTable, Purpose } from '#packages/core/trace';
-import type { LyingKind } from './adversary.ts';
+import type { ByzantineKind } from './adversary.ts';
 import type { Algorithm, AlgorithmConfig, NodeId, RandomSource } from './algorithm.ts';
 import type { CornerPart } from './invariants/corner-part.ts';
 import type { CreateInvariantPart } from './invariants/invariant-part.ts';
@@ -16,7 +16,7 @@ import type { OptionTable } from './options.ts';
 import type { Replica, ReplicaSetup } from './replica.ts';
 import type { ScenarioTerms } from './scenario/terms.ts';
 import type { ConsensusTrace } from './trace.ts';
-import type { EventTellers } from './words.ts';
+import type { EventFormatters } from './words.ts';
 
 export type { OptionFlag };
 
@@ -47,7 +47,7 @@ export interface TraceKind {
   /** The name of its terms: `t3` in a diagram, `term 3` in a sentence. */
   readonly era: { readonly letter: string; readonly words: string };
   /** Describes the events that are specific to the algorithm. */
-  readonly events: EventTellers;
+  readonly events: EventFormatters;
   /** Recovers the messages of a real cluster from its traces. If omitted, diagrams show no messages. */
   readonly messageEnd?: MessageEndOf;
 }
@@ -82,7 +82,7 @@ export interface AlgorithmKind {
    */
   agreeing?(nodes: number): number;
   /** The Byzantine behaviours that can be injected. */
-  readonly lying?: LyingKind;
+  readonly lying?: ByzantineKind;
   /** Throws RangeError for an invalid configuration, and BrokenInvariant for invalid records. */
   create(setup: ReplicaSetup): Replica;
   readonly messages: MessageTable;

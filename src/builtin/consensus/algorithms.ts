@@ -1,6 +1,6 @@
 /** The algorithms by name. */
 
-import { allAlike, type Roles } from '#packages/core/roles';
+import { type Roles, uniformRoles } from '#packages/core/roles';
 import type { NodeId } from './algorithm.ts';
 import type { AlgorithmKind } from './algorithm-kind.ts';
 import * as all from './all.ts';
@@ -24,11 +24,14 @@ interface Configured {
 }
 
 /** The Byzantine behaviours of this algorithm, and how many of these nodes may show them. Undefined if it has none. */
-export function lyingIn({ algorithm, options }: Configured, nodes: readonly NodeId[]) {
+export function byzantineBehavioursOf(
+  { algorithm, options }: Configured,
+  nodes: readonly NodeId[],
+) {
   const { lying } = algorithmNamed(algorithm);
   return lying && { lies: lying.lies, most: lying.most(nodes, options) };
 }
 
 /** The roles of the members. Throws RangeError if the options are incompatible with them. */
 export const rolesIn = (program: Configured, members: readonly NodeId[]): Roles =>
-  algorithmNamed(program.algorithm).roles?.(members, program.options) ?? allAlike(members);
+  algorithmNamed(program.algorithm).roles?.(members, program.options) ?? uniformRoles(members);

@@ -3,10 +3,10 @@
 import { broken } from '#packages/core/invariant';
 import type { ClientResponse, Command, LogCommand, Query } from '#packages/core/kv/command';
 import { createKv } from '#packages/core/kv/kv';
-import { answering, type StateMachine } from '#packages/core/kv/state-machine';
+import { type StateMachine, withClientResponses } from '#packages/core/kv/state-machine';
 import type { Configuration } from './algorithm.ts';
 import { hashDecided, hashJson, hashNumber } from './hash.ts';
-import type { HandedRequest, ReplicaSetup } from './replica.ts';
+import type { ForwardedRequest, ReplicaSetup } from './replica.ts';
 import { type SessionMachine, withSessions } from './state-machine/sessions.ts';
 import type { TraceSink } from './trace.ts';
 
@@ -23,12 +23,12 @@ export interface Decided {
 const machineOf = ({
   createMachine,
 }: ReplicaSetup): StateMachine<Command, Query, ClientResponse> =>
-  createMachine === undefined ? createKv() : answering(createMachine());
+  createMachine === undefined ? createKv() : withClientResponses(createMachine());
 
 export const outcomeOf = (response: ClientResponse): string =>
   response.kind === 'ok' ? 'ok' : response.code;
 
-export const sessionOf = (body: HandedRequest) =>
+export const sessionOf = (body: ForwardedRequest) =>
   body.kind === 'command' ? { session: body.session, sequence: body.sequence } : {};
 
 export class Executor {

@@ -3,7 +3,7 @@
  * tolerates three failures and waits only for its fastest follower, but replacing it takes four nodes.
  */
 
-import { misfitOf, type QuorumSizes } from '#packages/core/quorum';
+import { type QuorumSizes, quorumSizeProblem } from '#packages/core/quorum';
 import type { Roles } from '#packages/core/roles';
 import type { NodeId, RandomSource } from './algorithm.ts';
 import type { BoundsContext, OptionFlag } from './algorithm-kind.ts';
@@ -38,7 +38,7 @@ export function checkQuorums(
   { quorums }: { readonly quorums?: unknown },
 ): void {
   const wanted = wantedSizes(quorums);
-  const misfit = wanted && misfitOf(wanted, members.length);
+  const misfit = wanted && quorumSizeProblem(wanted, members.length);
   if (misfit === undefined) return;
   const many = members.length;
   throw new RangeError(

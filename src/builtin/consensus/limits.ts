@@ -53,7 +53,7 @@ export const internalLimitsOf = (config: HasInternalLimits): InternalLimits =>
   config.internalLimits ?? defaultInternalLimits;
 
 /** Entries that stay in memory after compaction, for slightly lagging replicas (`Limits.keptEntries`). */
-export const usuallyKeptEntries = 4096;
+export const defaultKeptEntries = 4096;
 
 /** The maximum size of an encoded client request. */
 export const maxRequestBytes = (

@@ -18,7 +18,7 @@ import { Executor, outcomeOf, sessionOf } from './executor.ts';
 import { FollowerReads } from './follower-reads.ts';
 import { hashJson } from './hash.ts';
 import type {
-  HandedRequest,
+  ForwardedRequest,
   PeerMessage,
   Replica,
   ReplicaEffect,
@@ -229,7 +229,7 @@ function onClient(replica: State, nowMs: number, request: number, body: ClientRe
   }
 }
 
-function handOn(replica: State, leader: NodeId, request: RequestId, body: HandedRequest): void {
+function handOn(replica: State, leader: NodeId, request: RequestId, body: ForwardedRequest): void {
   const { incarnation } = replica.setup;
   const to = replica.router.incarnationOf(leader);
   const kind = 'forward' as const;
@@ -243,7 +243,7 @@ function handOn(replica: State, leader: NodeId, request: RequestId, body: Handed
 }
 
 /** Submits the request to the local algorithm, which rejects it unless it is the leader. */
-function submit(replica: State, nowMs: number, origin: Origin, body: HandedRequest): void {
+function submit(replica: State, nowMs: number, origin: Origin, body: ForwardedRequest): void {
   const request = replica.router.open(origin, body);
   perform(replica, replica.core.step(inputOf(nowMs, request, body)));
 }
@@ -251,7 +251,7 @@ function submit(replica: State, nowMs: number, origin: Origin, body: HandedReque
 function inputOf(
   nowMs: number,
   request: RequestId,
-  body: HandedRequest,
+  body: ForwardedRequest,
 ): Input<unknown, LogCommand> {
   switch (body.kind) {
     case 'query':
@@ -375,7 +375,7 @@ function answer(replica: State, request: RequestId, response: ClientResponse): v
 function finish(
   replica: State,
   origin: Origin,
-  body: HandedRequest,
+  body: ForwardedRequest,
   response: ClientResponse,
 ): void {
   const said = saidTo(origin, body, response);
@@ -399,7 +399,11 @@ function finish(
   }
 }
 
-const saidTo = (origin: Origin, body: HandedRequest, response: ClientResponse): ClientResponse =>
+const saidTo = (
+  origin: Origin,
+  body: ForwardedRequest,
+  response: ClientResponse,
+): ClientResponse =>
   origin.kind === 'client' || origin.isFirst || body.kind !== 'command'
     ? response
     : withoutCertainty(response);

@@ -18,7 +18,7 @@ import type {
 import type { Signatures } from './signatures.ts';
 
 /** What a node forwards to the leader: a client request, or a ReadIndex request for its follower reads. */
-export type HandedRequest = ClientRequest | { readonly kind: 'read-index' };
+export type ForwardedRequest = ClientRequest | { readonly kind: 'read-index' };
 
 /** A message between nodes. JSON-serialisable. */
 export type PeerMessage =
@@ -33,7 +33,7 @@ export type PeerMessage =
       readonly incarnation: number;
       readonly to?: number;
       readonly members?: readonly NodeId[];
-      readonly body: HandedRequest;
+      readonly body: ForwardedRequest;
     }
   | {
       readonly kind: 'forwarded';

@@ -3,7 +3,7 @@
 import { broken } from '#packages/core/invariant';
 import type { NodeId, RequestId } from './algorithm.ts';
 import { defaultInternalLimits } from './limits.ts';
-import type { HandedRequest } from './replica.ts';
+import type { ForwardedRequest } from './replica.ts';
 import { countText, when } from './waiting.ts';
 
 /** A client of this node, or a peer that forwarded its client's request. */
@@ -20,7 +20,7 @@ export type Origin =
 
 export interface OpenRequest {
   readonly origin: Origin;
-  readonly body: HandedRequest;
+  readonly body: ForwardedRequest;
 }
 
 const none: readonly RequestId[] = [];
@@ -53,7 +53,7 @@ export class Router {
   }
 
   /** Registers a request for the local algorithm, and returns its ID. */
-  open(origin: Origin, body: HandedRequest): RequestId {
+  open(origin: Origin, body: ForwardedRequest): RequestId {
     this.#last += 1;
     this.#open.set(this.#last, { origin, body });
     return this.#last;

@@ -1,7 +1,7 @@
 /**
  * Snapshot transfer, with one small chunk in flight at a time, so that a large state stalls neither node.
  *
- *     SnapshotSender   -- chunk 0 -->   SnapshotGatherer
+ *     SnapshotSender   -- chunk 0 -->   SnapshotReceiver
  *                      <-- wanted 1 --
  *                      -- chunk 1 -->   ... the last chunk completes the value
  *
@@ -13,7 +13,7 @@ import type { AlgorithmConfig, NodeId } from './algorithm.ts';
 import { defaultPieceSize, Joiner, type Piece, piecesOf, roughSize } from './pieces.ts';
 
 /** Identifies a chunk of a snapshot. */
-export interface SnapshotPlace {
+export interface ChunkPosition {
   /** The snapshot's last included index. Together with the sender, it identifies the snapshot. */
   readonly index: number;
   /** Counts from 0. */
@@ -21,7 +21,7 @@ export interface SnapshotPlace {
 }
 
 /** JSON, for embedding in an algorithm's message. */
-export interface SnapshotChunk extends SnapshotPlace {
+export interface SnapshotChunk extends ChunkPosition {
   /** The approximate chunk size in JSON characters. Another size splits the same snapshot differently. */
   readonly size: number;
   readonly pieces: readonly Piece[];
@@ -90,15 +90,15 @@ export class SnapshotSender {
 }
 
 /** A lagging replica's request for a snapshot chunk. */
-export interface SnapshotQuestion {
+export interface ChunkRequest {
   /** The receiver has the log up to this index. */
   readonly known: number;
   /** The next chunk that it needs; undefined if it has none. */
-  readonly wanted: SnapshotPlace | undefined;
+  readonly wanted: ChunkPosition | undefined;
 }
 
 /** The outgoing snapshots of a node whose receivers request each chunk. */
-export class SnapshotSendings {
+export class OutgoingSnapshots {
   readonly #config: AlgorithmConfig;
   readonly #sendings = new Map<
     NodeId,
@@ -112,7 +112,7 @@ export class SnapshotSendings {
   /** The chunk that `to` requests, or the first chunk of the latest snapshot. Undefined for a stale request. */
   answer(
     to: NodeId,
-    { known, wanted }: SnapshotQuestion,
+    { known, wanted }: ChunkRequest,
     newest: { readonly index: number; readonly value: unknown },
     nowMs: number,
   ): SnapshotChunk | undefined {
@@ -146,10 +146,10 @@ export class SnapshotSendings {
 }
 
 /** The number of the next chunk to request, or the complete value. */
-export type Gathered = { readonly wanted: number } | { readonly value: unknown };
+export type ReceiveResult = { readonly wanted: number } | { readonly value: unknown };
 
 /** Reassembles one snapshot. A chunk with another snapshot index, sender or size starts a new one. */
-export class SnapshotGatherer {
+export class SnapshotReceiver {
   #from: NodeId | undefined;
   #index = 0;
   #size = 0;
@@ -158,7 +158,7 @@ export class SnapshotGatherer {
   #joiner: Joiner | undefined;
 
   /** The next chunk to request from this node; undefined unless it is the current sender. */
-  wantedOf(from: NodeId): SnapshotPlace | undefined {
+  wantedOf(from: NodeId): ChunkPosition | undefined {
     return from === this.#from ? { index: this.#index, number: this.#wanted } : undefined;
   }
 
@@ -167,7 +167,7 @@ export class SnapshotGatherer {
     return [`chunk ${this.#wanted} of the snapshot of index ${this.#index} from ${this.#from}`];
   }
 
-  take(from: NodeId, chunk: SnapshotChunk): Gathered {
+  take(from: NodeId, chunk: SnapshotChunk): ReceiveResult {
     const isSame = from === this.#from && chunk.index === this.#index && chunk.size === this.#size;
     const joiner = (isSame && this.#joiner) || this.#begin(from, chunk.index, chunk.size);
     if (chunk.number !== this.#wanted) return { wanted: this.#wanted };

@@ -19,7 +19,7 @@ type Teller<Ev extends Traced['ev']> = (
 ) => readonly [kind: MarkKind, label: string, words: string];
 
 /** By event name. An event without an entry is shown by its name. */
-export type EventTellers = { readonly [Ev in Traced['ev']]?: Teller<Ev> };
+export type EventFormatters = { readonly [Ev in Traced['ev']]?: Teller<Ev> };
 
 /** `3 to 5`, `3`. */
 export const span = (index: number, count: number): string =>
@@ -34,7 +34,7 @@ const whyDown = {
   removed: 'it is no longer a member',
 } as const;
 
-const shared: EventTellers = {
+const shared: EventFormatters = {
   becomeFollower: ({ term, leader }, era) => [
     'other',
     'follower',

@@ -1,7 +1,7 @@
 /** The liveness rules of a simulated built-in cluster: which nodes must make progress, and how much traffic they may cause. */
 
 import { shuffle } from '#packages/core/random/random';
-import { canGoOn, expendable } from '#packages/core/roles';
+import { canMakeProgress, expendable } from '#packages/core/roles';
 import type { InProcessContext, InProcessOptions } from '../../system-kind/simulator.ts';
 import { streamIn } from '../../system-kind/spec.ts';
 import type { Stage } from '../../system-kind/stage.ts';
@@ -92,7 +92,7 @@ function chooseCore(
   const { nodes } = cluster.world;
   const running = nodes.filter((node) => !cluster.node(node).isDown);
   const roles = rolesOf(nodes);
-  if (!canGoOn(running, roles)) return [];
+  if (!canMakeProgress(running, roles)) return [];
   const spare = expendable(running, roles).length;
   const random = streamIn(spec)(spec.seed, 'core');
   const count = which === 'all' || random.below(2) === 0 ? 0 : random.below(spare + 1);
@@ -111,5 +111,5 @@ function isLost({ cluster, rolesOf }: SimulatedTest, node: string): boolean {
   const { nodes } = cluster.world;
   const down = cluster.down.filter((one) => nodes.includes(one));
   const running = nodes.filter((one) => !down.includes(one));
-  return down.includes(node) || !canGoOn(running, rolesOf(nodes));
+  return down.includes(node) || !canMakeProgress(running, rolesOf(nodes));
 }

@@ -9,11 +9,11 @@ import type { ControlRequest, ControlResponse } from './fault-hooks.ts';
 import { type Keys, signaturesWith } from './keys.ts';
 import type { Answer, Time } from './line.ts';
 import type { NodeStatus } from './protocol.ts';
-import { QuorumLine } from './quorum-line.ts';
-import { connectOver, type Patience, usualPatience } from './session-client.ts';
+import { QuorumTransport } from './quorum-line.ts';
+import { connectOver, defaultRetryPolicy, type RetryPolicy } from './session-client.ts';
 import { Wire } from './wire.ts';
 
-export interface ConnectOptions extends Address, Patience {
+export interface ConnectOptions extends Address, RetryPolicy {
   /**
    * The `f` values of a custom state machine's queries. Defaults to those of the key-value store.
    */
@@ -27,9 +27,9 @@ export const wallTime: Time = {
 
 /** Connects lazily to the node or proxy at this address. */
 export const connect = (options: ConnectOptions): Connection =>
-  connectOver(new Wire(options), wallTime, { ...usualPatience, ...options }, options.queries);
+  connectOver(new Wire(options), wallTime, { ...defaultRetryPolicy, ...options }, options.queries);
 
-export interface ConnectAllOptions extends Patience {
+export interface ConnectAllOptions extends RetryPolicy {
   readonly addresses: readonly Address[];
   /** The number of matching responses required. */
   readonly agreeing: number;
@@ -41,14 +41,14 @@ export interface ConnectAllOptions extends Patience {
 /** Connects lazily to all nodes, for a Byzantine fault-tolerant algorithm. */
 export function connectToAll(options: ConnectAllOptions): Connection {
   const { addresses, agreeing, keys } = options;
-  const line = new QuorumLine({
+  const line = new QuorumTransport({
     lines: addresses.map((address) => new Wire(address)),
     agreeing,
     client: randomUUID(),
     keys: signaturesWith(keys),
     time: wallTime,
   });
-  return connectOver(line, wallTime, { ...usualPatience, ...options }, options.queries);
+  return connectOver(line, wallTime, { ...defaultRetryPolicy, ...options }, options.queries);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import type { ClockLine } from './clock-line.ts';
+import type { LinearClock } from './clock-line.ts';
 
 /** CLOCK_MONOTONIC in ms. */
 export const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
@@ -27,19 +27,19 @@ function originMs(): number {
 /** A clock that can be set. Reading it costs an addition and a multiplication more than `performance.now`. */
 export class SettableClock {
   readonly #originMs = originMs();
-  #line: ClockLine;
+  #line: LinearClock;
   #fromMs = 0;
 
-  constructor(line: ClockLine) {
+  constructor(line: LinearClock) {
     this.#line = line;
     this.set(line);
   }
 
-  get line(): ClockLine {
+  get line(): LinearClock {
     return this.#line;
   }
 
-  set(line: ClockLine): void {
+  set(line: LinearClock): void {
     this.#line = line;
     this.#fromMs = line.sinceMs - this.#originMs;
   }

@@ -12,7 +12,7 @@ import type { PeerMessage, Replica, ReplicaEffect, ReplicaInput } from '../conse
  * The I/O on which effects are performed. It may call back into the driver, which queues the input
  * until the current step ends.
  */
-export interface Hands {
+export interface DriverIo {
   /** Queues records for the disk; `Driver.durable` is called when they are durable. */
   persist(sequence: number, records: readonly unknown[], supersedes?: Supersedes): void;
   /** May lose the message. */
@@ -35,7 +35,7 @@ interface HeldSend {
 
 export class Driver {
   readonly #replica: Replica;
-  readonly #hands: Hands;
+  readonly #hands: DriverIo;
   #durable = 0;
   /** Sends that wait for a sync, in order. */
   #held: HeldSend[] = [];
@@ -45,7 +45,7 @@ export class Driver {
   readonly #inputs: ReplicaInput[] = [];
   #stopped = false;
 
-  constructor(replica: Replica, io: Hands) {
+  constructor(replica: Replica, io: DriverIo) {
     this.#replica = replica;
     this.#hands = io;
   }
@@ -76,7 +76,7 @@ export class Driver {
     this.#step({ kind: 'peer', nowMs: this.#hands.nowMs(), from, message });
   }
 
-  /** `request` must be unique within this process. `Hands.reply` is called for it exactly once. */
+  /** `request` must be unique within this process. `DriverIo.reply` is called for it exactly once. */
   client(request: RequestId, body: ClientRequest): void {
     this.#step({ kind: 'client', nowMs: this.#hands.nowMs(), request, body });
   }

@@ -4,10 +4,10 @@
  */
 
 import { z } from 'zod';
-import type { ClockLine } from './clock-line.ts';
+import type { LinearClock } from './clock-line.ts';
 
 /** A disk fault. `id` identifies it, so that a one-time error is not injected twice. */
-export type DiskTrouble =
+export type DiskFault =
   | {
       readonly kind: 'error';
       readonly id: string;
@@ -19,8 +19,8 @@ export type DiskTrouble =
 
 /** The active faults. Set in the node's configuration at start, and later by request. */
 export interface NodeFaults {
-  readonly clock: ClockLine;
-  readonly troubles: readonly DiskTrouble[];
+  readonly clock: LinearClock;
+  readonly troubles: readonly DiskFault[];
   /** The enabled Byzantine behaviours. */
   readonly lies?: readonly string[];
 }

@@ -3,7 +3,7 @@
  * delays calls on request. The overhead is two list entries per batch.
  */
 
-import type { DiskTrouble, UnsyncedWrite } from './fault-hooks.ts';
+import type { DiskFault, UnsyncedWrite } from './fault-hooks.ts';
 import type { Done } from './wal.ts';
 import type { ByteFile } from './wal-files.ts';
 
@@ -13,18 +13,18 @@ class InjectedError extends Error {
 }
 
 export class FaultyDisk {
-  #troubles: readonly DiskTrouble[];
+  #troubles: readonly DiskFault[];
   /** The ids of one-shot errors that have fired. */
   readonly #fired = new Set<string>();
   /** The current WAL file. */
   #log: WatchedFile | undefined;
   #isOff = false;
 
-  constructor(troubles: readonly DiskTrouble[]) {
+  constructor(troubles: readonly DiskFault[]) {
     this.#troubles = troubles;
   }
 
-  get troubles(): readonly DiskTrouble[] {
+  get troubles(): readonly DiskFault[] {
     return this.#troubles;
   }
 
@@ -32,7 +32,7 @@ export class FaultyDisk {
     return [...this.#fired];
   }
 
-  set(troubles: readonly DiskTrouble[]): void {
+  set(troubles: readonly DiskFault[]): void {
     this.#troubles = troubles;
   }
 

@@ -15,7 +15,7 @@ import type { Replica, ReplicaSetup } from '../consensus/replica.ts';
 import type { Signatures } from '../consensus/signatures.ts';
 import { ClientPort } from './client-port.ts';
 import { SettableClock } from './clock.ts';
-import { trueLine } from './clock-line.ts';
+import { trueClock } from './clock-line.ts';
 import type { NodeConfig } from './config.ts';
 import { Driver } from './driver.ts';
 import { errorMessage } from './error-message.ts';
@@ -124,7 +124,7 @@ export class RunningNode {
     const { config, log } = parts;
     const { self, peers, traceFile, faults, keys } = config;
     this.#signatures = keys && signaturesWith(keys);
-    this.#clock = new SettableClock(faults?.clock ?? trueLine);
+    this.#clock = new SettableClock(faults?.clock ?? trueClock);
     this.#disk = faults && new FaultyDisk(faults.troubles);
     const { incarnation, wal } = recover(parts, this.#disk);
     this.#incarnation = incarnation;

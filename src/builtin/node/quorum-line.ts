@@ -12,7 +12,7 @@ import { type Signatures, signRequest } from '../consensus/signatures.ts';
 import type { Answer, Line, Time } from './line.ts';
 import { isFinal } from './session-client.ts';
 
-export interface QuorumLineParts {
+export interface QuorumTransportParts {
   /** One to each node. */
   readonly lines: readonly Line[];
   /** The number of matching responses required. */
@@ -52,14 +52,14 @@ interface NodeLink {
 /** How far a client jumps above the request floor, which may rise before its request is executed. */
 const floorMargin = 1024;
 
-export class QuorumLine implements Line {
-  readonly #parts: QuorumLineParts;
+export class QuorumTransport implements Line {
+  readonly #parts: QuorumTransportParts;
   readonly #links: readonly NodeLink[];
   readonly #closing = new AbortController();
   #number = 0;
   #current: PendingRequest | undefined;
 
-  constructor(parts: QuorumLineParts) {
+  constructor(parts: QuorumTransportParts) {
     this.#parts = parts;
     this.#links = parts.lines.map((line) => ({ line, busyUntilMs: 0, asked: undefined, floor: 0 }));
   }

@@ -22,7 +22,7 @@ import {
 import { attemptTimeoutMs, retryPauseMs, shortestAttemptMs } from './limits.ts';
 import type { Answer, Line, Time } from './line.ts';
 
-export interface Patience {
+export interface RetryPolicy {
   /** The timeout of one attempt. */
   readonly attemptTimeoutMs?: number;
   /** The pause between attempts. */
@@ -31,7 +31,7 @@ export interface Patience {
   readonly shortestAttemptMs?: number;
 }
 
-export const usualPatience: Required<Patience> = {
+export const defaultRetryPolicy: Required<RetryPolicy> = {
   attemptTimeoutMs,
   retryPauseMs,
   shortestAttemptMs,
@@ -70,7 +70,7 @@ const closedError = 'the connection was closed';
 class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   readonly #wire: Line;
   readonly #time: Time;
-  readonly #timeouts: Required<Patience>;
+  readonly #timeouts: Required<RetryPolicy>;
   readonly #queries: readonly string[];
   readonly #closing = new AbortController();
   #isClosed = false;
@@ -78,7 +78,7 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   #sequence = 0;
   #busy = false;
 
-  constructor(line: Line, time: Time, patience: Required<Patience>, queries: readonly string[]) {
+  constructor(line: Line, time: Time, patience: Required<RetryPolicy>, queries: readonly string[]) {
     this.#queries = queries;
     this.#wire = line;
     this.#time = time;
@@ -234,6 +234,6 @@ function classifyResponse(response: ClientResponse): Attempts {
 export const connectOver = (
   line: Line,
   time: Time,
-  patience: Required<Patience> = usualPatience,
+  patience: Required<RetryPolicy> = defaultRetryPolicy,
   queries: readonly string[] = storeQueries,
 ): Required<Omit<Connection, 'prepare'>> => new NodeConnection(line, time, patience, queries);

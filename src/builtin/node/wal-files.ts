@@ -109,14 +109,14 @@ export interface WalCounters {
   readonly bytesPersisted: number;
 }
 
-export type Counting = { -readonly [Name in keyof WalCounters]: WalCounters[Name] };
+export type MutableWalCounters = { -readonly [Name in keyof WalCounters]: WalCounters[Name] };
 
 /** Encodes batches and appends them to a file. */
 export class BatchFile implements LogFile<string> {
   /** The temporary path of a new generation; undefined for the recovered log. */
   readonly path: string | undefined;
   readonly file: ByteFile;
-  readonly #counters: Counting;
+  readonly #counters: MutableWalCounters;
   #offset: number;
   /** The file size, including preallocated zeros. */
   #size: number;
@@ -124,7 +124,7 @@ export class BatchFile implements LogFile<string> {
   constructor(
     file: ByteFile,
     at: { readonly offset: number; readonly size: number },
-    counters: Counting,
+    counters: MutableWalCounters,
     path?: string,
   ) {
     this.path = path;
@@ -205,10 +205,10 @@ class RealFolder implements LogFolder<string> {
   readonly sizeOf = charactersOf;
   readonly #directory: string;
   readonly #faults: FaultyDisk | undefined;
-  readonly #counters: Counting;
+  readonly #counters: MutableWalCounters;
   #made = 0;
 
-  constructor(directory: string, faults: FaultyDisk | undefined, counters: Counting) {
+  constructor(directory: string, faults: FaultyDisk | undefined, counters: MutableWalCounters) {
     this.#directory = directory;
     this.#faults = faults;
     this.#counters = counters;
@@ -307,7 +307,7 @@ export function recoverWal(directory: string, faults?: FaultyDisk): RecoveredWal
   // The previous process may have crashed between a rename and the directory sync.
   realFiles.syncDirectory(directory);
   const size = decoded.torn === undefined ? bytes.length : decoded.end;
-  const counters: Counting = { fsyncs: 0, bytesPersisted: 0 };
+  const counters: MutableWalCounters = { fsyncs: 0, bytesPersisted: 0 };
   const open = (handlers: WalHandlers, bounds = defaultLogBounds): Wal<string> => {
     const file = openBytes(path);
     const watched = faults?.over(file, size) ?? file;

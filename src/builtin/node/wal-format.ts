@@ -190,7 +190,7 @@ function isUnused(log: Buffer, from: number): boolean {
 }
 
 /** A batch's position and header fields. */
-export interface BatchPlace {
+export interface BatchLocation {
   readonly number: number;
   /** The last batch known to be on disk when this one was written. */
   readonly synced: number;
@@ -201,8 +201,8 @@ export interface BatchPlace {
 }
 
 /** The leading intact batches, or none if the file header is corrupt. Never throws WalCorrupt. */
-export function batchPlaces(log: Buffer): readonly BatchPlace[] {
-  const places: BatchPlace[] = [];
+export function batchLocations(log: Buffer): readonly BatchLocation[] {
+  const places: BatchLocation[] = [];
   try {
     checkFileHeader(log);
     for (let start = fileHeaderBytes; start < log.length; ) {

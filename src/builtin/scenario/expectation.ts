@@ -1,8 +1,8 @@
 /** The types of a scenario's expectations, which are assertions written as sentences. */
 
 import type { Facts } from '#src/builtin/consensus/scenario/terms';
-import type { Judge } from './judge.ts';
-import type { Mail, Mailbox } from './mailbox.ts';
+import type { AgreementOracle } from './judge.ts';
+import type { Envelope, Mailbox } from './mailbox.ts';
 
 export type ReadAnswer =
   | { readonly kind: 'open' }
@@ -11,19 +11,19 @@ export type ReadAnswer =
 
 /** The state that expectations can inspect. */
 export interface Inspected {
-  readonly judge: Judge;
+  readonly judge: AgreementOracle;
   readonly mailbox: Mailbox;
   readonly nodes: readonly string[];
   /** The newest read of this key at this node. */
   lastRead(node: string, key: string): ReadAnswer | undefined;
   facts(node: string): Facts;
   health(node: string): 'up' | 'down' | 'stopped';
-  waiting(): readonly Mail[];
+  waiting(): readonly Envelope[];
   /** The key's value after the node's committed writes. */
   valueAt(node: string, key: string): unknown;
 }
 
-export interface Judgement {
+export interface ExpectationResult {
   readonly ok: boolean;
   /** A description of the actual state. */
   readonly seen: string;
@@ -32,5 +32,5 @@ export interface Judgement {
 export interface Expectation {
   readonly text: string;
   readonly line: number;
-  readonly check: (world: Inspected) => Judgement;
+  readonly check: (world: Inspected) => ExpectationResult;
 }

@@ -5,8 +5,8 @@
 
 import { valueText } from '#src/builtin/consensus/scenario/detail';
 import { membersLabel } from '#src/builtin/consensus/scenario/logged';
-import { ballotName, type LogPlace, type Trait } from '#src/builtin/consensus/scenario/terms';
-import type { Inspected, Judgement } from './expectation.ts';
+import { ballotName, type LogSlot, type Trait } from '#src/builtin/consensus/scenario/terms';
+import type { ExpectationResult, Inspected } from './expectation.ts';
 import { nodeNamed, nodesNamed, parseSelector, type Vocabulary } from './grammar.ts';
 import { matches } from './mailbox.ts';
 import { hasTraits } from './systems.ts';
@@ -21,10 +21,10 @@ export interface ExpectForm {
   readonly read: (
     groups: readonly string[],
     vocabulary: Vocabulary,
-  ) => (world: Inspected) => Judgement;
+  ) => (world: Inspected) => ExpectationResult;
 }
 
-const same = (seen: string, wanted: string): Judgement => ({ ok: seen === wanted, seen });
+const same = (seen: string, wanted: string): ExpectationResult => ({ ok: seen === wanted, seen });
 
 const outcomes: readonly ExpectForm[] = [
   {
@@ -195,7 +195,7 @@ const leaders: readonly ExpectForm[] = [
 ];
 
 /** Formats each entry like the expected one: as a term, a write, or both. */
-function formatLog(log: readonly LogPlace[], wanted: readonly string[]): string {
+function formatLog(log: readonly LogSlot[], wanted: readonly string[]): string {
   if (log.length === 0) return 'empty';
   return log
     .map(({ label, term }, i) => {
@@ -310,7 +310,7 @@ export const expectForms: readonly ExpectForm[] = [
 export function parseExpectation(
   text: string,
   vocabulary: Vocabulary,
-): (world: Inspected) => Judgement {
+): (world: Inspected) => ExpectationResult {
   const line = text.trim().replace(/\s+/g, ' ');
   const own = expectForms.filter(({ needs }) => hasTraits(vocabulary.system, needs));
   for (const { regex, read } of own) {

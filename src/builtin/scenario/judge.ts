@@ -4,18 +4,14 @@
  */
 
 import type { Outcome } from '#reports/scenario/types';
-import {
-  type AcceptedPlace,
-  ballotName,
-  type LogPlace,
-} from '#src/builtin/consensus/scenario/terms';
+import { type AcceptedSlot, ballotName, type LogSlot } from '#src/builtin/consensus/scenario/terms';
 
 interface Chosen {
   readonly label: string;
   readonly because: string;
 }
 
-export class Judge {
+export class AgreementOracle {
   /** The first value chosen in each slot. A different later one violates agreement. */
   readonly chosen = new Map<number, Chosen>();
   broken: string | undefined;
@@ -33,7 +29,7 @@ export class Judge {
   }
 
   /** Records acceptances that became durable on a node. */
-  accepted(node: string, places: readonly AcceptedPlace[]): void {
+  accepted(node: string, places: readonly AcceptedSlot[]): void {
     for (const { slot, ballot, label } of places) {
       const key = `${slot} ${ballotName(ballot)}`;
       const by = this.#accepted.get(key) ?? new Set();
@@ -46,7 +42,7 @@ export class Judge {
   }
 
   /** Records that a node committed this entry. */
-  told(node: string, index: number, { label }: LogPlace): void {
+  told(node: string, index: number, { label }: LogSlot): void {
     this.#choose(index, label, `as ${node} says`);
   }
 

@@ -5,7 +5,7 @@
 import type { Selector } from './actions.ts';
 import { selectorText } from './grammar.ts';
 
-export interface Mail {
+export interface Envelope {
   readonly number: number;
   readonly from: string;
   readonly to: string;
@@ -16,7 +16,7 @@ export interface Mail {
 
 export class Mailbox {
   /** In flight, oldest first. */
-  flying: Mail[] = [];
+  flying: Envelope[] = [];
   readonly #holds = new Map<string, Selector>();
   #last = 0;
 
@@ -26,17 +26,17 @@ export class Mailbox {
     return this.#last;
   }
 
-  take(mail: Mail): void {
+  take(mail: Envelope): void {
     this.flying = this.flying.filter((other) => other !== mail);
   }
 
-  matching(select: Selector): readonly Mail[] {
+  matching(select: Selector): readonly Envelope[] {
     return this.flying.filter(
       (mail) => matches(mail, select) && (select.delayed === undefined || this.isHeld(mail)),
     );
   }
 
-  isHeld(mail: Mail): boolean {
+  isHeld(mail: Envelope): boolean {
     return [...this.#holds.values()].some((hold) => matches(mail, hold));
   }
 
@@ -55,7 +55,7 @@ export class Mailbox {
 }
 
 /** Whether a message matches the selector, ignoring `delayed`. */
-export function matches(mail: Omit<Mail, 'number' | 'message'>, select: Selector): boolean {
+export function matches(mail: Omit<Envelope, 'number' | 'message'>, select: Selector): boolean {
   const { from, to, either, kind, containing } = select;
   return (
     (from === undefined || mail.from === from) &&

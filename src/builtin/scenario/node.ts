@@ -5,8 +5,8 @@
 
 import { createKv } from '#packages/core/kv/kv';
 import type { Supersedes } from '#src/builtin/consensus/algorithm';
-import type { LogPlace, Machine } from '#src/builtin/consensus/scenario/terms';
-import type { Mail } from './mailbox.ts';
+import type { LogSlot, Machine } from '#src/builtin/consensus/scenario/terms';
+import type { Envelope } from './mailbox.ts';
 
 interface Write {
   readonly sequence: number;
@@ -17,7 +17,7 @@ interface Write {
 
 /** A message that waits for the disk of its sender. */
 interface Waiting {
-  readonly mail: Mail;
+  readonly mail: Envelope;
   readonly afterDurable: number;
 }
 
@@ -33,7 +33,7 @@ export interface WorldNode {
   durable: number;
   writes: Write[];
   waiting: Waiting[];
-  decided: LogPlace[];
+  decided: LogSlot[];
   kv: ReturnType<typeof createKv>;
 }
 

@@ -10,7 +10,7 @@ import { valueText } from '#src/builtin/consensus/scenario/detail';
 import type { Action, Selector } from './actions.ts';
 import type { Inspected } from './expectation.ts';
 import { selectorText } from './grammar.ts';
-import type { Mail } from './mailbox.ts';
+import type { Envelope } from './mailbox.ts';
 import { stepError } from './parse.ts';
 import type { Scenario, Step } from './scenario.ts';
 import { World } from './world.ts';
@@ -73,7 +73,7 @@ function frameOf(world: World, step: Step | undefined, number: number): Frame {
 }
 
 const mailOf = (
-  { number, from, to, label }: Mail,
+  { number, from, to, label }: Envelope,
   state: 'flying' | 'held' | 'disk',
 ): Frame['mail'][number] => ({ mail: number, from, to, label, state });
 
@@ -261,7 +261,7 @@ function lie(
   world.record({ kind: 'at', node, words: [words] });
 }
 
-function oldest(world: World, select: Selector, fail: Fail): Mail {
+function oldest(world: World, select: Selector, fail: Fail): Envelope {
   const [mail] = world.mailbox.matching(select);
   return mail ?? fail(`nothing in flight is "${selectorText(select)}"; ${inFlight(world)}`);
 }
@@ -277,7 +277,7 @@ function deliver(
   { which, select }: Extract<Action, { readonly kind: 'deliver' }>,
   fail: Fail,
 ): void {
-  const free = (): readonly Mail[] =>
+  const free = (): readonly Envelope[] =>
     world.mailbox.matching(select).filter((mail) => !world.mailbox.isHeld(mail));
   if (which === 'one') return world.deliver(oldest(world, select, fail));
   if (which === 'each') {
@@ -319,7 +319,7 @@ function network(
   world.record({ kind: 'doubled', mail: number, from, to, label, words });
 }
 
-function lose(world: World, mail: Mail, words: string): void {
+function lose(world: World, mail: Envelope, words: string): void {
   world.mailbox.take(mail);
   const { number, from, to, label } = mail;
   const event: FrameEvent = { kind: 'lost', mail: number, from, to, label, words };

@@ -6,19 +6,19 @@
 import { BrokenInvariant } from '#packages/core/invariant';
 import { createKv } from '#packages/core/kv/kv';
 import { stream } from '#packages/core/random/random';
-import type { FrameEvent, NodePicture } from '#reports/scenario/types';
+import type { FrameEvent, NodeSummary } from '#reports/scenario/types';
 import { valueText } from '#src/builtin/consensus/scenario/detail';
 import { commandLabel, membersLabel, writeOf } from '#src/builtin/consensus/scenario/logged';
 import type {
   Facts,
-  LogPlace,
+  LogSlot,
   MachineEffect,
   MachineInput,
   Sent,
 } from '#src/builtin/consensus/scenario/terms';
 import type { ReadAnswer } from './expectation.ts';
-import { Judge } from './judge.ts';
-import { type Mail, Mailbox } from './mailbox.ts';
+import { AgreementOracle } from './judge.ts';
+import { type Envelope, Mailbox } from './mailbox.ts';
 import { blank, type WorldNode } from './node.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -35,7 +35,7 @@ type Words = string[];
 /** The key-value state, plus the decided entries for display. */
 interface Snapshot {
   readonly values: unknown;
-  readonly decided: readonly LogPlace[];
+  readonly decided: readonly LogSlot[];
 }
 
 /** Descriptions of the rejection reasons. */
@@ -52,7 +52,7 @@ const reasons: Readonly<Record<string, string>> = {
 export class World {
   readonly scenario: Scenario;
   readonly mailbox = new Mailbox();
-  readonly judge: Judge;
+  readonly judge: AgreementOracle;
   readonly reads = new Map<number, ReadRequest>();
   /** Since the last `takeEvents`. */
   #events: FrameEvent[] = [];
@@ -65,7 +65,10 @@ export class World {
 
   constructor(scenario: Scenario) {
     this.scenario = scenario;
-    this.judge = new Judge(scenario.sizes.commit, scenario.system.traits.includes('value'));
+    this.judge = new AgreementOracle(
+      scenario.sizes.commit,
+      scenario.system.traits.includes('value'),
+    );
     this.#nodes = new Map(scenario.nodes.map((name) => [name, blank(name)]));
     for (const node of this.#nodes.values()) {
       this.#persist(node, scenario.disks.get(node.name) ?? []);
@@ -105,7 +108,7 @@ export class World {
     });
   }
 
-  picture(name: string): NodePicture {
+  picture(name: string): NodeSummary {
     const node = this.node(name);
     const rows = [...this.scenario.system.rows(this.facts(name))];
     const unsynced = node.writes.reduce((sum, write) => sum + write.records.length, 0);
@@ -172,7 +175,7 @@ export class World {
     return false;
   }
 
-  deliver(mail: Mail): void {
+  deliver(mail: Envelope): void {
     const { number, from, to, label } = mail;
     this.mailbox.take(mail);
     this.#seen = new Set();
@@ -350,7 +353,14 @@ export class World {
     const label = system.label(message);
     const kind = label.split(/[ ,:]/)[0] ?? label;
     this.#seen.add(kind);
-    const mail: Mail = { number: this.mailbox.next(), from: node.name, to, kind, label, message };
+    const mail: Envelope = {
+      number: this.mailbox.next(),
+      from: node.name,
+      to,
+      kind,
+      label,
+      message,
+    };
     if (afterDurable <= node.durable) {
       this.#transmit(mail);
       return;
@@ -361,7 +371,7 @@ export class World {
     this.record({ kind: 'waiting', mail: mail.number, from: node.name, to, label, words });
   }
 
-  #transmit(mail: Mail): void {
+  #transmit(mail: Envelope): void {
     const { number, from, to, label } = mail;
     this.mailbox.flying.push(mail);
     this.record({ kind: 'sent', mail: number, from, to, label, words: '' });

@@ -19,7 +19,7 @@ import { TraceHash } from '../../sim/trace-hash.ts';
 import { faultSurface } from '../../sim/world.ts';
 import type { SimProgram } from '../../system-kind/sim-program.ts';
 import { createOperator } from '../cluster/operator.ts';
-import { algorithmNamed, lyingIn, rolesIn } from '../consensus/algorithms.ts';
+import { algorithmNamed, byzantineBehavioursOf, rolesIn } from '../consensus/algorithms.ts';
 import { memberSetsText } from '../consensus/invariants/differences.ts';
 import type { PeerMessage } from '../consensus/replica.ts';
 import { clientsKey, plainSignatures } from '../consensus/signatures.ts';
@@ -27,8 +27,8 @@ import { setText } from '../consensus/waiting.ts';
 import { shortestAttemptMs } from '../node/limits.ts';
 import type { Answer, Line, Time } from '../node/line.ts';
 import type { NodeStatus } from '../node/protocol.ts';
-import { QuorumLine } from '../node/quorum-line.ts';
-import { connectOver, type Patience, usualPatience } from '../node/session-client.ts';
+import { QuorumTransport } from '../node/quorum-line.ts';
+import { connectOver, defaultRetryPolicy, type RetryPolicy } from '../node/session-client.ts';
 import { ClientPort, portOf } from './clients.ts';
 import { DiskSpeed } from './disk-speed.ts';
 import { labelOf, type Traced } from './events.ts';
@@ -73,7 +73,7 @@ export class PortableCluster {
   readonly #members: MembersInForce;
   readonly #damaged: DamagedNodes;
   readonly #unused: Node[];
-  readonly #clientTimeouts: Required<Patience>;
+  readonly #clientTimeouts: Required<RetryPolicy>;
   readonly #queries: readonly string[] | undefined;
   /** The number of matching responses that a client needs; undefined if it trusts a single node. */
   readonly #agreeing: number | undefined;
@@ -177,7 +177,7 @@ export class PortableCluster {
     const agreeing = this.#agreeing;
     if (agreeing === undefined) return portOf(this.#ports, node).open();
     this.#clients += 1;
-    return new QuorumLine({
+    return new QuorumTransport({
       lines: this.#members.nodes.map((member) => portOf(this.#ports, member).open()),
       agreeing,
       client: `client ${this.#clients}`,
@@ -189,7 +189,7 @@ export class PortableCluster {
   /** Stops the network's background loss, duplication and reordering, and restores the default client timeouts. */
   calm(): void {
     this.#network.calm();
-    Object.assign(this.#clientTimeouts, usualPatience);
+    Object.assign(this.#clientTimeouts, defaultRetryPolicy);
     if (!this.#healsBandwidth) return;
     this.#network.unlimit();
     this.#diskSpeed.unlimit();
@@ -256,7 +256,7 @@ export class PortableCluster {
   #createWorld(setup: SimClusterOptions): World {
     const members = this.#members;
     const nodeOf = (name: Node): SimNode => this.node(name);
-    const lying = lyingIn(setup.program, setup.nodes);
+    const lying = byzantineBehavioursOf(setup.program, setup.nodes);
     return {
       ...faultSurface({
         nodeOf,

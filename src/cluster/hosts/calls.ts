@@ -3,7 +3,7 @@
  * Responses may arrive in any order.
  */
 
-import type { Ended, NodeCommand } from '../machine.ts';
+import type { ExitStatus, NodeCommand } from '../machine.ts';
 import type { Sockets } from '../network/direct-connections.ts';
 import type { FilteringHost } from '../network/packet-links.ts';
 import type { PortRange } from '../ports.ts';
@@ -50,7 +50,7 @@ export interface HostCalls extends Omit<FilteringHost, 'host'> {
   ): Promise<{ readonly pid: number; readonly signalSeenMs?: number }>;
   sockets(groups: readonly number[]): Promise<readonly Sockets[]>;
   /** Responds when the process exits. */
-  ended(pid: number): Promise<Ended>;
+  ended(pid: number): Promise<ExitStatus>;
   closeStdin(pid: number): Promise<void>;
   signal(pid: number, signal: NodeJS.Signals): Promise<void>;
   isSeen(pid: number, state: 'stopped' | 'going', withinMs: number): Promise<boolean>;
@@ -60,14 +60,14 @@ export interface HostCalls extends Omit<FilteringHost, 'host'> {
   files(): Promise<readonly string[]>;
   /** The chunk at this offset; empty at the end of the file. */
   read(file: string, from: number): Promise<string>;
-  /** Heartbeat. A host that receives nothing for `silenceMs` assumes that the harness has died. */
+  /** Heartbeat. A host that receives nothing for `heartbeatTimeoutMs` assumes that the harness has died. */
   ping(): Promise<void>;
 }
 
 export const pingEveryMs = 5_000;
-export const silenceMs = 20_000;
+export const heartbeatTimeoutMs = 20_000;
 
-export interface Question {
+export interface HostRequest {
   readonly id: number;
   readonly call: keyof HostCalls;
   readonly args: readonly unknown[];

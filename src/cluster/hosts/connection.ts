@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
-import { type HostCalls, pingEveryMs, type Question, type Reply } from './calls.ts';
+import { type HostCalls, type HostRequest, pingEveryMs, type Reply } from './calls.ts';
 
 /** Prefers Dissent at the same path as locally, as on a shared disk, then tries the PATH. */
 const findDissent = `
@@ -35,7 +35,7 @@ const options = [
 
 export interface Connection {
   readonly host: string;
-  readonly ask: <Call extends keyof HostCalls>(
+  readonly rpc: <Call extends keyof HostCalls>(
     call: Call,
     ...args: Parameters<HostCalls[Call]>
   ) => ReturnType<HostCalls[Call]>;
@@ -103,17 +103,17 @@ export function connectHost(host: string): Connection {
       reject(new HarnessFailure(`${host}: ${closeReason}`));
     pending.clear();
   });
-  const ask = (call: Question['call'], ...args: readonly unknown[]): Promise<unknown> =>
+  const ask = (call: HostRequest['call'], ...args: readonly unknown[]): Promise<unknown> =>
     new Promise((resolve, reject) => {
       if (closeReason !== undefined) return reject(new HarnessFailure(`${host}: ${closeReason}`));
       count += 1;
       pending.set(count, { resolve, reject });
-      child.stdin.write(`${JSON.stringify({ id: count, call, args } satisfies Question)}\n`);
+      child.stdin.write(`${JSON.stringify({ id: count, call, args } satisfies HostRequest)}\n`);
     });
   const ping = setInterval(() => void ask('ping').catch(() => undefined), pingEveryMs).unref();
   return {
     host,
-    ask: ask as Connection['ask'],
+    rpc: ask as Connection['rpc'],
     broken: new Promise((resolve) => {
       void ended.then(() => {
         clearInterval(ping);

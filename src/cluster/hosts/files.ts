@@ -5,9 +5,9 @@ import { mkdir, open, readdir, stat } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import type { Connection } from './connection.ts';
-import { packed, pieceBytes, unpacked } from './pieces.ts';
+import { chunkBytes, decodeChunk, encodeChunk } from './pieces.ts';
 
-type Rpc = Connection['ask'];
+type Rpc = Connection['rpc'];
 
 /** Downloads the files under the host's `root` into `folder`. */
 export async function collect(rpc: Rpc, root: string, folder: string): Promise<void> {
@@ -16,7 +16,7 @@ export async function collect(rpc: Rpc, root: string, folder: string): Promise<v
     await mkdir(dirname(to), { recursive: true });
     await using file = await open(to, 'w');
     for (let from = 0; ; ) {
-      const chunk = unpacked(await rpc('read', join(root, path), from));
+      const chunk = decodeChunk(await rpc('read', join(root, path), from));
       if (chunk.length === 0) break;
       await file.write(chunk);
       from += chunk.length;
@@ -35,10 +35,10 @@ async function send(rpc: Rpc, from: string, to: string): Promise<void> {
   await using file = await open(from);
   const { mode } = await file.stat();
   for (let offset = 0; ; ) {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(pieceBytes), 0, pieceBytes, offset);
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(chunkBytes), 0, chunkBytes, offset);
     // An empty file must be created too.
     if (bytesRead > 0 || offset === 0) {
-      await rpc('put', to, offset, packed(buffer.subarray(0, bytesRead)), mode & 0o777);
+      await rpc('put', to, offset, encodeChunk(buffer.subarray(0, bytesRead)), mode & 0o777);
     }
     if (bytesRead === 0) return;
     offset += bytesRead;

@@ -6,7 +6,7 @@ import { executableIn, isExecutable } from '../executable.ts';
 import type { NodeCommand } from '../machine.ts';
 
 /** One message per missing program or file. */
-export function missingHere(
+export function missingFiles(
   { file, cwd = '.', env }: NodeCommand,
   files: readonly string[],
 ): readonly string[] {

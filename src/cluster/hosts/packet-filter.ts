@@ -7,8 +7,8 @@ import { connect, isIPv4, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { execa } from 'execa';
 import type { Address } from '#packages/core/address';
-import { afterwards } from '../afterwards.ts';
-import type { Blocked, Echo } from '../network/packet-links.ts';
+import { runOnExit } from '../afterwards.ts';
+import type { Blocked, ConnectResult } from '../network/packet-links.ts';
 
 export interface PacketFilter {
   /** Replaces the set of blocked sources. */
@@ -67,7 +67,7 @@ export async function openPacketFilter(): Promise<PacketFilter> {
     `add table ${table}\nadd chain ${chain} { type filter hook input priority -200; policy accept; }\n`,
   );
   return {
-    close: afterwards(['nft', 'delete', 'table', ...table.split(' ')], asRoot),
+    close: runOnExit(['nft', 'delete', 'table', ...table.split(' ')], asRoot),
     block: (sources) =>
       load(
         [
@@ -79,10 +79,10 @@ export async function openPacketFilter(): Promise<PacketFilter> {
   };
 }
 
-export const echoFrom = ({ host, port }: Address, withinMs: number): Promise<Echo> =>
+export const probeConnect = ({ host, port }: Address, withinMs: number): Promise<ConnectResult> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, timeout: withinMs });
-    const end = (result: Echo): void => {
+    const end = (result: ConnectResult): void => {
       socket.destroy();
       resolve(result);
     };

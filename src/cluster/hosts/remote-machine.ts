@@ -40,7 +40,7 @@ async function hello(connection: Connection): Promise<HostInfo> {
       reject(new Error(`no answer in ${handshakeTimeoutMs / 1000} s`)),
     );
   });
-  const info = await Promise.race([connection.ask('hello'), timedOut]);
+  const info = await Promise.race([connection.rpc('hello'), timedOut]);
   assertCompatible(info);
   return info;
 }
@@ -53,21 +53,21 @@ const encodeCommand = ({ env, ...command }: NodeCommand): SentCommand => ({
 });
 
 const runningOn = (
-  { ask }: Connection,
+  { rpc }: Connection,
   { pid, ...times }: Pick<Running, 'pid' | 'signalSeenMs'>,
 ): Running => ({
   pid,
   ...times,
   // A host kills its processes when it loses the connection.
-  ended: ask('ended', pid).catch(() => ({ code: null, signal: 'SIGKILL' })),
-  closeStdin: () => void ask('closeStdin', pid).catch(() => undefined),
-  signal: (signal) => void ask('signal', pid, signal).catch(() => undefined),
-  isSeen: (state, withinMs) => ask('isSeen', pid, state, withinMs),
-  isEmpty: (withinMs) => ask('isEmpty', pid, withinMs).catch(() => true),
+  ended: rpc('ended', pid).catch(() => ({ code: null, signal: 'SIGKILL' })),
+  closeStdin: () => void rpc('closeStdin', pid).catch(() => undefined),
+  signal: (signal) => void rpc('signal', pid, signal).catch(() => undefined),
+  isSeen: (state, withinMs) => rpc('isSeen', pid, state, withinMs),
+  isEmpty: (withinMs) => rpc('isEmpty', pid, withinMs).catch(() => true),
 });
 
 function machineOver(connection: Connection, info: HostInfo, folder: string): RemoteMachine {
-  const { host, ask, broken, close } = connection;
+  const { host, rpc, broken, close } = connection;
   const { root, address, node } = info;
   const path = (file: string): string => join(root, relative(folder, file));
   const request = async (url: string, init: RequestInit): Promise<Response> => {
@@ -75,7 +75,7 @@ function machineOver(connection: Connection, info: HostInfo, folder: string): Re
     const timeout = new Promise<never>((_, reject) => {
       init.signal?.addEventListener('abort', () => reject(init.signal?.reason as Error));
     });
-    const response = ask('fetch', init.method ?? 'GET', url, ...body);
+    const response = rpc('fetch', init.method ?? 'GET', url, ...body);
     const { status, text } = await Promise.race([response, timeout]);
     return new Response(status === 204 ? null : text, { status });
   };
@@ -85,11 +85,11 @@ function machineOver(connection: Connection, info: HostInfo, folder: string): Re
     address,
     node,
     path,
-    proxies: connectProxies(info.proxies, { timeoutMs: limits.proxyAnswer, fetch: request }),
-    mainFile: (name) => ask('mainFile', name),
+    proxies: connectProxies(info.proxies, { timeoutMs: limits.proxyRequest, fetch: request }),
+    mainFile: (name) => rpc('mainFile', name),
     async home(from, files) {
-      const remoteHome = await ask('home', resolve(from), files !== undefined);
-      await copyFiles(ask, files ?? [], {
+      const remoteHome = await rpc('home', resolve(from), files !== undefined);
+      await copyFiles(rpc, files ?? [], {
         folder: resolve(from),
         to: remoteHome,
         runFolder: folder,
@@ -97,21 +97,21 @@ function machineOver(connection: Connection, info: HostInfo, folder: string): Re
       return remoteHome;
     },
     missing: async (command, files) =>
-      (await ask('missing', encodeCommand(command), files)).map((one) => `${host}: ${one}`),
-    sockets: (groups) => ask('sockets', groups),
-    openFilter: () => ask('openFilter'),
-    block: (sources) => ask('block', sources),
-    echoes: (addresses, withinMs) => ask('echoes', addresses, withinMs),
-    makeFolder: (one) => ask('makeFolder', path(one)),
-    write: (file, text) => ask('write', path(file), text),
-    remove: (one) => ask('remove', path(one)),
-    lastLines: (file, count) => ask('lastLines', path(file), count).catch(() => []),
-    freePorts: (count, range) => ask('freePorts', count, ...(range === undefined ? [] : [range])),
+      (await rpc('missing', encodeCommand(command), files)).map((one) => `${host}: ${one}`),
+    sockets: (groups) => rpc('sockets', groups),
+    openFilter: () => rpc('openFilter'),
+    block: (sources) => rpc('block', sources),
+    echoes: (addresses, withinMs) => rpc('echoes', addresses, withinMs),
+    makeFolder: (one) => rpc('makeFolder', path(one)),
+    write: (file, text) => rpc('write', path(file), text),
+    remove: (one) => rpc('remove', path(one)),
+    lastLines: (file, count) => rpc('lastLines', path(file), count).catch(() => []),
+    freePorts: (count, range) => rpc('freePorts', count, ...(range === undefined ? [] : [range])),
     launch: async (name, command, logFile) =>
-      runningOn(connection, await ask('launch', name, encodeCommand(command), path(logFile))),
+      runningOn(connection, await rpc('launch', name, encodeCommand(command), path(logFile))),
     async [Symbol.asyncDispose]() {
       // An unreachable host has already been reported through `broken`.
-      await collect(ask, root, folder).catch(() => undefined);
+      await collect(rpc, root, folder).catch(() => undefined);
       await close();
     },
   };

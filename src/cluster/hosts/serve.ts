@@ -8,22 +8,33 @@ import { mkdir, mkdtemp, open, readdir, symlink, writeFile } from 'node:fs/promi
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterwards } from '../afterwards.ts';
+import { runOnExit } from '../afterwards.ts';
 import { startGuardian } from '../guardian.ts';
 import { type Machine, type NodeCommand, type Running, thisMachine } from '../machine.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';
-import { type HostCalls, type Question, type Reply, type SentCommand, silenceMs } from './calls.ts';
-import { missingHere } from './missing.ts';
-import { echoFrom, openPacketFilter, ownAddresses, type PacketFilter } from './packet-filter.ts';
-import { packed, pieceBytes, unpacked } from './pieces.ts';
+import {
+  type HostCalls,
+  type HostRequest,
+  heartbeatTimeoutMs,
+  type Reply,
+  type SentCommand,
+} from './calls.ts';
+import { missingFiles } from './missing.ts';
+import {
+  openPacketFilter,
+  ownAddresses,
+  type PacketFilter,
+  probeConnect,
+} from './packet-filter.ts';
+import { chunkBytes, decodeChunk, encodeChunk } from './pieces.ts';
 
 /** Busy hosts are slow to start anything. */
 const startMs = 40_000;
 
 async function readChunk(path: string, from: number): Promise<string> {
   await using file = await open(path);
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(pieceBytes), 0, pieceBytes, from);
-  return packed(buffer.subarray(0, bytesRead));
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(chunkBytes), 0, chunkBytes, from);
+  return encodeChunk(buffer.subarray(0, bytesRead));
 }
 
 async function filesBelow(root: string): Promise<readonly string[]> {
@@ -64,9 +75,9 @@ const callsOf = (machine: Machine, copies: string, programs: Map<number, Running
     },
     async put(file, from, text, mode) {
       await mkdir(dirname(file), { recursive: true });
-      await writeFile(file, unpacked(text), { mode, flag: from === 0 ? 'w' : 'a' });
+      await writeFile(file, decodeChunk(text), { mode, flag: from === 0 ? 'w' : 'a' });
     },
-    missing: async (command, files) => missingHere(decodeCommand(command), files),
+    missing: async (command, files) => missingFiles(decodeCommand(command), files),
     async launch(node, command, logFile) {
       const running = await machine.launch(node, decodeCommand(command), logFile);
       const { pid, signalSeenMs } = running;
@@ -102,11 +113,11 @@ function filterCalls(harness: string): FilterCalls & { readonly closeFilter: () 
       await filter?.block(sources);
     },
     echoes: (addresses, withinMs) =>
-      Promise.all(addresses.map((address) => echoFrom(address, withinMs))),
+      Promise.all(addresses.map((address) => probeConnect(address, withinMs))),
   };
 }
 
-async function dispatch(calls: HostCalls, { id, call, args }: Question): Promise<Reply> {
+async function dispatch(calls: HostCalls, { id, call, args }: HostRequest): Promise<Reply> {
   try {
     const handler = calls[call] as (...args: readonly unknown[]) => Promise<unknown>;
     return { id, value: await handler(...args) };
@@ -123,7 +134,7 @@ export async function serveHost(version: string): Promise<never> {
   const [harness = '', , address = '127.0.0.1'] = (process.env['SSH_CONNECTION'] ?? '').split(' ');
   const tempDir = await mkdtemp(join(tmpdir(), 'dissent-host-'));
   // Retry once: if this process was killed, its children may still be writing.
-  const remove = afterwards(['sh', '-c', 'rm -rf "$0" || { sleep 1; rm -rf "$0"; }', tempDir]);
+  const remove = runOnExit(['sh', '-c', 'rm -rf "$0" || { sleep 1; rm -rf "$0"; }', tempDir]);
   const root = join(tempDir, 'run');
   await mkdir(root);
   // As with npx at the harness, `node` in a user's command is the one that runs Dissent.
@@ -162,12 +173,12 @@ export async function serveHost(version: string): Promise<never> {
     hello: () => Promise.resolve(info),
     files: () => filesBelow(root),
   };
-  const heartbeatTimeout = setTimeout(() => void shutDown(1), silenceMs);
+  const heartbeatTimeout = setTimeout(() => void shutDown(1), heartbeatTimeoutMs);
   process.stdout.on('error', () => void shutDown(1));
   const lines = createInterface({ input: process.stdin });
   lines.on('line', (line) => {
     heartbeatTimeout.refresh();
-    void dispatch(calls, JSON.parse(line) as Question).then((reply) =>
+    void dispatch(calls, JSON.parse(line) as HostRequest).then((reply) =>
       process.stdout.write(`${JSON.stringify(reply)}\n`),
     );
   });

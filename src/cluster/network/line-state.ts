@@ -13,7 +13,7 @@ import type { CutStyle, LinkQuality } from '#nemesis/world/world';
 import { sharedPrefix } from '#packages/toxiproxy-server/toxics/bandwidth';
 import type { Direction, Toxic, ToxicState } from '../toxiproxy/toxic.ts';
 
-export type Want =
+export type LinkFault =
   | { readonly kind: 'cut'; readonly style: CutStyle }
   | { readonly kind: 'quality'; readonly quality: LinkQuality };
 
@@ -28,10 +28,10 @@ const strength: readonly CutStyle[] = ['hold', 'drop', 'refuse'];
 export const strongest = (styles: readonly CutStyle[]): CutStyle | undefined =>
   strength.findLast((style) => styles.includes(style));
 
-const stylesOf = (faults: readonly Want[]): readonly CutStyle[] =>
+const stylesOf = (faults: readonly LinkFault[]): readonly CutStyle[] =>
   faults.flatMap((fault) => (fault.kind === 'cut' ? [fault.style] : []));
 
-const qualitiesOf = (faults: readonly Want[]): readonly LinkQuality[] =>
+const qualitiesOf = (faults: readonly LinkFault[]): readonly LinkQuality[] =>
   faults.flatMap((fault) => (fault.kind === 'quality' ? [fault.quality] : []));
 
 const sum = (values: readonly (number | undefined)[]): number =>
@@ -44,12 +44,12 @@ function least(values: readonly (number | undefined)[]): number | undefined {
 }
 
 /** A message arrives only if no fault loses it. */
-export const lossOf = (faults: readonly Want[]): number =>
+export const lossOf = (faults: readonly LinkFault[]): number =>
   1 - qualitiesOf(faults).reduce((arrives, { loss = 0 }) => arrives * (1 - loss), 1);
 
 /** A latency toxic varies around its latency, whereas a quality's jitter is added to it. */
 function qualityToxics(
-  faults: readonly Want[],
+  faults: readonly LinkFault[],
   channel: string | undefined,
 ): readonly (readonly [string, Toxic])[] {
   const qualities = qualitiesOf(faults);
@@ -81,8 +81,8 @@ function qualityToxics(
  * The state of the route's proxy under these faults. `isStalled`: a loss is currently stalling it. `channel`: for a one-way route, the
  * name under which all its connections share the bandwidth, even across proxies.
  */
-export function wantedState(
-  faults: readonly Want[],
+export function desiredState(
+  faults: readonly LinkFault[],
   isStalled: boolean,
   directions: readonly Direction[],
   channel?: string,

@@ -8,15 +8,15 @@ import { type Random, stream } from '#packages/core/random/random';
 import { limits } from '../limits.ts';
 import type { Direction, ToxicState } from '../toxiproxy/toxic.ts';
 import {
+  desiredState,
   type LineState,
+  type LinkFault,
   lossOf,
   sameState,
   sameToxic,
   stateText,
-  type Want,
-  wantedState,
 } from './line-state.ts';
-import { stallInTurn } from './stalls.ts';
+import { alternateStalls } from './stalls.ts';
 
 /** The proxy of one route. Every method rejects if the proxy server did not apply the change. */
 export interface LineProxy {
@@ -33,14 +33,14 @@ export interface LineProxy {
 }
 
 /** By route: the state that was read back. */
-export type Seen = Readonly<Record<string, string>>;
+export type ObservedStates = Readonly<Record<string, string>>;
 
 export interface Lines {
   /** Partitions accumulate; a quality replaces the owner's previous one. */
-  want(owner: string, names: readonly string[], want: Want): Promise<Seen>;
+  want(owner: string, names: readonly string[], want: LinkFault): Promise<ObservedStates>;
   heal(owner: string): Promise<void>;
   /** Breaks the connections once. */
-  reset(names: readonly string[]): Promise<Seen>;
+  reset(names: readonly string[]): Promise<ObservedStates>;
   /** Stops the background loss simulation. The proxies stay as they are. */
   stop(): void;
 }
@@ -149,7 +149,7 @@ class Line {
   }
 
   /** `exclusively` serialises actions on this route. */
-  async settle(faults: () => readonly Want[], exclusively: Exclusively): Promise<string> {
+  async settle(faults: () => readonly LinkFault[], exclusively: Exclusively): Promise<string> {
     const loss = lossOf(faults());
     if (loss !== (this.#activeLoss?.loss ?? 0)) {
       this.stop();
@@ -164,8 +164,8 @@ class Line {
   }
 
   /** A toxic resets the connections that carry data; disabling the proxy closes the idle ones. */
-  async reset(faults: readonly Want[]): Promise<string> {
-    const want = wantedState(faults, this.#isStalled, this.#directions, this.#channel);
+  async reset(faults: readonly LinkFault[]): Promise<string> {
+    const want = desiredState(faults, this.#isStalled, this.#directions, this.#channel);
     if (!want.enabled) return 'disabled: there is no connection';
     await reconcile(this.#proxy, this.#name, {
       enabled: true,
@@ -181,12 +181,12 @@ class Line {
     this.#activeLoss = undefined;
   }
 
-  async #apply(faults: readonly Want[]): Promise<string> {
-    const want = wantedState(faults, this.#isStalled, this.#directions, this.#channel);
+  async #apply(faults: readonly LinkFault[]): Promise<string> {
+    const want = desiredState(faults, this.#isStalled, this.#directions, this.#channel);
     return stateText(await reconcile(this.#proxy, this.#name, want));
   }
 
-  #startLoss(loss: number, faults: () => readonly Want[], exclusively: Exclusively): void {
+  #startLoss(loss: number, faults: () => readonly LinkFault[], exclusively: Exclusively): void {
     const over = new AbortController();
     this.#activeLoss = { loss, over };
     const setStalled = (stalled: boolean) =>
@@ -196,7 +196,7 @@ class Line {
         this.#isStalled = stalled;
         await this.#apply(faults());
       });
-    stallInTurn(loss, this.#random, setStalled, over.signal).catch((error: unknown) => {
+    alternateStalls(loss, this.#random, setStalled, over.signal).catch((error: unknown) => {
       this.#lossError = error;
     });
   }
@@ -214,7 +214,7 @@ export function proxiedLines(
   seed: number,
   scope?: string,
 ): Lines {
-  const claims = new Claims<Want>();
+  const claims = new Claims<LinkFault>();
   const serialize = serial();
   const lines = new Map(
     [...proxies].map(([name, proxy]) => {

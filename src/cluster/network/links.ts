@@ -9,7 +9,7 @@ import type { Lines } from './lines.ts';
 export const linkName = ({ from, to }: Link): string => `${from}->${to}`;
 
 /** Throws Unavailable for duplication and reordering, which a byte stream cannot have. */
-export function refuseImpossible({ duplicates = 0, reordered = 0 }: LinkQuality): void {
+export function assertPossibleOverTcp({ duplicates = 0, reordered = 0 }: LinkQuality): void {
   if (duplicates === 0 && reordered === 0) return;
   throw new Unavailable(
     'links between real processes are TCP, which neither duplicates nor reorders; only the simulator does that',
@@ -20,7 +20,7 @@ export function refuseImpossible({ duplicates = 0, reordered = 0 }: LinkQuality)
 export const linksOver = (lines: Lines): World['links'] => ({
   cut: (owner, links, style) => lines.want(owner, links.map(linkName), { kind: 'cut', style }),
   async degrade(owner, links, quality) {
-    refuseImpossible(quality);
+    assertPossibleOverTcp(quality);
     return lines.want(owner, links.map(linkName), { kind: 'quality', quality });
   },
   reset: (links) => lines.reset(links.map(linkName)),

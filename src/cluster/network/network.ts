@@ -31,7 +31,7 @@ export interface NetworkRequest extends NetworkOptions {
   /** As in `Program`. */
   readonly listeners: readonly string[];
   readonly answersPeers: boolean;
-  readonly mayGoAround: boolean;
+  readonly mayBypassProxies: boolean;
   readonly here: Machine;
   readonly guardian: Pick<Guardian, 'guard'>;
   /** The run folder. */

@@ -18,7 +18,7 @@ export interface Blocked {
 }
 
 /** The result of a TCP connection attempt; `silent` is a timeout. */
-export type Echo = 'open' | 'refused' | 'silent';
+export type ConnectResult = 'open' | 'refused' | 'silent';
 
 export interface FilteringHost {
   readonly host: string;
@@ -29,13 +29,13 @@ export interface FilteringHost {
   openFilter(): Promise<{ readonly addresses: readonly string[]; readonly harness: string }>;
   /** Replaces the set of blocked sources. */
   block(sources: readonly Blocked[]): Promise<void>;
-  echoes(from: readonly Address[], withinMs: number): Promise<readonly Echo[]>;
+  echoes(from: readonly Address[], withinMs: number): Promise<readonly ConnectResult[]>;
 }
 
 /** A node's host and listening addresses. */
 export interface FilteredNode {
   readonly host: FilteringHost;
-  readonly doors: readonly Address[];
+  readonly listeners: readonly Address[];
 }
 
 /** A handshake takes one round trip, so a link that is silent for this long counts as blocked. */
@@ -115,7 +115,7 @@ class PacketLinks implements Pick<World['links'], 'cut' | 'heal'> {
    * Throws Unavailable unless the nodes are fully connected: otherwise a failed probe would prove
    * nothing.
    */
-  async tryOut(): Promise<void> {
+  async verifyConnectivity(): Promise<void> {
     await all(
       [...this.#links.values()].map(async (link) => {
         if ((await this.#probe(link, reachableTimeoutMs)) !== 'silent') return;
@@ -176,8 +176,8 @@ class PacketLinks implements Pick<World['links'], 'cut' | 'heal'> {
    * The best result over all the target's ports. A reachable host refuses connections to a closed
    * port.
    */
-  async #probe({ from, to }: Link, withinMs: number): Promise<Echo> {
-    const listeners = this.#nodes.get(to)?.doors ?? [];
+  async #probe({ from, to }: Link, withinMs: number): Promise<ConnectResult> {
+    const listeners = this.#nodes.get(to)?.listeners ?? [];
     const results = (await this.#nodes.get(from)?.host.echoes(listeners, withinMs)) ?? [];
     return (
       results.find((one) => one === 'open') ?? results.find((one) => one === 'refused') ?? 'silent'
@@ -206,7 +206,7 @@ export function replaceable(
 /** Throws Unavailable if packet filters cannot partition these nodes. */
 export async function packetLinks(nodes: ReadonlyMap<Node, FilteredNode>): Promise<World['links']> {
   const links = new PacketLinks(nodes, await openAll(nodes));
-  await links.tryOut();
+  await links.verifyConnectivity();
   return {
     cut: (owner, on, style) => links.cut(owner, on, style),
     heal: (owner) => links.heal(owner),

@@ -52,12 +52,12 @@ class BypassWatch {
   constructor(links: readonly Link[], evidence: Evidence) {
     this.#links = links;
     this.#evidence = evidence;
-    // If the inspection fails, the next explicit `look` reports the error.
-    this.#timer = setInterval(() => void this.look().catch(() => undefined), pollMs);
+    // If the inspection fails, the next explicit `inspect` reports the error.
+    this.#timer = setInterval(() => void this.inspect().catch(() => undefined), pollMs);
     this.#timer.unref();
   }
 
-  async look(): Promise<DirectConnection | undefined> {
+  async inspect(): Promise<DirectConnection | undefined> {
     if (this.#found === undefined) {
       const direct = await this.#evidence.direct();
       this.#found ??= direct.find((one) => isBetween(this.#links, one));
@@ -91,7 +91,7 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
     watches.get(owner)?.stop();
     const watch = new BypassWatch(on, evidence);
     watches.set(owner, watch);
-    const bypass = await watch.look();
+    const bypass = await watch.inspect();
     if (bypass !== undefined) throw new Error(directText(bypass));
     return result;
   };
@@ -102,7 +102,7 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
     async heal(owner) {
       const watch = watches.get(owner);
       watches.delete(owner);
-      const inspection = watch?.look();
+      const inspection = watch?.inspect();
       watch?.stop();
       await Promise.all([inspection, links.heal(owner)]);
       const bypass = await inspection;

@@ -50,11 +50,13 @@ export async function proxyNetwork(
   owner.defer(() => lines.stop());
   const evidence = await proxyEvidence(plan, servers, request.pidOf);
   const [links, replace] = replaceable(
-    request.mayGoAround ? provenLinks(linksOver(lines), evidence) : linksOver(lines),
+    request.mayBypassProxies ? provenLinks(linksOver(lines), evidence) : linksOver(lines),
   );
   const filtered = [...plan.nodes.values()].flatMap(({ node, peerListen, clientListen }, i) => {
     const host = remotes[i];
-    return host === undefined ? [] : [[node, { host, doors: [peerListen, clientListen] }] as const];
+    return host === undefined
+      ? []
+      : [[node, { host, listeners: [peerListen, clientListen] }] as const];
   });
   const cutPackets = async () => replace(await packetLinks(new Map(filtered)));
   return {

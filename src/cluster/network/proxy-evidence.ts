@@ -3,14 +3,14 @@
 import type { Link, Node } from '#nemesis/world/world';
 import type { Machine } from '../machine.ts';
 import { type ClusterPlan, orderedPairs } from '../plan.ts';
-import type { Carried, Proxies } from '../toxiproxy/proxies.ts';
+import type { ByteCounts, Proxies } from '../toxiproxy/proxies.ts';
 import { directConnections, type NodeSockets } from './direct-connections.ts';
 import { linkName } from './links.ts';
 import type { Evidence } from './proven-links.ts';
 import { socketTable, type TcpSocket } from './socket-table.ts';
 
 type Servers = ReadonlyMap<Machine, Proxies>;
-type Counts = () => Promise<ReadonlyMap<string, Carried> | undefined>;
+type Counts = () => Promise<ReadonlyMap<string, ByteCounts> | undefined>;
 
 const identityOf = ({ local, remote }: TcpSocket): string =>
   [local, remote]
@@ -24,7 +24,7 @@ const identityOf = ({ local, remote }: TcpSocket): string =>
  */
 function connectionCounts(proxies: ClusterPlan['proxies']): Counts {
   const earlier = new Set(socketTable()?.map(identityOf));
-  const used = new Map<string, Carried>();
+  const used = new Map<string, ByteCounts>();
   return async () => {
     const sockets = socketTable();
     if (sockets === undefined) return undefined;

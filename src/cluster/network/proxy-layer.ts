@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Node } from '#nemesis/world/world';
 import { limits } from '../limits.ts';
 import type { Machine } from '../machine.ts';
-import { type Places, planCluster, portsNeeded } from '../plan.ts';
+import { type Placement, planCluster, portsNeeded } from '../plan.ts';
 import { reservePorts } from '../ports.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';
 import { connectProxies, type Proxies } from '../toxiproxy/proxies.ts';
@@ -18,7 +18,7 @@ import { createProxies, type ProxyFleet } from './proxy-fleet.ts';
 
 export interface Layout {
   readonly machines: ReadonlyMap<Node, Machine>;
-  /** As in `Places`. */
+  /** As in `Placement`. */
   readonly isRouted?: true;
   /** The Toxiproxy servers of remote hosts. */
   readonly servers?: ReadonlyMap<Machine, Proxies>;
@@ -53,7 +53,7 @@ async function planWithFreePorts(
   owner: AsyncDisposableStack,
 ) {
   const { here, listeners, folder, ports: range } = request;
-  const places: Places = { here, nodes: machines, listeners, ...(isRouted && { isRouted }) };
+  const places: Placement = { here, nodes: machines, listeners, ...(isRouted && { isRouted }) };
   const remotes = [...(servers?.keys() ?? [])];
   // Namespaces publish their ports on this host, so they share its pool of free ports.
   const local = [...new Set([here, ...machines.values()])].filter((one) => !remotes.includes(one));
@@ -81,7 +81,7 @@ export async function startProxyLayer(
   void toxiproxy.died.then(request.onHarnessFailure);
   signal.throwIfAborted();
   const servers = new Map<Machine, Proxies>([
-    [here, connectProxies(toxiproxy.url, { timeoutMs: limits.proxyAnswer })],
+    [here, connectProxies(toxiproxy.url, { timeoutMs: limits.proxyRequest })],
     ...(layout.servers ?? []),
   ]);
   const fleetOf = new Map<string, ProxyFleet>();

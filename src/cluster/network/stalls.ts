@@ -31,7 +31,7 @@ export function passMs(loss: number, random: Random): number {
  * Alternates between stalling and passing until aborted. The link must already be stalled. Rejects
  * if `setStalled` does.
  */
-export async function stallInTurn(
+export async function alternateStalls(
   loss: number,
   random: Random,
   setStalled: (stalled: boolean) => Promise<void>,

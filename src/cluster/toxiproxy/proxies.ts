@@ -43,11 +43,11 @@ export interface Proxies {
   reset(): Promise<void>;
   version(): Promise<string>;
   /** By proxy, the bytes forwarded; undefined if the server has no metrics. Upstream Toxiproxy counts a connection only when it ends. */
-  carried(): Promise<ReadonlyMap<string, Carried> | undefined>;
+  carried(): Promise<ReadonlyMap<string, ByteCounts> | undefined>;
 }
 
 /** Bytes since the proxy was created, by direction. */
-export type Carried = Readonly<Record<Direction, number>>;
+export type ByteCounts = Readonly<Record<Direction, number>>;
 
 /** `timeoutMs` limits each request (default 5000), and `fetch` replaces the transport. */
 export function connectProxies(
@@ -103,8 +103,8 @@ export function connectProxies(
 const sample =
   /^toxiproxy_proxy_sent_bytes_total\{direction="(upstream|downstream)",.*\bproxy="([^"]*)".*\} (\S+)$/gm;
 
-function carriedIn(metrics: string): ReadonlyMap<string, Carried> {
-  const found = new Map<string, Carried>();
+function carriedIn(metrics: string): ReadonlyMap<string, ByteCounts> {
+  const found = new Map<string, ByteCounts>();
   for (const [, direction = '', name = '', bytes] of metrics.matchAll(sample)) {
     const known = found.get(name) ?? { upstream: 0, downstream: 0 };
     found.set(name, { ...known, [direction]: Number(bytes) });

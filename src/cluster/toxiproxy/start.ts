@@ -241,7 +241,7 @@ function kill(pid: number): void {
 const logTailBytes = 2000;
 
 /** The tail of a log, or the start of a Go panic, which long goroutine dumps may follow. */
-export function lastWords(log: string): string {
+export function logExcerpt(log: string): string {
   const panic = /^(?:panic|fatal error): /m.exec(log);
   const from = panic === null ? -logTailBytes : panic.index;
   return log.slice(from).slice(0, logTailBytes).trim() || '(none)';
@@ -269,7 +269,7 @@ async function openLog(file: string | undefined) {
   await once(stream, 'open');
   return {
     stream,
-    lastLines: (): string => lastWords(readTail(path)),
+    lastLines: (): string => logExcerpt(readTail(path)),
     dispose: (): void => {
       stream.destroy();
       if (folder !== undefined) rmSync(folder, { recursive: true, force: true });

@@ -9,7 +9,7 @@ import { coverageOf } from '#packages/core/metrics/coverage';
 import { playedFaultsOf } from '#packages/core/metrics/fault-windows';
 import type { Measured } from '#packages/core/metrics/measure';
 import { type PlayedFault, standstills } from '#packages/core/metrics/standstills';
-import { canGoOn } from '#packages/core/roles';
+import { canMakeProgress } from '#packages/core/roles';
 import { type Stall, stallIn, stallMsOf } from '../../system-kind/stall.ts';
 import { systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
@@ -195,7 +195,7 @@ export function unservedNodes({ history, spec }: Pick<FinishedRun, 'history' | '
   const clientNodes = roles.servers.slice(0, spec.clients);
   const ended = new Set(endsFromOutside({ history }).map(({ node }) => node));
   const left = members.filter((node) => !ended.has(node));
-  if (!canGoOn(left, roles)) return [];
+  if (!canMakeProgress(left, roles)) return [];
   return clientNodes.filter((node) => known.has(node) && !served.has(node) && !ended.has(node));
 }
 

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Call, Connection, Outcome } from '#packages/core/client/connection';
 import { Interrupted } from '#packages/core/errors';
 import { createKv } from '#packages/core/kv/kv';
-import { allAlike, canGoOn, type Roles } from '#packages/core/roles';
+import { canMakeProgress, type Roles, uniformRoles } from '#packages/core/roles';
 import type { Marker } from '#workloads/native';
 import type { RunningSystem, Session } from '../../system-kind/system.ts';
 import { checkNativeClient, nativeWorkloadNamed } from './native-check.ts';
@@ -194,7 +194,9 @@ async function afterKill(
   await world.processes.kill('check', killed);
   try {
     const rest = world.nodes.filter((node) => node !== killed);
-    const other = canGoOn(rest, roles) ? roles.servers.find((node) => node !== killed) : undefined;
+    const other = canMakeProgress(rest, roles)
+      ? roles.servers.find((node) => node !== killed)
+      : undefined;
     const problem = other === undefined ? undefined : await reads(other);
     if (problem !== undefined) return problem;
   } finally {
@@ -209,7 +211,7 @@ export async function checkAdapter(
   signal: AbortSignal,
   onCheck: (check: AdapterCheck) => void,
   nativeWorkloads: readonly string[] = [],
-  roles: Roles = allAlike(system.world.nodes),
+  roles: Roles = uniformRoles(system.world.nodes),
   survivesKills = true,
 ): Promise<readonly AdapterCheck[]> {
   const checks: AdapterCheck[] = [];

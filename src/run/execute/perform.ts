@@ -10,7 +10,7 @@ import {
   stagger,
   timeLimit,
 } from '#packages/core/generator/index';
-import { canGoOn } from '#packages/core/roles';
+import { canMakeProgress } from '#packages/core/roles';
 import type { Workload } from '#workloads/workload';
 import type { Stage } from '../../system-kind/stage.ts';
 import { stallRemark } from '../../system-kind/stall.ts';
@@ -210,7 +210,7 @@ async function checkLiveness(
 ): Promise<void> {
   const { spec, stage, recorder, control } = run;
   const roles = rolesOf(spec, stage.system.world.nodes);
-  if (!canGoOn(nodes, roles)) return;
+  if (!canMakeProgress(nodes, roles)) return;
   // The recovery timeout has already expired, which decides the verdict. A second wait could take minutes.
   const history = recorder.operations;
   if (stage.isWaitingCostly && unservedNodes({ spec, history }).length > 0) return traffic.record();

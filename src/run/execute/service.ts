@@ -3,7 +3,7 @@
 import type { Service } from '#nemesis/schedule/turns';
 import type { History, Operation } from '#packages/core/history/operation';
 import { isRefusal } from '#packages/core/history/refusal';
-import { binWidthMs, isAsUsual } from '#packages/core/metrics/failover';
+import { binWidthMs, isAtBaseline } from '#packages/core/metrics/failover';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 
@@ -55,7 +55,7 @@ export function watchService(
         recent.filter(({ time }) => time >= startNs && time < endNs).length;
       return (
         others.every((node) => recent.some((op) => op.node === node)) &&
-        isAsUsual(answered, fromNs, (rate * others.length) / nodes.length, spanMs)
+        isAtBaseline(answered, fromNs, (rate * others.length) / nodes.length, spanMs)
       );
     },
   };

@@ -4,7 +4,7 @@ import { clientCut, type Fault, faults, powerLoss, shippedKinds } from '#nemesis
 import { transfer } from '#nemesis/transfer';
 import type { NodePart } from '#nemesis/world/world';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
-import { type Lack, lackOf } from '../../cluster/machine-support.ts';
+import { type MissingSupport, missingSupportFor } from '../../cluster/machine-support.ts';
 import { adapterOf, type SystemKind } from '../../systems/index.ts';
 import type { TestSpec } from './spec.ts';
 import { worldKindOf } from './worlds.ts';
@@ -61,14 +61,14 @@ export function refuseOnRunningCluster(
 }
 
 /** What this machine lacks to inject the fault into a real cluster of the system. Only systems with an adapter need anything. */
-export function lackHere(kind: string, system: string): Lack | undefined {
+export function lackHere(kind: string, system: string): MissingSupport | undefined {
   const adapter = adapterOf(system);
   if (adapter === undefined || adapter.engine !== undefined) return undefined;
   const part = faults.get(kind)?.part;
   if (part === 'clock')
-    return adapter.clock === 'none' ? undefined : lackOf(adapter.clock ?? 'process');
+    return adapter.clock === 'none' ? undefined : missingSupportFor(adapter.clock ?? 'process');
   const needsMount = part === 'disk' || kind === powerLoss.kind;
-  return needsMount && adapter.disk !== 'none' ? lackOf('mount') : undefined;
+  return needsMount && adapter.disk !== 'none' ? missingSupportFor('mount') : undefined;
 }
 
 const announced = new Set<string>();

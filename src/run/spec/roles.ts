@@ -1,6 +1,6 @@
 /** The roles of a test's nodes. */
 
-import { allAlike, type Roles } from '#packages/core/roles';
+import { type Roles, uniformRoles } from '#packages/core/roles';
 import { systems } from '../../systems/index.ts';
 import { nodesOf } from './build-spec.ts';
 import type { TestSpec } from './spec.ts';
@@ -16,7 +16,8 @@ export function rolesOf(spec: TestSpec, nodes: readonly string[] = nodesOf(spec)
   const known = latest.get(spec);
   if (known?.nodes === nodes) return known.roles;
   const roles =
-    systems.get(spec.system)?.roles?.(nodes, spec.systemOptions, nodesOf(spec)) ?? allAlike(nodes);
+    systems.get(spec.system)?.roles?.(nodes, spec.systemOptions, nodesOf(spec)) ??
+    uniformRoles(nodes);
   latest.set(spec, { nodes, roles });
   return roles;
 }

@@ -1,8 +1,8 @@
 /** Flexible quorums, checked against their definition by enumerating all subsets of nodes. */
 
 import assert from 'node:assert/strict';
-import { meetInOneStep, misfitOf, quorumsOf, sizesOf } from '#packages/core/quorum';
-import { canGoOn, expendable } from '#packages/core/roles';
+import { quorumSizeProblem, quorumsIntersect, quorumsOf, sizesOf } from '#packages/core/quorum';
+import { canMakeProgress, expendable } from '#packages/core/roles';
 import { raft } from '#src/builtin/consensus/all';
 import { checkQuorums, safeSizes, wantedSizes } from '#src/builtin/consensus/flexible-quorums';
 import { Members, type Purpose, size } from '#src/builtin/consensus/invariants/members';
@@ -32,7 +32,7 @@ describe('flexible quorums', () => {
     for (const { members, elect, commit } of allSizes) {
       const isUnsafe =
         canBeDisjoint(elect, commit, members) || canBeDisjoint(elect, elect, members);
-      assert.equal(misfitOf({ elect, commit }, members) !== undefined, isUnsafe);
+      assert.equal(quorumSizeProblem({ elect, commit }, members) !== undefined, isUnsafe);
     }
     for (const members of upTo(6)) {
       for (const sizes of safeSizes(members)) checkQuorums(named(members), { quorums: sizes });
@@ -67,7 +67,7 @@ describe('flexible quorums', () => {
   it('allow a single-server change only if old and new quorums intersect', () => {
     for (const { members, elect, commit } of allSizes) {
       const wanted = { elect, commit };
-      if (misfitOf(wanted, members) !== undefined) continue;
+      if (quorumSizeProblem(wanted, members) !== undefined) continue;
       for (const next of [members - 1, members + 1]) {
         if (next === 0) continue;
         const [a, b] = [sizesOf(members, wanted), sizesOf(next, wanted)];
@@ -78,15 +78,15 @@ describe('flexible quorums', () => {
           [a.commit, b.elect],
         ] as const;
         const meet = pairs.every(([one, other]) => !canBeDisjoint(one, other, larger));
-        assert.equal(meetInOneStep(members, next, wanted), meet);
+        assert.equal(quorumsIntersect(members, next, wanted), meet);
       }
     }
-    assert.ok(!meetInOneStep(5, 6, { elect: 4, commit: 2 }));
+    assert.ok(!quorumsIntersect(5, 6, { elect: 4, commit: 2 }));
   });
 
   it('are checked by invariants with independent, minimal intersection sizes', () => {
     for (const { members, elect, commit } of allSizes) {
-      if (misfitOf({ elect, commit }, members) !== undefined) continue;
+      if (quorumSizeProblem({ elect, commit }, members) !== undefined) continue;
       const reference = new Members(named(members), undefined, `${elect}/${commit}`);
       const needed = (purpose: Purpose): number => reference.needed(members, purpose);
       assert.deepEqual([needed('elect'), needed('commit')], [elect, commit]);
@@ -102,7 +102,7 @@ describe('flexible quorums', () => {
     const roles = raft.roles?.(nodes, { quorums: '4/2' });
     assert.ok(roles);
     assert.equal(expendable(nodes, roles).length, 1);
-    assert.ok(canGoOn(nodes.slice(1), roles) && !canGoOn(nodes.slice(2), roles));
+    assert.ok(canMakeProgress(nodes.slice(1), roles) && !canMakeProgress(nodes.slice(2), roles));
   });
 
   it('are rejected if unsafe, with a list of safe sizes', () => {

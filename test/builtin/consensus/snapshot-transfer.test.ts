@@ -3,11 +3,11 @@ import fc from 'fast-check';
 import { pathTo } from '#src/builtin/checkers/state-sizes';
 import { defaultLimits, defaultTiming } from '#src/builtin/consensus/algorithm';
 import {
-  type Gathered,
+  OutgoingSnapshots,
+  type ReceiveResult,
   type SnapshotChunk,
-  SnapshotGatherer,
+  SnapshotReceiver,
   SnapshotSender,
-  SnapshotSendings,
 } from '#src/builtin/consensus/snapshot-transfer';
 
 const pieceSize = 20;
@@ -19,8 +19,8 @@ const sent = (chunk: SnapshotChunk | undefined): SnapshotChunk => {
 };
 
 /** Sends each requested chunk until the snapshot is complete. */
-function transfer(sender: SnapshotSender, gatherer: SnapshotGatherer, from = 'n1'): unknown {
-  let gathered: Gathered = { wanted: 0 };
+function transfer(sender: SnapshotSender, gatherer: SnapshotReceiver, from = 'n1'): unknown {
+  let gathered: ReceiveResult = { wanted: 0 };
   while ('wanted' in gathered) gathered = gatherer.take(from, sent(sender.chunk(gathered.wanted)));
   return gathered.value;
 }
@@ -35,7 +35,7 @@ describe('a snapshot in chunks', () => {
         const value: unknown = JSON.parse(JSON.stringify(state));
         const [sender, gatherer] = [
           new SnapshotSender(7, value, pieceSize),
-          new SnapshotGatherer(),
+          new SnapshotReceiver(),
         ];
         const steps = [...schedule];
         let wanted = 0;
@@ -61,7 +61,7 @@ describe('a snapshot in chunks', () => {
   });
 
   it('is never mixed with chunks of another snapshot or sender', () => {
-    const gatherer = new SnapshotGatherer();
+    const gatherer = new SnapshotReceiver();
     const older = new SnapshotSender(7, { old: large }, pieceSize);
     gatherer.take('n1', sent(older.chunk(0)));
     gatherer.take('n1', sent(older.chunk(1)));
@@ -74,7 +74,7 @@ describe('a snapshot in chunks', () => {
   });
 
   it('is discarded once the node has what it covers, and then starts over', () => {
-    const gatherer = new SnapshotGatherer();
+    const gatherer = new SnapshotReceiver();
     const sender = new SnapshotSender(7, large, pieceSize);
     for (const number of [0, 1, 2]) gatherer.take('n1', sent(sender.chunk(number)));
     gatherer.discardThrough(6);
@@ -86,7 +86,7 @@ describe('a snapshot in chunks', () => {
   });
 
   it('resumes after a sender restart, unless the chunk size changed', () => {
-    const gatherer = new SnapshotGatherer();
+    const gatherer = new SnapshotReceiver();
     const sender = new SnapshotSender(7, large, pieceSize);
     for (const number of [0, 1, 2]) gatherer.take('n1', sent(sender.chunk(number)));
     const restarted = new SnapshotSender(7, large, pieceSize);
@@ -103,16 +103,16 @@ describe('a snapshot in chunks', () => {
     for (const number of [0, 1, 2]) sender.chunk(number);
     assert.equal(sender.chunk(1)?.number, 1);
     assert.equal(sender.chunk(1000), undefined);
-    assert.deepEqual(transfer(sender, new SnapshotGatherer()), large);
-    assert.deepEqual(transfer(sender, new SnapshotGatherer()), large);
+    assert.deepEqual(transfer(sender, new SnapshotReceiver()), large);
+    assert.deepEqual(transfer(sender, new SnapshotReceiver()), large);
   });
 });
 
 describe('snapshot transfers at the sender', () => {
   const newest = { index: 7, value: large };
-  const begin = (): SnapshotSendings => {
+  const begin = (): OutgoingSnapshots => {
     const limits = { ...defaultLimits, pieceSize };
-    const sendings = new SnapshotSendings({
+    const sendings = new OutgoingSnapshots({
       self: 'n1',
       members: ['n1'],
       timing: defaultTiming,
@@ -138,7 +138,7 @@ describe('snapshot transfers at the sender', () => {
   it('offer the newest snapshot to a receiver that has not started on the older one', () => {
     const limits = { ...defaultLimits, pieceSize };
     const about = { self: 'n1', members: ['n1'], timing: defaultTiming, limits };
-    const sendings = new SnapshotSendings(about);
+    const sendings = new OutgoingSnapshots(about);
     const request = { known: 3, wanted: undefined };
     assert.equal(sendings.answer('n2', request, newest, 0)?.index, 7);
     assert.equal(sendings.answer('n2', request, { index: 9, value: large }, 1)?.index, 9);

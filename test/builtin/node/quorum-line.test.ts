@@ -5,7 +5,7 @@ import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
 import { belowFloor } from '#src/builtin/consensus/request-floor';
 import { clientsKey, isRequest, plainSignatures } from '#src/builtin/consensus/signatures';
 import type { Answer, Line } from '#src/builtin/node/line';
-import { QuorumLine } from '#src/builtin/node/quorum-line';
+import { QuorumTransport } from '#src/builtin/node/quorum-line';
 
 /** A connection whose replies the test controls. */
 class FakeLine implements Line {
@@ -39,7 +39,7 @@ const refused: ClientResponse = { kind: 'error', code: 'overloaded' };
 function connected() {
   const lines = [new FakeLine(), new FakeLine(), new FakeLine(), new FakeLine()] as const;
   const answers: Answer[] = [];
-  const line = new QuorumLine({
+  const line = new QuorumTransport({
     lines,
     agreeing: 2,
     client: 'c1',
@@ -109,7 +109,7 @@ describe('the quorum client', () => {
     const lines = [new FakeLine(), new FakeLine()];
     const answers: Answer[] = [];
     const wake: (() => void)[] = [];
-    const line = new QuorumLine({
+    const line = new QuorumTransport({
       lines,
       agreeing: 1,
       client: 'c1',

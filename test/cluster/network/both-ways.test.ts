@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { HarnessFailure } from '#packages/core/errors';
 import { linesBothWays } from '#src/cluster/network/both-ways';
-import type { LineState, Want } from '#src/cluster/network/line-state';
+import type { LineState, LinkFault } from '#src/cluster/network/line-state';
 import type { LineProxy } from '#src/cluster/network/lines';
 import type { ToxicState } from '#src/cluster/toxiproxy/toxic';
 
@@ -132,7 +132,7 @@ describe('links over bidirectional connections', () => {
     const act = fc.record({
       owner: fc.constantFrom('one', 'two', 'three'),
       names: fc.constantFrom(['a->b'], ['b->a'], ['a->b', 'b->a']),
-      want: fc.constantFrom<Want>(
+      want: fc.constantFrom<LinkFault>(
         cut('hold'),
         cut('drop'),
         cut('refuse'),

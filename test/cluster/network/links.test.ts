@@ -3,7 +3,12 @@ import fc from 'fast-check';
 import type { CutStyle, Link, LinkQuality } from '#nemesis/world/world';
 import { HarnessFailure } from '#packages/core/errors';
 import { stream } from '#packages/core/random/random';
-import { type LineState, stateText, strongest, wantedState } from '#src/cluster/network/line-state';
+import {
+  desiredState,
+  type LineState,
+  stateText,
+  strongest,
+} from '#src/cluster/network/line-state';
 import { type LineProxy, proxiedLines } from '#src/cluster/network/lines';
 import { linksOver } from '#src/cluster/network/links';
 import { passMs, stallMs } from '#src/cluster/network/stalls';
@@ -354,7 +359,7 @@ describe('links', () => {
   });
 
   it('block client traffic in both directions, with distinct toxic names', () => {
-    const { toxics } = wantedState([{ kind: 'cut', style: 'drop' }], false, [
+    const { toxics } = desiredState([{ kind: 'cut', style: 'drop' }], false, [
       'upstream',
       'downstream',
     ]);

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { Unavailable } from '#nemesis/world/world';
 import {
   type Blocked,
-  type Echo,
+  type ConnectResult,
   type FilteredNode,
   packetLinks,
 } from '#src/cluster/network/packet-links';
@@ -29,13 +29,13 @@ function network({ addresses, harness = '10.0.0.254', isLeaky = false }: Behavio
   const nodes = new Map<string, FilteredNode>();
   for (const number of [1, 2, 3]) {
     const host = `h${number}`;
-    const echo = (to: string): Echo => {
+    const echo = (to: string): ConnectResult => {
       const rule = (blocked.get(to) ?? []).find((one) => one.addresses.includes(addressOf(host)));
       if (rule === undefined || isLeaky) return 'open';
       return rule.isRefused ? 'refused' : 'silent';
     };
     nodes.set(`n${number}`, {
-      doors: [{ host: `h${number}`, port: 1 }],
+      listeners: [{ host: `h${number}`, port: 1 }],
       host: {
         host,
         openFilter: async () => ({ addresses: own(host), harness }),

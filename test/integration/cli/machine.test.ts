@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { batchPlaces } from '#src/builtin/node/wal-format';
+import { batchLocations } from '#src/builtin/node/wal-format';
 import { runTest } from '#src/run/run-test';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { loadMachineFile } from '#src/run/spec/system-files';
@@ -30,7 +30,7 @@ describe('a custom state machine on real processes', function () {
       assert.ok(results.counts.ok > 50);
       for (const node of ['n1', 'n2', 'n3']) {
         const log = readFileSync(join(folder, 'nodes', node, 'data', 'wal'));
-        assert.ok(log.readUInt32BE(8) === 2 && batchPlaces(log).length > 1, node);
+        assert.ok(log.readUInt32BE(8) === 2 && batchLocations(log).length > 1, node);
       }
     } finally {
       rmSync(store, { recursive: true, force: true });

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { groupOf, linesOf } from '#packages/process-clock/group';
-import { shownAt } from '#packages/process-clock/line';
+import { groupOf, readClocks } from '#packages/process-clock/group';
+import { readingAt } from '#packages/process-clock/line';
 import { processClockSupport } from '#src/cluster/clock-support';
 import { ProcessClock } from '#src/cluster/process-clock';
 import { skip } from '#test/support/skip';
@@ -20,18 +20,18 @@ describe('healing a fast clock', () => {
       let runningUntilNs = 0n;
       const slow = {
         pid: child.pid,
-        async holdStill(action) {
+        async whileFrozen(action) {
           await delay(200);
           runningUntilNs = BigInt(Date.now()) * 1_000_000n;
-          return groupOf(child.pid).holdStill(action);
+          return groupOf(child.pid).whileFrozen(action);
         },
       };
       const clock = new ProcessClock('n1', slow, true);
       await clock.adjust(0, 100);
-      const fast = linesOf(child.pid).wall;
+      const fast = readClocks(child.pid).wall;
       await clock.restore(1);
       const stepNs =
-        shownAt(linesOf(child.pid).wall, runningUntilNs) - shownAt(fast, runningUntilNs);
+        readingAt(readClocks(child.pid).wall, runningUntilNs) - readingAt(fast, runningUntilNs);
       assert.equal(stepNs, 0n);
     } finally {
       child.kill('SIGKILL');

@@ -58,7 +58,7 @@ export async function startEchoing(options, program = {}) {
       onHarnessFailure: (reason) => failures.push(reason),
       program: {
         answersPeers: true,
-        mayGoAround: true,
+        mayBypassProxies: true,
         async command(plan) {
           plans.set(plan.node, plan);
           const { peerListen, clientListen } = plan;

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { findRealServer, startToxiproxy } from '#src/cluster/toxiproxy/discover';
-import { lastWords } from '#src/cluster/toxiproxy/start';
+import { logExcerpt } from '#src/cluster/toxiproxy/start';
 import { skip } from '#test/support/skip';
 import { fieldOf, probe, sleep, within } from './support.ts';
 
@@ -54,10 +54,10 @@ describe('finding a toxiproxy', () => {
   }
 
   it("quotes the panic in a server's log, or else the log's tail", () => {
-    assert.equal(lastWords(''), '(none)');
-    assert.equal(lastWords(`${'x'.repeat(5000)}\nthe end\n`).slice(-9), 'x\nthe end');
+    assert.equal(logExcerpt(''), '(none)');
+    assert.equal(logExcerpt(`${'x'.repeat(5000)}\nthe end\n`).slice(-9), 'x\nthe end');
     const trace = `goroutine 1 [running]:\n${'main.run()\n'.repeat(900)}`;
-    const words = lastWords(`{"level":"warn"}\npanic: index out of range [2]\n\n${trace}`);
+    const words = logExcerpt(`{"level":"warn"}\npanic: index out of range [2]\n\n${trace}`);
     assert.match(words, /^panic: index out of range \[2\]\n\ngoroutine 1/);
     assert.ok(words.length <= 2000);
   });

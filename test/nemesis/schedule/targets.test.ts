@@ -4,7 +4,7 @@ import { countedRoles, targetSchema } from '#nemesis/schedule/schedule';
 import { resolveTarget } from '#nemesis/schedule/targets';
 import { majorityOf, minorityOf } from '#packages/core/quorum';
 import { stream } from '#packages/core/random/random';
-import { canGoOn } from '#packages/core/roles';
+import { canMakeProgress } from '#packages/core/roles';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const resolve = (target: string, leaders: readonly string[] = ['n3'], members = nodes, seed = 1) =>
@@ -62,13 +62,13 @@ describe('targets', () => {
     for (let seed = 1; seed <= 50; seed += 1) {
       const minority = found('minority', seed);
       assert.equal(minority.length, 2, 'a server and a voter');
-      assert.ok(canGoOn(without(minority), roles));
-      assert.ok(canGoOn(found('majority', seed), roles));
+      assert.ok(canMakeProgress(without(minority), roles));
+      assert.ok(canMakeProgress(found('majority', seed), roles));
       const safe = found('quorum-safe', seed);
-      assert.ok(safe.length > 0 && canGoOn(without(safe), roles));
+      assert.ok(safe.length > 0 && canMakeProgress(without(safe), roles));
       const losing = found('quorum-losing', seed);
-      assert.ok(!canGoOn(without(losing), roles));
-      for (const node of losing) assert.ok(canGoOn([...without(losing), node], roles));
+      assert.ok(!canMakeProgress(without(losing), roles));
+      for (const node of losing) assert.ok(canMakeProgress([...without(losing), node], roles));
     }
   });
 

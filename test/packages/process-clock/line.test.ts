@@ -5,19 +5,19 @@ import fc from 'fast-check';
 import {
   atRate,
   fixedRate,
-  isTrue,
+  isTrueClock,
   jumpedBy,
-  type NsLine,
+  type LinearClock,
   rateOf,
-  rightRate,
-  shownAt,
-  trueNsLine,
+  readingAt,
+  trueClock,
+  unitRate,
 } from '#packages/process-clock/line';
 import {
+  clocksOffset,
   decodeState,
-  encodeLines,
+  encodeClocks,
   encodeState,
-  linesOffset,
   nextSequence,
 } from '#packages/process-clock/state';
 
@@ -28,7 +28,9 @@ const offsets = fc.bigInt({ min: BigInt(-day), max: BigInt(day) });
 const times = fc.bigInt({ min: 0n, max: 5_000_000_000_000_000_000n });
 const lines = fc
   .tuple(times, times, rates, rates)
-  .map(([sinceNs, shownNs, rateBefore, rate]): NsLine => ({ sinceNs, shownNs, rateBefore, rate }));
+  .map(
+    ([sinceNs, shownNs, rateBefore, rate]): LinearClock => ({ sinceNs, shownNs, rateBefore, rate }),
+  );
 
 type Change =
   | { readonly kind: 'wait'; readonly ns: bigint }
@@ -48,7 +50,7 @@ describe('piecewise linear clocks', () => {
   it('agree with a reference clock that is advanced step by step', () => {
     fc.assert(
       fc.property(times, changes, (startNs, all) => {
-        let [nowNs, line, shown, rate] = [startNs, trueNsLine, startNs, rightRate];
+        let [nowNs, line, shown, rate] = [startNs, trueClock, startNs, unitRate];
         for (const change of all) {
           if (change.kind === 'wait') {
             nowNs += change.ns;
@@ -62,7 +64,7 @@ describe('piecewise linear clocks', () => {
           }
         }
         // Each wait may have been rounded down once.
-        const off = shownAt(line, nowNs) - shown;
+        const off = readingAt(line, nowNs) - shown;
         assert.ok(off >= -1n && off <= BigInt(all.length), `${off} ns`);
         assert.equal(line.rate, rate);
       }),
@@ -74,11 +76,11 @@ describe('piecewise linear clocks', () => {
       fc.property(lines, times, rates, (line, fromNs, rate) => {
         const changed = atRate(line, fromNs, rate);
         const at = fromNs > line.sinceNs ? fromNs : line.sinceNs;
-        assert.equal(shownAt(changed, at), shownAt(line, at));
+        assert.equal(readingAt(changed, at), readingAt(line, at));
         if (rate === line.rate) return;
         for (const before of [1n, 1_000n, 5_000_000n]) {
           if (at - before < line.sinceNs) continue;
-          const off = shownAt(changed, at - before) - shownAt(line, at - before);
+          const off = readingAt(changed, at - before) - readingAt(line, at - before);
           assert.ok(off >= -1n && off <= 1n, `${off} ns at ${before} ns before`);
         }
       }),
@@ -88,7 +90,7 @@ describe('piecewise linear clocks', () => {
   it('are monotonic', () => {
     fc.assert(
       fc.property(lines, times, fc.bigInt({ min: 0n, max: BigInt(day) }), (line, ns, more) => {
-        assert.ok(shownAt(line, ns + more) >= shownAt(line, ns));
+        assert.ok(readingAt(line, ns + more) >= readingAt(line, ns));
       }),
     );
   });
@@ -96,9 +98,9 @@ describe('piecewise linear clocks', () => {
   it('equal real time after a jump is reverted, but not at another rate', () => {
     fc.assert(
       fc.property(offsets, rates, times, (ns, rate, at) => {
-        assert.equal(isTrue(jumpedBy(jumpedBy(trueNsLine, ns), -ns)), true);
-        assert.equal(isTrue(jumpedBy(trueNsLine, ns)), ns === 0n);
-        assert.equal(isTrue(atRate(trueNsLine, at, rate)), rate === rightRate);
+        assert.equal(isTrueClock(jumpedBy(jumpedBy(trueClock, ns), -ns)), true);
+        assert.equal(isTrueClock(jumpedBy(trueClock, ns)), ns === 0n);
+        assert.equal(isTrueClock(atRate(trueClock, at, rate)), rate === unitRate);
       }),
     );
   });
@@ -106,7 +108,7 @@ describe('piecewise linear clocks', () => {
   it('round rates to the nearest fixed-point value', () => {
     fc.assert(
       fc.property(fc.double({ min: 0.01, max: 100, noNaN: true }), (rate) => {
-        const line = { ...trueNsLine, rate: fixedRate(rate) };
+        const line = { ...trueClock, rate: fixedRate(rate) };
         assert.ok(Math.abs(rateOf(line) - rate) <= 2 ** -33);
       }),
     );
@@ -127,7 +129,7 @@ describe('the clock state shared with a process', () => {
           const before = decodeState(bytes);
           sequence = nextSequence(sequence);
           const lines = { wall: next, monotonic: { ...next, shownNs: BigInt(i) } };
-          encodeLines(lines).copy(bytes, linesOffset(sequence));
+          encodeClocks(lines).copy(bytes, clocksOffset(sequence));
           assert.deepEqual(decodeState(bytes), before);
           bytes.writeUInt8(sequence, 0);
           assert.deepEqual(decodeState(bytes), { sequence, lines });

@@ -10,7 +10,7 @@ import type { FaultWindow } from '#packages/core/metrics/faults';
 import { measure } from '#packages/core/metrics/measure';
 import type { Leadership } from '#packages/core/metrics/types';
 import { fraction, pick, type Random, stream } from '#packages/core/random/random';
-import { type RunPieces, reportData } from '#reports/run/data';
+import { type ReportInputs, reportData } from '#reports/run/data';
 import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
 
@@ -312,7 +312,7 @@ const verdicts = {
 /** The contents of a run folder. Deterministic for given options. */
 export function syntheticRun(
   options: SyntheticOptions = {},
-): RunPieces & { readonly results: Results } {
+): ReportInputs & { readonly results: Results } {
   const { seed = 7, seconds = 30, rate = 200, verdict = 'valid' } = options;
   const drawn = calls(stream(seed, 'synthetic'), seconds, rate);
   const made = verdict === 'violation' ? makeStale(drawn) : drawn;

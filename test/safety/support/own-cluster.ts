@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ownProgram } from '#src/builtin/cluster/own-program';
+import { builtinProgram } from '#src/builtin/cluster/own-program';
 import { defaultLimits, defaultTiming, type Timing } from '#src/builtin/consensus/algorithm';
 import { connect } from '#src/builtin/node/client';
 import type { NodeStatus } from '#src/builtin/node/protocol';
 import { walFileName } from '#src/builtin/node/wal-files';
-import { batchPlaces } from '#src/builtin/node/wal-format';
+import { batchLocations } from '#src/builtin/node/wal-format';
 import { type RealCluster, startCluster } from '#src/cluster/real-world';
 import { mutantEnvironment } from '#test/mutants/children';
 import { patienceMs, until } from './counting-cluster.ts';
@@ -32,7 +32,7 @@ export function startOwn(folder: string, wanted: OwnOptions = {}): Promise<OwnCl
   const { options = {}, timing = defaultTiming, mutant, isForeign = false } = wanted;
   const { upgradeTo } = wanted;
   const settings = { options, timing, limits: defaultLimits };
-  const own = ownProgram({
+  const own = builtinProgram({
     algorithm: 'raft',
     ...settings,
     ...(upgradeTo === undefined ? {} : { upgraded: () => ({ ...settings, program: upgradeTo }) }),
@@ -75,7 +75,7 @@ export const quietDisks = (cluster: OwnCluster, folder: string): Promise<true> =
   until('logs that are sealed', async () =>
     cluster.nodes.every((node) => {
       const log = readFileSync(join(folder, 'nodes', node, 'data', walFileName));
-      return batchPlaces(log).at(-1)?.records === 0;
+      return batchLocations(log).at(-1)?.records === 0;
     }),
   );
 

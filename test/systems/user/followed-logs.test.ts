@@ -13,9 +13,9 @@ describe('log tailing', () => {
     const file = join(folder, 'log');
     const seen: string[] = [];
     const logs = followLogs(new Map([['n1', file]]), (node, line) => seen.push(`${node} ${line}`));
-    logs.look();
+    logs.poll();
     appendFileSync(file, 'one\ntw');
-    logs.look();
+    logs.poll();
     assert.deepEqual(seen, ['n1 one']);
     appendFileSync(file, 'o ü\nthree\nfour');
     logs[Symbol.dispose]();

@@ -22,7 +22,7 @@ function cluster(
       at: (node) => ({ node }) as At,
       prepareSpare: async () => undefined,
       setMembers: () => undefined,
-      leaves: () => undefined,
+      setLeaving: () => undefined,
       setOptions: async (_, options) => options ?? 'first',
     },
     {

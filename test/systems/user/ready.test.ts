@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import type { UserView } from '#src/adapter/leaderships';
 import type { UserProgram } from '#src/adapter/program';
-import { formed, untilAllAnswer } from '#src/adapter/ready';
+import { formCluster, untilAllRespond } from '#src/adapter/ready';
 import type { System } from '#src/adapter/system';
 import type { RealCluster } from '#src/cluster/real-world';
 
@@ -20,7 +20,7 @@ const cluster = {
   statuses: async () => new Map(),
   logFile: (node: string) => `/run/nodes/${node}/log`,
 } as unknown as RealCluster<UserView>;
-const program = { at: () => ({}), trouble: () => undefined } as unknown as UserProgram;
+const program = { at: () => ({}), lastError: () => undefined } as unknown as UserProgram;
 const system = { form: () => new Promise(() => undefined) } as unknown as System;
 const expectedError = {
   name: 'BadInput',
@@ -32,12 +32,12 @@ describe('a node that exits during startup', () => {
   it('is reported immediately, with its error and log path', async () => {
     const { signal } = new AbortController();
     await assert.rejects(
-      untilAllAnswer('mine.yaml', system, program, cluster, signal),
+      untilAllRespond('mine.yaml', system, program, cluster, signal),
       expectedError,
     );
   });
 
   it('is reported while `form` waits for it', async () => {
-    await assert.rejects(formed(system, 'mine.yaml', program, cluster), expectedError);
+    await assert.rejects(formCluster(system, 'mine.yaml', program, cluster), expectedError);
   });
 });

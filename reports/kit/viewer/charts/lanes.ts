@@ -3,7 +3,7 @@
 import type { Leadership } from '#packages/core/metrics/types';
 import { duration } from '../../text.ts';
 import { key, s } from '../dom.ts';
-import { reignsOf } from './reigns.ts';
+import { leaderTermsOf } from './reigns.ts';
 import { n, textPx } from './svg.ts';
 import { texturePattern } from './textures.ts';
 
@@ -28,26 +28,28 @@ export interface Span {
 
 /** A leader is shown as deposed once another node leads in a later term. `era` is the system's word for a term. */
 export function leaderSpans(leaderships: readonly Leadership[], era: string): Span[] {
-  return reignsOf(leaderships).flatMap(({ node, term, isCounted, startMs, overtakenMs, endMs }) => {
-    const span = (look: 'leader' | 'deposed', fromMs: number, toMs: number): Span => {
-      const long = isCounted
-        ? look
-        : `${look === 'deposed' ? 'old leader' : look} · ${era} ${term}`;
-      const labels = isCounted ? [long] : [long, `${era.charAt(0)}${term}`];
-      return {
-        node,
-        fromMs,
-        toMs,
-        look,
-        labels,
-        lines: [`${node}: ${long}`, `from ${duration(fromMs)} to ${duration(toMs)}`],
+  return leaderTermsOf(leaderships).flatMap(
+    ({ node, term, isCounted, startMs, overtakenMs, endMs }) => {
+      const span = (look: 'leader' | 'deposed', fromMs: number, toMs: number): Span => {
+        const long = isCounted
+          ? look
+          : `${look === 'deposed' ? 'old leader' : look} · ${era} ${term}`;
+        const labels = isCounted ? [long] : [long, `${era.charAt(0)}${term}`];
+        return {
+          node,
+          fromMs,
+          toMs,
+          look,
+          labels,
+          lines: [`${node}: ${long}`, `from ${duration(fromMs)} to ${duration(toMs)}`],
+        };
       };
-    };
-    return [
-      span('leader', startMs, overtakenMs),
-      ...(overtakenMs < endMs ? [span('deposed', overtakenMs, endMs)] : []),
-    ];
-  });
+      return [
+        span('leader', startMs, overtakenMs),
+        ...(overtakenMs < endMs ? [span('deposed', overtakenMs, endMs)] : []),
+      ];
+    },
+  );
 }
 
 export const bandPx = 20;

@@ -20,7 +20,7 @@ export const arrowHead = (): SVGElement =>
     s('path', { d: 'M0 0L8 4L0 8z', class: 'head' }),
   );
 
-export interface Way {
+export interface Segment {
   readonly x1: number;
   readonly y1: number;
   readonly x2: number;
@@ -34,7 +34,7 @@ export const lostCross = (x: number, y: number): SVGElement =>
 
 /** `kind` is the CSS class. */
 export function drawMessage(
-  { x1, y1, x2, y2 }: Way,
+  { x1, y1, x2, y2 }: Segment,
   kind: string,
   isLost: boolean,
   attributes: Readonly<Record<string, string>> = {},

@@ -20,7 +20,7 @@ export interface Quantities {
 }
 
 /** Where the plot area is, px. */
-export interface Room {
+export interface PlotArea {
   readonly width: number;
   readonly height: number;
   readonly left: number;
@@ -32,7 +32,7 @@ export interface Room {
 export interface Plot {
   readonly element: HTMLElement;
   /** In the next microtask. `behind` draws first, in px. */
-  draw(room: Room, behind?: (context: CanvasRenderingContext2D) => void): void;
+  draw(room: PlotArea, behind?: (context: CanvasRenderingContext2D) => void): void;
 }
 
 const axis: UPlot.Axis = {
@@ -79,7 +79,7 @@ function lookOf({ series, most, words, range, xWords, isLinear = false }: Quanti
 export function plotOf(quantities: Quantities): Plot {
   const element = h('div');
   let plot: UPlot | undefined;
-  let room: Room;
+  let room: PlotArea;
   let drawBehind: Parameters<Plot['draw']>[1];
   const clear = ({ ctx }: UPlot): void => {
     ctx.save();

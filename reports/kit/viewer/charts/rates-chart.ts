@@ -62,7 +62,7 @@ const stacked = (data: Throughput, first: number): readonly number[] =>
   });
 
 /** The peak rate, at least one completion per bin. */
-export const mostPerSecond = (data: Throughput): number =>
+export const peakRate = (data: Throughput): number =>
   Math.max(1000 / data.binMs, ...stacked(data, outcomes.length));
 
 /** Pass the same scale maximum, `most`, to charts that are compared. */
@@ -70,7 +70,7 @@ export function throughputChart(
   data: Throughput,
   faults: readonly NumberedFault[],
   shared: Shared,
-  most = mostPerSecond(data),
+  most = peakRate(data),
 ): Chart {
   const { binMs } = data;
   const rates = outcomes.map((name) => ({

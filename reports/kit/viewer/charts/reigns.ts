@@ -3,12 +3,12 @@
 import type { Leadership } from '#packages/core/metrics/types';
 
 /** A leadership, and when another node began to lead in a later term. */
-export interface Reign extends Leadership {
+export interface LeaderTerm extends Leadership {
   readonly overtakenMs: number;
 }
 
 /** Leaderships in order of time, each with the moment at which a later term began elsewhere. */
-export function reignsOf(leaderships: readonly Leadership[]): Reign[] {
+export function leaderTermsOf(leaderships: readonly Leadership[]): LeaderTerm[] {
   return leaderships.map((one) => {
     const later = leaderships
       .filter((other) => other.shard === one.shard)

@@ -1,9 +1,9 @@
 /** The fill patterns of faults, which differ without colour. */
 
-import type { FaultLooks } from '../../../run/types.ts';
+import type { FaultStyles } from '../../../run/types.ts';
 import { s } from '../dom.ts';
 
-export type Texture = FaultLooks[string]['texture'];
+export type Texture = FaultStyles[string]['texture'];
 
 /** Diagonal lines that continue across tiles. */
 const rising = 'M-1 9L9 -1M-1 1L1 -1M7 9L9 7';

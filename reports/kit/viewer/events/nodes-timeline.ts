@@ -1,7 +1,7 @@
 /** A lane per node, and the same events as a list. Both follow the time range of the page and open at the failure. */
 
 import type { ReportData } from '../../../run/types.ts';
-import { recalled } from '../address.ts';
+import { getHashParam } from '../address.ts';
 import type { Chart, ChartOptions } from '../charts/chart.ts';
 import type { EventMarks } from '../charts/event-marks.ts';
 import { laneKeys } from '../charts/lanes.ts';
@@ -100,7 +100,7 @@ export function nodesTimeline(
   );
   const show = follow(view, list, element);
   openAtFailure(data, view, list);
-  if (recalled('events') !== undefined || linksToDiagram())
+  if (getHashParam('events') !== undefined || linksToDiagram())
     requestAnimationFrame(() => element.scrollIntoView());
   return { element, redraw: () => lanes.redraw(), show };
 }

@@ -7,7 +7,7 @@ import type { NodeId } from '../algorithm.ts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
 import type { CasPaxos, Register } from './core.ts';
 import type { MessageOf } from './messages.ts';
-import { onOwnPromise, tellPromise, writeAcceptance } from './proposer.ts';
+import { onOwnPromise, tracePromise, writeAcceptance } from './proposer.ts';
 
 export function onPrepare(
   node: CasPaxos,
@@ -18,7 +18,7 @@ export function onPrepare(
   const { key, acceptor } = register;
   if (!acceptor.allows(ballot)) return refuse(node, register, from, ballot);
   if (acceptor.promise(ballot)) node.out.persist({ kind: 'promise', key, ballot });
-  tellPromise(node, register, ballot);
+  tracePromise(node, register, ballot);
   // Defer to the other proposer only for writes. No message marks the end of a read, so continuous
   // reads would starve this node.
   if (!isRead) {

@@ -12,7 +12,7 @@ import type { RegisterRequest, RegisterState } from './register.ts';
 import type { CasPaxosTrace } from './trace.ts';
 
 /** A pending client request. */
-export interface Asked {
+export interface PendingRequest {
   readonly request: RequestId;
   readonly body: RegisterRequest;
   /** Part of a change that was proposed before, and may have been chosen. */
@@ -57,7 +57,7 @@ export type Proposer =
       readonly next: Ballot | undefined;
       readonly state: RegisterState;
       /** The requests in this change, and their responses if it is chosen. */
-      readonly asked: readonly Asked[];
+      readonly asked: readonly PendingRequest[];
       readonly responses: readonly ClientResponse[];
       readonly accepted: Set<NodeId>;
       readonly ownSequence: number;
@@ -74,7 +74,7 @@ export interface Register {
   /** The promise piggybacked on the last accept, which lets the next change skip phase 1. */
   promised: Promised | undefined;
   /** Requests that have not been proposed yet. */
-  waiting: readonly Asked[];
+  waiting: readonly PendingRequest[];
   /** The highest round seen anywhere. */
   highestRound: number;
   /** The backoff exponent: preemptions minus completed changes. */

@@ -1,7 +1,7 @@
 /** The per-register invariants of CASPaxos, in addition to those of the two Paxos phases. */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
-import type { Scene } from '../invariants/members.ts';
+import type { CheckContext } from '../invariants/members.ts';
 import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
 import { TwoPhases } from '../invariants/two-phases.ts';
@@ -20,11 +20,11 @@ interface RegisterHistory {
 }
 
 export class CasPaxosInvariants implements InvariantPart {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #registers = new Map<string, RegisterHistory>();
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
   }

@@ -9,10 +9,10 @@ import type { NodeId } from '../algorithm.ts';
 import { hashJson } from '../hash.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 import {
-  type Asked,
   become,
   broadcast,
   type CasPaxos,
+  type PendingRequest,
   type Promised,
   type Proposer,
   type Register,
@@ -24,7 +24,7 @@ import { change, emptyRegister, type RegisterState } from './register.ts';
  * Queues a request. The response is sent once the change is chosen, so a client timeout is
  * indeterminate.
  */
-export function ask(node: CasPaxos, register: Register, asked: Asked): void {
+export function enqueueRequest(node: CasPaxos, register: Register, asked: PendingRequest): void {
   register.waiting = [...register.waiting, asked];
   if (register.proposer.kind === 'idle') begin(node, register);
 }
@@ -48,7 +48,7 @@ function prepare(node: CasPaxos, register: Register): void {
   register.highestRound = round;
   const ownAccepted = acceptor.accepted;
   acceptor.promise(ballot);
-  tellPromise(node, register, ballot);
+  tracePromise(node, register, ballot);
   const ownSequence = node.out.persist({ kind: 'promise', key, ballot });
   const promises = new Map<NodeId, Accepted | undefined>();
   const sentMs = node.nowMs;
@@ -67,7 +67,7 @@ function prepare(node: CasPaxos, register: Register): void {
 }
 
 /** Traces the local acceptor's promise. */
-export function tellPromise(node: CasPaxos, { key, acceptor }: Register, ballot: Ballot): void {
+export function tracePromise(node: CasPaxos, { key, acceptor }: Register, ballot: Ballot): void {
   const accepted = acceptor.accepted?.ballot ?? null;
   node.trace?.({ ev: 'registerPromised', term: ballot.round, key, ballot, accepted });
 }
@@ -126,7 +126,7 @@ function isAgreed(reported: Iterable<Accepted | undefined>): boolean {
   );
 }
 
-const areReads = (asked: readonly Asked[]): boolean =>
+const areReads = (asked: readonly PendingRequest[]): boolean =>
   asked.every(({ body }) => body.kind === 'query');
 
 /**
@@ -138,7 +138,7 @@ function serveReads(
   node: CasPaxos,
   register: Register,
   promised: Promised,
-  asked: readonly Asked[],
+  asked: readonly PendingRequest[],
 ): void {
   const { key } = register;
   const { ballot, quorum, newest } = promised;
@@ -275,7 +275,7 @@ function finish(
   node: CasPaxos,
   register: Register,
   state: RegisterState,
-  asked: readonly Asked[],
+  asked: readonly PendingRequest[],
   responses: readonly (typeof node.replies)[number]['response'][],
 ): void {
   const { key, chosen } = register;
@@ -333,7 +333,7 @@ function onPreempted(
   const { ballot } = proposer;
   const proposed = proposer.kind === 'proposing';
   if (proposed) {
-    const again = proposer.asked.map((asked): Asked => ({ ...asked, isAgain: true }));
+    const again = proposer.asked.map((asked): PendingRequest => ({ ...asked, isAgain: true }));
     register.waiting = [...again, ...register.waiting];
   }
   const waitMs = backOff(node, register);

@@ -28,7 +28,10 @@ export function recover(node: CasPaxos, records: readonly unknown[]): number {
 }
 
 /** The compacted WAL: the last accepted state and the highest promise of each register. */
-export function shortened({ registers }: CasPaxos, opened: number): readonly CasPaxosRecord[] {
+export function compactedRecords(
+  { registers }: CasPaxos,
+  opened: number,
+): readonly CasPaxosRecord[] {
   const records: CasPaxosRecord[] = [{ kind: 'sessions', opened }];
   for (const { key, acceptor } of registers.values()) {
     const { accepted, promised } = acceptor;

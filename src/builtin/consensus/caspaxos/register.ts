@@ -18,12 +18,12 @@ export interface RegisterState {
   /** Null: nothing was written. */
   readonly value: Value;
   /** Cached responses, least recently used first. */
-  readonly answers: readonly RememberedAnswer[];
+  readonly answers: readonly CachedResponse[];
   /** By node: the highest session id whose response was evicted. */
   readonly forgotten: Readonly<Record<number, number>>;
 }
 
-export interface RememberedAnswer {
+export interface CachedResponse {
   readonly session: number;
   readonly sequence: number;
   readonly response: ClientResponse;

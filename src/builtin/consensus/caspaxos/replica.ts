@@ -14,8 +14,8 @@ import type { CasPaxos } from './core.ts';
 import { answersMax, nodesMax } from './limits.ts';
 import type { CasPaxosMessage } from './messages.ts';
 import { casPaxosOptionTable } from './options.ts';
-import { ask } from './proposer.ts';
-import { recover, shortened } from './recovery.ts';
+import { enqueueRequest } from './proposer.ts';
+import { compactedRecords, recover } from './recovery.ts';
 import { waitingFor } from './waiting.ts';
 
 interface State {
@@ -118,7 +118,7 @@ function handle(state: State, input: ReplicaInput): void {
       state.open += 1;
       return onClient(state, input.request, input.body);
     case 'compact':
-      node.out.supersede('compacted', shortened(node, state.opened));
+      node.out.supersede('compacted', compactedRecords(node, state.opened));
       return;
     default:
       return unreachable(input);
@@ -145,7 +145,7 @@ function onClient(state: State, request: RequestId, body: ClientRequest): void {
           'CASPaxos reads or changes one register at a time, named by key',
         );
       }
-      return ask(node, registerAt(node, key), { request, body });
+      return enqueueRequest(node, registerAt(node, key), { request, body });
     }
     case 'change-members':
     case 'transfer-leadership':

@@ -6,7 +6,7 @@ import type { ReplicaEffect, ReplicaInput } from '../replica.ts';
 import { agreed, promisedBy } from '../scenario/agreements.ts';
 import { ballotAt, listOf, numberOf, onlyKeys, valueText } from '../scenario/detail.ts';
 import {
-  type AcceptedPlace,
+  type AcceptedSlot,
   type Agreement,
   ballotName,
   type Facts,
@@ -84,13 +84,13 @@ function effectOf(effect: ReplicaEffect): readonly MachineEffect[] {
   return message.kind === 'algorithm' ? [{ ...effect, message: message.message }] : [];
 }
 
-const placeOf = ({ key, ballot, value }: Accepted & { readonly key: string }): AcceptedPlace => ({
+const placeOf = ({ key, ballot, value }: Accepted & { readonly key: string }): AcceptedSlot => ({
   slot: value.version,
   ballot,
   label: `${key}=${valueText(value.value)}`,
 });
 
-function acceptedBy(raw: unknown): readonly AcceptedPlace[] {
+function acceptedBy(raw: unknown): readonly AcceptedSlot[] {
   const record = raw as CasPaxosRecord;
   if (record.kind !== 'accept') return [];
   const { key, ballot, state: value } = record;
@@ -113,7 +113,7 @@ function facts({ records, machine }: Parameters<ScenarioTerms['facts']>[0]): Fac
   };
 }
 
-const placeName = ({ slot, ballot, label }: AcceptedPlace): string =>
+const placeName = ({ slot, ballot, label }: AcceptedSlot): string =>
   `version ${slot}, ${label}, in ${ballotName(ballot)}`;
 
 const rows = ({ promised, accepted }: Facts): readonly (readonly [string, string])[] => [

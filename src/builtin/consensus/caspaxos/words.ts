@@ -1,14 +1,14 @@
 /** Describes CASPaxos trace events for reports. */
 
 import type { Ballot } from '../paxos/ballot.ts';
-import type { EventTellers } from '../words.ts';
+import type { EventFormatters } from '../words.ts';
 
 const named = ({ round, node }: Ballot): string => `ballot ${round} of ${node}`;
 
 const state = (accepted: Ballot | null): string =>
   accepted === null ? 'nothing' : `a state in ${named(accepted)}`;
 
-export const casPaxosEvents: EventTellers = {
+export const casPaxosEvents: EventFormatters = {
   registersRecovered: ({ registers }) => [
     'disk',
     'recovers',

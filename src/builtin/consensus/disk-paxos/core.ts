@@ -5,7 +5,7 @@ import { majorityOf } from '#packages/core/quorum';
 import type { AlgorithmConfig, NodeId, RandomSource, RequestId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
 import type { Outbox } from '../outbox.ts';
-import type { SnapshotGatherer, SnapshotSender } from '../snapshot-transfer.ts';
+import type { SnapshotReceiver, SnapshotSender } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import type { SlotLog } from './log.ts';
 import type { DiskPaxosMessage, Entry, MessageOf, Snapshot, Stamp } from './messages.ts';
@@ -17,7 +17,7 @@ export type Request<Command> = Extract<
 >;
 
 /** A processor's progress on one disk. */
-export interface Reach<Command> {
+export interface DiskProgress<Command> {
   readonly node: NodeId;
   /** The single in-flight request. */
   request: { readonly message: Request<Command>; sentMs: number } | undefined;
@@ -94,7 +94,7 @@ export interface Processor<Command> {
   readonly config: AlgorithmConfig;
   readonly options: DiskPaxosOptions;
   readonly random: RandomSource;
-  readonly disks: readonly Reach<Command>[];
+  readonly disks: readonly DiskProgress<Command>[];
   readonly out: Outbox<DiskPaxosMessage<Command>, never, Command>;
   readonly trace: TraceSink;
   /** The stamp of the latest request. */
@@ -115,7 +115,7 @@ export interface Processor<Command> {
   snapshot: Snapshot | undefined;
   /** The source of the snapshot being loaded, and the time of its last chunk. */
   loading: { readonly from: NodeId; heardMs: number } | undefined;
-  readonly gatherer: SnapshotGatherer;
+  readonly gatherer: SnapshotReceiver;
   /** The highest slot known to be chosen. Its entry may not have been read yet. */
   known: number;
   /** The latest heartbeat of the processor with the highest ballot, and when it was first read. */
@@ -131,7 +131,7 @@ export interface Processor<Command> {
 /** The highest value of `numberOf` that a majority of the disks has reached. */
 export function ofMajority<C>(
   { disks }: Processor<C>,
-  numberOf: (disk: Reach<C>) => number,
+  numberOf: (disk: DiskProgress<C>) => number,
 ): number {
   const numbers = disks.map(numberOf).sort((a, b) => b - a);
   return numbers[majorityOf(numbers.length) - 1] ?? broken('there are no disks');

@@ -4,7 +4,7 @@ import type { AlgorithmConfig, NodeId } from '../algorithm.ts';
 import { hashJson } from '../hash.ts';
 import { Outbox } from '../outbox.ts';
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSetup } from '../replica.ts';
-import { SnapshotGatherer, SnapshotSender } from '../snapshot-transfer.ts';
+import { SnapshotReceiver, SnapshotSender } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import { Disk, isOlder } from './disk.ts';
 import type {
@@ -25,7 +25,7 @@ export class DiskNode {
   readonly #out: Out = new Outbox();
   readonly #trace: TraceSink;
   /** By processor: its latest `save` request and the snapshot chunks received so far. */
-  readonly #saving = new Map<NodeId, { stamp: Stamp; readonly gatherer: SnapshotGatherer }>();
+  readonly #saving = new Map<NodeId, { stamp: Stamp; readonly gatherer: SnapshotReceiver }>();
   /** Outgoing snapshot transfers, by processor. */
   readonly #loading = new Map<NodeId, SnapshotSender>();
   /** The write that makes the snapshot durable. */
@@ -124,7 +124,7 @@ export class DiskNode {
 
   #onSave(owner: NodeId, { life, number, chunk }: MessageOf<'save', unknown>): void {
     const stamp = { life, number };
-    const saving = this.#saving.get(owner) ?? { stamp, gatherer: new SnapshotGatherer() };
+    const saving = this.#saving.get(owner) ?? { stamp, gatherer: new SnapshotReceiver() };
     if (isOlder(stamp, saving.stamp)) return;
     saving.stamp = stamp;
     this.#saving.set(owner, saving);

@@ -12,9 +12,9 @@ import { broken } from '#packages/core/invariant';
 import { nextBallot } from '../omni-paxos/ballot.ts';
 import {
   choose,
+  type DiskProgress,
   follow,
   type Processor,
-  type Reach,
   type Role,
   touchedMs,
   turnTo,
@@ -22,7 +22,7 @@ import {
 import { isOlder } from './disk.ts';
 import type { LiveArea, MessageOf } from './messages.ts';
 import { highest, newPage, take } from './pages.ts';
-import { silentFromMs } from './snapshots.ts';
+import { transferDeadlineMs } from './snapshots.ts';
 
 type Follower<C> = Extract<Role<C>, { readonly kind: 'follower' }>;
 
@@ -52,7 +52,7 @@ export function onHeader<C>(processor: Processor<C>, area: LiveArea): void {
 export function onFollowerBlocks<C>(
   processor: Processor<C>,
   role: Follower<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   message: MessageOf<'blocks', C>,
 ): void {
   const { page } = role;
@@ -84,7 +84,7 @@ export function tickFollower<C>(processor: Processor<C>, role: Follower<C>): voi
   }
   const { loading } = processor;
   // The source may have lost its snapshot and would then never respond, so try another disk.
-  if (nowMs >= silentFromMs(processor)) {
+  if (nowMs >= transferDeadlineMs(processor)) {
     processor.loading = undefined;
     turnTo(processor, role);
   }

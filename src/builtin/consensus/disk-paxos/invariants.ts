@@ -4,21 +4,21 @@
  */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
-import type { Scene, Voters } from '../invariants/members.ts';
+import type { CheckContext, Voters } from '../invariants/members.ts';
 import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
 import { Proposals } from './proposals.ts';
-import { Shelf } from './shelf.ts';
+import { AreaTracker } from './shelf.ts';
 
 export class DiskPaxosInvariants implements InvariantPart {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #proposals: Proposals;
   /** By disk, then by the processor whose blocks these are. */
-  readonly #shelves = new Map<number, Map<number, Shelf>>();
+  readonly #shelves = new Map<number, Map<number, AreaTracker>>();
   #disks: Voters = { members: 0, next: 0 };
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
     this.#proposals = new Proposals(report);
@@ -55,11 +55,11 @@ export class DiskPaxosInvariants implements InvariantPart {
     }
   }
 
-  #shelf(disk: number, owner: string): Shelf {
+  #shelf(disk: number, owner: string): AreaTracker {
     const number = this.#scene.members.number(owner);
-    const shelves = this.#shelves.get(disk) ?? new Map<number, Shelf>();
+    const shelves = this.#shelves.get(disk) ?? new Map<number, AreaTracker>();
     this.#shelves.set(disk, shelves);
-    const shelf = shelves.get(number) ?? new Shelf(this.#report);
+    const shelf = shelves.get(number) ?? new AreaTracker(this.#report);
     shelves.set(number, shelf);
     return shelf;
   }
@@ -84,7 +84,7 @@ export class DiskPaxosInvariants implements InvariantPart {
    * A bit set of the disks where this processor's area satisfies `holds`. Disks with a truncated
    * trace are assumed to.
    */
-  #disksWhere(processor: number, holds: (shelf: Shelf, disk: number) => boolean): number {
+  #disksWhere(processor: number, holds: (shelf: AreaTracker, disk: number) => boolean): number {
     let bits = this.#scene.lost;
     for (const [disk, shelves] of this.#shelves) {
       const shelf = shelves.get(processor);

@@ -12,10 +12,10 @@ import type { RequestId } from '../algorithm.ts';
 import {
   abandonRequests,
   choose,
+  type DiskProgress,
   follow,
   ofMajority,
   type Processor,
-  type Reach,
   type Role,
   touchedMs,
   turnTo,
@@ -29,7 +29,7 @@ type Candidate<C> = Extract<Role<C>, { readonly kind: 'candidate' }>;
 export function onCandidateBlocks<C>(
   processor: Processor<C>,
   role: Candidate<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   message: MessageOf<'blocks', C>,
 ): void {
   const { page, found } = role;
@@ -78,7 +78,7 @@ export function propose<C>(processor: Processor<C>, request: RequestId, command:
 /** Phase 2: the read that followed our write found no higher ballot on this disk. */
 export function onLeaderBlocks<C>(
   processor: Processor<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   { number }: MessageOf<'blocks', C>,
 ): void {
   disk.isUnread = false;
@@ -94,14 +94,14 @@ export function onLeaderBlocks<C>(
 }
 
 /** When a leader or candidate considers its majority of disks lost. */
-export const outOfTouchMs = <C>(processor: Processor<C>): number =>
+export const quorumDeadlineMs = <C>(processor: Processor<C>): number =>
   touchedMs(processor) + 2 * processor.config.timing.electionTimeoutMs;
 
 /** The check-quorum rule, applied in every step. */
-export function keepInTouch<C>(processor: Processor<C>): void {
+export function checkQuorum<C>(processor: Processor<C>): void {
   const { role, trace, ballot: term, self } = processor;
   if (role.kind === 'follower') return;
-  const isInTouch = processor.nowMs < outOfTouchMs(processor);
+  const isInTouch = processor.nowMs < quorumDeadlineMs(processor);
   if (role.kind === 'candidate') {
     if (isInTouch) return;
     trace?.({ ev: 'becomeFollower', term, leader: null });

@@ -1,7 +1,7 @@
 /** The messages between processors and disks, and the disks' durable records. All are JSON. */
 
 import type { NodeId } from '../algorithm.ts';
-import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
+import type { ChunkPosition, SnapshotChunk } from '../snapshot-transfer.ts';
 
 /**
  * A log entry. `term` is the ballot in which it was proposed. An entry without a command is a
@@ -77,7 +77,7 @@ export type DiskPaxosMessage<Command> =
   /** `wanted` is the next chunk, and is absent once the snapshot is durable. */
   | ({ readonly kind: 'saved'; readonly wanted?: number } & Stamp)
   /** Requests a chunk of the disk's snapshot, by default the first. */
-  | ({ readonly kind: 'load'; readonly chunk?: SnapshotPlace } & Stamp)
+  | ({ readonly kind: 'load'; readonly chunk?: ChunkPosition } & Stamp)
   | ({ readonly kind: 'chunk'; readonly chunk: SnapshotChunk } & Stamp)
   /** The unacknowledged heartbeat of a leader or candidate. */
   | ({ readonly kind: 'alive' } & Stamp);

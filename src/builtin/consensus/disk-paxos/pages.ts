@@ -5,7 +5,7 @@
  */
 
 import { majorityOf } from '#packages/core/quorum';
-import type { Page, Processor, Reach } from './core.ts';
+import type { DiskProgress, Page, Processor } from './core.ts';
 import type { Block, Entry, MessageOf } from './messages.ts';
 
 /** The `count` slots after `after`. */
@@ -17,7 +17,7 @@ export function newPage<C>(processor: Processor<C>, after: number, count: number
 export function take<C>(
   { disks }: Processor<C>,
   { since, after, answers }: Page<C>,
-  { node, request }: Reach<C>,
+  { node, request }: DiskProgress<C>,
   message: MessageOf<'blocks', C>,
 ): boolean {
   const sent = request?.message;

@@ -25,16 +25,29 @@ import type {
   Status,
 } from '../algorithm.ts';
 import { Outbox } from '../outbox.ts';
-import { SnapshotGatherer } from '../snapshot-transfer.ts';
-import { emitChosen, follow, type Processor, type Reach } from './core.ts';
+import { SnapshotReceiver } from '../snapshot-transfer.ts';
+import { type DiskProgress, emitChosen, follow, type Processor } from './core.ts';
 import { onFollowerBlocks, onHeader, tickFollower } from './follower.ts';
-import { keepInTouch, onCandidateBlocks, onLeaderBlocks, outOfTouchMs, propose } from './leader.ts';
+import {
+  checkQuorum,
+  onCandidateBlocks,
+  onLeaderBlocks,
+  propose,
+  quorumDeadlineMs,
+} from './leader.ts';
 import { SlotLog } from './log.ts';
 import type { DiskPaxosMessage, MessageOf } from './messages.ts';
 import type { DiskPaxosOptions } from './options.ts';
 import { onRead, releaseReads } from './reads.ts';
-import { ask, retryMs, showLife } from './requests.ts';
-import { compact, isSnapshotDue, loadFrom, onChunk, onSaved, silentFromMs } from './snapshots.ts';
+import { retryMs, sendHeartbeats, sendRequests } from './requests.ts';
+import {
+  compact,
+  isSnapshotDue,
+  loadFrom,
+  onChunk,
+  onSaved,
+  transferDeadlineMs,
+} from './snapshots.ts';
 import { waitingFor } from './waiting.ts';
 
 type Message<C> = DiskPaxosMessage<C>;
@@ -72,7 +85,7 @@ export function createProcessor<Command>(
     emittedTerm: 0,
     snapshot: undefined,
     loading: undefined,
-    gatherer: new SnapshotGatherer(),
+    gatherer: new SnapshotReceiver(),
     known: 0,
     heard: { life: 0, number: 0 },
     heardMs: nowMs,
@@ -91,7 +104,7 @@ export function createProcessor<Command>(
   };
 }
 
-const initialProgress = <C>(node: NodeId): Reach<C> => ({
+const initialProgress = <C>(node: NodeId): DiskProgress<C> => ({
   node,
   request: undefined,
   contactMs: Number.NEGATIVE_INFINITY,
@@ -127,11 +140,11 @@ function quietUntilMs<C>(processor: Processor<C>): number {
   });
   if (role.kind !== 'follower') {
     const hasLostQuorum = role.kind === 'leader' && !role.isInTouch;
-    const untilMs = hasLostQuorum ? Number.POSITIVE_INFINITY : outOfTouchMs(processor);
+    const untilMs = hasLostQuorum ? Number.POSITIVE_INFINITY : quorumDeadlineMs(processor);
     return Math.min(untilMs, processor.aliveMs, ...dueMs);
   }
   const nextPageMs = role.page === undefined ? role.nextPageMs : Number.POSITIVE_INFINITY;
-  const nextMs = Math.min(nextPageMs, silentFromMs(processor), ...dueMs);
+  const nextMs = Math.min(nextPageMs, transferDeadlineMs(processor), ...dueMs);
   return Math.min(processor.heardMs + processor.patienceMs, nextMs);
 }
 
@@ -141,11 +154,11 @@ function step<C>(
 ): readonly Effect<Message<C>, never, C>[] {
   processor.nowMs = Math.max(processor.nowMs, input.nowMs);
   handle(processor, input);
-  keepInTouch(processor);
+  checkQuorum(processor);
   emitChosen(processor);
   releaseReads(processor);
-  ask(processor);
-  showLife(processor);
+  sendRequests(processor);
+  sendHeartbeats(processor);
   return processor.out.take();
 }
 
@@ -198,7 +211,7 @@ function onMessage<C>(processor: Processor<C>, from: NodeId, message: Message<C>
 
 function onBlocks<C>(
   processor: Processor<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   message: MessageOf<'blocks', C>,
 ): void {
   const before = processor.role;

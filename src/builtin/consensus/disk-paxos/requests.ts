@@ -8,7 +8,7 @@
  */
 
 import { unreachable } from '#packages/core/invariant';
-import type { Leader, Page, Processor, Reach, Request } from './core.ts';
+import type { DiskProgress, Leader, Page, Processor, Request } from './core.ts';
 import type { Block } from './messages.ts';
 import { chunkFor } from './snapshots.ts';
 
@@ -16,7 +16,7 @@ import { chunkFor } from './snapshots.ts';
 export const retryMs = <C>({ config }: Processor<C>): number => config.timing.electionTimeoutMs / 4;
 
 /** Sends each idle disk its next request, and retransmits overdue ones. */
-export function ask<C>(processor: Processor<C>): void {
+export function sendRequests<C>(processor: Processor<C>): void {
   const { nowMs, out } = processor;
   for (const disk of processor.disks) {
     if (disk.request === undefined) {
@@ -34,7 +34,7 @@ export function ask<C>(processor: Processor<C>): void {
  * Sends heartbeats to all disks. They do not wait for in-flight requests, so that a slow disk does
  * not make the leader look dead.
  */
-export function showLife<C>(processor: Processor<C>): void {
+export function sendHeartbeats<C>(processor: Processor<C>): void {
   const { role, nowMs, config, disks, out } = processor;
   if (role.kind === 'follower' || nowMs < processor.aliveMs) return;
   processor.aliveMs = nowMs + config.timing.heartbeatMs;
@@ -42,7 +42,7 @@ export function showLife<C>(processor: Processor<C>): void {
   for (const { node } of disks) out.send(node, message, 0);
 }
 
-function nextRequest<C>(processor: Processor<C>, disk: Reach<C>): Request<C> | undefined {
+function nextRequest<C>(processor: Processor<C>, disk: DiskProgress<C>): Request<C> | undefined {
   const { role } = processor;
   switch (role.kind) {
     case 'follower':
@@ -65,7 +65,7 @@ function nextRequest<C>(processor: Processor<C>, disk: Reach<C>): Request<C> | u
  */
 function leadOrSave<C>(
   processor: Processor<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   role: Leader,
 ): Request<C> | undefined {
   const next = disk.hasSaved ? lead(processor, disk, role) : undefined;
@@ -75,7 +75,7 @@ function leadOrSave<C>(
   return next ?? lead(processor, disk, role);
 }
 
-function load<C>(processor: Processor<C>, { node }: Reach<C>): Request<C> {
+function load<C>(processor: Processor<C>, { node }: DiskProgress<C>): Request<C> {
   const chunk = processor.gatherer.wantedOf(node);
   const stamp = nextStamp(processor);
   return chunk === undefined ? { kind: 'load', ...stamp } : { kind: 'load', ...stamp, chunk };
@@ -83,7 +83,7 @@ function load<C>(processor: Processor<C>, { node }: Reach<C>): Request<C> {
 
 function lead<C>(
   processor: Processor<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   { reads }: Leader,
 ): Request<C> | undefined {
   const { log, ballot, chosen, nowMs, config } = processor;
@@ -122,7 +122,7 @@ function readHeaders<C>(processor: Processor<C>): Request<C> {
 
 function readPage<C>(
   processor: Processor<C>,
-  { node }: Reach<C>,
+  { node }: DiskProgress<C>,
   { after, count, answers }: Page<C>,
 ): Request<C> | undefined {
   if (answers.has(node)) return undefined;

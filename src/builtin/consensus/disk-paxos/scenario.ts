@@ -6,7 +6,7 @@ import { agreed } from '../scenario/agreements.ts';
 import { count, listOf, numberOf, parseWrite, textOf, valueText } from '../scenario/detail.ts';
 import { commandLabel, createLogged, writeCommand } from '../scenario/logged.ts';
 import {
-  type AcceptedPlace,
+  type AcceptedSlot,
   type Agreement,
   ballotName,
   type Facts,
@@ -66,8 +66,8 @@ function blockOf(entry: unknown, slot: number): Block<LogCommand> {
 }
 
 /** The newest block of each slot and processor. */
-function blocksOn(records: readonly Written<LogCommand>[]): readonly AcceptedPlace[] {
-  const places = new Map<string, AcceptedPlace>();
+function blocksOn(records: readonly Written<LogCommand>[]): readonly AcceptedSlot[] {
+  const places = new Map<string, AcceptedSlot>();
   for (const { owner, blocks } of records) {
     for (const { slot, term: round, command } of blocks) {
       const ballot = { round, node: owner };
@@ -95,7 +95,7 @@ function facts({ records: raw, machine, decided }: Parameters<ScenarioTerms['fac
   };
 }
 
-const placeName = ({ slot, ballot, label }: AcceptedPlace): string =>
+const placeName = ({ slot, ballot, label }: AcceptedSlot): string =>
   `${slot}: ${label}@${ballot.round}`;
 
 function rows({ role, promised, accepted, log, term }: Facts): [string, string][] {

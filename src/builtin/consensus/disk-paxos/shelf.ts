@@ -18,7 +18,7 @@ interface CleanRead {
   readonly number: number;
 }
 
-export class Shelf {
+export class AreaTracker {
   readonly #report: Report;
   /** The latest write, or the one recovered after a restart. */
   #newest: (Stamp & { readonly ballot: number; readonly by: Traced }) | undefined;

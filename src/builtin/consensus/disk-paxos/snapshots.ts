@@ -9,7 +9,7 @@
 
 import { broken } from '#packages/core/invariant';
 import { SnapshotSender } from '../snapshot-transfer.ts';
-import { follow, type Processor, type Reach } from './core.ts';
+import { type DiskProgress, follow, type Processor } from './core.ts';
 import type { MessageOf, Snapshot } from './messages.ts';
 
 /** Whether a disk is full although it has the latest snapshot. */
@@ -32,7 +32,7 @@ export function compact<C>(processor: Processor<C>, slot: number, state: unknown
 /** The next snapshot chunk for this disk, if it needs one. */
 export function chunkFor<C>(
   { snapshot, config }: Processor<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
 ): MessageOf<'save', C>['chunk'] | undefined {
   if (snapshot === undefined || disk.written === undefined || disk.saved >= snapshot.slot) {
     return undefined;
@@ -48,7 +48,7 @@ export function chunkFor<C>(
 }
 
 export function onSaved<C>(
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   { chunk }: MessageOf<'save', C>,
   { wanted }: MessageOf<'saved', C>,
 ): void {
@@ -64,7 +64,7 @@ export function onSaved<C>(
 }
 
 /** Starts loading the snapshot of a disk that has compacted the blocks this processor needs. */
-export function loadFrom<C>(processor: Processor<C>, { node }: Reach<C>): void {
+export function loadFrom<C>(processor: Processor<C>, { node }: DiskProgress<C>): void {
   const { role, nowMs, ballot: term, trace } = processor;
   if (role.kind === 'candidate') {
     trace?.({ ev: 'becomeFollower', term, leader: null });
@@ -77,14 +77,14 @@ export function loadFrom<C>(processor: Processor<C>, { node }: Reach<C>): void {
 }
 
 /** When the snapshot transfer times out. */
-export const silentFromMs = <C>({ loading, config }: Processor<C>): number =>
+export const transferDeadlineMs = <C>({ loading, config }: Processor<C>): number =>
   loading === undefined
     ? Number.POSITIVE_INFINITY
     : loading.heardMs + config.timing.electionTimeoutMs;
 
 export function onChunk<C>(
   processor: Processor<C>,
-  disk: Reach<C>,
+  disk: DiskProgress<C>,
   { chunk }: MessageOf<'chunk', C>,
 ): void {
   const { loading, gatherer, nowMs } = processor;

@@ -1,8 +1,8 @@
 /** Describes Disk Paxos trace events for reports. */
 
-import type { EventTellers } from '../words.ts';
+import type { EventFormatters } from '../words.ts';
 
-export const diskPaxosEvents: EventTellers = {
+export const diskPaxosEvents: EventFormatters = {
   diskPaxosStarted: ({ node, disks, areas }) => [
     'disk',
     'starts',

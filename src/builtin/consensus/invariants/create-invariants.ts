@@ -2,9 +2,9 @@
 
 import { type TraceKind, traceKindOf } from '../algorithm-kind.ts';
 import { algorithmNamed } from '../algorithms.ts';
-import { LeadUp } from './lead-up.ts';
+import { ViolationContext } from './lead-up.ts';
 import { Leases } from './leases.ts';
-import { Members, type Scene } from './members.ts';
+import { type CheckContext, Members } from './members.ts';
 import { Reads } from './reads.ts';
 import { Replicas } from './replicas.ts';
 import { Report } from './report.ts';
@@ -27,7 +27,7 @@ export interface Invariants {
 
 function leasesOf(
   { algorithm, leaseTimeoutMs }: InvariantSettings,
-  scene: Scene,
+  scene: CheckContext,
   report: Report,
 ): Leases | undefined {
   if (leaseTimeoutMs === undefined || !scene.exact) return undefined;
@@ -42,19 +42,19 @@ export function checkedKindOf(algorithm: string): TraceKind {
   throw new RangeError(`${algorithm} has no invariants`);
 }
 
-function sceneOf({ members: all, initial, exact, quorums }: InvariantSettings): Scene {
+function sceneOf({ members: all, initial, exact, quorums }: InvariantSettings): CheckContext {
   const members = new Members(all, initial, quorums);
   const inForce = all.map(() => members.initial);
   return { members, exact: exact ?? true, lost: 0, liars: 0, inForce };
 }
 
 /** True from the node's first Byzantine action on. */
-function hasLied(scene: Scene, node: number, { ev }: Traced): boolean {
+function hasLied(scene: CheckContext, node: number, { ev }: Traced): boolean {
   if (ev === 'lied') scene.liars |= 1 << node;
   return (scene.liars & (1 << node)) !== 0;
 }
 
-function loseSightOf(scene: Scene, node: string): void {
+function loseSightOf(scene: CheckContext, node: string): void {
   scene.lost |= 1 << scene.members.number(node);
 }
 
@@ -108,7 +108,7 @@ export function createInvariants(settings: InvariantSettings): Invariants {
   const reads = new Reads(scene, report, replicas, sessions);
   const algorithm = checkedKindOf(settings.algorithm).invariants(scene, report, sessions);
   const leases = leasesOf(settings, scene, report);
-  const leadUp = new LeadUp(scene, algorithmNamed(settings.algorithm));
+  const leadUp = new ViolationContext(scene, algorithmNamed(settings.algorithm));
   const incarnations: (number | undefined)[] = [];
 
   const shared = sharedChecks(replicas, sessions, reads);

@@ -1,6 +1,6 @@
 /** An algorithm's own invariants, in addition to those that all replicated logs share. */
 
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Report } from './report.ts';
 import type { Sessions } from './sessions.ts';
 import type { Traced } from './traced.ts';
@@ -13,7 +13,7 @@ export interface InvariantPart {
 }
 
 export type CreateInvariantPart = (
-  scene: Scene,
+  scene: CheckContext,
   report: Report,
   sessions: Sessions,
 ) => InvariantPart;

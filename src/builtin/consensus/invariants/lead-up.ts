@@ -3,7 +3,7 @@
 import type { AlgorithmKind } from '../algorithm-kind.ts';
 import { eventWords } from '../words.ts';
 import { memberSetsText } from './differences.ts';
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Traced } from './traced.ts';
 
 /** Events after which a node's state, members or role no longer follow from the entries that it applied. */
@@ -23,14 +23,14 @@ const turningPoints: ReadonlySet<string> = new Set<Traced['ev']>([
 /** Per node. */
 const shownMax = 4;
 
-export class LeadUp {
-  readonly #scene: Scene;
+export class ViolationContext {
+  readonly #scene: CheckContext;
   readonly #algorithm: AlgorithmKind;
   readonly #events: ({ readonly event: Traced; readonly isRestart: boolean }[] | undefined)[] = [];
   /** By node: its last compaction. Compactions are frequent, and matter only once a restart reads their result. */
   readonly #compactions: (Traced | undefined)[] = [];
 
-  constructor(scene: Scene, algorithm: AlgorithmKind) {
+  constructor(scene: CheckContext, algorithm: AlgorithmKind) {
     this.#scene = scene;
     this.#algorithm = algorithm;
   }

@@ -3,7 +3,7 @@
  * T.
  */
 
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Report } from './report.ts';
 import type { Traced, TracedOf } from './traced.ts';
 
@@ -25,7 +25,7 @@ interface Reign {
 
 /** For simulations whose clocks are accurate, or slow by at most the configured drift. */
 export class Leases {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   /** T, ms. */
   readonly #timeoutMs: number;
@@ -34,7 +34,7 @@ export class Leases {
   /** By member: the latest lease that it granted. Binding across restarts. */
   readonly #promises: (Answered | undefined)[] = [];
 
-  constructor(scene: Scene, report: Report, timeoutMs: number, hasOwnRounds: boolean) {
+  constructor(scene: CheckContext, report: Report, timeoutMs: number, hasOwnRounds: boolean) {
     this.#scene = scene;
     this.#report = report;
     this.#timeoutMs = timeoutMs;

@@ -113,7 +113,7 @@ export function size(bits: number): number {
 }
 
 /** The state that all checks of one run share. */
-export interface Scene {
+export interface CheckContext {
   readonly members: Members;
   /** See `InvariantSettings.exact`. */
   readonly exact: boolean;

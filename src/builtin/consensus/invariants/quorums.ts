@@ -1,6 +1,6 @@
 /** I19: every election quorum that is used intersects every replication quorum. */
 
-import type { Scene, Voters } from './members.ts';
+import type { CheckContext, Voters } from './members.ts';
 import type { Report } from './report.ts';
 import type { Traced } from './traced.ts';
 
@@ -8,12 +8,12 @@ type Used = Map<number, Traced>;
 
 /** Quorums are bit sets; a run has few distinct ones. */
 export class Quorums {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   /** By configuration. The rules for membership changes (I15, I35) make quorums of different configurations intersect. */
   readonly #seen = new Map<string, { readonly electing: Used; readonly deciding: Used }>();
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
   }

@@ -1,7 +1,7 @@
 /** I17: a linearizable read waits for everything that was acknowledged before it, and for a round that started after it. */
 
 import { unreachable } from '#packages/core/invariant';
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Replicas } from './replicas.ts';
 import type { Report } from './report.ts';
 import { Rounds } from './rounds.ts';
@@ -37,8 +37,8 @@ export class Reads {
   readonly #sessions: Sessions;
   readonly #nodes: Reader[];
   readonly #rounds: Rounds;
-  readonly #scene: Scene;
-  constructor(scene: Scene, report: Report, replicas: Replicas, sessions: Sessions) {
+  readonly #scene: CheckContext;
+  constructor(scene: CheckContext, report: Report, replicas: Replicas, sessions: Sessions) {
     this.#scene = scene;
     this.#rounds = new Rounds(scene);
     this.#report = report;

@@ -1,7 +1,7 @@
 /** The invariants of every replicated log: I1, I5, I6, I7, I8 and I21. */
 
 import { appliedText, originText } from './differences.ts';
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Report } from './report.ts';
 import type { TracedOf } from './traced.ts';
 
@@ -22,7 +22,7 @@ class Replica {
 }
 
 export class Replicas {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #nodes: Replica[];
   readonly #leaders = new Map<number, TracedOf<'becomeLeader'>>();
@@ -34,7 +34,7 @@ export class Replicas {
   readonly #origins = new Map<number, TracedOf<'restored'> | undefined>();
   #divergedAt = Number.POSITIVE_INFINITY;
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
     this.#nodes = Array.from({ length: scene.members.count }, () => new Replica());

@@ -1,7 +1,7 @@
 /** Collects the first violation of each invariant. Later ones only repeat it. */
 
 import { catalogue, type InvariantId } from './catalogue.ts';
-import type { LeadUp } from './lead-up.ts';
+import type { ViolationContext } from './lead-up.ts';
 import type { Traced, Violation } from './traced.ts';
 
 export class Report {
@@ -19,7 +19,7 @@ export class Report {
   }
 
   /** Returns the first violation since the last call, and adds context to all new ones. `last` is the event that revealed them. */
-  take(leadUp: LeadUp, last: Traced): Violation | undefined {
+  take(leadUp: ViolationContext, last: Traced): Violation | undefined {
     if (this.#taken === this.violations.length) return undefined;
     for (const violation of this.violations.splice(this.#taken)) {
       const context = leadUp.describe(last, violation.events);

@@ -1,6 +1,6 @@
 /** Tracks which members acknowledged each of a leader's confirmation rounds (part of I17). */
 
-import type { Purpose, Scene } from './members.ts';
+import type { CheckContext, Purpose } from './members.ts';
 import type { Traced, TracedOf } from './traced.ts';
 
 /** One node's acknowledgements to one leader. */
@@ -11,7 +11,7 @@ interface Answers {
 }
 
 export class Rounds {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   /** Indexed by leader, then by responder. */
   readonly #answers: readonly Answers[][];
   /** Traces from earlier versions have no acknowledgements, and are not checked. */
@@ -19,7 +19,7 @@ export class Rounds {
   /** A round confirms the leadership, or in Paxos finds the highest slot that may be decided. */
   purpose: Purpose = 'confirm';
 
-  constructor(scene: Scene) {
+  constructor(scene: CheckContext) {
     this.#scene = scene;
     const { count } = scene.members;
     this.#answers = Array.from({ length: count }, () =>

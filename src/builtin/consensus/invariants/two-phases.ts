@@ -5,7 +5,7 @@
 
 import type { NodeId } from '../algorithm.ts';
 import type { Ballot } from '../paxos/ballot.ts';
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Report } from './report.ts';
 import type { Traced } from './traced.ts';
 
@@ -21,7 +21,7 @@ export interface Acceptance {
 
 /** Ballots are encoded as numbers with the same order; 0 means none. */
 export class TwoPhases {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   /** By node: the highest ballot that it is known to have promised to a proposer. */
   readonly #told = new Map<number, { readonly ballot: number; readonly by: Traced }>();
@@ -29,7 +29,7 @@ export class TwoPhases {
   readonly #promises = new Map<number, Map<number, number>>();
   readonly #accepted = new Map<number, Acceptance>();
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
   }

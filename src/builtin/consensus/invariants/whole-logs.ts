@@ -7,7 +7,7 @@
 import { type Entry, holds } from '../raft/invariants/entries.ts';
 import { type LogRules, RaftInvariants } from '../raft/invariants/index.ts';
 import type { InvariantPart } from './invariant-part.ts';
-import type { Scene } from './members.ts';
+import type { CheckContext } from './members.ts';
 import type { Report } from './report.ts';
 import type { Sessions } from './sessions.ts';
 import type { Traced, TracedOf } from './traced.ts';
@@ -39,7 +39,7 @@ export interface WholeLogRules {
 
 export class WholeLogInvariants implements InvariantPart {
   readonly #era: string;
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #log: RaftInvariants;
   readonly #nodes: readonly Node[];
@@ -48,7 +48,7 @@ export class WholeLogInvariants implements InvariantPart {
 
   readonly #votersOf: LogRules['votersOf'];
 
-  constructor(scene: Scene, report: Report, sessions: Sessions, rules: WholeLogRules) {
+  constructor(scene: CheckContext, report: Report, sessions: Sessions, rules: WholeLogRules) {
     const { era, givenTerm, votersOf } = rules;
     this.#era = era;
     this.#votersOf = votersOf;

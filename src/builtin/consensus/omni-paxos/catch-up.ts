@@ -15,22 +15,15 @@
 
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
-import { usuallyKeptEntries } from '../limits.ts';
-import type { SnapshotPlace, SnapshotQuestion } from '../snapshot-transfer.ts';
+import { defaultKeptEntries } from '../limits.ts';
+import type { ChunkPosition, ChunkRequest } from '../snapshot-transfer.ts';
 import { configurationOf, ownerOf } from './ballot.ts';
 import { sendAccepted, sendPrepare, sendPromise } from './claims.ts';
-import {
-  decide,
-  followerNamed,
-  giveUpLead,
-  type Leader,
-  type OmniPaxos,
-  writeLog,
-} from './core.ts';
+import { decide, followerNamed, type Leader, type OmniPaxos, stepDown, writeLog } from './core.ts';
 import { askToLearn, isLearning } from './learning.ts';
-import { goBy } from './membership.ts';
+import { adoptConfiguration } from './membership.ts';
 import type { MessageOf, OmniPaxosRecord, Snapshot } from './messages.ts';
-import { isLong, migrate, proceed } from './migration.ts';
+import { migrate, needsMigration, proceed } from './migration.ts';
 
 /** Whether a peer with this decided index lacks more than one batch, or needs compacted entries. */
 export const isFar = <C>({ log, config, decided }: OmniPaxos<C>, peerDecided: number): boolean =>
@@ -41,7 +34,7 @@ export function sendDecided<C>(
   omni: OmniPaxos<C>,
   to: NodeId,
   peerDecided: number,
-  wanted?: SnapshotPlace,
+  wanted?: ChunkPosition,
 ): void {
   const { promised: ballot, log, decided, config } = omni;
   if (peerDecided < log.offset) {
@@ -53,7 +46,7 @@ export function sendDecided<C>(
   omni.out.send(to, { kind: 'learned', ballot, decided, after: peerDecided, entries }, 0);
 }
 
-function sendChunk<C>(omni: OmniPaxos<C>, to: NodeId, request: SnapshotQuestion): void {
+function sendChunk<C>(omni: OmniPaxos<C>, to: NodeId, request: ChunkRequest): void {
   const { nowMs, promised: ballot, decided } = omni;
   const value = omni.snapshot ?? broken('decided entries are gone without a snapshot');
   const chunk = omni.sendings.answer(to, request, { index: value.index, value }, nowMs);
@@ -104,7 +97,7 @@ export function learnFrom<C>(omni: OmniPaxos<C>, from: NodeId): void {
 /** Steps down if the ballot belongs to a later configuration. */
 function stepDownIfSuperseded<C>(omni: OmniPaxos<C>, ballot: number): void {
   if (configurationOf(ballot) <= omni.membership.number) return;
-  giveUpLead(omni);
+  stepDown(omni);
   omni.election.ballot = 0;
 }
 
@@ -175,7 +168,7 @@ function continueCatchUp<C>(
   const { role, promised, config, membership } = omni;
   if (omni.teacher === from) {
     // The final request reports to the source that this node has caught up.
-    if (batchSize > 0 && isLong(omni, peerDecided - omni.decided))
+    if (batchSize > 0 && needsMigration(omni, peerDecided - omni.decided))
       return migrate(omni, peerDecided, batchSize);
     if (batchSize > 0) return askToLearn(omni, from);
     omni.teacher = undefined;
@@ -204,7 +197,7 @@ export function compact<C>(omni: OmniPaxos<C>, index: number, state: unknown): v
   omni.gatherer.discardThrough(index);
   omni.snapshot = { index, term, state, ...(membership.number > 0 && { membership }) };
   omni.out.supersede('compacted', compactedRecords(omni, omni.snapshot));
-  log.forget(index - (omni.config.limits.keptEntries ?? usuallyKeptEntries));
+  log.forget(index - (omni.config.limits.keptEntries ?? defaultKeptEntries));
   omni.sendings.forgetSilent(omni.nowMs);
 }
 
@@ -237,8 +230,8 @@ function install<C>(omni: OmniPaxos<C>, snapshot: Snapshot): void {
   omni.snapshot = snapshot;
   const { membership } = snapshot;
   if (membership !== undefined && membership.number > omni.membership.number) {
-    giveUpLead(omni);
-    goBy(omni, membership);
+    stepDown(omni);
+    adoptConfiguration(omni, membership);
   }
   log.restart(snapshot, out.nextSequence());
   omni.decided = index;

@@ -41,7 +41,7 @@ export function sendAccepted<C>(
  * Acknowledges only the durable prefix, so that a slow disk delays neither heartbeat responses nor
  * reads.
  */
-export function sendHeld<C>(
+export function acknowledgeDurable<C>(
   { promised: ballot, log, out, ballotSequence }: OmniPaxos<C>,
   to: NodeId,
   { round, isGap }: Pick<MessageOf<'accepted', C>, 'round' | 'isGap'>,

@@ -8,7 +8,7 @@ import { hashDecided } from '../hash.ts';
 import { internalLimitsOf } from '../limits.ts';
 import type { Outbox } from '../outbox.ts';
 import type { RaftLog } from '../raft/log.ts';
-import type { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import type { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import type { Election } from './election-round.ts';
 import type { Membership } from './membership.ts';
@@ -53,7 +53,7 @@ export interface PendingRead {
 }
 
 /** A node that is catching up to become a member. */
-export interface Newcomer {
+export interface JoiningNode {
   readonly node: NodeId;
   /** Its decided index. */
   decided: number;
@@ -66,7 +66,7 @@ export interface Change {
   readonly members: readonly NodeId[];
   /** The index that new members must reach before the stop-sign is proposed. */
   readonly neededIndex: number;
-  readonly newcomers: readonly Newcomer[];
+  readonly newcomers: readonly JoiningNode[];
 }
 
 /** A pending leadership transfer. */
@@ -139,8 +139,8 @@ export interface OmniPaxos<Command> {
   /** The leader of the promised ballot, if known. */
   leader: NodeId | undefined;
   snapshot: Snapshot | undefined;
-  readonly gatherer: SnapshotGatherer;
-  readonly sendings: SnapshotSendings;
+  readonly gatherer: SnapshotReceiver;
+  readonly sendings: OutgoingSnapshots;
   /** The time of the last catch-up request or response. */
   learningMs: number;
   /** The target of the last catch-up request. */
@@ -162,7 +162,7 @@ export const retryMs = <C>({ config }: OmniPaxos<C>): number => config.timing.el
 /** Persists a promise to ignore lower ballots, stepping down if leader. */
 export function promise<C>(omni: OmniPaxos<C>, ballot: number, leader: NodeId): void {
   if (ballot <= omni.promised) broken(`promise of ${ballot} after one of ${omni.promised}`);
-  giveUpLead(omni);
+  stepDown(omni);
   omni.promised = ballot;
   omni.leader = leader;
   omni.ballotSequence = omni.out.persist({ kind: 'promise', ballot });
@@ -185,7 +185,7 @@ export function abandonRequests<C>(omni: OmniPaxos<C>, leader: Leader<C>): void 
   reads.length = 0;
 }
 
-export function giveUpLead<C>(omni: OmniPaxos<C>): void {
+export function stepDown<C>(omni: OmniPaxos<C>): void {
   const { role } = omni;
   if (role.kind !== 'leader') return;
   if (role.start !== undefined) {

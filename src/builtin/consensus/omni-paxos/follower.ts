@@ -2,7 +2,7 @@
 
 import type { NodeId } from '../algorithm.ts';
 import { isFar } from './catch-up.ts';
-import { claimOf, saysMore, sendAccepted, sendHeld, sendPromise } from './claims.ts';
+import { acknowledgeDurable, claimOf, saysMore, sendAccepted, sendPromise } from './claims.ts';
 import { decide, type OmniPaxos, promise, writeLog } from './core.ts';
 import type { MessageOf } from './messages.ts';
 
@@ -66,7 +66,7 @@ export function onAccept<C>(
   if (fresh.length > 0) writeLog(omni, ballot, { after: log.lastIndex, entries: fresh });
   learnDecided(omni, message);
   if (entries.length > 0 && !isGap) sendAccepted(omni, from, { round, isGap });
-  else sendHeld(omni, from, { round, isGap });
+  else acknowledgeDurable(omni, from, { round, isGap });
 }
 
 const learnDecided = <C>(

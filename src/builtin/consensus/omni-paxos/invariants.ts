@@ -4,7 +4,7 @@
  */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
-import type { Scene, Voters } from '../invariants/members.ts';
+import type { CheckContext, Voters } from '../invariants/members.ts';
 import type { Report } from '../invariants/report.ts';
 import type { Sessions } from '../invariants/sessions.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
@@ -17,7 +17,7 @@ interface Configured {
 }
 
 export class OmniPaxosInvariants implements InvariantPart {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #logs: WholeLogInvariants;
   /** By node: its last reported connectivity. */
@@ -29,7 +29,7 @@ export class OmniPaxosInvariants implements InvariantPart {
   /** The highest decided index on any node. */
   #decided = 0;
 
-  constructor(scene: Scene, report: Report, sessions: Sessions) {
+  constructor(scene: CheckContext, report: Report, sessions: Sessions) {
     this.#scene = scene;
     this.#report = report;
     const votersOf = (ballot: number): Voters =>

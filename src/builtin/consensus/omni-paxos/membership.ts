@@ -42,7 +42,7 @@ export function stopSignOf<C>({ log, membership }: OmniPaxos<C>): readonly NodeI
 }
 
 /** Switches to this configuration. The caller must persist it in the same step. */
-export function goBy<C>(omni: OmniPaxos<C>, membership: Membership): void {
+export function adoptConfiguration<C>(omni: OmniPaxos<C>, membership: Membership): void {
   const { number, since, members } = membership;
   omni.membership = membership;
   omni.peers = members.filter((node) => node !== omni.self);

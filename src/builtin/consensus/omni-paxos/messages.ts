@@ -1,7 +1,7 @@
 /** The messages and durable records of Omni-Paxos. All are JSON. */
 
 import type { Entry } from '../raft/messages.ts';
-import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
+import type { ChunkPosition, SnapshotChunk } from '../snapshot-transfer.ts';
 import type { Membership } from './membership.ts';
 
 /** A log entry. `term` is the ballot in which it was first proposed. */
@@ -90,7 +90,7 @@ export type OmniPaxosMessage<Command> =
       readonly ballot: number;
       readonly decided: number;
       readonly after?: number;
-      readonly chunk?: SnapshotPlace;
+      readonly chunk?: ChunkPosition;
     }
   /** A batch of decided entries, with the sender's decided index. */
   | ({

@@ -36,7 +36,7 @@ export interface Migration<Command> {
 }
 
 /** Whether enough entries are missing to justify a parallel migration. */
-export const isLong = <C>({ config }: OmniPaxos<C>, missing: number): boolean =>
+export const needsMigration = <C>({ config }: OmniPaxos<C>, missing: number): boolean =>
   missing > 4 * config.limits.maxBatchEntries;
 
 export function migrate<C>(omni: OmniPaxos<C>, until: number, size: number): void {

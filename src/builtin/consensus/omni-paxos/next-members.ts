@@ -3,12 +3,15 @@
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
 import { configurationOf, nextBallot } from './ballot.ts';
-import { giveUpLead, type OmniPaxos, type StopSign } from './core.ts';
+import { type OmniPaxos, type StopSign, stepDown } from './core.ts';
 import { lead } from './leader.ts';
-import { goBy, isMember } from './membership.ts';
+import { adoptConfiguration, isMember } from './membership.ts';
 
 /** Called after all entries up to the stop-sign have been emitted. */
-export function beginNext<C>(omni: OmniPaxos<C>, { index, term, members }: StopSign): void {
+export function startNextConfiguration<C>(
+  omni: OmniPaxos<C>,
+  { index, term, members }: StopSign,
+): void {
   const { role, log } = omni;
   const number = configurationOf(term) + 1;
   // Only entries of later configurations may follow the stop-sign.
@@ -19,8 +22,8 @@ export function beginNext<C>(omni: OmniPaxos<C>, { index, term, members }: StopS
   const change = isLeading && members.includes(omni.self) ? role.change : undefined;
   if (isLeading && change !== undefined) role.change = undefined;
   const isNext = isLeading || takesOver(omni, members);
-  giveUpLead(omni);
-  goBy(omni, { number, since: index, members });
+  stepDown(omni);
+  adoptConfiguration(omni, { number, since: index, members });
   omni.ballotSequence = omni.out.persist({ kind: 'configuration', ...omni.membership });
   if (!isNext || !isMember(omni)) return;
   // Skip the election: any ballot is safe, and its prepare announces the new configuration.

@@ -22,7 +22,7 @@ import type {
 import { checkQuorums, wantedSizes } from '../flexible-quorums.ts';
 import { checkConfig } from '../options.ts';
 import { Outbox } from '../outbox.ts';
-import { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import { compact, learnFrom, onLearn, onLearned, onSnapshot } from './catch-up.ts';
 import { changeMembers, proceedWithChange } from './change.ts';
 import { decide, emitDecided, followerNamed, type OmniPaxos } from './core.ts';
@@ -41,7 +41,7 @@ import {
 import { isMember, numberOfMembers, stopSignOf } from './membership.ts';
 import type { OmniPaxosMessage, OmniPaxosRecord } from './messages.ts';
 import { onNoPiece, onPiece } from './migration.ts';
-import { beginNext } from './next-members.ts';
+import { startNextConfiguration } from './next-members.ts';
 import type { OmniPaxosOptions } from './options.ts';
 import { onRead, releaseReads } from './reads.ts';
 import { recover } from './recovery.ts';
@@ -89,8 +89,8 @@ export function createOmniPaxos<Command>(
     role: { kind: 'follower' },
     leader: undefined,
     snapshot,
-    gatherer: new SnapshotGatherer(),
-    sendings: new SnapshotSendings(config),
+    gatherer: new SnapshotReceiver(),
+    sendings: new OutgoingSnapshots(config),
     learningMs: Number.NEGATIVE_INFINITY,
     source: undefined,
     teacher: undefined,
@@ -145,7 +145,7 @@ function step<C>(
   // A crash during compaction may restore the old WAL, so this step must persist nothing new.
   if (input.kind === 'compact') return omni.out.take();
   for (let sign = emitDecided(omni); sign !== undefined; sign = emitDecided(omni)) {
-    beginNext(omni, sign);
+    startNextConfiguration(omni, sign);
   }
   if (omni.role.kind === 'leader') {
     proceedWithChange(omni, omni.role);

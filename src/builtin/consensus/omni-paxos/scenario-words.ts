@@ -4,7 +4,7 @@ import type { LogCommand } from '#packages/core/kv/command';
 import type { TraceEvent } from '../algorithm.ts';
 import { listOf, numberOf, textOf } from '../scenario/detail.ts';
 import { commandLabel, membersLabel } from '../scenario/logged.ts';
-import type { Facts, LogPlace } from '../scenario/terms.ts';
+import type { Facts, LogSlot } from '../scenario/terms.ts';
 import { configurationOf } from './ballot.ts';
 import { numberOfMembers } from './membership.ts';
 import type { Entry, LogClaim, OmniPaxosMessage } from './messages.ts';
@@ -13,9 +13,9 @@ import type { Entry, LogClaim, OmniPaxosMessage } from './messages.ts';
 const decode = (message: unknown): OmniPaxosMessage<LogCommand> =>
   message as OmniPaxosMessage<LogCommand>;
 
-export const placeName = ({ label, term }: LogPlace): string => `${label}@${term}`;
+export const placeName = ({ label, term }: LogSlot): string => `${label}@${term}`;
 
-export const placeOf = ({ term, command, configuration }: Entry<LogCommand>): LogPlace => ({
+export const placeOf = ({ term, command, configuration }: Entry<LogCommand>): LogSlot => ({
   term,
   label:
     configuration === undefined ? commandLabel(command) : `stop:${membersLabel(configuration)}`,
@@ -62,7 +62,7 @@ export function omniPaxosLabel(raw: unknown): string {
   }
 }
 
-export const omniPaxosSaid = (self: string, event: TraceEvent): string | undefined =>
+export const describeOmniPaxosEvent = (self: string, event: TraceEvent): string | undefined =>
   electionSaid(self, event) ?? logSaid(self, event);
 
 function electionSaid(self: string, event: TraceEvent): string | undefined {
@@ -138,7 +138,12 @@ function logSaid(self: string, event: TraceEvent): string | undefined {
 }
 
 /** Narrates the messages that have no trace event, such as a silently ignored lower ballot. */
-export function omniPaxosWhy(self: string, from: string, raw: unknown, before: Facts): string[] {
+export function explainOmniPaxosMessage(
+  self: string,
+  from: string,
+  raw: unknown,
+  before: Facts,
+): string[] {
   const message = decode(raw);
   if (message.kind === 'learn') return [`${self} tells ${from} what it knows to be decided.`];
   const [theirs, ours] = [numberOfMembers(message), configurationOf(before.term)];

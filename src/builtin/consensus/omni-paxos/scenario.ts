@@ -10,9 +10,9 @@ import { createOmniPaxosLog } from './create-log.ts';
 import type { OmniPaxosRecord } from './messages.ts';
 import { recover } from './recovery.ts';
 import {
+  describeOmniPaxosEvent,
+  explainOmniPaxosMessage,
   omniPaxosLabel,
-  omniPaxosSaid,
-  omniPaxosWhy,
   placeName,
   placeOf,
 } from './scenario-words.ts';
@@ -67,8 +67,8 @@ export const omniPaxosScenario: ScenarioTerms = {
   label: omniPaxosLabel,
   facts,
   rows,
-  why: omniPaxosWhy,
-  said: omniPaxosSaid,
+  why: explainOmniPaxosMessage,
+  said: describeOmniPaxosEvent,
   acceptedBy: () => [],
   agreements: promisedBy,
 };

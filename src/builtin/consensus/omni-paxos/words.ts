@@ -1,8 +1,8 @@
 /** Describes Omni-Paxos trace events for reports. */
 
-import { type EventTellers, span } from '../words.ts';
+import { type EventFormatters, span } from '../words.ts';
 
-export const omniPaxosEvents: EventTellers = {
+export const omniPaxosEvents: EventFormatters = {
   logRecovered: ({ lastIndex, term }) => [
     'disk',
     'recovers',

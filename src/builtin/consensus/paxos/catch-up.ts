@@ -4,12 +4,12 @@ import type { NodeId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
 import { learnEnd, markDecided, type Paxos } from './core.ts';
 import type { Decision, MessageOf } from './messages.ts';
-import { askToLearn, isGathering, sendSnapshot } from './snapshots.ts';
+import { askToLearn, isReceivingSnapshot, sendSnapshot } from './snapshots.ts';
 
 /** Requests missed decisions, at most twice per heartbeat interval. */
 export function requestCatchUp<C>(paxos: Paxos<C>, from: NodeId, decided: number): void {
   if (paxos.learner.slotOut >= decided || paxos.nowMs < paxos.nextLearnMs) return;
-  if (isGathering(paxos)) return;
+  if (isReceivingSnapshot(paxos)) return;
   paxos.nextLearnMs = paxos.nowMs + paxos.config.timing.heartbeatMs / 2;
   askToLearn(paxos, from);
 }

@@ -36,7 +36,7 @@ const governing = ({ from, members }: Acceptors, sizes?: QuorumSizes): Governing
   quorums: quorumsOf({ members }, sizes),
 });
 
-export const founded = (
+export const initialHistory = (
   members: readonly NodeId[],
   window: number,
   sizes?: QuorumSizes,

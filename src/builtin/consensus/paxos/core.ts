@@ -4,7 +4,7 @@ import type { Quorum } from '#packages/core/quorum';
 import type { AlgorithmConfig, Effect, NodeId, RandomSource, RequestId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
 import type { Outbox } from '../outbox.ts';
-import type { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import type { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, sameBallot } from './ballot.ts';
@@ -33,7 +33,7 @@ export interface Commander<Command> {
 }
 
 /** An unacknowledged p2a to one acceptor. */
-export interface Flight {
+export interface InFlightP2a {
   readonly slots: number[];
   readonly sentMs: number;
 }
@@ -43,7 +43,7 @@ export interface Peer {
   readonly node: NodeId;
   /** The first slot that has not been sent to it. */
   nextSlot: number;
-  flights: Flight[];
+  flights: InFlightP2a[];
   /** Set after a timeout: only one message is in flight until it responds. */
   probing: boolean;
   /** When it last responded in the leader's ballot. */
@@ -186,10 +186,10 @@ export interface Paxos<Command> {
   /** By node: the end and the time of the last catch-up reply to it. */
   readonly catchUpSent: Map<NodeId, { readonly end: number; readonly atMs: number }>;
   /** The snapshot that is being received, and when its last chunk arrived. */
-  readonly gatherer: SnapshotGatherer;
+  readonly gatherer: SnapshotReceiver;
   gatheredMs: number;
   /** The snapshots that are being sent. */
-  readonly sendings: SnapshotSendings;
+  readonly sendings: OutgoingSnapshots;
   /** The `slotOut` of the last `decided` record, and the sequence number of its write. */
   writtenSlotOut: number;
   writtenSequence: number;

@@ -6,7 +6,7 @@ import { type Leader, markDecided, type Paxos, type Peer, retransmitMs } from '.
 import { accept, becomeFollower } from './follower.ts';
 import { beginRound, onGranted } from './leases.ts';
 import { decisionOf, hashOf, type MessageOf, type Proposal, proposalOf } from './messages.ts';
-import { askToLearn, isGathering } from './snapshots.ts';
+import { askToLearn, isReceivingSnapshot } from './snapshots.ts';
 
 /** Proposes a client command, immediately or in the next batch. */
 export function propose<C>(paxos: Paxos<C>, request: RequestId, command: C): void {
@@ -293,7 +293,7 @@ export function heartbeat<C>(paxos: Paxos<C>, leader: Leader<C>): void {
     ...beginRound(paxos, leader),
   } as const;
   for (const { node } of leader.acceptors) paxos.out.send(node, message, 0);
-  if (decided >= leader.gcSlot || isGathering(paxos)) return;
+  if (decided >= leader.gcSlot || isReceivingSnapshot(paxos)) return;
   for (const peer of paxos.peers) askToLearn(paxos, peer);
 }
 

@@ -5,7 +5,7 @@
 
 import type { NodeId } from '../algorithm.ts';
 import { hashCommand } from '../hash.ts';
-import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
+import type { ChunkPosition, SnapshotChunk } from '../snapshot-transfer.ts';
 import type { AcceptorState } from './acceptor.ts';
 import type { Ballot } from './ballot.ts';
 import type { ConfigurationHistory } from './configurations.ts';
@@ -106,7 +106,7 @@ export type PaxosMessage<Command> =
       readonly maxAccepted: number;
     }
   /** Requests the decisions from `fromSlot` on, or the next chunk of the snapshot that covers them. */
-  | { readonly kind: 'learn'; readonly fromSlot: number; readonly chunk?: SnapshotPlace }
+  | { readonly kind: 'learn'; readonly fromSlot: number; readonly chunk?: ChunkPosition }
   /** A chunk of a `Snapshot`, sent if the requested decisions were compacted. */
   | { readonly kind: 'snapshot'; readonly chunk: SnapshotChunk }
   | {

@@ -28,7 +28,7 @@ import { checkQuorums, wantedSizes } from '../flexible-quorums.ts';
 import { internalLimitsOf } from '../limits.ts';
 import { checkConfig } from '../options.ts';
 import { Outbox } from '../outbox.ts';
-import { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import { onLearn, onLearned } from './catch-up.ts';
 import {
   changeTick,
@@ -38,7 +38,7 @@ import {
   othersOf,
   traceGoverning,
 } from './change.ts';
-import { founded } from './configurations.ts';
+import { initialHistory } from './configurations.ts';
 import { type Paxos, type PaxosEffect, resetElectionTimer } from './core.ts';
 import { onHeartbeat, onP2a, onPreempted } from './follower.ts';
 import { advanceHandOver, handOverTick, onHandOver, onTransfer } from './hand-over.ts';
@@ -82,7 +82,7 @@ export function createPaxos<Command>(
 ): Algorithm<PaxosMessage<Command>, PaxosRecord<Command>, Command> {
   checkConfig(config);
   checkQuorums(config.members, options);
-  const first = founded(config.members, options.window, wantedSizes(options.quorums));
+  const first = initialHistory(config.members, options.window, wantedSizes(options.quorums));
   const { acceptor, learner } = recover<Command>(durableRecords, first);
   const out = new Outbox<PaxosMessage<Command>, PaxosRecord<Command>, Command>();
   const paxos: Paxos<Command> = {
@@ -111,9 +111,9 @@ export function createPaxos<Command>(
     emitted: 1,
     nextLearnMs: nowMs,
     catchUpSent: new Map(),
-    gatherer: new SnapshotGatherer(),
+    gatherer: new SnapshotReceiver(),
     gatheredMs: Number.NEGATIVE_INFINITY,
-    sendings: new SnapshotSendings(config),
+    sendings: new OutgoingSnapshots(config),
     writtenSlotOut: learner.slotOut,
     isFounded: durableRecords.length > 0,
     known: learner.slotOut,

@@ -3,7 +3,7 @@
 import { broken } from '#packages/core/invariant';
 import { Acceptor } from './acceptor.ts';
 import { sameBallot } from './ballot.ts';
-import { type ConfigurationHistory, Configurations, founded } from './configurations.ts';
+import { type ConfigurationHistory, Configurations, initialHistory } from './configurations.ts';
 import { Learner } from './learner.ts';
 import { type Decision, decisionOf, type PaxosRecord } from './messages.ts';
 
@@ -18,7 +18,7 @@ export interface Recovered<Command> {
  */
 export function recover<C>(
   durable: readonly unknown[],
-  first: ConfigurationHistory = founded([], 1),
+  first: ConfigurationHistory = initialHistory([], 1),
 ): Recovered<C> {
   const records = durable as readonly PaxosRecord<C>[];
   const founding = records.find((record) => record.kind === 'founded');

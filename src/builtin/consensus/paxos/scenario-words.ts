@@ -60,7 +60,7 @@ export function paxosLabel(raw: unknown): string {
   }
 }
 
-export function paxosSaid(self: string, event: TraceEvent): string | undefined {
+export function describePaxosEvent(self: string, event: TraceEvent): string | undefined {
   return phaseSaid(self, event) ?? leadSaid(self, event);
 }
 
@@ -130,7 +130,7 @@ function leadSaid(self: string, event: TraceEvent): string | undefined {
 }
 
 /** Rejections leave no trace event, so they are explained from the reply that was sent. */
-export function paxosWhy(
+export function explainPaxosMessage(
   self: string,
   from: string,
   raw: unknown,

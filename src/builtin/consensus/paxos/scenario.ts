@@ -5,18 +5,18 @@ import { agreed, promisedBy } from '../scenario/agreements.ts';
 import { onlyKeys, parseBallot, parseWrite, valueText } from '../scenario/detail.ts';
 import { commandLabel, createLogged, membersLabel, writeCommand } from '../scenario/logged.ts';
 import {
-  type AcceptedPlace,
+  type AcceptedSlot,
   type Agreement,
   ballotName,
   type Facts,
   type OnDisk,
   type ScenarioTerms,
 } from '../scenario/terms.ts';
-import { founded } from './configurations.ts';
+import { initialHistory } from './configurations.ts';
 import { createPaxosLog } from './create-log.ts';
 import type { PaxosRecord, Pvalue } from './messages.ts';
 import { recover } from './recovery.ts';
-import { paxosLabel, paxosSaid, paxosWhy } from './scenario-words.ts';
+import { describePaxosEvent, explainPaxosMessage, paxosLabel } from './scenario-words.ts';
 
 /** `{accepted: [slot 1 x=1 in 1.A, ...], promised: 2.B}`. */
 function startingDisk(given: Readonly<Record<string, unknown>>): readonly unknown[] {
@@ -44,14 +44,14 @@ function startingDisk(given: Readonly<Record<string, unknown>>): readonly unknow
   return records;
 }
 
-const placeOf = ({ slot, ballot, command, members }: Pvalue<LogCommand>): AcceptedPlace => ({
+const placeOf = ({ slot, ballot, command, members }: Pvalue<LogCommand>): AcceptedSlot => ({
   slot,
   ballot,
   label: members === undefined ? commandLabel(command) : membersLabel({ members }),
 });
 
 function facts(source: Parameters<ScenarioTerms['facts']>[0]): Facts {
-  const first = founded(source.members, 1);
+  const first = initialHistory(source.members, 1);
   const { acceptor, learner } = recover<LogCommand>(source.records, first);
   const status = source.machine?.status();
   return {
@@ -67,7 +67,7 @@ function facts(source: Parameters<ScenarioTerms['facts']>[0]): Facts {
   };
 }
 
-const placeName = ({ slot, ballot, label }: AcceptedPlace): string =>
+const placeName = ({ slot, ballot, label }: AcceptedSlot): string =>
   `slot ${slot} ${label} in ${ballotName(ballot)}`;
 
 const rows = (node: Facts): readonly (readonly [string, string])[] => [
@@ -84,7 +84,7 @@ const agreements = (disks: readonly OnDisk[]): readonly Agreement[] => [
   ),
 ];
 
-function acceptedBy(raw: unknown): readonly AcceptedPlace[] {
+function acceptedBy(raw: unknown): readonly AcceptedSlot[] {
   const record = raw as PaxosRecord<LogCommand>;
   if (record.kind !== 'accept') return [];
   const { ballot, proposals } = record;
@@ -98,8 +98,8 @@ export const paxosScenario: ScenarioTerms = {
   label: paxosLabel,
   facts,
   rows,
-  why: paxosWhy,
-  said: paxosSaid,
+  why: explainPaxosMessage,
+  said: describePaxosEvent,
   acceptedBy,
   agreements,
 };

@@ -5,7 +5,7 @@
 
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
-import { usuallyKeptEntries } from '../limits.ts';
+import { defaultKeptEntries } from '../limits.ts';
 import { learnEnd, type Paxos, retransmitMs } from './core.ts';
 import type { Snapshot } from './learner.ts';
 import type { MessageOf, PaxosRecord } from './messages.ts';
@@ -15,7 +15,7 @@ export function compact<C>(paxos: Paxos<C>, slot: number, state: unknown): void 
   const { learner } = paxos;
   if (slot <= (learner.snapshot?.slot ?? 0)) return;
   paxos.gatherer.discardThrough(slot);
-  learner.compact(slot, state, paxos.config.limits.keptEntries ?? usuallyKeptEntries);
+  learner.compact(slot, state, paxos.config.limits.keptEntries ?? defaultKeptEntries);
   paxos.sendings.forgetSilent(paxos.nowMs);
   paxos.out.supersede('compacted', [wholeState(paxos)]);
 }
@@ -56,7 +56,7 @@ export function sendSnapshot<C>(
 }
 
 /** Whether a snapshot is being received. No other catch-up request is sent meanwhile. */
-export const isGathering = <C>(paxos: Paxos<C>): boolean =>
+export const isReceivingSnapshot = <C>(paxos: Paxos<C>): boolean =>
   paxos.nowMs - paxos.gatheredMs < retransmitMs(paxos);
 
 export function onSnapshot<C>(
@@ -68,7 +68,7 @@ export function onSnapshot<C>(
   if (chunk.index < paxos.learner.slotOut || chunk.index >= learnEnd(paxos)) return;
   // Several nodes may have been asked. Stay with one sender while it makes progress.
   const before = paxos.gatherer.wantedOf(from);
-  if (before === undefined && isGathering(paxos)) return;
+  if (before === undefined && isReceivingSnapshot(paxos)) return;
   const gathered = paxos.gatherer.take(from, chunk);
   // A duplicate: the next chunk is already requested, and asking again would duplicate all later ones.
   const isSame = before?.index === chunk.index;

@@ -1,6 +1,6 @@
 /** Describes the trace events of Multi-Paxos for reports. */
 
-import { type EventTellers, span } from '../words.ts';
+import { type EventFormatters, span } from '../words.ts';
 import type { Ballot } from './ballot.ts';
 
 const few = (slots: readonly number[]): string =>
@@ -10,7 +10,7 @@ const few = (slots: readonly number[]): string =>
 
 const named = ({ round, node }: Ballot): string => `ballot ${round} of ${node}`;
 
-export const paxosEvents: EventTellers = {
+export const paxosEvents: EventFormatters = {
   acceptorRecovered: ({ ballot, slots, slotOut }) => [
     'disk',
     'recovers',

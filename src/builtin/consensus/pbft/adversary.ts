@@ -1,7 +1,7 @@
 /** Wraps a PBFT replica so that it can be made Byzantine. */
 
 import { broken } from '#packages/core/invariant';
-import type { Adversary, LyingKind } from '../adversary.ts';
+import type { Adversary, ByzantineKind } from '../adversary.ts';
 import type { NodeId } from '../algorithm.ts';
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSetup } from '../replica.ts';
 import { Liar } from './liar.ts';
@@ -80,7 +80,7 @@ const sending = (to: NodeId, message: PbftMessage, afterDurable: number): Replic
   afterDurable,
 });
 
-export const pbftLies: LyingKind = {
+export const pbftLies: ByzantineKind = {
   lies: Object.fromEntries(Object.entries(lies).map(([name, { about }]) => [name, about])),
   most: (nodes, options) =>
     faultyOf(nodes.length) + (pbftOptions(options).liars === 'one-more' ? 1 : 0),

@@ -13,7 +13,7 @@
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
-import { type Gathered, SnapshotGatherer } from '../snapshot-transfer.ts';
+import { type ReceiveResult, SnapshotReceiver } from '../snapshot-transfer.ts';
 import { isInWindow, type Pbft, retryMs, type Slot, slotOf } from './core.ts';
 import { dropUpTo, executeCommitted, repeatCheckpoint } from './execution.ts';
 import type { Committed, MessageOf, PbftRecord, Snapshot } from './messages.ts';
@@ -221,7 +221,7 @@ function giveUpTransfer(pbft: Pbft, from: NodeId): void {
   distrust(pbft, from);
   pbft.transfer = undefined;
   pbft.transferMs *= 2;
-  pbft.gatherer = new SnapshotGatherer();
+  pbft.gatherer = new SnapshotReceiver();
 }
 
 /** Excludes at most f sources, because a slow but correct one may be needed. */
@@ -231,7 +231,11 @@ function distrust({ distrusted, faulty }: Pbft, node: NodeId): void {
 }
 
 /** Chunks that cannot be reassembled yield an undefined value. */
-function gather({ gatherer }: Pbft, from: NodeId, chunk: MessageOf<'state'>['chunk']): Gathered {
+function gather(
+  { gatherer }: Pbft,
+  from: NodeId,
+  chunk: MessageOf<'state'>['chunk'],
+): ReceiveResult {
   try {
     return gatherer.take(from, chunk);
   } catch {

@@ -4,7 +4,7 @@ import type { AlgorithmConfig, NodeId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Signatures } from '../signatures.ts';
-import type { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import type { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import type {
   Batch,
@@ -66,7 +66,7 @@ export interface Pending {
 }
 
 /** A peer's last reported progress, and when the current view was last sent to it. */
-export interface Told {
+export interface PeerProgress {
   readonly executed: number;
   readonly helpedMs: number;
 }
@@ -129,11 +129,11 @@ export interface Pbft {
   /** View changes in a row without a request executed. */
   failures: number;
   nextStatusMs: number;
-  readonly told: Map<NodeId, Told>;
+  readonly told: Map<NodeId, PeerProgress>;
   /** This replica's commits, which count once their prepared certificates are durable. */
   unsynced: { readonly sequence: number; readonly commit: Commit }[];
-  gatherer: SnapshotGatherer;
-  readonly sendings: SnapshotSendings;
+  gatherer: SnapshotReceiver;
+  readonly sendings: OutgoingSnapshots;
   transfer: Transfer | undefined;
   /** The state transfer timeout. */
   transferMs: number;
@@ -173,10 +173,10 @@ export function keepOrder(pbft: Pbft, order: PrePrepare, batch: Batch): void {
 /** The interval for retransmitting messages and relaying pending requests. */
 export const retryMs = ({ config }: Pbft): number => config.timing.electionTimeoutMs / 4;
 
-export const patienceMs = ({ config, failures }: Pbft): number =>
+export const viewTimeoutMs = ({ config, failures }: Pbft): number =>
   config.timing.electionTimeoutMs * 2 ** Math.min(failures, internalLimitsOf(config).pbftDoublings);
 
-export const say = <Statement extends Unsigned>(
+export const signStatement = <Statement extends Unsigned>(
   { self, keys }: Pbft,
   statement: Statement,
 ): Statement & { readonly by: NodeId; readonly signature: string } =>

@@ -3,7 +3,7 @@
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
 import { internalLimitsOf } from '../limits.ts';
-import { type Pbft, type Slot, say, sendDurably } from './core.ts';
+import { type Pbft, type Slot, sendDurably, signStatement } from './core.ts';
 import type { Batch, Checkpoint, Commit } from './messages.ts';
 
 interface Ready {
@@ -37,7 +37,7 @@ export function executeCommitted(pbft: Pbft): void {
 }
 
 /** Re-executes the log after a restart. `proof` certifies the last known stable checkpoint. */
-export function executeAgain(pbft: Pbft, proof: readonly Checkpoint[]): void {
+export function replayLog(pbft: Pbft, proof: readonly Checkpoint[]): void {
   const stable = proof[0]?.sequence ?? 0;
   for (let ready = nextReady(pbft); ready !== undefined; ready = nextReady(pbft)) {
     execute(pbft, ready);
@@ -78,7 +78,7 @@ function takeCheckpoint(pbft: Pbft): Checkpoint {
   const { executed: sequence, application, keys, checkpoints } = pbft;
   const state = application.snapshot();
   const digest = keys.digest(JSON.stringify(state));
-  const statement = say(pbft, { kind: 'checkpoint', sequence, digest });
+  const statement = signStatement(pbft, { kind: 'checkpoint', sequence, digest });
   checkpoints.set(sequence, { statement, state });
   return statement;
 }

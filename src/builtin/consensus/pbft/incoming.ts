@@ -9,8 +9,8 @@ import { isKnown } from './normal-case.ts';
 import { areCalls } from './shapes.ts';
 import {
   digestOf,
+  hasValidSignature,
   isCommitProof,
-  isGenuine,
   isNewView,
   isOrder,
   isStableProof,
@@ -22,7 +22,7 @@ import { isPast } from './view-change.ts';
  * Whether the message is obsolete. Such messages skip signature verification, which dominates the
  * cost.
  */
-export function isLate(pbft: Pbft, message: PbftMessage): boolean {
+export function isObsolete(pbft: Pbft, message: PbftMessage): boolean {
   switch (message.kind) {
     case 'commit':
       return pbft.slots.get(message.sequence)?.committed !== undefined;
@@ -83,7 +83,7 @@ export function isProven(pbft: Pbft, message: PbftMessage): boolean {
     case 'prepare':
     case 'commit':
     case 'checkpoint':
-      return isGenuine(pbft, message);
+      return hasValidSignature(pbft, message);
     case 'viewChange':
       return isViewChange(pbft, message);
     case 'newView':

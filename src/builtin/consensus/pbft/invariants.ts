@@ -5,7 +5,7 @@
  */
 
 import type { InvariantPart } from '../invariants/invariant-part.ts';
-import type { Scene } from '../invariants/members.ts';
+import type { CheckContext } from '../invariants/members.ts';
 import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
 
@@ -31,7 +31,7 @@ type SlotEvent = TracedOf<
 >;
 
 export class PbftInvariants implements InvariantPart {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #replicas: readonly Replica[];
   /**
@@ -44,7 +44,7 @@ export class PbftInvariants implements InvariantPart {
   /** By view, sequence number and digest: a bit set of the replicas that sent a commit. */
   readonly #voters = new Map<string, number>();
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
     this.#replicas = Array.from({ length: scene.members.count }, () => new Replica());

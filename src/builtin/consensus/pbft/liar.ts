@@ -5,7 +5,7 @@
 import type { ClientResponse } from '#packages/core/kv/command';
 import type { NodeId, RandomSource } from '../algorithm.ts';
 import type { Signatures } from '../signatures.ts';
-import { type Lie, lies, type Means } from './lies.ts';
+import { type ByzantineContext, type Lie, lies } from './lies.ts';
 import type { PbftMessage } from './messages.ts';
 import { readMessage } from './shapes.ts';
 
@@ -22,7 +22,7 @@ interface ActiveBehaviour {
 }
 
 /** An output, with the names of the behaviours that altered it, if any. */
-export interface Said<What> {
+export interface AlteredOutput<What> {
   readonly what: What;
   readonly lies: readonly string[];
 }
@@ -31,7 +31,7 @@ export class Liar {
   readonly told = new Map<string, number>();
   readonly #setup: LiarSetup;
   #active: readonly ActiveBehaviour[] = [];
-  #context: Means | undefined;
+  #context: ByzantineContext | undefined;
 
   constructor(setup: LiarSetup) {
     this.#setup = setup;
@@ -56,7 +56,7 @@ export class Liar {
   }
 
   /** The messages to send instead of a correct replica's `message`. */
-  inPlaceOf(message: PbftMessage, to: NodeId): Said<readonly PbftMessage[]> {
+  inPlaceOf(message: PbftMessage, to: NodeId): AlteredOutput<readonly PbftMessage[]> {
     return this.#apply([message], (lie, context, messages) => {
       const all = messages.flatMap((one) => lie.send?.(context, one, to) ?? [one]);
       const isSame = all.length === messages.length && all.every((one, i) => one === messages[i]);
@@ -65,7 +65,7 @@ export class Liar {
   }
 
   /** The extra messages to return to the sender of `raw`. */
-  besides(raw: unknown): Said<readonly PbftMessage[]> {
+  besides(raw: unknown): AlteredOutput<readonly PbftMessage[]> {
     const message = readMessage(raw);
     return this.#apply<readonly PbftMessage[]>([], (lie, context, messages) => {
       const more = message === undefined ? [] : (lie.hear?.(context, message) ?? []);
@@ -73,15 +73,15 @@ export class Liar {
     });
   }
 
-  answer(response: ClientResponse): Said<ClientResponse> {
+  answer(response: ClientResponse): AlteredOutput<ClientResponse> {
     return this.#apply(response, (lie, _, before) => lie.answer?.(before) ?? before);
   }
 
   /** Chains the active behaviours, and counts those that alter the output. */
   #apply<What>(
     original: What,
-    change: (lie: Lie, context: Means, before: What) => What,
-  ): Said<What> {
+    change: (lie: Lie, context: ByzantineContext, before: What) => What,
+  ): AlteredOutput<What> {
     const context = this.#context;
     if (context === undefined) return { what: original, lies: [] };
     let what = original;

@@ -20,7 +20,7 @@ import { primaryOf, quorumOf } from './quorums.ts';
 import { digestOf, signedBy, type Unsigned } from './statements.ts';
 
 /** The context available to a Byzantine replica. */
-export interface Means {
+export interface ByzantineContext {
   readonly self: NodeId;
   readonly members: readonly NodeId[];
   readonly keys: Signatures;
@@ -36,17 +36,21 @@ export interface Means {
 export interface Lie {
   readonly about: string;
   /** Replaces an outgoing message. */
-  readonly send?: (liar: Means, message: PbftMessage, to: NodeId) => readonly PbftMessage[];
+  readonly send?: (
+    liar: ByzantineContext,
+    message: PbftMessage,
+    to: NodeId,
+  ) => readonly PbftMessage[];
   /** Returns extra messages for the sender of an incoming one. */
-  readonly hear?: (liar: Means, message: PbftMessage) => readonly PbftMessage[];
+  readonly hear?: (liar: ByzantineContext, message: PbftMessage) => readonly PbftMessage[];
   /** Replaces a client response. */
   readonly answer?: (response: ClientResponse) => ClientResponse;
 }
 
-const sign = <T extends Unsigned>({ keys, self }: Means, statement: T) =>
+const sign = <T extends Unsigned>({ keys, self }: ByzantineContext, statement: T) =>
   signedBy(keys, self, statement);
 
-function signAgain<T extends Statement>(liar: Means, statement: T): T {
+function signAgain<T extends Statement>(liar: ByzantineContext, statement: T): T {
   const { by: _, signature: __, ...unsigned } = statement;
   return sign(liar, unsigned as unknown as Unsigned) as unknown as T;
 }
@@ -66,7 +70,10 @@ function wrongResponse(response: ClientResponse): ClientResponse {
 }
 
 /** Votes for whatever the sender voted for. */
-function echoVotes(liar: Means, message: PbftMessage): readonly (Prepare | Commit | Checkpoint)[] {
+function echoVotes(
+  liar: ByzantineContext,
+  message: PbftMessage,
+): readonly (Prepare | Commit | Checkpoint)[] {
   if (message.kind === 'checkpoint') {
     const { by, sequence, digest } = message;
     const name = `${by} ${sequence} ${digest}`;
@@ -87,16 +94,16 @@ function echoVotes(liar: Means, message: PbftMessage): readonly (Prepare | Commi
 }
 
 /** The next view in which this replica is primary. */
-function ownView({ self, members }: Means, after: number): number {
+function ownView({ self, members }: ByzantineContext, after: number): number {
   let view = after + 1;
   while (primaryOf(view, members) !== self) view += 1;
   return view;
 }
 
-const emptyViewChange = (liar: Means, view: number): ViewChange =>
+const emptyViewChange = (liar: ByzantineContext, view: number): ViewChange =>
   sign(liar, { kind: 'viewChange', view, stable: 0, proof: [], prepared: [] });
 
-const copies = <T>(liar: Means, statement: T): readonly T[] =>
+const copies = <T>(liar: ByzantineContext, statement: T): readonly T[] =>
   Array.from({ length: quorumOf(liar.members.length) }, () => statement);
 
 const corrupted = (message: PbftMessage): PbftMessage =>
@@ -112,7 +119,7 @@ function withForgedRequest(batch: Batch): Batch {
   return [{ ...first, command } as Call, ...rest];
 }
 
-function malformed({ random }: Means, message: PbftMessage): PbftMessage {
+function malformed({ random }: ByzantineContext, message: PbftMessage): PbftMessage {
   const fields = Object.entries(message);
   const lost = 1 + random.below(fields.length - 1);
   const values = [null, -1, 'x', [null], {}];

@@ -2,7 +2,7 @@
 
 import type { ClientRequest, SignedBy } from '#packages/core/kv/command';
 import type { NodeId } from '../algorithm.ts';
-import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
+import type { ChunkPosition, SnapshotChunk } from '../snapshot-transfer.ts';
 
 /** A request that its client has signed. */
 export type Call = ClientRequest & { readonly signed: SignedBy };
@@ -102,7 +102,7 @@ export type PbftMessage =
   | { readonly kind: 'batch'; readonly batch: Batch }
   | { readonly kind: 'committed'; readonly orders: readonly Committed[] }
   | { readonly kind: 'stable'; readonly proof: readonly Checkpoint[] }
-  | { readonly kind: 'getState'; readonly executed: number; readonly chunk: SnapshotPlace }
+  | { readonly kind: 'getState'; readonly executed: number; readonly chunk: ChunkPosition }
   | { readonly kind: 'state'; readonly chunk: SnapshotChunk };
 
 export type MessageOf<Kind extends PbftMessage['kind']> = Extract<

@@ -17,9 +17,9 @@ import {
   keepOrder,
   type Pbft,
   type Slot,
-  say,
   sendAll,
   sendDurably,
+  signStatement,
   slotOf,
 } from './core.ts';
 import { executeCommitted } from './execution.ts';
@@ -67,7 +67,7 @@ export function propose(pbft: Pbft): void {
   for (let batch = nextBatch(pbft); batch.length > 0; batch = nextBatch(pbft)) {
     pbft.given += 1;
     const { view, given: sequence, keys } = pbft;
-    const order = say(pbft, {
+    const order = signStatement(pbft, {
       kind: 'prePrepare',
       view,
       sequence,
@@ -106,13 +106,13 @@ export function accept(pbft: Pbft, order: PrePrepare, batch: Batch): void {
     if (pending.keys().next().value === signed.client) pbft.orderedMs = pbft.nowMs;
   }
   const durable = out.persist({ kind: 'accepted', order, batch });
-  pbft.trace?.({ ev: 'orderAccepted', ...about(order), durable });
+  pbft.trace?.({ ev: 'orderAccepted', ...traceFieldsOf(order), durable });
 }
 
 /** Only backups send a prepare. The pre-prepare counts as the primary's. */
 export function prepare(pbft: Pbft, { view, sequence, digest }: Order): void {
   if (!isPrimary(pbft)) {
-    const statement = say(pbft, { kind: 'prepare', view, sequence, digest });
+    const statement = signStatement(pbft, { kind: 'prepare', view, sequence, digest });
     slotOf(pbft, sequence).prepares.set(pbft.self, statement);
     sendDurably(pbft, statement);
   }
@@ -150,13 +150,13 @@ function checkPrepared(pbft: Pbft, slot: Slot): void {
   slot.prepared = { prePrepare: accepted, prepares: prepares.slice(0, quorum - 1) };
   const durable = out.persist({ kind: 'prepared', ...slot.prepared });
   const by = [accepted, ...slot.prepared.prepares].map((one) => one.by);
-  pbft.trace?.({ ev: 'orderPrepared', ...about(accepted), by, durable });
+  pbft.trace?.({ ev: 'orderPrepared', ...traceFieldsOf(accepted), by, durable });
   commit(pbft, accepted);
 }
 
 /** The replica's own commit counts once its prepared certificate is durable. */
 export function commit(pbft: Pbft, { view, sequence, digest }: Order): void {
-  const statement = say(pbft, { kind: 'commit', view, sequence, digest });
+  const statement = signStatement(pbft, { kind: 'commit', view, sequence, digest });
   pbft.unsynced.push({ sequence: pbft.out.lastSequence, commit: statement });
   sendDurably(pbft, statement);
 }
@@ -183,7 +183,11 @@ export function onCommit(pbft: Pbft, statement: Commit): void {
   const commits = [...slot.commits.values()].filter((one) => isSameOrder(one, statement));
   if (commits.length < pbft.quorum) return;
   slot.committed = { digest, commits };
-  pbft.trace?.({ ev: 'orderCommitted', ...about(statement), by: commits.map(({ by }) => by) });
+  pbft.trace?.({
+    ev: 'orderCommitted',
+    ...traceFieldsOf(statement),
+    by: commits.map(({ by }) => by),
+  });
   if (pbft.batches.has(digest)) executeCommitted(pbft);
   else sendAll(pbft, { kind: 'fetch', digest }, 0);
 }
@@ -206,7 +210,7 @@ export function onBatch(pbft: Pbft, batch: Batch): void {
   executeCommitted(pbft);
 }
 
-export const about = ({ view, sequence, digest }: Order) => ({
+export const traceFieldsOf = ({ view, sequence, digest }: Order) => ({
   term: view,
   slot: sequence,
   digest,

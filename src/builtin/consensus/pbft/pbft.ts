@@ -28,7 +28,7 @@ import { broken, unreachable } from '#packages/core/invariant';
 import type { AlgorithmConfig, NodeId, Status } from '../algorithm.ts';
 import { checkConfig } from '../options.ts';
 import type { Signatures } from '../signatures.ts';
-import { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import {
   compact,
   onCommitted,
@@ -40,7 +40,7 @@ import {
 } from './catch-up.ts';
 import { type Application, isPrimary, type Pbft } from './core.ts';
 import { onCheckpoint, onStable } from './execution.ts';
-import { isLate, isProven } from './incoming.ts';
+import { isObsolete, isProven } from './incoming.ts';
 import type { Call, PbftMessage } from './messages.ts';
 import {
   hasToPropose,
@@ -57,12 +57,12 @@ import { faultyOf, firstView, primaryOf, quorumOf } from './quorums.ts';
 import { recover } from './recovery.ts';
 import { readMessage } from './shapes.ts';
 import {
-  givesUpMs,
   onNewView,
   onViewChange,
   onViewDurable,
   tickView,
   traceBegin,
+  viewChangeDeadlineMs,
 } from './view-change.ts';
 import { pbftWitness } from './witness.ts';
 
@@ -145,8 +145,8 @@ function stateOf({ config, options, keys, out, application, nowMs }: PbftSetup):
     nextStatusMs: nowMs,
     told: new Map(),
     unsynced: [],
-    gatherer: new SnapshotGatherer(),
-    sendings: new SnapshotSendings(config),
+    gatherer: new SnapshotReceiver(),
+    sendings: new OutgoingSnapshots(config),
     transfer: undefined,
     transferMs: 64 * config.timing.electionTimeoutMs,
     distrusted: new Set(),
@@ -155,7 +155,7 @@ function stateOf({ config, options, keys, out, application, nowMs }: PbftSetup):
 
 export function quietUntilMs(pbft: Pbft): number {
   if (!pbft.out.isEmpty || hasToPropose(pbft)) return 0;
-  return Math.min(pbft.nextStatusMs, givesUpMs(pbft));
+  return Math.min(pbft.nextStatusMs, viewChangeDeadlineMs(pbft));
 }
 
 export function statusOf(pbft: Pbft): Status {
@@ -206,7 +206,7 @@ function durable(pbft: Pbft, sequence: number): void {
 /** Signatures, not the sender, authenticate a message, so any replica may relay it. */
 function onMessage(pbft: Pbft, from: NodeId, raw: unknown): void {
   const message = readMessage(raw);
-  if (message !== undefined && isLate(pbft, message)) return;
+  if (message !== undefined && isObsolete(pbft, message)) return;
   if (message === undefined || !isProven(pbft, message)) {
     pbft.trace?.({ ev: 'messageRefused', term: pbft.view, from, message: String(message?.kind) });
     return;

@@ -1,12 +1,12 @@
 /** Recovers a replica's state from its write-ahead log. */
 
 import { broken } from '#packages/core/invariant';
-import { isPrimary, keepOrder, type Pbft, say, slotOf } from './core.ts';
-import { executeAgain } from './execution.ts';
+import { isPrimary, keepOrder, type Pbft, signStatement, slotOf } from './core.ts';
+import { replayLog } from './execution.ts';
 import type { Checkpoint, PbftRecord } from './messages.ts';
 import { firstView } from './quorums.ts';
 import { digestOf } from './statements.ts';
-import { takeOverAll, wantView } from './view-change.ts';
+import { recordOwnViewChange, takeOverAll } from './view-change.ts';
 
 /** Replays the records into a new replica. Throws BrokenInvariant on an invalid record. */
 export function recover(pbft: Pbft, records: readonly unknown[]): void {
@@ -18,10 +18,10 @@ export function recover(pbft: Pbft, records: readonly unknown[]): void {
   const { sequence, state } = pbft.stable;
   if (sequence > 0) pbft.application.restore(state);
   pbft.executed = sequence;
-  executeAgain(pbft, proof);
+  replayLog(pbft, proof);
   pbft.given = pbft.executed;
   if (!pbft.isActive) {
-    wantView(pbft);
+    recordOwnViewChange(pbft);
     return;
   }
   restoreVotes(pbft);
@@ -74,8 +74,8 @@ function restoreVotes(pbft: Pbft): void {
     const { sequence, digest } = accepted;
     pbft.given = Math.max(pbft.given, sequence);
     const order = { view, sequence, digest };
-    if (!isPrimary(pbft)) prepares.set(self, say(pbft, { kind: 'prepare', ...order }));
+    if (!isPrimary(pbft)) prepares.set(self, signStatement(pbft, { kind: 'prepare', ...order }));
     if (prepared?.prePrepare.view !== view) continue;
-    commits.set(self, say(pbft, { kind: 'commit', ...order }));
+    commits.set(self, signStatement(pbft, { kind: 'commit', ...order }));
   }
 }

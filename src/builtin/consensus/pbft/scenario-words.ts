@@ -3,14 +3,14 @@
 import type { TraceEvent } from '../algorithm.ts';
 import { listOf, numberOf, textOf, valueText } from '../scenario/detail.ts';
 import { commandLabel } from '../scenario/logged.ts';
-import type { Facts, LogPlace, Sent } from '../scenario/terms.ts';
+import type { Facts, LogSlot, Sent } from '../scenario/terms.ts';
 import type { Batch, Order, PbftMessage, PrePrepare } from './messages.ts';
 import { firstView } from './quorums.ts';
 
 /** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): PbftMessage => message as PbftMessage;
 
-export const placeName = ({ label, term }: LogPlace): string => `${label}@${term}`;
+export const placeName = ({ label, term }: LogSlot): string => `${label}@${term}`;
 
 const batchText = (batch: Batch): string =>
   batch
@@ -62,7 +62,7 @@ export function pbftLabel(raw: unknown): string {
   }
 }
 
-export function pbftSaid(self: string, event: TraceEvent): string | undefined {
+export function describePbftEvent(self: string, event: TraceEvent): string | undefined {
   const { term } = event;
   const slot = numberOf(event, 'slot');
   switch (event.ev) {
@@ -94,7 +94,7 @@ export function pbftSaid(self: string, event: TraceEvent): string | undefined {
   }
 }
 
-export function pbftWhy(
+export function explainPbftMessage(
   self: string,
   from: string,
   raw: unknown,

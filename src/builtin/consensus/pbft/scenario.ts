@@ -8,7 +8,7 @@ import { enteredBy } from '../scenario/agreements.ts';
 import { commandLabel, writeCommand } from '../scenario/logged.ts';
 import type {
   Facts,
-  LogPlace,
+  LogSlot,
   Machine,
   MachineEffect,
   MachineInput,
@@ -22,13 +22,13 @@ import type { Batch, Call, PbftMessage, PbftRecord } from './messages.ts';
 import { pbftOptions } from './options.ts';
 import { createPbft, statusOf, step } from './pbft.ts';
 import { firstView } from './quorums.ts';
-import { pbftLabel, pbftSaid, pbftWhy, placeName } from './scenario-words.ts';
+import { describePbftEvent, explainPbftMessage, pbftLabel, placeName } from './scenario-words.ts';
 
 interface CheckpointState {
   readonly index: number;
   readonly over: readonly string[];
   readonly values: unknown;
-  readonly decided: readonly LogPlace[];
+  readonly decided: readonly LogSlot[];
 }
 
 /** Emits commit and read effects in execution order. */
@@ -36,7 +36,7 @@ class ScenarioApplication implements Application {
   lastIndex = 0;
   readonly #out: Pbft['out'];
   readonly #kv = createKv();
-  #done: LogPlace[] = [];
+  #done: LogSlot[] = [];
   #executed = new Set<string>();
   readonly #waiting = new Map<string, RequestId>();
 
@@ -202,8 +202,8 @@ export const pbftScenario: ScenarioTerms = {
   label: pbftLabel,
   facts,
   rows,
-  why: pbftWhy,
-  said: pbftSaid,
+  why: explainPbftMessage,
+  said: describePbftEvent,
   acceptedBy: () => [],
   agreements: enteredBy,
 };

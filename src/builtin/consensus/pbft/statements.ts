@@ -20,7 +20,7 @@ import type {
 import { firstView, primaryOf } from './quorums.ts';
 
 /** The context needed to verify a certificate. */
-export interface Judge {
+export interface Verifier {
   readonly members: readonly NodeId[];
   readonly quorum: number;
   readonly keys: Signatures;
@@ -70,36 +70,40 @@ export const digestOf = (keys: Signatures, batch: Batch): string =>
   );
 
 /** Whether the statement has a valid signature of a member. */
-export const isGenuine = ({ members, keys }: Judge, statement: Statement): boolean =>
+export const hasValidSignature = ({ members, keys }: Verifier, statement: Statement): boolean =>
   members.includes(statement.by) && keys.isBy(statement.by, textOf(statement), statement.signature);
 
 /**
  * Whether enough distinct members signed these. The length is capped, because duplicates could make
  * a message that embeds them too large to send.
  */
-const areGenuine = (judge: Judge, statements: readonly Statement[], least: number): boolean =>
+const areGenuine = (judge: Verifier, statements: readonly Statement[], least: number): boolean =>
   new Set(statements.map(({ by }) => by)).size >= least &&
   statements.length <= judge.members.length &&
-  statements.every((statement) => isGenuine(judge, statement));
+  statements.every((statement) => hasValidSignature(judge, statement));
 
 export const isSameOrder = (a: Order, b: Order): boolean =>
   a.view === b.view && a.sequence === b.sequence && a.digest === b.digest;
 
 /** Verifies a checkpoint certificate. */
-export const isStableProof = (judge: Judge, proof: readonly Checkpoint[]): boolean =>
+export const isStableProof = (judge: Verifier, proof: readonly Checkpoint[]): boolean =>
   proof.every(
     ({ kind, sequence, digest }) =>
       kind === 'checkpoint' && sequence === proof[0]?.sequence && digest === proof[0].digest,
   ) && areGenuine(judge, proof, judge.quorum);
 
 /** Verifies a state against its checkpoint certificate. */
-export const isSnapshot = (judge: Judge, { sequence, proof, state }: Snapshot): boolean =>
+export const isSnapshot = (judge: Verifier, { sequence, proof, state }: Snapshot): boolean =>
   proof[0]?.sequence === sequence &&
   isStableProof(judge, proof) &&
   proof[0].digest === judge.keys.digest(JSON.stringify(state));
 
 /** Verifies a commit certificate for this digest. */
-export const isCommitProof = (judge: Judge, commits: readonly Commit[], digest: string): boolean =>
+export const isCommitProof = (
+  judge: Verifier,
+  commits: readonly Commit[],
+  digest: string,
+): boolean =>
   commits.every(
     (commit) =>
       commit.kind === 'commit' &&
@@ -107,13 +111,13 @@ export const isCommitProof = (judge: Judge, commits: readonly Commit[], digest: 
       isSameOrder(commit, commits[0] ?? commit),
   ) && areGenuine(judge, commits, judge.quorum);
 
-export const isOrder = (judge: Judge, order: PrePrepare): boolean =>
+export const isOrder = (judge: Verifier, order: PrePrepare): boolean =>
   order.kind === 'prePrepare' &&
   order.view > 0 &&
   order.by === primaryOf(order.view, judge.members) &&
-  isGenuine(judge, order);
+  hasValidSignature(judge, order);
 
-export const isPreparedProof = (judge: Judge, { prePrepare, prepares }: Prepared): boolean =>
+export const isPreparedProof = (judge: Verifier, { prePrepare, prepares }: Prepared): boolean =>
   isOrder(judge, prePrepare) &&
   prepares.every(
     (prepare) =>
@@ -123,7 +127,7 @@ export const isPreparedProof = (judge: Judge, { prePrepare, prepares }: Prepared
   ) &&
   areGenuine(judge, prepares, judge.quorum - 1);
 
-export function isViewChange(judge: Judge, change: ViewChange): boolean {
+export function isViewChange(judge: Verifier, change: ViewChange): boolean {
   const { stable, proof, prepared, view } = change;
   const isStable =
     stable === 0
@@ -137,7 +141,7 @@ export function isViewChange(judge: Judge, change: ViewChange): boolean {
         one.prePrepare.sequence > (prepared[i - 1]?.prePrepare.sequence ?? stable) &&
         isPreparedProof(judge, one),
     ) &&
-    isGenuine(judge, change)
+    hasValidSignature(judge, change)
   );
 }
 
@@ -171,10 +175,10 @@ export function ordersFrom(
  * Verifies that a new-view has a quorum of valid view-changes, and exactly the pre-prepares derived
  * from them.
  */
-export function isNewView(judge: Judge, message: NewView): boolean {
+export function isNewView(judge: Verifier, message: NewView): boolean {
   const { view, viewChanges, orders } = message;
   if (view <= firstView || message.by !== primaryOf(view, judge.members)) return false;
-  if (!isGenuine(judge, message)) return false;
+  if (!hasValidSignature(judge, message)) return false;
   const wanted = viewChanges.every(
     (change) => change.kind === 'viewChange' && change.view === view && isViewChange(judge, change),
   );

@@ -11,7 +11,15 @@
  */
 
 import { internalLimitsOf } from '../limits.ts';
-import { isPrimary, type Pbft, patienceMs, say, sendAll, sendDurably, slotOf } from './core.ts';
+import {
+  isPrimary,
+  type Pbft,
+  sendAll,
+  sendDurably,
+  signStatement,
+  slotOf,
+  viewTimeoutMs,
+} from './core.ts';
 import type { NewView, PrePrepare, ViewChange } from './messages.ts';
 import { accept, prepare } from './normal-case.ts';
 import { primaryOf } from './quorums.ts';
@@ -32,47 +40,53 @@ const hasQuorum = ({ viewChanges, view, quorum }: Pbft): boolean =>
 const latest = (all: readonly ViewChange[]): number => all.at(-1)?.view ?? 0;
 
 /** When the view-change timer expires, or infinity if it is not running. */
-export function givesUpMs(pbft: Pbft): number {
+export function viewChangeDeadlineMs(pbft: Pbft): number {
   const { isActive, pending, watchedMs, orderedMs } = pbft;
   const isWaiting = isActive ? pending.size > 0 : hasQuorum(pbft);
   if (!isWaiting) return Number.POSITIVE_INFINITY;
-  const timeoutMs = patienceMs(pbft);
+  const timeoutMs = viewTimeoutMs(pbft);
   // Ordering at most doubles the timeout, or each client retry would extend it again.
   return Math.max(watchedMs, Math.min(orderedMs, watchedMs + timeoutMs)) + timeoutMs;
 }
 
 export function tickView(pbft: Pbft): void {
-  if (pbft.nowMs < givesUpMs(pbft)) return;
+  if (pbft.nowMs < viewChangeDeadlineMs(pbft)) return;
   pbft.failures += 1;
   changeView(pbft, pbft.view + 1);
 }
 
 /** Abandons all lower views and broadcasts a view-change. */
 export function changeView(pbft: Pbft, view: number): void {
-  giveUpLead(pbft);
+  stepDown(pbft);
   pbft.view = view;
   pbft.isActive = false;
   pbft.newView = undefined;
   pbft.watchedMs = pbft.nowMs;
   pbft.out.persist({ kind: 'view', view });
   pbft.trace?.({ ev: 'viewWanted', term: view });
-  sendDurably(pbft, wantView(pbft));
+  sendDurably(pbft, recordOwnViewChange(pbft));
   tryStartView(pbft);
 }
 
 /** Signs and records this replica's view-change message. */
-export function wantView(pbft: Pbft): ViewChange {
+export function recordOwnViewChange(pbft: Pbft): ViewChange {
   const { view, stable, slots, viewChanges, self } = pbft;
   const prepared = [...slots]
     .toSorted(([a], [b]) => a - b)
     .flatMap(([, slot]) => slot.prepared ?? []);
   const { sequence, proof } = stable;
-  const change = say(pbft, { kind: 'viewChange', view, stable: sequence, proof, prepared });
+  const change = signStatement(pbft, {
+    kind: 'viewChange',
+    view,
+    stable: sequence,
+    proof,
+    prepared,
+  });
   viewChanges.set(self, [change]);
   return change;
 }
 
-export function giveUpLead(pbft: Pbft): void {
+export function stepDown(pbft: Pbft): void {
   if (!pbft.isActive || !isPrimary(pbft)) return;
   pbft.trace?.({ ev: 'stepDown', term: pbft.view, reason: 'higher-term' });
 }
@@ -109,16 +123,16 @@ function tryStartView(pbft: Pbft): void {
   const viewChanges = viewChangesFor(pbft, view).slice(0, quorum);
   if (viewChanges.length < quorum) return;
   const orders = ordersFrom(keys, view, viewChanges).orders.map((order) =>
-    say(pbft, { kind: 'prePrepare', ...order }),
+    signStatement(pbft, { kind: 'prePrepare', ...order }),
   );
-  const newView = say(pbft, { kind: 'newView', view, viewChanges, orders });
+  const newView = signStatement(pbft, { kind: 'newView', view, viewChanges, orders });
   enter(pbft, newView);
   sendDurably(pbft, newView);
 }
 
 /** The caller has verified `newView`. */
 export function onNewView(pbft: Pbft, newView: NewView): void {
-  giveUpLead(pbft);
+  stepDown(pbft);
   enter(pbft, newView);
 }
 

@@ -1,8 +1,8 @@
 /** Describes PBFT trace events for reports. */
 
-import type { EventTellers } from '../words.ts';
+import type { EventFormatters } from '../words.ts';
 
-export const pbftEvents: EventTellers = {
+export const pbftEvents: EventFormatters = {
   pbftRecovered: ({ term, after, promises }) => [
     'disk',
     'recovers',

@@ -6,7 +6,7 @@ import type { AlgorithmConfig, Effect, NodeId, RandomSource, RequestId } from '.
 import { hashDecided } from '../hash.ts';
 import { internalLimitsOf } from '../limits.ts';
 import type { Outbox } from '../outbox.ts';
-import type { SnapshotGatherer } from '../snapshot-transfer.ts';
+import type { SnapshotReceiver } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import type { Configurations } from './configurations.ts';
 import type { RaftLog } from './log.ts';
@@ -30,7 +30,7 @@ export interface PendingRead {
 }
 
 /** A new server that is catching up as a non-voting member (dissertation 4.2.1). */
-export interface Newcomer {
+export interface JoiningNode {
   readonly node: NodeId;
   /** A catch-up round ends when the server has every entry that the leader had at its start. */
   round: number;
@@ -42,7 +42,7 @@ export interface Newcomer {
 export interface Change {
   readonly request: RequestId;
   readonly members: readonly NodeId[];
-  readonly newcomers: readonly Newcomer[];
+  readonly newcomers: readonly JoiningNode[];
 }
 
 export interface Transfer {
@@ -100,7 +100,7 @@ export interface Raft<Command> {
   readonly log: RaftLog<Command>;
   snapshot: Snapshot | undefined;
   /** The snapshot that is being received from a leader. */
-  readonly incoming: SnapshotGatherer;
+  readonly incoming: SnapshotReceiver;
   readonly out: Outbox<RaftMessage<Command>, RaftRecord<Command>, Command>;
   readonly trace: TraceSink;
   nowMs: number;

@@ -13,11 +13,11 @@
  */
 
 import { differByOne, isVoter, sameNodes } from '#packages/core/configuration';
-import { meetInOneStep } from '#packages/core/quorum';
+import { quorumsIntersect } from '#packages/core/quorum';
 import type { Configuration, NodeId, RejectReason, RequestId } from '../algorithm.ts';
 import { wantedSizes } from '../flexible-quorums.ts';
 import { internalLimitsOf } from '../limits.ts';
-import { becomeFollower, type Leader, type Newcomer, type Raft, writeEntries } from './core.ts';
+import { becomeFollower, type JoiningNode, type Leader, type Raft, writeEntries } from './core.ts';
 import { updateFollowers } from './members.ts';
 import { startRound } from './reads.ts';
 import { replicateToAll } from './replication.ts';
@@ -55,7 +55,7 @@ function mayChange<C>(raft: Raft<C>, leader: Leader): boolean {
   return raft.commitIndex >= leader.termStartIndex || !raft.options.ownTermFirst;
 }
 
-const newcomer = <C>(raft: Raft<C>, node: NodeId): Newcomer => ({
+const newcomer = <C>(raft: Raft<C>, node: NodeId): JoiningNode => ({
   node,
   round: 1,
   targetIndex: raft.log.lastIndex,
@@ -91,7 +91,7 @@ const needsJoint = <C>(
   !sameNodes(before, after) &&
   !(
     differByOne(before, after) &&
-    meetInOneStep(before.length, after.length, wantedSizes(options.quorums))
+    quorumsIntersect(before.length, after.length, wantedSizes(options.quorums))
   );
 
 /** Appends C_new. The request completes when that entry is committed. */
@@ -109,7 +109,7 @@ function append<C>(raft: Raft<C>, leader: Leader, configuration: Configuration):
 }
 
 /** Whether every new server finished a catch-up round within an election timeout. Aborts the change if one is too slow or unresponsive. */
-function isReady<C>(raft: Raft<C>, leader: Leader, newcomers: readonly Newcomer[]): boolean {
+function isReady<C>(raft: Raft<C>, leader: Leader, newcomers: readonly JoiningNode[]): boolean {
   for (const node of newcomers) {
     const state = catchUp(raft, leader, node);
     if (state === 'hopeless') {
@@ -120,7 +120,7 @@ function isReady<C>(raft: Raft<C>, leader: Leader, newcomers: readonly Newcomer[
   return newcomers.every(({ isCaughtUp }) => isCaughtUp);
 }
 
-function catchUp<C>(raft: Raft<C>, leader: Leader, newcomer: Newcomer): 'hopeless' | undefined {
+function catchUp<C>(raft: Raft<C>, leader: Leader, newcomer: JoiningNode): 'hopeless' | undefined {
   const { electionTimeoutMs } = raft.config.timing;
   const progress = leader.progress.get(newcomer.node);
   if (progress === undefined || raft.nowMs - progress.contactMs >= electionTimeoutMs) {

@@ -27,7 +27,7 @@ import type {
 import { checkQuorums } from '../flexible-quorums.ts';
 import { checkConfig } from '../options.ts';
 import { Outbox } from '../outbox.ts';
-import { SnapshotGatherer } from '../snapshot-transfer.ts';
+import { SnapshotReceiver } from '../snapshot-transfer.ts';
 import { becomeFollower, emitCommits, type Leader, type Raft, resetElectionTimer } from './core.ts';
 import {
   campaign,
@@ -79,7 +79,7 @@ export function createRaft<Command>(
     peers: [],
     quorums: quorumsOf({ members: [] }),
     weight: 0,
-    incoming: new SnapshotGatherer(),
+    incoming: new SnapshotReceiver(),
     config,
     options,
     random,

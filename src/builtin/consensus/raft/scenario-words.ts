@@ -50,7 +50,7 @@ const entryName = ({ command, configuration, term }: Entry<LogCommand>): string 
   return label === unnamedLabel(term) ? String(term) : `${label}@${term}`;
 };
 
-export function raftSaid(self: string, event: TraceEvent): string | undefined {
+export function describeRaftEvent(self: string, event: TraceEvent): string | undefined {
   return (
     electionSaid(self, event) ??
     logSaid(self, event) ??
@@ -162,7 +162,7 @@ function readSaid(self: string, event: TraceEvent): string | undefined {
 }
 
 /** Explains rejections: the reply that was sent gives the outcome, and the state before the step gives the reason. */
-export function raftWhy(
+export function explainRaftMessage(
   self: string,
   from: string,
   raw: unknown,

@@ -11,11 +11,11 @@ import {
   unnamedLabel,
   writeCommand,
 } from '../scenario/logged.ts';
-import type { Agreement, Facts, LogPlace, OnDisk, ScenarioTerms } from '../scenario/terms.ts';
+import type { Agreement, Facts, LogSlot, OnDisk, ScenarioTerms } from '../scenario/terms.ts';
 import { createRaftLog } from './create-log.ts';
 import type { Entry, RaftRecord } from './messages.ts';
 import { recover } from './recovery.ts';
-import { raftLabel, raftSaid, raftWhy } from './scenario-words.ts';
+import { describeRaftEvent, explainRaftMessage, raftLabel } from './scenario-words.ts';
 
 /** `{term, vote, log}`; the log is a list of terms, or of writes with their terms: `x=1@2`. */
 function startingDisk(given: Readonly<Record<string, unknown>>): readonly unknown[] {
@@ -49,7 +49,7 @@ function facts(source: Parameters<ScenarioTerms['facts']>[0]): Facts {
   const { records, members, decided } = source;
   const { term, votedFor, log, configurations } = recover<LogCommand>(records, members);
   // Compacted entries are no longer in the log.
-  const places: LogPlace[] = Array.from(
+  const places: LogSlot[] = Array.from(
     { length: log.offset },
     (_, i) => decided[i] ?? { term: log.offsetTerm, label: 'snapshot' },
   );
@@ -70,7 +70,7 @@ function facts(source: Parameters<ScenarioTerms['facts']>[0]): Facts {
   };
 }
 
-const placeOf = ({ term, command, configuration }: Entry<LogCommand>): LogPlace => ({
+const placeOf = ({ term, command, configuration }: Entry<LogCommand>): LogSlot => ({
   term,
   label: configuration === undefined ? commandLabel(command) : membersLabel(configuration),
 });
@@ -84,7 +84,7 @@ const rows = (node: Facts): readonly (readonly [string, string])[] => [
 ];
 
 /** `x=1@2`, or the bare term for the unnamed entries of a starting disk. */
-const placeName = ({ label, term }: LogPlace): string =>
+const placeName = ({ label, term }: LogSlot): string =>
   label === unnamedLabel(term) ? String(term) : `${label}@${term}`;
 
 function agreements(disks: readonly OnDisk[]): readonly Agreement[] {
@@ -122,8 +122,8 @@ export const raftScenario: ScenarioTerms = {
   label: raftLabel,
   facts,
   rows,
-  why: raftWhy,
-  said: raftSaid,
+  why: explainRaftMessage,
+  said: describeRaftEvent,
   acceptedBy: () => [],
   agreements,
 };

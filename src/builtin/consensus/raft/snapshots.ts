@@ -11,7 +11,7 @@
 
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
-import { usuallyKeptEntries } from '../limits.ts';
+import { defaultKeptEntries } from '../limits.ts';
 import { SnapshotSender } from '../snapshot-transfer.ts';
 import { advanceCommit, type Leader, type Raft } from './core.ts';
 import { accept, onLeaderContact } from './follower.ts';
@@ -28,7 +28,7 @@ export function compact<C>(raft: Raft<C>, index: number, state: unknown): void {
   const term = log.termAt(index) ?? broken(`no entry at ${index} for a snapshot`);
   raft.snapshot = { index, term, configuration: configurations.at(index), state };
   raft.out.supersede('compacted', generation(raft, raft.snapshot));
-  log.forget(index - (raft.config.limits.keptEntries ?? usuallyKeptEntries));
+  log.forget(index - (raft.config.limits.keptEntries ?? defaultKeptEntries));
   configurations.forget(index);
   if (raft.role.kind === 'leader') forgetSilent(raft, raft.role);
 }

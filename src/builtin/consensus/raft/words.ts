@@ -1,8 +1,8 @@
 /** Describes Raft's trace events for reports. */
 
-import { type EventTellers, span } from '../words.ts';
+import { type EventFormatters, span } from '../words.ts';
 
-export const raftEvents: EventTellers = {
+export const raftEvents: EventFormatters = {
   logRecovered: ({ lastIndex, term, vote }) => [
     'disk',
     'recovers',

@@ -68,13 +68,13 @@ export interface Machine {
 }
 
 /** A Raft entry, or a decided slot. */
-export interface LogPlace {
+export interface LogSlot {
   readonly term: number;
   readonly label: string;
 }
 
 /** An accepted proposal. Single-decree Paxos uses slot 1. */
-export interface AcceptedPlace {
+export interface AcceptedSlot {
   readonly slot: number;
   readonly ballot: Ballot;
   readonly label: string;
@@ -87,9 +87,9 @@ export interface Facts {
   readonly leader: string | undefined;
   readonly vote: string | undefined;
   readonly promised: Ballot | undefined;
-  readonly accepted: readonly AcceptedPlace[];
+  readonly accepted: readonly AcceptedSlot[];
   /** Raft: the log. Paxos: what is known to be decided. */
-  readonly log: readonly LogPlace[];
+  readonly log: readonly LogSlot[];
   readonly commit: number;
   /** The node's current configuration. Omitted if the membership is static. */
   readonly configuration?: Configuration;
@@ -103,7 +103,7 @@ export interface FactsSource {
   /** Undefined if the node is down. */
   readonly machine: Machine | undefined;
   /** The committed entries that the node has emitted, from index 1. */
-  readonly decided: readonly LogPlace[];
+  readonly decided: readonly LogSlot[];
 }
 
 /** A message that a node sent in response to an input. */
@@ -141,7 +141,7 @@ export interface ScenarioTerms {
   /** A trace event as a sentence about `self`; undefined if it is of no interest to a reader. */
   said(self: string, event: TraceEvent): string | undefined;
   /** The proposals that a record accepts, for algorithms in which acceptance by a majority chooses a value. */
-  acceptedBy(record: unknown): readonly AcceptedPlace[];
+  acceptedBy(record: unknown): readonly AcceptedSlot[];
   /** What the nodes agree on, according to their disks. */
   agreements(disks: readonly OnDisk[]): readonly Agreement[];
 }

@@ -5,7 +5,7 @@
 
 import { hashJson } from '../hash.ts';
 import type { InvariantPart } from '../invariants/invariant-part.ts';
-import type { Scene } from '../invariants/members.ts';
+import type { CheckContext } from '../invariants/members.ts';
 import type { Report } from '../invariants/report.ts';
 import type { Traced, TracedOf } from '../invariants/traced.ts';
 import { TwoPhases } from '../invariants/two-phases.ts';
@@ -19,11 +19,11 @@ interface KeyHistory {
 }
 
 export class DecreeInvariants implements InvariantPart {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #keys = new Map<string, KeyHistory>();
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
   }

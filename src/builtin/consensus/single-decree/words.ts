@@ -1,7 +1,7 @@
 /** Describes the trace events of single-decree Paxos for reports. */
 
 import type { Ballot } from '../paxos/ballot.ts';
-import type { EventTellers } from '../words.ts';
+import type { EventFormatters } from '../words.ts';
 
 const named = ({ round, node }: Ballot): string => `ballot ${round} of ${node}`;
 
@@ -13,7 +13,7 @@ function text(value: unknown): string {
   return whole.length > textMax ? `${whole.slice(0, textMax)}...` : whole;
 }
 
-export const decreeEvents: EventTellers = {
+export const decreeEvents: EventFormatters = {
   decreesRecovered: ({ decrees }) => [
     'disk',
     'recovers',

@@ -7,7 +7,7 @@ import { hashDecided } from '../hash.ts';
 import { internalLimitsOf } from '../limits.ts';
 import type { Outbox } from '../outbox.ts';
 import type { RaftLog } from '../raft/log.ts';
-import type { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import type { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import type { TraceSink } from '../trace.ts';
 import type {
   Entry,
@@ -97,8 +97,8 @@ export interface Viewstamped<Command> {
   /** Consecutive failed view changes. */
   failures: number;
   snapshot: Snapshot | undefined;
-  readonly gatherer: SnapshotGatherer;
-  readonly sendings: SnapshotSendings;
+  readonly gatherer: SnapshotReceiver;
+  readonly sendings: OutgoingSnapshots;
   /** The last `getState` request. */
   asked: { readonly view: number; readonly op: number; readonly atMs: number };
 }

@@ -3,7 +3,7 @@
  */
 
 import type { Entry } from '../raft/messages.ts';
-import type { SnapshotChunk, SnapshotPlace } from '../snapshot-transfer.ts';
+import type { ChunkPosition, SnapshotChunk } from '../snapshot-transfer.ts';
 
 /**
  * An operation in the log. `term` is the view in which it was proposed; with the op-number it forms
@@ -89,7 +89,7 @@ export type ViewstampedMessage<Command> =
       readonly kind: 'getState';
       readonly view: number;
       readonly op: number;
-      readonly chunk?: SnapshotPlace;
+      readonly chunk?: ChunkPosition;
     }
   /** A batch of committed operations, with the sender's commit-number. */
   | ({

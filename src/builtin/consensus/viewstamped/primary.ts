@@ -146,7 +146,10 @@ export function commitByMajority<C>(vr: Viewstamped<C>, { backups }: Primary): v
  * Whether a majority responded within the last election timeout. Without one nothing can be
  * committed.
  */
-export function isHeard<C>({ nowMs, config }: Viewstamped<C>, { backups }: Primary): boolean {
+export function hasActiveQuorum<C>(
+  { nowMs, config }: Viewstamped<C>,
+  { backups }: Primary,
+): boolean {
   const sinceMs = nowMs - config.timing.electionTimeoutMs;
   const heard = backups.filter(({ heardMs }) => heardMs > sinceMs).length;
   return isMajority(heard + 1, backups.length + 1);
@@ -168,7 +171,7 @@ export function startRound<C>(vr: Viewstamped<C>, primary: Primary): void {
 }
 
 /** Proposals may still be committed in a later view; reads had no effect. */
-export function giveUpLead<C>(vr: Viewstamped<C>, reason: 'higher-term' | 'check-quorum'): void {
+export function stepDown<C>(vr: Viewstamped<C>, reason: 'higher-term' | 'check-quorum'): void {
   const { status: primary, out } = vr;
   if (primary.kind !== 'primary') return;
   vr.status = { kind: 'backup' };

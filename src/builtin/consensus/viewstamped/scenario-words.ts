@@ -4,14 +4,14 @@ import type { LogCommand } from '#packages/core/kv/command';
 import type { TraceEvent } from '../algorithm.ts';
 import { listOf, numberOf, textOf } from '../scenario/detail.ts';
 import { commandLabel } from '../scenario/logged.ts';
-import type { Facts, LogPlace } from '../scenario/terms.ts';
+import type { Facts, LogSlot } from '../scenario/terms.ts';
 import type { Entry, ViewstampedMessage } from './messages.ts';
 
 /** The cast is safe, because all nodes of a scenario run the same algorithm. */
 const decode = (message: unknown): ViewstampedMessage<LogCommand> =>
   message as ViewstampedMessage<LogCommand>;
 
-export const placeName = ({ label, term }: LogPlace): string => `${label}@${term}`;
+export const placeName = ({ label, term }: LogSlot): string => `${label}@${term}`;
 
 const entriesText = (entries: readonly Entry<LogCommand>[]): string =>
   entries.map(({ command, term }) => placeName({ label: commandLabel(command), term })).join(' ') ||
@@ -43,7 +43,7 @@ export function viewstampedLabel(raw: unknown): string {
   }
 }
 
-export const viewstampedSaid = (self: string, event: TraceEvent): string | undefined =>
+export const describeViewstampedEvent = (self: string, event: TraceEvent): string | undefined =>
   viewSaid(self, event) ?? logSaid(self, event);
 
 function viewSaid(self: string, event: TraceEvent): string | undefined {
@@ -97,7 +97,12 @@ function logSaid(self: string, event: TraceEvent): string | undefined {
 }
 
 /** Narrates the messages that have no narrated event, such as a silently ignored lower view. */
-export function viewstampedWhy(self: string, from: string, raw: unknown, before: Facts): string[] {
+export function explainViewstampedMessage(
+  self: string,
+  from: string,
+  raw: unknown,
+  before: Facts,
+): string[] {
   const { kind, view } = decode(raw);
   if (view < before.term) {
     return [`${self} has entered view ${before.term}: it ignores messages of view ${view}.`];

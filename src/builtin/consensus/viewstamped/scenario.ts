@@ -8,7 +8,12 @@ import type { Facts, ScenarioTerms } from '../scenario/terms.ts';
 import { createViewstampedLog } from './create-log.ts';
 import type { ViewstampedRecord } from './messages.ts';
 import { recover } from './recovery.ts';
-import { placeName, viewstampedLabel, viewstampedSaid, viewstampedWhy } from './scenario-words.ts';
+import {
+  describeViewstampedEvent,
+  explainViewstampedMessage,
+  placeName,
+  viewstampedLabel,
+} from './scenario-words.ts';
 import { firstView } from './view-change.ts';
 
 /** `{view: 4, normal: 3, log: [x=1@3, ...]}`: each write with the view in which it was proposed. */
@@ -60,8 +65,8 @@ export const viewstampedScenario: ScenarioTerms = {
   label: viewstampedLabel,
   facts,
   rows,
-  why: viewstampedWhy,
-  said: viewstampedSaid,
+  why: explainViewstampedMessage,
+  said: describeViewstampedEvent,
   acceptedBy: () => [],
   agreements: enteredBy,
 };

@@ -17,8 +17,8 @@
 
 import { broken } from '#packages/core/invariant';
 import type { NodeId } from '../algorithm.ts';
-import { usuallyKeptEntries } from '../limits.ts';
-import type { SnapshotQuestion } from '../snapshot-transfer.ts';
+import { defaultKeptEntries } from '../limits.ts';
+import type { ChunkRequest } from '../snapshot-transfer.ts';
 import { commitUpTo, retryMs, type Viewstamped, writeLog } from './core.ts';
 import type { MessageOf, Snapshot, ViewstampedRecord } from './messages.ts';
 import { backupNamed, committedBefore, sendStartView } from './primary.ts';
@@ -70,7 +70,7 @@ function sendCommitted<C>(vr: Viewstamped<C>, to: NodeId, after: number): void {
   vr.out.send(to, { kind: 'newState', view, commit, after, entries }, vr.viewSequence);
 }
 
-function sendChunk<C>(vr: Viewstamped<C>, to: NodeId, request: SnapshotQuestion): void {
+function sendChunk<C>(vr: Viewstamped<C>, to: NodeId, request: ChunkRequest): void {
   const { nowMs, view, commit } = vr;
   const value = vr.snapshot ?? broken('committed operations are gone without a snapshot');
   const chunk = vr.sendings.answer(to, request, { index: value.index, value }, nowMs);
@@ -119,7 +119,7 @@ export function compact<C>(vr: Viewstamped<C>, index: number, state: unknown): v
   vr.gatherer.discardThrough(index);
   vr.snapshot = { index, term, state };
   vr.out.supersede('compacted', generation(vr, vr.snapshot));
-  log.forget(index - (vr.config.limits.keptEntries ?? usuallyKeptEntries));
+  log.forget(index - (vr.config.limits.keptEntries ?? defaultKeptEntries));
   vr.sendings.forgetSilent(vr.nowMs);
 }
 

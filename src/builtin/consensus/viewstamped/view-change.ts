@@ -30,7 +30,7 @@ import {
   writeLog,
 } from './core.ts';
 import type { LogClaim, MessageOf, ViewstampedMessage } from './messages.ts';
-import { beginView, giveUpLead, isHeard, startRound } from './primary.ts';
+import { beginView, hasActiveQuorum, startRound, stepDown } from './primary.ts';
 import { askForState } from './state-transfer.ts';
 
 /**
@@ -41,7 +41,7 @@ export const firstView = 1;
 
 /** Persists the view and abandons all lower ones. */
 export function enterView<C>(vr: Viewstamped<C>, view: number): ViewChange<C> {
-  giveUpLead(vr, 'higher-term');
+  stepDown(vr, 'higher-term');
   vr.view = view;
   vr.viewSequence = vr.out.persist({ kind: 'view', view });
   vr.heardMs = vr.nowMs;
@@ -86,7 +86,7 @@ const changeTimeoutMs = <C>({ config, failures }: Viewstamped<C>): number =>
  * When the view change times out. Without a majority it never does, since a higher view would not
  * help.
  */
-export const givesUpMs = <C>(vr: Viewstamped<C>, change: ViewChange<C>): number =>
+export const viewChangeDeadlineMs = <C>(vr: Viewstamped<C>, change: ViewChange<C>): number =>
   isWanted(vr, change) ? vr.heardMs + changeTimeoutMs(vr) : Number.POSITIVE_INFINITY;
 
 /** Handles the heartbeat and view change timers. */
@@ -98,14 +98,14 @@ export function tickView<C>(vr: Viewstamped<C>): void {
       return;
     case 'primary':
       if (nowMs < status.nextRoundMs) return;
-      if (!vr.options.checkQuorum || isHeard(vr, status)) startRound(vr, status);
+      if (!vr.options.checkQuorum || hasActiveQuorum(vr, status)) startRound(vr, status);
       else {
-        giveUpLead(vr, 'check-quorum');
+        stepDown(vr, 'check-quorum');
         changeView(vr, view + 1);
       }
       return;
     case 'view-change':
-      if (nowMs >= givesUpMs(vr, status)) {
+      if (nowMs >= viewChangeDeadlineMs(vr, status)) {
         vr.failures += 1;
         changeView(vr, view + 1);
       } else if (nowMs >= status.nextMs) announce(vr, status);
@@ -154,7 +154,7 @@ export function onStartViewChange<C>(
 function sendDoViewChange<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
   const { view, lastNormal, log, commit, out } = vr;
   const primary = primaryOf(view, vr.config.members);
-  if (primary === vr.self) tryToBegin(vr, change);
+  if (primary === vr.self) maybeStartView(vr, change);
   else {
     const claim = { view, commit, lastNormal, op: log.lastIndex };
     const end = logEnd(vr, Math.min(commit, change.wanted.get(primary) ?? commit));
@@ -170,7 +170,7 @@ export function onDoViewChange<C>(
   const { status: change } = vr;
   if (change.kind !== 'view-change') return;
   change.told.set(from, message);
-  tryToBegin(vr, change);
+  maybeStartView(vr, change);
 }
 
 /** Whether log `a` may hold committed operations that `b` lacks. */
@@ -181,7 +181,7 @@ const isMoreUpToDate = (a: LogClaim, b: LogClaim): boolean =>
  * Starts the view once a majority, including this replica, has reported its logs, and the most
  * up-to-date one has arrived.
  */
-export function tryToBegin<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
+export function maybeStartView<C>(vr: Viewstamped<C>, change: ViewChange<C>): void {
   const { self, view, log, peers } = vr;
   const { told } = change;
   if (vr.durableSequence < vr.viewSequence) return;

@@ -31,7 +31,7 @@ import type {
 } from '../algorithm.ts';
 import { checkConfig } from '../options.ts';
 import { Outbox } from '../outbox.ts';
-import { SnapshotGatherer, SnapshotSendings } from '../snapshot-transfer.ts';
+import { OutgoingSnapshots, SnapshotReceiver } from '../snapshot-transfer.ts';
 import { followPrimary, onCommit, onPrepare, onStartView } from './backup.ts';
 import { commitUpTo, emitCommitted, primaryOf, type Viewstamped, writeLog } from './core.ts';
 import type { ViewstampedMessage, ViewstampedRecord } from './messages.ts';
@@ -44,12 +44,12 @@ import {
   changeView,
   enterView,
   firstView,
-  givesUpMs,
+  maybeStartView,
   onDoViewChange,
   onLaterView,
   onStartViewChange,
   tickView,
-  tryToBegin,
+  viewChangeDeadlineMs,
 } from './view-change.ts';
 import { waitingFor } from './waiting.ts';
 import { viewstampedWitness } from './witness.ts';
@@ -116,8 +116,8 @@ function stateOf<C>(
     heardMs: nowMs,
     failures: 0,
     snapshot,
-    gatherer: new SnapshotGatherer(),
-    sendings: new SnapshotSendings(config),
+    gatherer: new SnapshotReceiver(),
+    sendings: new OutgoingSnapshots(config),
     asked: { view: 0, op: 0, atMs: Number.NEGATIVE_INFINITY },
   };
 }
@@ -147,7 +147,7 @@ function quietUntilMs<C>(vr: Viewstamped<C>): number {
   if (vr.emitted < vr.commit || !out.isEmpty) return 0;
   if (status.kind === 'backup') return heardMs + config.timing.electionTimeoutMs;
   if (status.kind === 'primary') return status.nextRoundMs;
-  return Math.min(status.nextMs, givesUpMs(vr, status));
+  return Math.min(status.nextMs, viewChangeDeadlineMs(vr, status));
 }
 
 function statusOf<C>({ status, view, self, commit, log, config }: Viewstamped<C>): Status {
@@ -217,7 +217,7 @@ function onDurable<C>(vr: Viewstamped<C>, sequence: number): void {
 /** A new primary may have been waiting for a sync or a state transfer. */
 function beginIfPossible<C>(vr: Viewstamped<C>): void {
   if (vr.status.kind === 'view-change' && primaryOf(vr.view, vr.config.members) === vr.self) {
-    tryToBegin(vr, vr.status);
+    maybeStartView(vr, vr.status);
   }
 }
 

@@ -1,8 +1,8 @@
 /** Describes the trace events of Viewstamped Replication for reports. */
 
-import { type EventTellers, span } from '../words.ts';
+import { type EventFormatters, span } from '../words.ts';
 
-export const viewstampedEvents: EventTellers = {
+export const viewstampedEvents: EventFormatters = {
   logRecovered: ({ lastIndex, term }) => [
     'disk',
     'recovers',

@@ -1,10 +1,10 @@
 /** The user's actions on the cluster, and their URL encoding: `1200.kill.n3_1500.start.n3`. */
 
-export type Deed = 'cut' | 'join' | 'kill' | 'start' | 'pause' | 'resume' | 'write' | 'read';
+export type ActionKind = 'cut' | 'join' | 'kill' | 'start' | 'pause' | 'resume' | 'write' | 'read';
 
-export interface Act {
+export interface Action {
   readonly ms: number;
-  readonly deed: Deed;
+  readonly deed: ActionKind;
   readonly node: string;
   /** The other end of a link. */
   readonly other?: string;
@@ -21,11 +21,11 @@ const deeds: readonly string[] = [
   'read',
 ];
 
-export const actsText = (acts: readonly Act[]): string =>
+export const encodeActions = (acts: readonly Action[]): string =>
   acts.map(({ ms, deed, node, other = '' }) => `${ms}.${deed}.${node}${other}`).join('_');
 
 /** Parses actions, skipping malformed ones and unknown nodes. */
-export function actsOf(text: string, nodes: readonly string[]): Act[] {
+export function parseActions(text: string, nodes: readonly string[]): Action[] {
   return text.split('_').flatMap((part) => {
     const found = /^(\d+)\.([a-z]+)\.(n\d+)(n\d+)?$/.exec(part);
     const [, ms = '', deed = '', node = '', other] = found ?? [];
@@ -36,13 +36,20 @@ export function actsOf(text: string, nodes: readonly string[]): Act[] {
       isLink === (other !== undefined) &&
       (other === undefined || (nodes.includes(other) && other !== node));
     return fits
-      ? [{ ms: Number(ms), deed: deed as Deed, node, ...(other === undefined ? {} : { other }) }]
+      ? [
+          {
+            ms: Number(ms),
+            deed: deed as ActionKind,
+            node,
+            ...(other === undefined ? {} : { other }),
+          },
+        ]
       : [];
   });
 }
 
 /** Links that are partitioned at that time, as `n1n2`. */
-export function cutsAt(acts: readonly Act[], ms: number): ReadonlySet<string> {
+export function cutsAt(acts: readonly Action[], ms: number): ReadonlySet<string> {
   const cut = new Set<string>();
   for (const { ms: atMs, deed, node, other } of acts) {
     if (atMs > ms || other === undefined) continue;

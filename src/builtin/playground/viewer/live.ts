@@ -1,11 +1,18 @@
 /** An interactive simulation that runs in the browser. */
 
-import { recalled, remember } from '#reports/kit/viewer/address';
+import { getHashParam, setHashParam } from '#reports/kit/viewer/address';
 import { traceKindOf } from '#src/builtin/consensus/algorithm-kind';
 import { algorithmNamed, algorithms, rolesIn } from '#src/builtin/consensus/algorithms';
 import { safeSizes } from '#src/builtin/consensus/flexible-quorums';
 import type { Recording } from '../recording.ts';
-import { type Act, actsOf, actsText, cutsAt, type Deed, linkName } from './acts.ts';
+import {
+  type Action,
+  type ActionKind,
+  cutsAt,
+  encodeActions,
+  linkName,
+  parseActions,
+} from './acts.ts';
 import { button, choice, type Time } from './controls.ts';
 import { requestsTo } from './requests.ts';
 import type { Scene } from './show-scene.ts';
@@ -30,13 +37,13 @@ const quorumsFor = (algorithm: string, nodes: number): readonly string[] =>
 
 /** The setup from the URL, with defaults. */
 function setupOf(): Setup {
-  const requested = recalled('algorithm') ?? 'raft';
+  const requested = getHashParam('algorithm') ?? 'raft';
   const algorithm = shown.includes(requested) ? requested : 'raft';
   const { fewestNodes = 1 } = algorithmNamed(algorithm);
-  const count = Number(recalled('nodes'));
+  const count = Number(getHashParam('nodes'));
   const nodes = Number.isInteger(count) && count >= fewestNodes && count <= 9 ? count : 5;
-  const seed = Number(recalled('seed'));
-  const quorums = recalled('quorums') ?? '';
+  const seed = Number(getHashParam('seed'));
+  const quorums = getHashParam('quorums') ?? '';
   return {
     algorithm,
     nodes,
@@ -85,7 +92,7 @@ export class Live implements Scene {
   readonly time: Time = { ms: 0, speed: 0.05, isPlaying: false };
   readonly choices: readonly HTMLElement[];
   readonly #setup = setupOf();
-  #acts: readonly Act[];
+  #acts: readonly Action[];
   #world: World;
 
   constructor() {
@@ -96,13 +103,13 @@ export class Live implements Scene {
     ).servers;
     this.requests = requestsTo(this.#setup.algorithm);
     this.choices = choicesOf(this.#setup);
-    this.#acts = actsOf(recalled('do') ?? '', this.nodes);
+    this.#acts = parseActions(getHashParam('do') ?? '', this.nodes);
     this.#world = new World(this.#setup, this.#acts);
   }
 
   /** Seeks to the time in the URL, or else plays from the first election. */
   async begin(): Promise<void> {
-    const at = Math.min(Number(recalled('at')) || 0, latestMs);
+    const at = Math.min(Number(getHashParam('at')) || 0, latestMs);
     if (at > 0) {
       this.time.ms = at;
       return;
@@ -130,17 +137,17 @@ export class Live implements Scene {
   }
 
   keep(): void {
-    remember('at', String(Number(this.time.ms.toFixed(3))));
-    remember('do', this.#acts.length === 0 ? undefined : actsText(this.#acts));
+    setHashParam('at', String(Number(this.time.ms.toFixed(3))));
+    setHashParam('do', this.#acts.length === 0 ? undefined : encodeActions(this.#acts));
   }
 
   readonly onLink = (a: string, b: string): void =>
     this.onDeed(this.cuts().has(linkName(a, b)) ? 'join' : 'cut', a, b);
 
   /** Acting after a rewind starts a different execution, so later actions are discarded. */
-  readonly onDeed = (deed: Deed, node: string, other?: string): void => {
+  readonly onDeed = (deed: ActionKind, node: string, other?: string): void => {
     const ms = Math.ceil(this.time.ms);
-    const done: Act = { ms, deed, node, ...(other === undefined ? {} : { other }) };
+    const done: Action = { ms, deed, node, ...(other === undefined ? {} : { other }) };
     this.#acts = [...this.#acts.filter((one) => one.ms <= ms), done];
     this.time.ms = ms;
     this.#world = new World(this.#setup, this.#acts);

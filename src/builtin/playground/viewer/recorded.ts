@@ -1,12 +1,12 @@
 /** A read-only scene that replays a recorded run. */
 
-import { recalled, remember } from '#reports/kit/viewer/address';
+import { getHashParam, setHashParam } from '#reports/kit/viewer/address';
 import type { PlaygroundData } from '../data.ts';
 import type { Recording } from '../recording.ts';
 import type { Scene } from './show-scene.ts';
 
 export function recorded(data: PlaygroundData, recording: Recording): Scene {
-  const time = { ms: Number(recalled('at')) || data.atMs, speed: 0.05, isPlaying: false };
+  const time = { ms: Number(getHashParam('at')) || data.atMs, speed: 0.05, isPlaying: false };
   const isNow = ({ fromMs, toMs }: PlaygroundData['cuts'][number]): boolean =>
     fromMs <= time.ms && time.ms < toMs;
   return {
@@ -20,6 +20,6 @@ export function recorded(data: PlaygroundData, recording: Recording): Scene {
     reachedMs: () => data.endMs,
     reach: () => Promise.resolve(),
     cuts: () => new Set(data.cuts.filter(isNow).map(({ link }) => link)),
-    keep: () => remember('at', String(Number(time.ms.toFixed(3)))),
+    keep: () => setHashParam('at', String(Number(time.ms.toFixed(3)))),
   };
 }

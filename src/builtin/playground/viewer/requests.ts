@@ -10,7 +10,7 @@ interface Request {
   readonly answer: (result: unknown) => string;
 }
 
-export type Asking = 'write' | 'read';
+export type RequestKind = 'write' | 'read';
 
 const key = 'x';
 
@@ -21,7 +21,7 @@ const isChosenOnce = (algorithm: string): boolean =>
   algorithmNamed(algorithm).scenario.traits.includes('value');
 
 /** The available requests, with their button labels. */
-export const requestsTo = (algorithm: string): readonly (readonly [Asking, string])[] =>
+export const requestsTo = (algorithm: string): readonly (readonly [RequestKind, string])[] =>
   isChosenOnce(algorithm)
     ? [['write', `propose ${key}`]]
     : [
@@ -31,7 +31,7 @@ export const requestsTo = (algorithm: string): readonly (readonly [Asking, strin
 
 const isNow = (result: unknown): string => `${key} is ${JSON.stringify(result ?? 'nothing')}`;
 
-export function requestOf(algorithm: string, asking: Asking, value: number): Request {
+export function requestOf(algorithm: string, asking: RequestKind, value: number): Request {
   if (asking === 'read') return { call: { f: 'read', key }, words: `read ${key}`, answer: isNow };
   return isChosenOnce(algorithm)
     ? { call: { f: 'decide', key, value }, words: `propose ${key}=${value}`, answer: isNow }

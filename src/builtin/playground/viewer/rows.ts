@@ -3,8 +3,8 @@
 import { h } from '#reports/kit/viewer/dom';
 import type { NodeState, Recording } from '../recording.ts';
 import { stateAt } from '../recording.ts';
-import type { Deed } from './acts.ts';
-import type { Asking } from './requests.ts';
+import type { ActionKind } from './acts.ts';
+import type { RequestKind } from './requests.ts';
 
 /** `onDeed` is absent in a read-only scene. */
 export interface Shown {
@@ -12,8 +12,8 @@ export interface Shown {
   /** The nodes that serve clients. Defaults to all. */
   readonly servers?: readonly string[];
   /** The available requests, with their button labels. */
-  readonly requests?: readonly (readonly [Asking, string])[];
-  readonly onDeed?: (deed: Deed, node: string) => void;
+  readonly requests?: readonly (readonly [RequestKind, string])[];
+  readonly onDeed?: (deed: ActionKind, node: string) => void;
 }
 
 export interface Rows {
@@ -58,7 +58,7 @@ export function createRows({ nodes, servers = nodes, requests = [], onDeed }: Sh
     const state = h('span', { class: 'state' });
     const log = h('div', { class: 'entries' });
     let now: NodeState['is'] = 'up';
-    const button = (label: string, deed: () => Deed): HTMLButtonElement => {
+    const button = (label: string, deed: () => ActionKind): HTMLButtonElement => {
       const element = h('button', { type: 'button' }, label);
       element.addEventListener('click', () => onDeed?.(deed(), node));
       return element;

@@ -12,8 +12,8 @@ import { MemoryDisk } from '#src/builtin/sim/memory-disk';
 import type { SimParts } from '#src/builtin/sim/parts';
 import type { SimOptions } from '#src/sim/test-options';
 import { Recorder } from '../recording.ts';
-import { type Act, linkName } from './acts.ts';
-import { type Asking, refusals, requestOf } from './requests.ts';
+import { type Action, linkName } from './acts.ts';
+import { type RequestKind, refusals, requestOf } from './requests.ts';
 
 export interface Setup {
   readonly algorithm: string;
@@ -78,7 +78,7 @@ export class World {
   #running: Promise<void> = Promise.resolve();
   #reachedMs = 0;
 
-  constructor(setup: Setup, acts: readonly Act[]) {
+  constructor(setup: Setup, acts: readonly Action[]) {
     const { algorithm, nodes, seed } = setup;
     const names = namesOf(nodes);
     this.#algorithm = algorithm;
@@ -117,7 +117,7 @@ export class World {
     return this.#running;
   }
 
-  async #perform({ deed, node, other = '', ms }: Act): Promise<void> {
+  async #perform({ deed, node, other = '', ms }: Action): Promise<void> {
     const { links, processes } = this.#cluster.world;
     const both = [
       { from: node, to: other },
@@ -143,7 +143,7 @@ export class World {
     }
   }
 
-  async #request(deed: Asking, node: Node, ms: number): Promise<void> {
+  async #request(deed: RequestKind, node: Node, ms: number): Promise<void> {
     if (deed === 'write') this.#written += 1;
     const { call, words, answer } = requestOf(this.#algorithm, deed, this.#written);
     this.recorder.tell('client', ms, `a client asks ${node} to ${words}`);

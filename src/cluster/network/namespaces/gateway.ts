@@ -8,7 +8,7 @@ import type { Address } from '#packages/core/address';
 import { HarnessFailure } from '#packages/core/errors';
 import type { GatewayRequest, Proxying } from './gateway-main.ts';
 import type { Route } from './rules.ts';
-import type { Space } from './spaces.ts';
+import type { Namespace } from './spaces.ts';
 
 export interface Gateway extends AsyncDisposable {
   /** Listens at `outside` (port 0: any) and forwards to `inside`. Resolves with the address; rejects with the error of `listen`. */
@@ -22,7 +22,7 @@ export interface Gateway extends AsyncDisposable {
 const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
 
 /** `onDied` is called if the process ends before it is disposed of. */
-export function startGateway(router: Space, onDied: (reason: string) => void): Gateway {
+export function startGateway(router: Namespace, onDied: (reason: string) => void): Gateway {
   const main = fileURLToPath(import.meta.resolve('#src/cluster/network/namespaces/gateway-main'));
   const [file, ...args] = router.wrap([process.execPath, main]);
   const child = spawn(file, args, { detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });

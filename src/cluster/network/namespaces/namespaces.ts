@@ -33,13 +33,13 @@ import {
   redirectRules,
   trafficIn,
 } from './rules.ts';
-import { createSpaces, missingPrerequisite, type Space } from './spaces.ts';
+import { createNamespaces, missingPrerequisite, type Namespace } from './spaces.ts';
 
 /** This machine, as a node in a namespace sees it. */
 const machineIn = (
   here: Machine,
   address: string,
-  space: Space,
+  space: Namespace,
   ports: PublishedPorts,
 ): Machine => ({
   ...here,
@@ -74,7 +74,7 @@ async function proxyLinks(
   if (shapedLinks === false) return undefined;
   const { api, links } = await gateway.proxy(routes, seed);
   const { host, port } = await gateway.forward({ host: '127.0.0.1', port: 0 }, api);
-  const server = connectProxies(`http://${host}:${port}`, { timeoutMs: limits.proxyAnswer });
+  const server = connectProxies(`http://${host}:${port}`, { timeoutMs: limits.proxyRequest });
   const plans = links.map(({ listen, upstream }, i) => ({ name: `link-${i}`, listen, upstream }));
   // The proxies end with the gateway.
   const fleet = await createProxies(server, plans);
@@ -84,7 +84,7 @@ async function proxyLinks(
   return { links: linksOver(lines), redirects: links.map(({ redirectPort }) => redirectPort) };
 }
 
-async function loadRules(router: Space, rules: string): Promise<void> {
+async function loadRules(router: Namespace, rules: string): Promise<void> {
   await router.configure('exec nft -f -', rules).catch((error: unknown) => {
     const detail = String(error instanceof Error ? error.message : error)
       .split('\n', 2)
@@ -97,7 +97,7 @@ async function loadRules(router: Space, rules: string): Promise<void> {
 }
 
 async function loadRedirects(
-  router: Space,
+  router: Namespace,
   routes: readonly Route[],
   ports: readonly number[],
 ): Promise<void> {
@@ -108,7 +108,7 @@ async function loadRedirects(
 /** Creates two namespaces and loads every kind of rule that a run can need. Throws HarnessFailure with the remedy. */
 export async function probeNamespaces(): Promise<void> {
   using subnet = await reserveSubnet();
-  await using spaces = await createSpaces(2, subnet);
+  await using spaces = await createNamespaces(2, subnet);
   const routes = routesOf(['n1', 'n2'], subnet);
   await loadRules(spaces.router, baseRules(routes));
   await loadRedirects(spaces.router, routes, [1024, 1025]);
@@ -139,7 +139,7 @@ export async function namespaceNetwork(
   refuseUnsupported(request);
   const { nodes, here, onHarnessFailure: onFailure } = request;
   const subnet = owner.use(await reserveSubnet());
-  const { router, nodes: spaces } = owner.use(await createSpaces(nodes.length, subnet));
+  const { router, nodes: spaces } = owner.use(await createNamespaces(nodes.length, subnet));
   const gateway = owner.use(startGateway(router, onFailure));
   const placed = spaces.map((space, i) => ({ node: nodes[i] ?? '', host: subnet.node(i), space }));
   const machines = placed.map(({ node, host, space }) => {
@@ -161,7 +161,7 @@ export async function namespaceNetwork(
   if (proxied !== undefined) await loadRedirects(router, routes, proxied.redirects);
   const traffic = (protocols: 'all' | 'tcp') => async () =>
     trafficIn(await router.configure(listTraffic(protocols)), routes);
-  const tcpTraffic = request.mayGoAround ? traffic('tcp') : undefined;
+  const tcpTraffic = request.mayBypassProxies ? traffic('tcp') : undefined;
   const faults = new PacketFaults({ routes, load, probes, proxied: proxied?.links, tcpTraffic });
   await faults.verify(routes.map(({ name }) => name));
   const evidence: Evidence = {
@@ -173,7 +173,7 @@ export async function namespaceNetwork(
   return {
     plan: layer.plan,
     description: `${layer.description}, network namespaces`,
-    links: request.mayGoAround ? provenLinks(faults, evidence) : faults,
+    links: request.mayBypassProxies ? provenLinks(faults, evidence) : faults,
     clients: layer.clients,
     clientLine: layer.clientLine,
     evidence,

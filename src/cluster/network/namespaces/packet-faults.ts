@@ -3,8 +3,8 @@
 import { Claims } from '#nemesis/world/claims';
 import { all, serial } from '#nemesis/world/serial';
 import { type Link, type LinkQuality, Unavailable, type World } from '#nemesis/world/world';
-import { lossOf, type Want } from '../line-state.ts';
-import { linkName, refuseImpossible } from '../links.ts';
+import { type LinkFault, lossOf } from '../line-state.ts';
+import { assertPossibleOverTcp, linkName } from '../links.ts';
 import type { Probes } from './probes.ts';
 import { cutOf, faultRules, type Route } from './rules.ts';
 
@@ -21,7 +21,7 @@ export interface PacketFaultParts {
 
 export class PacketFaults {
   readonly #parts: PacketFaultParts;
-  readonly #claims = new Claims<Want>();
+  readonly #claims = new Claims<LinkFault>();
   readonly #serialize = serial();
   #loaded = '';
 
@@ -41,7 +41,7 @@ export class PacketFaults {
   }
 
   async degrade(owner: string, links: readonly Link[], quality: LinkQuality): Promise<unknown> {
-    refuseImpossible(quality);
+    assertPossibleOverTcp(quality);
     const names = this.#namesOf(links);
     const { loss = 0, ...rest } = quality;
     const needsProxy = Object.values(rest).some((value) => value > 0);
@@ -75,7 +75,7 @@ export class PacketFaults {
     await this.#verify(names, this.#activeFaults());
   }
 
-  async #verify(names: readonly string[], faultsByLink: ReadonlyMap<string, readonly Want[]>) {
+  async #verify(names: readonly string[], faultsByLink: ReadonlyMap<string, readonly LinkFault[]>) {
     const { routes, probes } = this.#parts;
     const checks = routes
       .filter(({ name }) => names.includes(name))
@@ -98,7 +98,7 @@ export class PacketFaults {
     await all(checks);
   }
 
-  #activeFaults(): ReadonlyMap<string, readonly Want[]> {
+  #activeFaults(): ReadonlyMap<string, readonly LinkFault[]> {
     return new Map(this.#parts.routes.map(({ name }) => [name, this.#claims.on(name)]));
   }
 

@@ -10,7 +10,7 @@ import { spawn } from 'node:child_process';
 import type { Socket } from 'node:dgram';
 import { HarnessFailure } from '#packages/core/errors';
 import { probePort } from './rules.ts';
-import type { Space } from './spaces.ts';
+import type { Namespace } from './spaces.ts';
 
 export interface Probes {
   /** Whether a datagram from the first address reaches the second. Throws HarnessFailure if the marker does not. */
@@ -21,7 +21,7 @@ export interface Probes {
 const sendSocketScript = `const socket = require('node:dgram').createSocket('udp4');
 socket.bind(${probePort}, process.argv[1], () => process.send('', socket, () => process.exit()));`;
 
-function socketIn(space: Space, address: string): Promise<Socket> {
+function socketIn(space: Namespace, address: string): Promise<Socket> {
   const [file, ...args] = space.wrap([process.execPath, '--eval', sendSocketScript, address]);
   const child = spawn(file, args, {
     detached: true,
@@ -44,7 +44,7 @@ const attempts = 40;
 
 /** `spaces`: by address, the router's among them. The sockets are closed with `owner`. */
 export async function openProbes(
-  spaces: ReadonlyMap<string, Space>,
+  spaces: ReadonlyMap<string, Namespace>,
   router: string,
   owner: AsyncDisposableStack,
 ): Promise<Probes> {

@@ -7,7 +7,7 @@ import { all, serial } from '#nemesis/world/serial';
 import { HarnessFailure, messageOf } from '#packages/core/errors';
 import { listeningIn } from '../socket-table.ts';
 import type { Gateway } from './gateway.ts';
-import type { Space } from './spaces.ts';
+import type { Namespace } from './spaces.ts';
 
 /** A node opens most of its ports soon after it starts, so it is watched more closely for this long. */
 const startingMs = 5_000;
@@ -16,12 +16,12 @@ const startingMs = 5_000;
  * The minimum pause between socket scans, in ms and in multiples of a scan's duration: before Linux
  * 6.1, a scan walks the socket table of the whole host.
  */
-const pauses = { starting: { ms: 15, looks: 10 }, running: { ms: 100, looks: 50 } } as const;
+const pauses = { starting: { ms: 15, scans: 10 }, running: { ms: 100, scans: 50 } } as const;
 
 export class PublishedPorts implements AsyncDisposable {
   readonly #node: string;
   readonly #host: string;
-  readonly #space: Space;
+  readonly #space: Namespace;
   readonly #gateway: Gateway;
   readonly #onFailure: (reason: string) => void;
   readonly #published = new Set<number>();
@@ -35,7 +35,7 @@ export class PublishedPorts implements AsyncDisposable {
   constructor(parts: {
     readonly node: string;
     readonly host: string;
-    readonly space: Space;
+    readonly space: Namespace;
     readonly gateway: Gateway;
     readonly onFailure: (reason: string) => void;
   }) {
@@ -64,8 +64,8 @@ export class PublishedPorts implements AsyncDisposable {
         return;
       }
       const isStarting = performance.now() - this.#startedAtMs < startingMs;
-      const { ms, looks } = isStarting ? pauses.starting : pauses.running;
-      const pauseMs = Math.min(Math.max(ms, looks * this.#scanMs), 10 * ms);
+      const { ms, scans } = isStarting ? pauses.starting : pauses.running;
+      const pauseMs = Math.min(Math.max(ms, scans * this.#scanMs), 10 * ms);
       this.#timer = setTimeout(() => void this.refresh(), pauseMs);
     });
   }

@@ -1,6 +1,6 @@
 /** The nftables rules of the router, as text. */
 
-import type { Want } from '../line-state.ts';
+import type { LinkFault } from '../line-state.ts';
 import { lossOf, strongest } from '../line-state.ts';
 import { redirected, standIn } from './addresses.ts';
 
@@ -82,12 +82,12 @@ export const portMap = (): readonly string[] =>
 /** Otherwise a segment that connection tracking considers out of window skips the redirect, and its receiver resets the connection. */
 export const liberalTracking = 'echo 1 > /proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal || :';
 
-export const cutOf = (faults: readonly Want[]) =>
+export const cutOf = (faults: readonly LinkFault[]) =>
   strongest(faults.flatMap((fault) => (fault.kind === 'cut' ? [fault.style] : [])));
 
 const lossScale = 1_000_000;
 
-function rulesOf(route: Route, faults: readonly Want[]): readonly string[] {
+function rulesOf(route: Route, faults: readonly LinkFault[]): readonly string[] {
   const rule = (name: string, action: string) =>
     `add rule ${table} ${name} ${between(route)} ${action}`;
   const style = cutOf(faults);
@@ -109,7 +109,7 @@ function rulesOf(route: Route, faults: readonly Want[]): readonly string[] {
 /** Replaces the rules of all faults in one transaction. */
 export function faultRules(
   routes: readonly Route[],
-  faultsOn: (link: string) => readonly Want[],
+  faultsOn: (link: string) => readonly LinkFault[],
 ): string {
   const lines = [
     `flush chain ${table} arriving`,

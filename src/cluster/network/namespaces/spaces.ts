@@ -13,7 +13,7 @@ import { redirected, type Subnet, standIn } from './addresses.ts';
 
 export type Command = readonly [file: string, ...args: string[]];
 
-export interface Space {
+export interface Namespace {
   /** A process in it, whose `/proc/PID/net` describes it. */
   readonly pid: number;
   /** Runs a command in it as the user of the harness. The command keeps the process id. */
@@ -22,9 +22,9 @@ export interface Space {
   configure(script: string, input?: string): Promise<string>;
 }
 
-export interface Spaces extends AsyncDisposable {
-  readonly router: Space;
-  readonly nodes: readonly Space[];
+export interface Namespaces extends AsyncDisposable {
+  readonly router: Namespace;
+  readonly nodes: readonly Namespace[];
 }
 
 /** `ip` and `nft` are often in folders that only root has on its PATH. */
@@ -117,7 +117,7 @@ function spaceOf({ pid = 0 }: ChildProcess, hasUserNamespace: boolean) {
   // Its administrator is user 0, as whom PostgreSQL and others refuse to run. A nested user namespace restores the real ids.
   const ids = [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
   const restore = hasUserNamespace ? [pathOf('unshare'), ...ids, '--'] : [];
-  const space: Space = {
+  const space: Namespace = {
     pid,
     wrap: (command) => [...enter, ...restore, ...command],
     configure: (script, input) => run([...enter, 'sh', '-ec', script], input),
@@ -141,10 +141,14 @@ const settings = [
 /** The loopback interface keeps 127.0.0.0/16 and leaves the rest of the range to the nodes. */
 const loopback = ['link set lo up', 'addr del 127.0.0.1/8 dev lo', 'addr add 127.0.0.1/16 dev lo'];
 
-const configure = (space: Space, script: readonly string[], ip: readonly string[]) =>
+const configure = (space: Namespace, script: readonly string[], ip: readonly string[]) =>
   space.configure([...script, 'exec ip -batch -'].join('\n'), `${ip.join('\n')}\n`);
 
-async function connect(router: Space, nodes: readonly Space[], subnet: Subnet): Promise<void> {
+async function connect(
+  router: Namespace,
+  nodes: readonly Namespace[],
+  subnet: Subnet,
+): Promise<void> {
   const pairs = nodes.flatMap(({ pid }, i) => [
     `link add node${i} type veth peer name eth0 netns ${pid}`,
     `addr add ${subnet.router}/32 dev node${i} scope global`,
@@ -187,7 +191,7 @@ async function createRouter(hasUserNamespace: boolean, owner: AsyncDisposableSta
 }
 
 /** Throws HarnessFailure that says how to get namespaces on this machine. */
-export async function createSpaces(count: number, subnet: Subnet): Promise<Spaces> {
+export async function createNamespaces(count: number, subnet: Subnet): Promise<Namespaces> {
   await using starting = new AsyncDisposableStack();
   const hasUserNamespace = !isPrivileged();
   const router = await createRouter(hasUserNamespace, starting);

@@ -1,7 +1,7 @@
 /** Multi-Paxos reconfiguration, leadership transfer and snapshots, step by step. */
 
 import assert from 'node:assert/strict';
-import { founded } from '#src/builtin/consensus/paxos/configurations';
+import { initialHistory } from '#src/builtin/consensus/paxos/configurations';
 import {
   Bench,
   ballot,
@@ -243,7 +243,7 @@ describe('paxos snapshots', () => {
     const value = {
       slot: 1e9,
       round: 1,
-      configurations: founded(['n1', 'n2', 'n3'], 4096),
+      configurations: initialHistory(['n1', 'n2', 'n3'], 4096),
       state: 'S',
     };
     const piece = { kind: 'whole', value } as const;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { ownRound } from '#src/builtin/consensus/paxos/ballot';
-import { Configurations, founded } from '#src/builtin/consensus/paxos/configurations';
+import { Configurations, initialHistory } from '#src/builtin/consensus/paxos/configurations';
 
 describe('paxos rounds', () => {
   it('have one owner however many nodes join, and every node has a next round', () => {
@@ -26,7 +26,7 @@ describe('paxos rounds', () => {
 });
 
 describe('paxos configurations', () => {
-  const start = () => new Configurations(founded(['n1', 'n2', 'n3'], 4));
+  const start = () => new Configurations(initialHistory(['n1', 'n2', 'n3'], 4));
   const members = (configurations: Configurations, slot: number) =>
     configurations.at(slot).members.join(' ');
 

@@ -2,13 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { Acceptor } from '#src/builtin/consensus/paxos/acceptor';
-import { Configurations, founded } from '#src/builtin/consensus/paxos/configurations';
+import { Configurations, initialHistory } from '#src/builtin/consensus/paxos/configurations';
 import { Learner } from '#src/builtin/consensus/paxos/learner';
 import { Bench, ballot, proposals, pvalue } from '../support/paxos-node.ts';
 
 describe('PMMC 2.1, replicas', () => {
   it('R1: "There are no two different commands decided for the same slot"', () => {
-    const learner = new Learner<string>(new Configurations(founded(['n1'], 1)));
+    const learner = new Learner<string>(new Configurations(initialHistory(['n1'], 1)));
     learner.decide({ slot: 1, command: 'a', round: 1 });
     learner.decide({ slot: 1, command: 'a', round: 4 });
     assert.throws(

@@ -1,7 +1,7 @@
 /** Lease reads, step by step. The election timeout is 100 ms, and the maximum clock drift 10 %. */
 
 import assert from 'node:assert/strict';
-import { Configurations, founded } from '#src/builtin/consensus/paxos/configurations';
+import { Configurations, initialHistory } from '#src/builtin/consensus/paxos/configurations';
 import type { Leader, Paxos } from '#src/builtin/consensus/paxos/core';
 import { beginRound, newLease } from '#src/builtin/consensus/paxos/leases';
 import { Bench, ballot, electionTimeoutMs, heartbeatMs } from '../support/paxos-node.ts';
@@ -100,7 +100,7 @@ describe('paxos leases', () => {
   it('track a bounded number of unacknowledged rounds', () => {
     const config = { timing: { heartbeatMs, electionTimeoutMs } };
     const paxos = { self: 'n1', nowMs: 0, config, options: { reads: 'lease', maxClockDrift: 0.1 } };
-    const configurations = new Configurations(founded(['n1', 'n2', 'n3'], 4));
+    const configurations = new Configurations(initialHistory(['n1', 'n2', 'n3'], 4));
     const node = { ...paxos, learner: { configurations } } as unknown as Paxos<string>;
     const leader = { lease: newLease(node), ballot: ballot(3, 'n1') } as Leader<string>;
     for (; node.nowMs < 100 * electionTimeoutMs; node.nowMs += heartbeatMs) {

@@ -12,7 +12,7 @@ import { createPbftReplica } from '#src/builtin/consensus/pbft/replica';
 import { clientsKey } from '#src/builtin/consensus/signatures';
 import { Driver } from '#src/builtin/node/driver';
 import { createKeys, signaturesWith } from '#src/builtin/node/keys';
-import { QuorumLine } from '#src/builtin/node/quorum-line';
+import { QuorumTransport } from '#src/builtin/node/quorum-line';
 import { decodeLog } from '#src/builtin/node/wal-format';
 
 const members = ['n1', 'n2', 'n3', 'n4'];
@@ -65,8 +65,10 @@ function restartedCluster() {
     const time = { nowMs: () => 0, sleep: () => new Promise(() => {}) };
     const answers = [];
     const signatures = signaturesWith(keys.get(clientsKey));
-    new QuorumLine({ lines, agreeing: 2, client, keys: signatures, time }).ask(body, 100, (one) =>
-      answers.push(one),
+    new QuorumTransport({ lines, agreeing: 2, client, keys: signatures, time }).ask(
+      body,
+      100,
+      (one) => answers.push(one),
     );
     run();
     return answers[0]?.response;

@@ -2,7 +2,12 @@
 
 import { defaultLogBounds, type LogBounds } from '#src/builtin/node/compaction';
 import { type Done, type LogFolder, Wal, type WalHandlers } from '#src/builtin/node/wal';
-import { BatchFile, type Counting, charactersOf, textsOf } from '#src/builtin/node/wal-files';
+import {
+  BatchFile,
+  charactersOf,
+  type MutableWalCounters,
+  textsOf,
+} from '#src/builtin/node/wal-files';
 import { encodeFileHeader, fileHeaderBytes } from '#src/builtin/node/wal-format';
 import { MemoryDisk } from './memory-disk.ts';
 
@@ -17,9 +22,9 @@ class MemoryFolder implements LogFolder<string> {
   /** The most recently created file. */
   newest: MemoryDisk;
   readonly #waiting: ConstructorParameters<typeof MemoryDisk>[1] = [];
-  readonly #counters: Counting;
+  readonly #counters: MutableWalCounters;
 
-  constructor(counters: Counting) {
+  constructor(counters: MutableWalCounters) {
     this.#counters = counters;
     this.named = new MemoryDisk(encodeFileHeader(), this.#waiting);
     this.durablyNamed = this.named;
@@ -55,14 +60,14 @@ export interface MemoryWal {
   readonly disk: MemoryDisk;
   readonly folder: MemoryFolder;
   readonly wal: Wal<string>;
-  readonly counters: Counting;
+  readonly counters: MutableWalCounters;
 }
 
 export function memoryWal(
   handlers: Partial<WalHandlers>,
   bounds: Partial<LogBounds> = {},
 ): MemoryWal {
-  const counters: Counting = { fsyncs: 0, bytesPersisted: 0 };
+  const counters: MutableWalCounters = { fsyncs: 0, bytesPersisted: 0 };
   const folder = new MemoryFolder(counters);
   const disk = folder.named;
   let timer: NodeJS.Timeout | undefined;

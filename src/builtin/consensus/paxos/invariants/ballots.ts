@@ -1,7 +1,7 @@
 /** Checks each ballot from its scout to its last proposal: I23, I25, I27, I29. */
 
 import { hashJson } from '../../hash.ts';
-import type { Scene } from '../../invariants/members.ts';
+import type { CheckContext } from '../../invariants/members.ts';
 import { Quorums } from '../../invariants/quorums.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { TracedOf } from '../../invariants/traced.ts';
@@ -13,14 +13,14 @@ const noOp = hashJson(undefined);
 type Adoption = TracedOf<'adopted' | 'extended'>;
 
 export class Ballots {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #slots: Slots;
   readonly #acceptors: readonly Acceptor[];
   readonly #quorums: Quorums;
   readonly #ballots = new Map<number, BallotState>();
 
-  constructor(scene: Scene, report: Report, slots: Slots, acceptors: readonly Acceptor[]) {
+  constructor(scene: CheckContext, report: Report, slots: Slots, acceptors: readonly Acceptor[]) {
     this.#scene = scene;
     this.#report = report;
     this.#slots = slots;

@@ -1,6 +1,6 @@
 /** Checks the acceptors, and that their promises and acceptances are durable before they are sent: I8', I9, I26, I27. */
 
-import type { Scene } from '../../invariants/members.ts';
+import type { CheckContext } from '../../invariants/members.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { Traced, TracedOf } from '../../invariants/traced.ts';
 import type { Acceptance, Acceptor, Promised, Write } from './acceptor.ts';
@@ -8,12 +8,12 @@ import type { Ballots } from './ballots.ts';
 import type { Slots } from './slots.ts';
 
 export class PaxosDisk {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #slots: Slots;
   readonly #ballots: Ballots;
 
-  constructor(scene: Scene, report: Report, slots: Slots, ballots: Ballots) {
+  constructor(scene: CheckContext, report: Report, slots: Slots, ballots: Ballots) {
     this.#scene = scene;
     this.#report = report;
     this.#slots = slots;

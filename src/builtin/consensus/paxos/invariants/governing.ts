@@ -8,7 +8,7 @@ interface Governing {
   readonly voters: Voters;
 }
 
-export class Governors {
+export class SlotAcceptors {
   readonly #members: Members;
   /** Oldest first. */
   readonly #governing: Governing[];

@@ -1,6 +1,6 @@
 /** Dispatches the trace events of Multi-Paxos to its invariant checks. */
 
-import type { Scene } from '../../invariants/members.ts';
+import type { CheckContext } from '../../invariants/members.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { Traced, TracedOf } from '../../invariants/traced.ts';
 import { Acceptor } from './acceptor.ts';
@@ -9,7 +9,7 @@ import { PaxosDisk } from './disk.ts';
 import { Slots } from './slots.ts';
 
 export class PaxosInvariants {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #acceptors: readonly Acceptor[];
   readonly #slots: Slots;
   readonly #ballots: Ballots;
@@ -18,7 +18,7 @@ export class PaxosInvariants {
   /** By leader: its latest leadership transfer. */
   readonly #handOvers: (TracedOf<'handOverSent'> | undefined)[] = [];
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
     const { count } = scene.members;

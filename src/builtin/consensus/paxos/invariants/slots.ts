@@ -1,24 +1,24 @@
 /** Tracks what is proposed, accepted and chosen in each slot: I24, I27. Only durable acceptances make a command chosen (PMMC 4.1). */
 
-import type { Scene } from '../../invariants/members.ts';
+import type { CheckContext } from '../../invariants/members.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { Traced, TracedOf } from '../../invariants/traced.ts';
 import type { Slot, Vote } from './acceptor.ts';
-import { Governors } from './governing.ts';
+import { SlotAcceptors } from './governing.ts';
 
 export class Slots {
-  readonly governors: Governors;
-  readonly #scene: Scene;
+  readonly governors: SlotAcceptors;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #slots: (Slot | undefined)[] = [];
   #recovered: TracedOf<'acceptorRecovered'> | undefined;
   /** Every slot below this one is chosen. */
   #chosenBelow = 1;
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
-    this.governors = new Governors(scene.members);
+    this.governors = new SlotAcceptors(scene.members);
   }
 
   /** All nodes must have the same window, whatever options they were started with. */

@@ -1,6 +1,6 @@
 /** Checks that Raft's votes and acknowledgements are durable before they are sent: I9, I23 for elections, I26 for votes. */
 
-import { type Scene, size, type Voters } from '../../invariants/members.ts';
+import { type CheckContext, size, type Voters } from '../../invariants/members.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { TracedOf } from '../../invariants/traced.ts';
 import { chainSince, type Entries, type Entry, holds, markDurable } from './entries.ts';
@@ -12,13 +12,13 @@ interface Grant {
 }
 
 export class RaftDisk {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #entries: Entries;
   /** By term and voter. */
   readonly #grants = new Map<number, (Grant | undefined)[]>();
 
-  constructor(scene: Scene, report: Report, entries: Entries) {
+  constructor(scene: CheckContext, report: Report, entries: Entries) {
     this.#scene = scene;
     this.#report = report;
     this.#entries = entries;

@@ -1,6 +1,6 @@
 /** Raft's invariants: the log (I2, I3, I4, I11, I13, I14), commitment (I5, I7, I10, I19), leases (I18) and stale terms (I12). */
 
-import { type Scene, size, type Voters } from '../../invariants/members.ts';
+import { type CheckContext, size, type Voters } from '../../invariants/members.ts';
 import { Quorums } from '../../invariants/quorums.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { Sessions } from '../../invariants/sessions.ts';
@@ -33,7 +33,7 @@ export interface LogRules {
 }
 
 export class RaftInvariants {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
   readonly #sessions: Sessions;
   readonly #entries: Entries;
@@ -50,7 +50,7 @@ export class RaftInvariants {
   #highestTerm = 0;
 
   constructor(
-    scene: Scene,
+    scene: CheckContext,
     report: Report,
     sessions: Sessions,
     rules: LogRules = { commitsByOwnTerm: true },

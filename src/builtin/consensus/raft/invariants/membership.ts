@@ -1,16 +1,16 @@
 /** Invariants of membership changes and leadership transfer: I15, I35, I36 and I37. */
 
-import { type Members, type Scene, size, type Voters } from '../../invariants/members.ts';
+import { type CheckContext, type Members, size, type Voters } from '../../invariants/members.ts';
 import type { Report } from '../../invariants/report.ts';
 import type { Traced, TracedOf } from '../../invariants/traced.ts';
 import { noOpHash } from './entries.ts';
 import type { RaftNode } from './node.ts';
 
 export class RaftMembership {
-  readonly #scene: Scene;
+  readonly #scene: CheckContext;
   readonly #report: Report;
 
-  constructor(scene: Scene, report: Report) {
+  constructor(scene: CheckContext, report: Report) {
     this.#scene = scene;
     this.#report = report;
   }
