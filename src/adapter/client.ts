@@ -14,11 +14,11 @@ import type { Connection, Outcome } from '#packages/core/client/connection';
 import { retryPauseMs } from '#packages/core/client/retries';
 import { redact } from '#packages/core/credentials';
 import {
+  describeWithStack,
   Inapplicable,
-  isMistake,
+  isAdapterBug,
   Mistake,
   messageOf,
-  placeOf,
   UnexplainedResponse,
 } from './mistakes.ts';
 import { isAborted, isRefusal } from './system.ts';
@@ -36,7 +36,7 @@ export interface Dialler<Request> {
   isUp(node: string): boolean;
   connect(node: string): Promise<Invoker<Request>>;
   /** Reports a bug in the adapter's code. */
-  onMistake(what: string): void;
+  onAdapterBug(what: string): void;
   /** Receives the description of a response that the adapter cannot classify. */
   onUnexplained(what: string): void;
   /** Overrides the pause after every node has refused a request. */
@@ -204,7 +204,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     try {
       client = this.#clients.get(node) ?? (await this.#open(node, leftMs));
     } catch (error) {
-      if (isMistake(error)) return this.#adapterBug('connect', error);
+      if (isAdapterBug(error)) return this.#adapterBug('connect', error);
       return {
         kind: 'refused',
         error: `no connection to ${node}: ${messageOf(error)}`,
@@ -226,21 +226,21 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     if (isAborted(error)) return { kind: 'fail', error: `aborted: ${messageOf(error)}` };
     if (error instanceof Inapplicable) return { kind: 'fail', error: error.message };
     if (error instanceof Error && error.name === 'NotServed') {
-      this.#dialler.onMistake(error.message);
+      this.#dialler.onAdapterBug(error.message);
       return { kind: 'fail', error: error.message };
     }
     this.#disconnect(node);
     if (this.#closing.signal.aborted) return { kind: 'unknown', error: closedError };
     if (error instanceof UnexplainedResponse) this.#dialler.onUnexplained(messageOf(error));
     if (error instanceof TimedOut) return { kind: 'unknown', error: 'no response in time' };
-    if (isMistake(error)) return this.#adapterBug(call.f, error);
+    if (isAdapterBug(error)) return this.#adapterBug(call.f, error);
     return { kind: 'unknown', error: messageOf(error) };
   }
 
   #adapterBug(where: string, error: unknown): Outcome {
     // A Mistake is thrown by the harness, not by the adapter.
     const prefix = error instanceof Mistake ? `in ${where}: ` : `${where} threw `;
-    this.#dialler.onMistake(`${prefix}${placeOf(error)}`);
+    this.#dialler.onAdapterBug(`${prefix}${describeWithStack(error)}`);
     return { kind: 'unknown', error: messageOf(error) };
   }
 

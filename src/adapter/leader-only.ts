@@ -2,7 +2,7 @@
 
 import type { Dialler, Invoker } from './client.ts';
 import { groupsOf } from './groups.ts';
-import { isMistake } from './mistakes.ts';
+import { isAdapterBug } from './mistakes.ts';
 import type { Target } from './session.ts';
 import { refused } from './system.ts';
 
@@ -16,7 +16,7 @@ async function leads(target: Target, node: string): Promise<boolean> {
     const status = await (group?.leads ? group : target.system).leads?.(at);
     return typeof status === 'object' ? status.leads : status === true;
   } catch (error) {
-    if (isMistake(error)) throw error;
+    if (isAdapterBug(error)) throw error;
     return false;
   }
 }

@@ -27,9 +27,9 @@ export class NotServed extends Error {
  * Distinguishes a bug in the adapter from a network or server error. `fetch` also throws a
  * TypeError when a connection fails, but with a cause.
  */
-export function isMistake(error: unknown): boolean {
+export function isAdapterBug(error: unknown): boolean {
   if (error instanceof Mistake || error instanceof ReferenceError) return true;
-  return error instanceof TypeError && (error.cause === undefined || isMistake(error.cause));
+  return error instanceof TypeError && (error.cause === undefined || isAdapterBug(error.cause));
 }
 
 /**
@@ -47,7 +47,7 @@ export const messageOf = (error: unknown): string =>
   redact(error instanceof Error ? error.message || error.name : String(error));
 
 /** The error's message with the first stack frames in the user's code. */
-export function placeOf(error: unknown): string {
+export function describeWithStack(error: unknown): string {
   if (!(error instanceof Error) || error instanceof Mistake) return messageOf(error);
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   const userFrames = frames

@@ -26,7 +26,7 @@ import { type FollowedLogs, followLogs } from './followed-logs.ts';
 import { type Layout, layoutOf } from './groups.ts';
 import { type HttpLinks, httpLinks, httpProxyListener } from './http-links.ts';
 import { Leaderships, type UserView } from './leaderships.ts';
-import { adapterError, Mistake, placeOf } from './mistakes.ts';
+import { adapterError, describeWithStack, Mistake } from './mistakes.ts';
 import { type OperatorHooks, userOperator } from './operator.ts';
 import { Poll, PollTimeout } from './poll.ts';
 import { accepts } from './probes.ts';
@@ -83,7 +83,7 @@ export async function callAdapter<T>(
   try {
     return await work();
   } catch (error) {
-    throw adapterError(file, `${what} threw ${placeOf(error)}`, error);
+    throw adapterError(file, `${what} threw ${describeWithStack(error)}`, error);
   }
 }
 
@@ -308,7 +308,7 @@ class Nodes implements UserProgram, OperatorHooks {
     } catch (error) {
       // The last poll has only the time that is left, and its timeout would hide the reason.
       if (!(error instanceof PollTimeout && this.#lastErrors.has(node)))
-        this.#lastErrors.set(node, placeOf(error));
+        this.#lastErrors.set(node, describeWithStack(error));
       throw error;
     }
   }
@@ -321,7 +321,7 @@ class Nodes implements UserProgram, OperatorHooks {
       this.#lastErrors.delete(node);
       return this.#leaderships.observe(node, typeof seen === 'boolean' ? { leads: seen } : seen);
     } catch (error) {
-      this.#lastErrors.set(node, placeOf(error));
+      this.#lastErrors.set(node, describeWithStack(error));
       throw error;
     }
   }

@@ -12,7 +12,7 @@ import { connectUser, type Dialler, type Invoker } from './client.ts';
 import { keyValueInvoker, keyValueMarker } from './kv/invoker.ts';
 import { canServe, emulationOf } from './kv/requests.ts';
 import { leaderOnly } from './leader-only.ts';
-import { adapterError, isMistake, Mistake, messageOf, placeOf } from './mistakes.ts';
+import { adapterError, describeWithStack, isAdapterBug, Mistake, messageOf } from './mistakes.ts';
 import { watchReplicas } from './replicas.ts';
 import {
   type At,
@@ -75,7 +75,7 @@ const diallerOf = <Request extends { readonly f: string }>(
   retryPauseMs: target.retryPauseMs,
   needsStart: target.needsStart,
   onUnexplained: (what) => target.context.onBadInput(new Undecided(`${target.file}: ${what}`)),
-  onMistake(what) {
+  onAdapterBug(what) {
     const error = failure(target, what);
     if (error instanceof BadInput) target.context.onBadInput(error);
     else target.context.onHarnessFailure(error.message);
@@ -94,8 +94,12 @@ async function openFirst<T>(
   try {
     return await open(target.nodes()[0] ?? '');
   } catch (error) {
-    const isBug = !target.external || isMistake(error);
-    throw failure(target, `${what} threw ${isBug ? placeOf(error) : messageOf(error)}`, error);
+    const isBug = !target.external || isAdapterBug(error);
+    throw failure(
+      target,
+      `${what} threw ${isBug ? describeWithStack(error) : messageOf(error)}`,
+      error,
+    );
   }
 }
 

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
 import { runOnExit } from './afterwards.ts';
-import type { Running } from './machine.ts';
+import type { RunningProcess } from './machine.ts';
 
 export interface Container {
   /** The command before `run`: `docker`, or `podman` with its options. */
@@ -46,7 +46,7 @@ async function reachesState(container: Container, states: readonly State[], with
 
 async function sendSignal(
   container: Container,
-  client: Running,
+  client: RunningProcess,
   signal: NodeJS.Signals,
 ): Promise<void> {
   if (signal === 'SIGSTOP') await runEngine(container, 'pause');
@@ -60,7 +60,7 @@ async function sendSignal(
 }
 
 /** `client` is the launched engine client. */
-export function inContainer(client: Running, container: Container): Running {
+export function inContainer(client: RunningProcess, container: Container): RunningProcess {
   const remove = runOnExit([...container.engine, 'rm', '--force', container.name]);
   let signalsSent: Promise<unknown> = Promise.resolve();
   /** Its name may belong to the node's next container by now. */

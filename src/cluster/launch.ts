@@ -12,7 +12,7 @@ import { inContainer } from './container.ts';
 import { executableIn, isExecutable } from './executable.ts';
 import type { Guardian } from './guardian.ts';
 import { recordLogTimes } from './log-times.ts';
-import type { ExitStatus, NodeCommand, Running } from './machine.ts';
+import type { ExitStatus, NodeCommand, RunningProcess } from './machine.ts';
 
 /** Poll interval while waiting for the descendants of an exited program. */
 const orphanPollMs = 250;
@@ -92,10 +92,10 @@ export async function launch(
   logFile: string,
   guardian: Pick<Guardian, 'guard' | 'release'>,
   pipes?: Pipes,
-): Promise<Running> {
+): Promise<RunningProcess> {
   const { tree, ended, closeStdin } = spawn(node, enteringCwd(command), logFile, pipes);
   const { pid, mark } = tree.root;
-  const running: Running = {
+  const running: RunningProcess = {
     pid,
     ended,
     closeStdin,

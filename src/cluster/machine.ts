@@ -31,7 +31,7 @@ export interface ExitStatus {
 }
 
 /** A launched program, with all its descendants. */
-export interface Running {
+export interface RunningProcess {
   readonly pid: number;
   readonly ended: Promise<ExitStatus>;
   /** How long a signal may take to show its effect, if that differs from the default. */
@@ -77,7 +77,7 @@ export interface Machine {
    * Starts the program in its own process group, so that Ctrl-C reaches only the harness, which then stops it in an orderly way. The
    * log gets stdout and stderr. Throws HarnessFailure if the program does not exist.
    */
-  readonly launch: (node: string, command: NodeCommand, logFile: string) => Promise<Running>;
+  readonly launch: (node: string, command: NodeCommand, logFile: string) => Promise<RunningProcess>;
   /** The TCP sockets of these process groups, in this order. */
   readonly sockets: (groups: readonly number[]) => Promise<readonly Sockets[]>;
 }

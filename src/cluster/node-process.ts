@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { crashExcerpt } from './last-words.ts';
 import { limits } from './limits.ts';
-import type { ExitStatus, Machine, NodeCommand, Running } from './machine.ts';
+import type { ExitStatus, Machine, NodeCommand, RunningProcess } from './machine.ts';
 import type { ProcessControl } from './owned-processes.ts';
 
 export interface NodeExit {
@@ -87,7 +87,7 @@ type State =
   /** `stopped`: paused by SIGSTOP. `ready`: a probe has succeeded since the start. */
   | {
       readonly kind: 'running';
-      readonly child: Running;
+      readonly child: RunningProcess;
       readonly stopped: boolean;
       readonly ready: boolean;
     }
@@ -99,7 +99,8 @@ type State =
       readonly expected?: Promise<ExpectedExit | undefined>;
     };
 
-const signalTimeoutMs = ({ signalSeenMs = limits.signalSeen }: Running): number => signalSeenMs;
+const signalTimeoutMs = ({ signalSeenMs = limits.signalSeen }: RunningProcess): number =>
+  signalSeenMs;
 
 export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
@@ -108,7 +109,7 @@ export class NodeProcess implements ProcessControl {
   /** Settles when all queued `whileFrozen` actions have finished. */
   #frozen: Promise<unknown> = Promise.resolve();
   /** The last program that was started, until all its descendants are known to have exited. */
-  #lastLaunched: Running | undefined;
+  #lastLaunched: RunningProcess | undefined;
   /** Settles when the time between SIGTERM and SIGKILL is over. */
   #grace: Promise<unknown> | undefined;
 
@@ -239,7 +240,7 @@ export class NodeProcess implements ProcessControl {
     throwIfClosing();
   }
 
-  #onExit(child: Running, ended: ExitStatus): void {
+  #onExit(child: RunningProcess, ended: ExitStatus): void {
     const { machine, node, nowNs, logFile, onUnexpectedExit } = this.#options;
     if (this.#state.kind !== 'running' || this.#state.child !== child) return;
     const atNs = nowNs();
@@ -287,7 +288,7 @@ export class NodeProcess implements ProcessControl {
     throw new NodeNotReady(await this.#explain('exited before it became ready'));
   }
 
-  #isCurrent(child: Running): this is this {
+  #isCurrent(child: RunningProcess): this is this {
     return this.#state.kind === 'running' && this.#state.child === child;
   }
 

@@ -9,7 +9,7 @@ import type { Guardian } from '../cluster/guardian.ts';
 import { crashExcerpt } from '../cluster/last-words.ts';
 import { launch } from '../cluster/launch.ts';
 import { limits } from '../cluster/limits.ts';
-import { lastLines, type Running } from '../cluster/machine.ts';
+import { lastLines, type RunningProcess } from '../cluster/machine.ts';
 import { type MaelstromNode, type NodeEvents, type StartNode, stdoutReader } from './node.ts';
 import type { Message } from './protocol.ts';
 import { logFileOf } from './run-files.ts';
@@ -28,7 +28,7 @@ type Streams = Pick<ChildProcess, 'stdin' | 'stdout' | 'stderr'>;
 
 class NodeProcess implements MaelstromNode {
   readonly #node: string;
-  readonly #running: Running;
+  readonly #running: RunningProcess;
   readonly #streams: Streams | undefined;
   #hasExited = false;
   #isStopping = false;
@@ -36,7 +36,7 @@ class NodeProcess implements MaelstromNode {
 
   constructor(
     node: string,
-    running: Running,
+    running: RunningProcess,
     streams: Streams | undefined,
     logFile: string,
     onExit: NodeEvents['onExit'],

@@ -8,7 +8,7 @@ import { ClientProcess, type ProcessOptions, StartTimeout } from './process.ts';
 
 const startTimeoutMs = { least: 3000, most: 120_000 } as const;
 
-export interface PoolOptions extends Pick<ProcessOptions, 'guardian' | 'onMistake'> {
+export interface PoolOptions extends Pick<ProcessOptions, 'guardian' | 'onAdapterBug'> {
   command(node: string): ProcessOptions['command'];
   onStderr(node: string, line: string): void;
   /** Whether a process may hold state of its client, such as a consumer's position. */

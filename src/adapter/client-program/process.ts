@@ -7,7 +7,7 @@ import { splitLines } from '#packages/core/lines';
 import type { Guardian } from '../../cluster/guardian.ts';
 import { launch, type Pipes } from '../../cluster/launch.ts';
 import { limits } from '../../cluster/limits.ts';
-import type { NodeCommand, Running } from '../../cluster/machine.ts';
+import type { NodeCommand, RunningProcess } from '../../cluster/machine.ts';
 import { ProgramInput } from './input.ts';
 import { quotedStderr, stderrKept } from './stderr-log.ts';
 
@@ -23,14 +23,14 @@ export interface ProcessOptions {
   readonly fifo: string;
   onStderr(line: string): void;
   /** Called when the program violates the protocol. */
-  onMistake(message: string): void;
+  onAdapterBug(message: string): void;
 }
 
 export class StartTimeout extends Error {}
 
 export class ClientProcess {
   readonly #options: ProcessOptions;
-  readonly #launched: Promise<{ readonly input: ProgramInput; readonly running: Running }>;
+  readonly #launched: Promise<{ readonly input: ProgramInput; readonly running: RunningProcess }>;
   #input: ProgramInput | undefined;
   #pending: PromiseWithResolvers<string> | undefined;
   /** Why it accepts no more requests. */
@@ -80,7 +80,7 @@ export class ClientProcess {
     const error = new Error(`the client program wrote \`${quoted.trimEnd()}\` ${problem}`);
     this.#end ??= error;
     await this.stop();
-    this.#options.onMistake(
+    this.#options.onAdapterBug(
       `${error.message}${quotedStderr(this.#stderr)}\nnext: write one JSON outcome per operation to stdout, and everything else to stderr`,
     );
     return error;

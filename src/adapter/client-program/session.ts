@@ -55,7 +55,7 @@ export async function programSession<Request>(
       isStateful: workload !== undefined,
       command: (node) => commandOf(target, program, node, run),
       onStderr: log.add,
-      onMistake(message) {
+      onAdapterBug(message) {
         const error = new BadInput(`${file}: ${message}`);
         mistaken.abort(error);
         context.onBadInput(error);

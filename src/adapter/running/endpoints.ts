@@ -3,7 +3,7 @@
 import type { Address } from '#packages/core/address';
 import { maskText } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
-import { placeOf } from '../mistakes.ts';
+import { describeWithStack } from '../mistakes.ts';
 import type { Endpoint, Options, System } from '../system.ts';
 
 const defaultPorts: ReadonlyMap<string, number> = new Map([
@@ -38,7 +38,7 @@ function declared({ name, endpoints }: System, options: Options): unknown {
   try {
     return (typeof endpoints === 'function' ? endpoints(options) : endpoints) ?? [];
   } catch (error) {
-    throw new BadInput(`${name}: endpoints threw ${placeOf(error)}`, { cause: error });
+    throw new BadInput(`${name}: endpoints threw ${describeWithStack(error)}`, { cause: error });
   }
 }
 

@@ -9,12 +9,12 @@
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
 import { reportedFloor } from '../consensus/request-floor.ts';
 import { type Signatures, signRequest } from '../consensus/signatures.ts';
-import type { Answer, Line, Time } from './line.ts';
+import type { Answer, Time, Transport } from './line.ts';
 import { isFinal } from './session-client.ts';
 
 export interface QuorumTransportParts {
   /** One to each node. */
-  readonly lines: readonly Line[];
+  readonly lines: readonly Transport[];
   /** The number of matching responses required. */
   readonly agreeing: number;
   /** A unique client id. */
@@ -42,7 +42,7 @@ interface PendingRequest {
  * The connection to one node. It may still be busy with a request that other nodes have settled.
  */
 interface NodeLink {
-  readonly line: Line;
+  readonly line: Transport;
   busyUntilMs: number;
   asked: PendingRequest | undefined;
   /** The last request floor that the node reported. */
@@ -52,7 +52,7 @@ interface NodeLink {
 /** How far a client jumps above the request floor, which may rise before its request is executed. */
 const floorMargin = 1024;
 
-export class QuorumTransport implements Line {
+export class QuorumTransport implements Transport {
   readonly #parts: QuorumTransportParts;
   readonly #links: readonly NodeLink[];
   readonly #closing = new AbortController();

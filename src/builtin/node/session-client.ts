@@ -20,7 +20,7 @@ import {
   errorCodes,
 } from '#packages/core/kv/command';
 import { attemptTimeoutMs, retryPauseMs, shortestAttemptMs } from './limits.ts';
-import type { Answer, Line, Time } from './line.ts';
+import type { Answer, Time, Transport } from './line.ts';
 
 export interface RetryPolicy {
   /** The timeout of one attempt. */
@@ -68,7 +68,7 @@ const errorText = (response: Extract<ClientResponse, { readonly kind: 'error' }>
 const closedError = 'the connection was closed';
 
 class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
-  readonly #wire: Line;
+  readonly #wire: Transport;
   readonly #time: Time;
   readonly #timeouts: Required<RetryPolicy>;
   readonly #queries: readonly string[];
@@ -78,7 +78,12 @@ class NodeConnection implements Required<Omit<Connection, 'prepare'>> {
   #sequence = 0;
   #busy = false;
 
-  constructor(line: Line, time: Time, patience: Required<RetryPolicy>, queries: readonly string[]) {
+  constructor(
+    line: Transport,
+    time: Time,
+    patience: Required<RetryPolicy>,
+    queries: readonly string[],
+  ) {
     this.#queries = queries;
     this.#wire = line;
     this.#time = time;
@@ -232,7 +237,7 @@ function classifyResponse(response: ClientResponse): Attempts {
  * `patience` apply immediately. `queries` lists the read-only `f` values.
  */
 export const connectOver = (
-  line: Line,
+  line: Transport,
   time: Time,
   patience: Required<RetryPolicy> = defaultRetryPolicy,
   queries: readonly string[] = storeQueries,

@@ -6,7 +6,7 @@ import type { ClientRequest } from '#packages/core/kv/command';
 import { errorMessage } from './error-message.ts';
 import { type ControlRequest, type ControlResponse, decodeControlResponse } from './fault-hooks.ts';
 import { encodeFrame, FrameDecoder } from './frames.ts';
-import type { Answer, Line, Reply } from './line.ts';
+import type { Answer, Reply, Transport } from './line.ts';
 import { isRecord } from './peer-hello.ts';
 import type { NodeStatus, RequestFrame, ResponseFrame } from './protocol.ts';
 
@@ -37,7 +37,7 @@ function clientReplyOf(reply: Reply<Body>): Answer {
   return { kind: 'no-answer', error: `a ${response.kind} was not asked` };
 }
 
-export class Wire implements Line {
+export class Wire implements Transport {
   readonly #address: Address;
   #socket: Socket | undefined;
   #connected = false;

@@ -10,7 +10,7 @@ import { draw, mix, type Spread } from '../../sim/mix.ts';
 import type { Due } from '../../sim/queue.ts';
 import { Deadline, type SimTimeline } from '../../sim/timeline.ts';
 import type { TraceHash } from '../../sim/trace-hash.ts';
-import type { Answer, Line } from '../node/line.ts';
+import type { Answer, Transport } from '../node/line.ts';
 import type { SimNode } from './node.ts';
 
 export interface ClientPortParts {
@@ -44,7 +44,7 @@ export class ClientPort {
     return this.#pending.size;
   }
 
-  open(): Line {
+  open(): Transport {
     this.#opened += 1;
     const line = new SimLine(this, this.#parts, mix(this.#parts.seed, this.#opened));
     this.#lines.add(line);
@@ -115,7 +115,7 @@ class Delivery implements Due {
   }
 }
 
-class SimLine implements Line {
+class SimLine implements Transport {
   readonly #port: ClientPort;
   readonly #parts: ClientPortParts;
   readonly #key: number;

@@ -25,7 +25,7 @@ import type { PeerMessage } from '../consensus/replica.ts';
 import { clientsKey, plainSignatures } from '../consensus/signatures.ts';
 import { setText } from '../consensus/waiting.ts';
 import { shortestAttemptMs } from '../node/limits.ts';
-import type { Answer, Line, Time } from '../node/line.ts';
+import type { Answer, Time, Transport } from '../node/line.ts';
 import type { NodeStatus } from '../node/protocol.ts';
 import { QuorumTransport } from '../node/quorum-line.ts';
 import { connectOver, defaultRetryPolicy, type RetryPolicy } from '../node/session-client.ts';
@@ -173,7 +173,7 @@ export class PortableCluster {
   }
 
   /** Connects to this node, or to all members if no single node is trusted. */
-  #openLine(node: Node): Line {
+  #openLine(node: Node): Transport {
     const agreeing = this.#agreeing;
     if (agreeing === undefined) return portOf(this.#ports, node).open();
     this.#clients += 1;

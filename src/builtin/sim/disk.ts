@@ -14,7 +14,7 @@ import type { DiskDamage, Unsynced } from '#nemesis/world/world';
 import { Unavailable } from '#nemesis/world/world';
 import { mix } from '../../sim/mix.ts';
 import { decodeLog, encodeBatch, encodeFileHeader, fileHeaderBytes } from '../node/wal-format.ts';
-import { type Batch, type Found, MemoryDisk } from './memory-disk.ts';
+import { type Batch, MemoryDisk, type RecoveredLog } from './memory-disk.ts';
 
 const salts = { fate: 1, grain: 2, sector: 3, damage: 4 } as const;
 
@@ -65,11 +65,11 @@ export class SimDisk extends MemoryDisk {
    * Recovers the log as at startup: truncates a torn tail and syncs the rest. Throws WalCorrupt if
    * synced data is corrupt, or an injected I/O error.
    */
-  override recover(): Found {
+  override recover(): RecoveredLog {
     const error = this.fail('fdatasync', (code) => code === 'EIO');
     if (error !== undefined) throw error;
     if (this.dropped.size > 0) this.#loseDropped();
-    let found: Found;
+    let found: RecoveredLog;
     if (this.#image === undefined) {
       found = this.found();
     } else {

@@ -110,7 +110,7 @@ class Batches {
 }
 
 /** What a node recovers when it starts. */
-export interface Found {
+export interface RecoveredLog {
   /** After a JSON round trip. */
   readonly records: readonly unknown[];
   readonly lastBatch: number;
@@ -264,7 +264,7 @@ export class MemoryDisk {
    * Reads the log as a starting node does, and syncs what remains. Throws WalCorrupt if durable data is missing, and the system error
    * if the disk fails.
    */
-  recover(): Found {
+  recover(): RecoveredLog {
     const error = this.fail('fdatasync', (code) => code === 'EIO');
     if (error !== undefined) throw error;
     this.loseTail();
@@ -277,7 +277,7 @@ export class MemoryDisk {
   }
 
   /** The log's contents. Throws WalCorrupt. */
-  protected found(): Found {
+  protected found(): RecoveredLog {
     const { length: lastBatch, compactedBytes } = this.batches;
     return { records: this.batches.read(), lastBatch, compactedBytes };
   }

@@ -73,6 +73,6 @@ export interface HostRequest {
   readonly args: readonly unknown[];
 }
 
-export type Reply =
+export type HostResponse =
   | { readonly id: number; readonly value?: unknown }
   | { readonly id: number; readonly error: string };

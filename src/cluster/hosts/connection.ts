@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
-import { type HostCalls, type HostRequest, pingEveryMs, type Reply } from './calls.ts';
+import { type HostCalls, type HostRequest, type HostResponse, pingEveryMs } from './calls.ts';
 
 /** Prefers Dissent at the same path as locally, as on a shared disk, then tries the PATH. */
 const findDissent = `
@@ -50,9 +50,9 @@ interface PendingCall {
 }
 
 /** Ignores other output, such as a login banner. */
-function replyIn(line: string): Reply | undefined {
+function replyIn(line: string): HostResponse | undefined {
   try {
-    const value = JSON.parse(line) as Reply | null;
+    const value = JSON.parse(line) as HostResponse | null;
     return typeof value?.id === 'number' ? value : undefined;
   } catch {
     return undefined;

@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { dissentVersion } from '#packages/core/format';
 import { limits } from '../limits.ts';
-import type { Machine, NodeCommand, Running } from '../machine.ts';
+import type { Machine, NodeCommand, RunningProcess } from '../machine.ts';
 import type { FilteringHost } from '../network/packet-links.ts';
 import { connectProxies, type Proxies } from '../toxiproxy/proxies.ts';
 import type { HostInfo, SentCommand } from './calls.ts';
@@ -54,8 +54,8 @@ const encodeCommand = ({ env, ...command }: NodeCommand): SentCommand => ({
 
 const runningOn = (
   { rpc }: Connection,
-  { pid, ...times }: Pick<Running, 'pid' | 'signalSeenMs'>,
-): Running => ({
+  { pid, ...times }: Pick<RunningProcess, 'pid' | 'signalSeenMs'>,
+): RunningProcess => ({
   pid,
   ...times,
   // A host kills its processes when it loses the connection.

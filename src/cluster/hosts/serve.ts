@@ -10,13 +10,13 @@ import { delimiter, dirname, join, relative } from 'node:path';
 import { createInterface } from 'node:readline';
 import { runOnExit } from '../afterwards.ts';
 import { startGuardian } from '../guardian.ts';
-import { type Machine, type NodeCommand, type Running, thisMachine } from '../machine.ts';
+import { type Machine, type NodeCommand, type RunningProcess, thisMachine } from '../machine.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';
 import {
   type HostCalls,
   type HostRequest,
+  type HostResponse,
   heartbeatTimeoutMs,
-  type Reply,
   type SentCommand,
 } from './calls.ts';
 import { missingFiles } from './missing.ts';
@@ -52,8 +52,8 @@ const decodeCommand = ({ env, ...command }: SentCommand): NodeCommand => ({
 });
 
 /** `copies` is the folder for uploaded files. `programs` holds the launched processes by pid. */
-const callsOf = (machine: Machine, copies: string, programs: Map<number, Running>) => {
-  const programOf = (pid: number): Running => {
+const callsOf = (machine: Machine, copies: string, programs: Map<number, RunningProcess>) => {
+  const programOf = (pid: number): RunningProcess => {
     const found = programs.get(pid);
     if (found === undefined) throw new RangeError(`no such program: ${pid}`);
     return found;
@@ -117,7 +117,7 @@ function filterCalls(harness: string): FilterCalls & { readonly closeFilter: () 
   };
 }
 
-async function dispatch(calls: HostCalls, { id, call, args }: HostRequest): Promise<Reply> {
+async function dispatch(calls: HostCalls, { id, call, args }: HostRequest): Promise<HostResponse> {
   try {
     const handler = calls[call] as (...args: readonly unknown[]) => Promise<unknown>;
     return { id, value: await handler(...args) };
@@ -142,7 +142,7 @@ export async function serveHost(version: string): Promise<never> {
   await mkdir(bin);
   await symlink(process.execPath, join(bin, 'node'));
   process.env['PATH'] = [bin, process.env['PATH']].join(delimiter);
-  const programs = new Map<number, Running>();
+  const programs = new Map<number, RunningProcess>();
   const { closeFilter, ...filtering } = filterCalls(harness);
   const shutDown = async (code: number): Promise<never> => {
     for (const running of programs.values()) running.signal('SIGKILL');

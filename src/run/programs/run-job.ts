@@ -8,7 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import { plainLines } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
-import { placeOf } from '../../adapter/mistakes.ts';
+import { describeWithStack } from '../../adapter/mistakes.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import { watchRemovals } from '../../sim/runtime/fs/removals.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
@@ -191,7 +191,8 @@ async function loadTest(spec: TestSpec, print: JobHost['print']): Promise<StartS
     prepareProcess(simulation.harness, cwd, { env });
     simulation.onNotice = (text) => context.print?.('note', text);
     simulation.harness.onExit = ({ code, error }) => {
-      const what = error === undefined ? `called process.exit(${code})` : `threw ${placeOf(error)}`;
+      const what =
+        error === undefined ? `called process.exit(${code})` : `threw ${describeWithStack(error)}`;
       simulation.abort(new BadInput(`${spec.systemFile ?? spec.system}: the adapter ${what}`));
     };
     return start(context);

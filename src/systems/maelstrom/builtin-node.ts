@@ -18,7 +18,7 @@ import type { PeerMessage } from '../../builtin/consensus/replica.ts';
 import { defaultMaxSessions } from '../../builtin/consensus/state-machine/sessions.ts';
 import { Driver } from '../../builtin/node/driver.ts';
 import { tickMs } from '../../builtin/node/limits.ts';
-import type { Answer, Line } from '../../builtin/node/line.ts';
+import type { Answer, Transport } from '../../builtin/node/line.ts';
 import { connectOver } from '../../builtin/node/session-client.ts';
 import { type Body, errorBody, type Message } from '../../maelstrom/protocol.ts';
 import { answerOf, callFor } from './builtin-requests.ts';
@@ -103,7 +103,7 @@ class OwnNode {
   }
 
   /** An in-process transport to the local replica. */
-  #line(): Line {
+  #line(): Transport {
     return { ask: (body, timeoutMs, settle) => this.#submit(body, timeoutMs, settle), close() {} };
   }
 

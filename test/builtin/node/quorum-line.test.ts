@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import type { ClientRequest, ClientResponse } from '#packages/core/kv/command';
 import { belowFloor } from '#src/builtin/consensus/request-floor';
 import { clientsKey, isRequest, plainSignatures } from '#src/builtin/consensus/signatures';
-import type { Answer, Line } from '#src/builtin/node/line';
+import type { Answer, Transport } from '#src/builtin/node/line';
 import { QuorumTransport } from '#src/builtin/node/quorum-line';
 
 /** A connection whose replies the test controls. */
-class FakeLine implements Line {
+class FakeLine implements Transport {
   asked: ClientRequest | undefined;
   #settle: ((answer: Answer) => void) | undefined;
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inContainer } from '#src/cluster/container';
-import { type Running, thisMachine } from '#src/cluster/machine';
+import { type RunningProcess, thisMachine } from '#src/cluster/machine';
 import { skip } from '#test/support/skip';
 
 const docker = join(import.meta.dirname, 'docker');
@@ -17,8 +17,8 @@ describe('a node in a container', function () {
   const machine = thisMachine({ guard: async () => undefined, release: async () => undefined });
   const log = join(folder, 'log');
   const state = join(folder, 'state');
-  let client: Running;
-  let node: Running;
+  let client: RunningProcess;
+  let node: RunningProcess;
 
   before(async function () {
     if (process.platform !== 'linux') skip(this, 'needs Linux');

@@ -25,7 +25,7 @@ function nodesWith(clients: Readonly<Record<string, Client>>) {
       if (client === undefined) throw new Error('connection refused');
       return keyValueInvoker(client);
     },
-    onMistake: (what) => mistakes.push(what),
+    onAdapterBug: (what) => mistakes.push(what),
   };
   return { connection: connectUser('n1', dialler), mistakes };
 }
