@@ -34,6 +34,7 @@ const rows: Readonly<Record<string, Row>> = {
   'cas-register': { steps: [write12, ['cas', [12, 13], 'ok']], names: writeOf12 },
   sequential: { steps: [write12, read(12)], names: writeOf12 },
   causal: { steps: [write12, read(12)], names: writeOf12 },
+  eventual: { steps: [write12, read(12)], names: writeOf12 },
   'multi-register': {
     steps: [
       ['txn', [['w', 'x', 12]], 'fail'],

@@ -14,7 +14,7 @@ describe('a YAML adapter', () => {
     const system = described({
       groups: { first: { count: 1, firstStart: '--bootstrap {node}' }, rest: {} },
     });
-    const at = { node: 'n1', listen: {}, options: {} };
+    const at = { node: 'n1', nodes: ['n1'], listen: {}, options: {} };
     assert.deepEqual(system.groups.first.command(at), ['server', '--bootstrap', 'n1']);
     assert.deepEqual(system.groups.first.command({ ...at, hasStarted: true }), ['server']);
     assert.deepEqual(system.command(at), ['server']);

@@ -22,7 +22,7 @@ const needValue = new Set(['read', 'dequeue', 'acquire', 'txn']);
 const failingMax = { ms: 2000, count: 5 } as const;
 
 /** The outcome, or what is wrong with the line. */
-export function parseOutcome(line: string, op: Invocation): Outcome | string {
+function parseOutcome(line: string, op: Invocation): Outcome | string {
   let outcome: Outcome;
   try {
     outcome = Object(JSON.parse(line.replace(/^\uFEFF/, '')));
@@ -36,7 +36,8 @@ export function parseOutcome(line: string, op: Invocation): Outcome | string {
     return 'it needs a "value", which is null if there is none';
   }
   if (retry && type !== 'fail') return '"retry" is only for the type "fail"';
-  return outcome;
+  // Node 0 does not exist, but the request was still refused.
+  return retry === 0 ? { ...outcome, retry: true } : outcome;
 }
 
 function errorOf({ type, error, retry }: Outcome): Error {

@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** Numeric constants that are neither in `defaultNodeLimits` nor randomized, by reason. */
 const constants = {
   'the default of a system option that is drawn':
-    'defaultKeptEntries defaultMaxSessions defaultPieceSize answersMax usualDisks',
+    'defaultKeptEntries defaultMaxSessions defaultPieceSize answersMax defaultDisks',
   'part of a protocol or of a stored format':
     'firstFloor firstView fewestNodes perConfiguration common nodesMax envelopeBytes textMax levelsMax',
   'a rounding margin': 'early',
