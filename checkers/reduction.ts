@@ -54,7 +54,7 @@ class Reduction {
     }
   }
 
-  get isLate(): boolean {
+  get isTimedOut(): boolean {
     return performance.now() >= this.#endMs;
   }
 
@@ -93,7 +93,7 @@ class Reduction {
         const isBetter = count === most && one.tags.size < (best?.tags.size ?? 0);
         if (count > most || isBetter) [best, most] = [one, count];
       }
-      if (best === undefined || most === 0 || this.isLate) return [...named, ...chosen];
+      if (best === undefined || most === 0 || this.isTimedOut) return [...named, ...chosen];
       chosen.push(best.pair);
       for (const tag of best.tags) unseen.delete(tag);
     }
@@ -111,11 +111,11 @@ class Reduction {
   /** Removes halves, quarters and so on down to single operations, until a whole pass over single ones removes nothing. */
   async shrink([start, proof]: Shown): Promise<Shown> {
     let best: Shown = [start, proof];
-    for (let size = Math.ceil(start.length / 2); size >= 1 && !this.isLate; ) {
+    for (let size = Math.ceil(start.length / 2); size >= 1 && !this.isTimedOut; ) {
       const [before] = best;
-      for (let end = before.length; end > 0 && !this.isLate; end -= size) {
-        const leaving = best[0].slice(Math.max(0, end - size), end);
-        best = (await this.#without(best, leaving)) ?? best;
+      for (let end = before.length; end > 0 && !this.isTimedOut; end -= size) {
+        const removed = best[0].slice(Math.max(0, end - size), end);
+        best = (await this.#without(best, removed)) ?? best;
       }
       if (size > 1) size = Math.floor(size / 2);
       else if (best[0] === before) break;
@@ -124,12 +124,12 @@ class Reduction {
   }
 
   /** Tries to remove these operations, or else to erase the result of a single one. Undefined if the anomaly vanishes either way. */
-  async #without([kept]: Shown, leaving: readonly Pair[]): Promise<Shown | undefined> {
-    const rest = this.closed(kept.filter((pair) => !leaving.includes(pair)));
+  async #without([kept]: Shown, removed: readonly Pair[]): Promise<Shown | undefined> {
+    const rest = this.closed(kept.filter((pair) => !removed.includes(pair)));
     const shown = rest.length < kept.length ? await this.shows(rest) : undefined;
     if (shown !== undefined) return [rest, shown];
-    const [only] = leaving;
-    const blind = leaving.length === 1 && only !== undefined ? this.#unread(only) : undefined;
+    const [only] = removed;
+    const blind = removed.length === 1 && only !== undefined ? this.#unread(only) : undefined;
     if (blind === undefined) return undefined;
     const others = this.closed(kept.map((pair) => (isSame(pair, blind) ? blind : pair)));
     const still = await this.shows(others);
@@ -187,7 +187,7 @@ async function smallest(
   const shown = await reduction.shows(kept);
   if (shown === undefined) return undefined;
   const [few, anomaly] = await reduction.shrink([kept, shown]);
-  return { history: linesOf(few), anomaly, isSmallest: !reduction.isLate };
+  return { history: linesOf(few), anomaly, isSmallest: !reduction.isTimedOut };
 }
 
 /** The operations within two hops of these by shared keys. More are rarely needed. */

@@ -14,13 +14,13 @@ type Answered = TracedOf<'roundAnswered' | 'leaseGranted'>;
 const toleranceMs = 0.01;
 
 /** A leader's lease rounds in its latest term. */
-interface Reign {
+interface Leadership {
   readonly term: number;
   readonly started: Begun[];
   /** By member: the latest round that it acknowledged. */
   readonly answered: number[];
   /** The leader has started a leadership transfer. */
-  isGivenUp: boolean;
+  isTransferring: boolean;
 }
 
 /** For simulations whose clocks are accurate, or slow by at most the configured drift. */
@@ -30,7 +30,7 @@ export class Leases {
   /** T, ms. */
   readonly #timeoutMs: number;
   readonly #hasOwnRounds: boolean;
-  readonly #reigns: (Reign | undefined)[] = [];
+  readonly #leaderships: (Leadership | undefined)[] = [];
   /** By member: the latest lease that it granted. Binding across restarts. */
   readonly #promises: (Answered | undefined)[] = [];
 
@@ -47,7 +47,7 @@ export class Leases {
       case 'roundStarted':
       case 'leaseAsked':
         if (this.#hasOwnRounds === (event.ev === 'leaseAsked')) {
-          this.#reignOf(number, event.term)?.started.push(event);
+          this.#leadershipOf(number, event.term)?.started.push(event);
         }
         return;
       case 'roundAnswered':
@@ -55,13 +55,13 @@ export class Leases {
         if (this.#hasOwnRounds === (event.ev === 'leaseGranted')) this.#answered(number, event);
         return;
       case 'voteGranted':
-        if (event.transfer !== true) this.#helped(number, event.candidate, event);
+        if (event.transfer !== true) this.#checkVote(number, event.candidate, event);
         return;
       case 'promiseSent':
-        return this.#helped(number, event.to, event);
+        return this.#checkVote(number, event.to, event);
       case 'handOverSent': {
-        const reign = this.#reignOf(number, event.term);
-        if (reign !== undefined) reign.isGivenUp = true;
+        const leadership = this.#leadershipOf(number, event.term);
+        if (leadership !== undefined) leadership.isTransferring = true;
         return;
       }
       case 'leaseRead':
@@ -71,28 +71,28 @@ export class Leases {
   }
 
   /** Undefined for a term that has ended. */
-  #reignOf(leader: number, term: number): Reign | undefined {
-    const known = this.#reigns[leader];
+  #leadershipOf(leader: number, term: number): Leadership | undefined {
+    const known = this.#leaderships[leader];
     if (known?.term === term) return known;
     if (known !== undefined && known.term > term) return undefined;
-    const reign: Reign = { term, started: [], answered: [], isGivenUp: false };
-    this.#reigns[leader] = reign;
-    return reign;
+    const leadership: Leadership = { term, started: [], answered: [], isTransferring: false };
+    this.#leaderships[leader] = leadership;
+    return leadership;
   }
 
   #answered(number: number, event: Answered): void {
     this.#promises[number] = event;
-    const reign = this.#reignOf(this.#scene.members.number(event.to), event.term);
-    if (reign === undefined) return;
-    reign.answered[number] = Math.max(reign.answered[number] ?? 0, event.round);
+    const leadership = this.#leadershipOf(this.#scene.members.number(event.to), event.term);
+    if (leadership === undefined) return;
+    leadership.answered[number] = Math.max(leadership.answered[number] ?? 0, event.round);
   }
 
-  #helped(number: number, candidate: string, event: Traced): void {
+  #checkVote(number: number, candidate: string, event: Traced): void {
     const promise = this.#promises[number];
     if (promise === undefined || promise.to === candidate) return;
-    const reign = this.#reigns[this.#scene.members.number(promise.to)];
+    const leadership = this.#leaderships[this.#scene.members.number(promise.to)];
     // That lease is no longer used for reads.
-    if (reign?.term !== promise.term || reign.isGivenUp) return;
+    if (leadership?.term !== promise.term || leadership.isTransferring) return;
     const sinceMs = (event.timeNs - promise.timeNs) / 1e6;
     if (sinceMs >= this.#timeoutMs - toleranceMs) return;
     this.#report.violated(
@@ -116,9 +116,9 @@ export class Leases {
   }
 
   #read(number: number, event: TracedOf<'leaseRead'>): void {
-    const reign = this.#reignOf(number, event.term);
-    const rounds = reign?.started ?? [];
-    const answered = [...(reign?.answered ?? [])].map((round) => round ?? 0);
+    const leadership = this.#leadershipOf(number, event.term);
+    const rounds = leadership?.started ?? [];
+    const answered = [...(leadership?.answered ?? [])].map((round) => round ?? 0);
     answered[number] = rounds.length;
     const confirmed = this.#confirmed(number, answered);
     const round = rounds[confirmed - 1];
