@@ -138,7 +138,8 @@ describe('etcd on the FUSE disk', function () {
         assert.ok(effects.lied >= 20, `${effects.lied} syncs were lies`);
         if (isPowerLost) {
           const loss = await losePower(folder, before, 'lost', 1);
-          assert.ok(loss.changes >= 20, `${loss.changes} changes were undone`);
+          const undone = loss.unsynced.reduce((sum, { changes }) => sum + changes, 0);
+          assert.ok(undone >= 20, `${undone} changes were undone`);
         } else {
           await before.kill();
         }
