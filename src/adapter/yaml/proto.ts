@@ -25,7 +25,7 @@ export interface Method {
 export type Methods = (name: string) => Method;
 
 function driver(adapterFile: string): typeof Protobuf {
-  for (const base of [resolve(adapterFile), import.meta.url]) {
+  for (const base of [resolve(adapterFile), import.meta.resolve('dissent/package.json')]) {
     try {
       return createRequire(base)('protobufjs') as typeof Protobuf;
     } catch (error) {
