@@ -121,8 +121,10 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
       kind.roles?.(nodes, kind.options.parse(flags.systemOptions ?? {})),
       !isExcluded('kill', [kind.name]),
     );
-    broken.throwIfAborted();
-    valid = checks.every(({ problem }) => problem === undefined);
+    const hasFailed = checks.some(({ problem }) => problem !== undefined);
+    // An unexplained response makes a test inconclusive, but here the adapter is what is tested.
+    if (!(hasFailed && broken.reason instanceof Undecided)) broken.throwIfAborted();
+    valid = !hasFailed;
     const workloads = valid ? workloadsFor(servesOf(system), kind.nativeWorkloads) : [];
     shell.line(
       valid
