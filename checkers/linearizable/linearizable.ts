@@ -322,12 +322,18 @@ class Judge {
   }
 }
 
+/** Checks linearizability against a specification of `init` and `step`. */
+export function linearizable<State>(
+  options: SequentialSpecification<State> | { readonly model: SequentialSpecification<State> },
+): Checker;
 /**
- * Checks linearizability against a shipped model, or against a specification of `init` and `step`.
+ * Checks linearizability against a shipped model.
  *
  * Throws BadInput for an unknown model or an initial value that it cannot have; `check` throws BadInput for operations that the model does
  * not have.
  */
+// oxlint-disable-next-line typescript/unified-signatures -- `Parameters<typeof linearizable>` is released API.
+export function linearizable(options: LinearizableOptions): Checker;
 export function linearizable<State>(
   options:
     | LinearizableOptions
