@@ -160,7 +160,7 @@ export class Descriptors {
   report(text: 'write' | 'fsync' | 'rename'): void {
     const { simulation, machine } = this.process;
     const { onNodeEvent } = simulation;
-    if (this.process === simulation.harness || onNodeEvent === undefined) return;
+    if (machine === simulation.harness.machine || onNodeEvent === undefined) return;
     this.process.effect({
       commit: () => onNodeEvent({ node: machine.name, source: 'disk', text }),
     });

@@ -28,7 +28,7 @@ export function cannotSimulate(node: string, problem: string): Undecided {
 
 function report(what: string): Undecided {
   const { simulation, machine } = current();
-  const who = machine === simulation.harness.machine ? 'the adapter' : machine.name;
+  const who = current() === simulation.harness ? 'the adapter' : machine.name;
   const error = cannotSimulate(who, `uses ${what}, which cannot be simulated`);
   simulation.abort(error);
   return error;

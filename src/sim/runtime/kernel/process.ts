@@ -39,6 +39,8 @@ export class VirtualProcess {
   readonly machine: Machine;
   /** 32 bits derived from the seed, the machine and the number of this start. */
   readonly key: number;
+  /** A client program or a one-off command, as opposed to a node or the harness. */
+  readonly isAuxiliary: boolean;
   /** Becomes the program's `process` object. */
   readonly emitter: EventEmitter = new EventEmitter();
   readonly resources = new Set<Resource>();
@@ -61,15 +63,17 @@ export class VirtualProcess {
   #clockReads = 0;
   #isExiting = false;
 
-  constructor(simulation: Simulation, machine: Machine) {
+  constructor(simulation: Simulation, machine: Machine, isAuxiliary = false) {
     this.simulation = simulation;
     this.machine = machine;
-    machine.starts += 1;
-    this.key = mix(machine.key, machine.starts);
+    this.isAuxiliary = isAuxiliary;
+    if (!isAuxiliary) machine.starts += 1;
+    this.key = isAuxiliary ? this.bits('auxiliary') : mix(machine.key, machine.starts);
     this.#startNs = machine.sinceBootNs(simulation.timeline.nowNs());
     this.#effects = new ProvisionalEffects(simulation.timeline);
-    machine.volume.onChange = (undo) => this.effect({ undo });
-    machine.volume.nowMs = () => this.nowNs() / 1e6;
+    const caller = () => (running.process?.machine === machine ? running.process : this);
+    machine.volume.onChange = (undo) => caller().effect({ undo });
+    machine.volume.nowMs = () => caller().nowNs() / 1e6;
     this.onOutput = (stream, text) => simulation.record?.(machine.name, stream, text);
   }
 

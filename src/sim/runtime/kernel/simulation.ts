@@ -53,6 +53,10 @@ export class Simulation {
   stallsUntilNs = Number.POSITIVE_INFINITY;
   /** Whether a program has opened a file of the real machine, other than its modules. */
   hasOpenedRealFile = false;
+  /** The files of the real machine that native programs have executed, mapped or read, by absolute path. */
+  readonly hostFiles = new Set<string>();
+  /** The machines on which a native program has been launched. */
+  readonly nativeMachines = new Set<Machine>();
   /** Receives each notice once. Has no effect on the run. */
   onNotice: ((text: string) => void) | undefined;
   /** Releases native objects that would otherwise keep the whole run in memory. */
@@ -98,8 +102,8 @@ export class Simulation {
     return machine;
   }
 
-  spawn(machine: Machine): VirtualProcess {
-    const process = new VirtualProcess(this, machine);
+  spawn(machine: Machine, isAuxiliary = false): VirtualProcess {
+    const process = new VirtualProcess(this, machine, isAuxiliary);
     this.#processes.push(process);
     return process;
   }

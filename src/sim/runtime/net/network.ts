@@ -112,7 +112,7 @@ export class TcpNetwork implements FaultyLinks {
   connect(process: VirtualProcess, address: string, port: number, localPort: number): Endpoint {
     const own = process.machine;
     const target = this.machineAt(own, address, port, this.isListening(own, port));
-    const isMonitor = process === this.#simulation.harness && address !== clientHostOf(target);
+    const isMonitor = own === this.#simulation.harness.machine && address !== clientHostOf(target);
     const from = isMonitor ? monitorName : own.name;
     const [out, back] = [this.link(from, target.name), this.link(target.name, from)];
     out.connections += 1;
