@@ -36,6 +36,12 @@ interface OpenFile {
   position: number;
 }
 
+/** `commit` is due after `ms`, and throws if the sync fails. */
+export interface TimedSync {
+  readonly ms: number;
+  readonly commit: () => void;
+}
+
 /** A negative or missing position means the current one. */
 const explicit = (position: unknown): number | undefined =>
   position === null || position === undefined || Number(position) < 0
@@ -125,26 +131,33 @@ export class Descriptors {
     }
     const at = explicit(position);
     const offset = open.flags & O_APPEND ? file.contents.size : (at ?? open.position);
-    this.volume.write(file, offset, bytes);
-    this.process.simulation.note(this.process.key, bytes);
+    this.writeAt(file, offset, bytes);
     if (at === undefined) open.position = offset + bytes.length;
-    this.report('write');
     // On Linux, O_SYNC includes the bit of O_DSYNC.
     if ((open.flags & O_SYNC) === O_SYNC) this.syncNow(fd);
     else if (open.flags & O_DSYNC) this.syncNow(fd, 'fdatasync');
     return bytes.length;
   }
 
+  writeAt(file: File, offset: number, bytes: Buffer): void {
+    this.volume.write(file, offset, bytes);
+    this.process.simulation.note(this.process.key, bytes);
+    this.report('write');
+  }
+
   truncate(fd: number, size: number): void {
     this.volume.truncate(this.#writable(fd, 'ftruncate')[1], size);
   }
 
-  /** `commit` is due after `ms`. */
-  beginSync(fd: number, call: SyncCall): { readonly ms: number; readonly commit: () => void } {
+  beginSync(fd: number, call: SyncCall): TimedSync {
     // Loggers sync their output streams.
     if (fd === 1 || fd === 2 || this.#open.get(fd)?.isAssertions)
       return { ms: 0, commit: () => undefined };
-    const sync = this.volume.beginSync(this.inodeOf(fd, call), call);
+    return this.beginSyncOf(this.inodeOf(fd, call), call);
+  }
+
+  beginSyncOf(inode: Inode, call: SyncCall): TimedSync {
+    const sync = this.volume.beginSync(inode, call);
     const { fsyncMs } = this.process.simulation.environment.disk;
     const ms = sync.slowMs + draw(fsyncMs, this.process.bits('fsync'));
     const commit = (): void => {

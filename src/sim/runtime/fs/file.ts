@@ -3,7 +3,7 @@
 import { pageBytes } from '#packages/faulty-folder/model/failed-pages';
 import type { Change, Extent, Step } from '#packages/faulty-folder/model/undo-steps';
 
-/** Receives every range that may have changed. */
+/** Receives every range that may have changed, and an empty one after a resize. */
 export type Watcher = (offset: number, length: number) => void;
 
 export class Contents {
@@ -118,5 +118,6 @@ export class Contents {
   #resize(size: number): void {
     if (size < this.size) this.#clear(size, Math.ceil(this.size / pageBytes) * pageBytes);
     this.size = size;
+    for (const watcher of this.watchers) watcher(size, 0);
   }
 }

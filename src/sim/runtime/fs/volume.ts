@@ -25,8 +25,12 @@ export interface Sync {
 
 export class Volume implements ProcessDisk {
   readonly effects = { failed: 0, delayed: 0 };
+  readonly root = new Directory('/');
   readonly data = new Directory();
+  /** Writable mappings, whose stores the volume learns of only when they are collected. */
+  readonly mappings = new Set<{ collect(): unknown }>();
   fsyncs = 0;
+  powerLosses = 0;
   isDamaged = false;
   /** True time, as the machine's process has reached it. */
   nowMs: () => number = () => 0;
@@ -40,12 +44,10 @@ export class Volume implements ProcessDisk {
   readonly #paths = new WeakMap<Inode, string>();
   #dataPath = '';
   readonly #key: number;
-  readonly #root = new Directory('/');
   readonly #model: CrashModel<Inode>;
   readonly #numbers = new Map<Inode, number>();
   readonly #spent = new WeakSet<DiskTrouble>();
   #troubles: readonly DiskTrouble[] = [];
-  #powerLosses = 0;
 
   constructor(key: number, profile: DiskProfile = defaultDiskProfile) {
     this.#key = key;
@@ -58,7 +60,7 @@ export class Volume implements ProcessDisk {
 
   /** Puts a data directory at `path`, durably. The adapter mounts those of the nodes, too. */
   mount(path: string, data: Directory): void {
-    let directory = this.#root;
+    let directory = this.root;
     for (const name of dirname(path).split('/').filter(Boolean)) {
       const next = directory.get(name);
       const inner = next instanceof Directory ? next : new Directory();
@@ -71,7 +73,7 @@ export class Volume implements ProcessDisk {
 
   /** `path` is absolute and normalized. */
   find(path: string, syscall: string): Inode | undefined {
-    let inode: Inode | undefined = this.#root;
+    let inode: Inode | undefined = this.root;
     for (const name of path.split('/')) {
       if (name === '' || inode === undefined) continue;
       if (inode instanceof File) throw fileError('ENOTDIR', syscall, path);
@@ -117,9 +119,19 @@ export class Volume implements ProcessDisk {
 
   write(file: File, offset: number, bytes: Uint8Array): void {
     this.#throwInjected('write', 'write');
+    this.store(file, offset, bytes);
+  }
+
+  /** A write through a mapping, which cannot fail. */
+  store(file: File, offset: number, bytes: Uint8Array): void {
     this.record?.('disk', `write to ${this.#nameOf(file)}`);
     this.#beforeChange(file);
     if (bytes.length > 0) this.#model.recordChange(file, file.contents.write(offset, bytes));
+  }
+
+  /** Throws if the disk is full. */
+  reserve(): void {
+    this.#throwInjected('space', 'fallocate');
   }
 
   truncate(file: File, size: number): void {
@@ -148,13 +160,14 @@ export class Volume implements ProcessDisk {
 
   /** Makes everything durable, as an installation would be. */
   syncAll(): void {
+    for (const mapping of this.mappings) mapping.collect();
     this.#model.syncAll();
   }
 
   crash(unsynced: Unsynced): void {
     if (unsynced === 'kept') return;
-    this.#powerLosses += 1;
-    const random = independentStream(this.#key, `torn/${this.#powerLosses}`);
+    this.powerLosses += 1;
+    const random = independentStream(this.#key, `torn/${this.powerLosses}`);
     const text = describeLoss(this.#model.losePower(unsynced, random), unsynced);
     this.record?.(text === nothingDiscarded ? 'disk' : 'discarded', text);
   }

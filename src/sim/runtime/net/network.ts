@@ -18,8 +18,12 @@ import { Route } from './route.ts';
 
 export interface Listener {
   readonly process: VirtualProcess;
-  /** Runs as an event of the process. */
-  accept(endpoint: Endpoint, remote: { readonly address: string; readonly port: number }): void;
+  /** Runs as an event of the process. `dialled` is the address that the peer connected to. */
+  accept(
+    endpoint: Endpoint,
+    remote: { readonly address: string; readonly port: number },
+    dialled: string,
+  ): void;
 }
 
 const localNames = new Set(['localhost', '127.0.0.1', '::1', '0.0.0.0', '::', '']);
@@ -59,6 +63,15 @@ export class TcpNetwork implements FaultyLinks {
     this.#portOwners.set(port, machine);
   }
 
+  /** Assigns the port, unless another machine has it. */
+  claimPort(machine: Machine, port: number): void {
+    if (!this.#portOwners.has(port)) this.assignPort(machine, port);
+  }
+
+  get machines(): readonly Machine[] {
+    return [...new Set(this.#hosts.values())];
+  }
+
   /** Refuses hosts outside the cluster. */
   addressOf(host: string): string {
     if (localNames.has(host)) return '127.0.0.1';
@@ -83,7 +96,7 @@ export class TcpNetwork implements FaultyLinks {
     const { machine, resources } = listener.process;
     const port = wanted === 0 ? this.ephemeralPort() : wanted;
     if (this.isListening(machine, port)) return undefined;
-    if (!this.#portOwners.has(port)) this.assignPort(machine, port);
+    this.claimPort(machine, port);
     const name = `${machine.name}:${port}`;
     const bound = {
       port,
@@ -125,7 +138,7 @@ export class TcpNetwork implements FaultyLinks {
       const accepted = new Endpoint(listener.process, back, mix(key, 0));
       accepted.accept(endpoint);
       const remote = { address: own.address, port: localPort };
-      listener.process.at(0, () => listener.accept(accepted, remote));
+      listener.process.at(0, () => listener.accept(accepted, remote, address));
     });
     return endpoint;
   }

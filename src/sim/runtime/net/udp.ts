@@ -60,8 +60,8 @@ export class UdpSocket {
     return this.#inbox.length > 0;
   }
 
-  /** Refuses addresses outside the cluster. */
-  send(bytes: Buffer, { address, port }: Address): void {
+  /** Refuses addresses outside the cluster. `source` replaces the machine's address; `onRefused` stands for ICMP's "port unreachable". */
+  send(bytes: Buffer, { address, port }: Address, source?: string, onRefused?: () => void): void {
     const { simulation, machine } = this.#process;
     const { network, timeline } = simulation;
     const isLocal = bound.get(machine)?.has(port) === true;
@@ -71,10 +71,11 @@ export class UdpSocket {
     const logDelivery = network.count(route, bytes);
     const bits = route.draws.next(timeline);
     if (route.cut !== undefined || route.loses(bits)) return;
-    const datagram = { bytes, from: { address: machine.address, port: this.port } };
+    const datagram = { bytes, from: { address: source ?? machine.address, port: this.port } };
     const fire = (): void => {
-      const socket = route.cut === undefined ? bound.get(target)?.get(port) : undefined;
-      if (socket === undefined) return;
+      if (route.cut !== undefined) return;
+      const socket = bound.get(target)?.get(port);
+      if (socket === undefined) return onRefused && this.#process.at(0, onRefused);
       logDelivery?.();
       socket.#arrive(datagram);
     };
