@@ -3,8 +3,8 @@
 import type { Call } from '#packages/core/client/connection';
 import type { NativeWorkload } from '#workloads/native';
 import type { RunningSystem, Session, StartContext } from '../system-kind/system.ts';
-import { methodsOf } from './client-program/clients.ts';
-import { programSession } from './client-program/session.ts';
+import { realLauncher } from './client-program/real-launcher.ts';
+import { isClient, programSession } from './client-program/session.ts';
 import { unwatched } from './driver-errors.ts';
 import { refuseLeftoverData } from './leftover-data.ts';
 import { checkLostResponses, type ProxiedCluster } from './lost-answers.ts';
@@ -45,12 +45,12 @@ export async function openClients(
   const { system, context } = target;
   const original = unwatched(system);
   const { clients = {}, clientProgram: program } = original;
-  const open = <Request>(
+  const open = async <Request>(
     workload: NativeWorkload | undefined,
     sessionOn: (target: Target) => Promise<AdapterSession<Request>>,
   ) =>
-    program !== undefined && (workload !== undefined || methodsOf(program).length > 0)
-      ? programSession(target, program, workload, sessionOn)
+    isClient(program, workload)
+      ? programSession(target, await realLauncher(context.folder), program, workload, sessionOn)
       : sessionOn(target);
   const session: NonNullable<Clients['session']> = async (workload) =>
     verified(

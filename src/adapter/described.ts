@@ -17,7 +17,7 @@ import { referenceProblems } from './yaml/check.ts';
 import { grpcProblems } from './yaml/check-grpc.ts';
 import { connectorOf } from './yaml/client.ts';
 import { clientProgramOf } from './yaml/client-program.ts';
-import { type Adapter, commandsOf, probed } from './yaml/commands.ts';
+import { type Adapter, commandsOf, type Execute, probed } from './yaml/commands.ts';
 import { formCluster } from './yaml/form.ts';
 import {
   commandFor,
@@ -116,7 +116,7 @@ function systemOf(adapter: Adapter, source: string): System {
  * Validates the adapter once, and returns a function that creates its system. Each system learns from its own responses only. Throws
  * BadInput that lists everything that is wrong.
  */
-export function systemFactory(value: unknown, source: string): () => System {
+export function systemFactory(value: unknown, source: string, execute?: Execute): () => System {
   const refuse = (problems: readonly string[]): void => {
     if (problems.length > 0) throw notASystem(source, problems);
   };
@@ -129,6 +129,7 @@ export function systemFactory(value: unknown, source: string): () => System {
     described,
     cwd: dirname(resolve(source)),
     dial: dialOf(requestsIn(described), grpc),
+    execute,
   };
   checkedSystem(systemOf(adapter, source), source);
   return () => systemOf(adapter, source);

@@ -62,21 +62,21 @@ export const adapterKind = (
   ...simulationOf(system, file, shippedFile),
 });
 
-/** A simulation reloads the adapter's file. Among shipped systems, only Go servers support that. */
+/** A simulation reloads the adapter's file. */
 function simulationOf(
   system: System,
   file: string | undefined,
   shippedFile: string | undefined,
 ): Pick<SystemKind, 'simulation'> {
-  const source = file === undefined ? system.go && shippedFile && { shippedFile } : { file };
+  const source = file === undefined ? shippedFile && { shippedFile } : { file };
   if (!source) return {};
   return {
     simulation: {
       runs: 'in-worker',
       triggers: ['log', 'disk', 'assertion'],
-      async load(options, print) {
+      async load(options, print, onNote) {
         const { loadAdapter } = await import('./simulated/load.ts');
-        return loadAdapter(system, source, options, print);
+        return loadAdapter(system, source, options, print, onNote);
       },
     },
   };

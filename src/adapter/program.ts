@@ -466,7 +466,7 @@ class Nodes implements UserProgram, OperatorHooks {
     const cwd = this.#workingDirs.get(plan.node);
     const env = { ...this.#temporary.get(plan.node), ...setup.env?.(this.at(plan.node)) };
     const command = { file, args, env, ...(cwd === undefined ? {} : { cwd }) };
-    await runToEnd(plan, words[0] ?? '', command, setup.startTimeoutMs);
+    await runToEnd(plan, words[0] ?? '', command, setup.startTimeoutMs, !this.#options.isSimulated);
   }
 
   async #launchSettings(node: string) {

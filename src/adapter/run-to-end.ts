@@ -15,6 +15,7 @@ export async function runToEnd(
   name: string,
   command: NodeCommand,
   startTimeoutMs = 0,
+  hasLogFile = true,
 ): Promise<void> {
   const timeoutMs = Math.max(startTimeoutMs, minTimeoutMs);
   const log = join(folder, 'init.log');
@@ -32,5 +33,6 @@ export async function runToEnd(
     ? `did not finish within ${timeoutMs} ms`
     : `exited with ${signal ?? `code ${code}`}`;
   const lines = (await machine.lastLines(log, limits.logTailLines)).map((line) => `\n    ${line}`);
-  throw new Mistake(`an error: ${name} ${how}${lines.join('')}\n  next: open ${log}`);
+  const next = hasLogFile ? `\n  next: open ${log}` : '';
+  throw new Mistake(`an error: ${name} ${how}${lines.join('')}${next}`);
 }

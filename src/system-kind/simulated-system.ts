@@ -14,13 +14,15 @@ export interface SimulatedContext
   readonly retryPauseMs?: number | undefined;
   /** For an adapter with `go`: its server, built for simulation. */
   readonly goModule?: string | undefined;
+  /** The same, built natively because it does not compile for WebAssembly. */
+  readonly executable?: string | undefined;
   /** Writes a line to the user's terminal. Undefined in runs without a run folder. */
   readonly print: ((what: string, text: string) => void) | undefined;
   /** Called when a node exits by itself. */
   readonly onEnd: (end: NodeEnd) => void;
 }
 
-/** Identifies the WebAssembly module of a Go server. A seed repeats its run only on the same module. */
+/** Identifies the build of a Go server. A seed repeats its run only on the same one. */
 export interface ModuleBuild {
   /** Of the module's contents. */
   readonly hash: string;
@@ -28,6 +30,14 @@ export interface ModuleBuild {
   readonly toolchain: string;
   /** Of the Go module, as resolved; undefined for a local package. */
   readonly version?: string | undefined;
+}
+
+/** What native programs have taken from the real machine. A seed repeats its run only on the same inputs. */
+export interface HostInputs {
+  /** The hashes of the files that they executed, mapped or read, by absolute path. */
+  readonly files: Readonly<Record<string, string>>;
+  /** As they see it. Libraries choose their code by it. */
+  readonly cpu: { readonly model: string; readonly features: string };
 }
 
 export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {

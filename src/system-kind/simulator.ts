@@ -22,6 +22,7 @@ export interface ProgramSimulator {
   load(
     systemOptions: unknown,
     print: (text: string) => void,
+    onNote?: (text: string) => void,
   ): Promise<(context: SimulatedContext) => Promise<SimulatedSystem>>;
 }
 

@@ -1,14 +1,11 @@
 /** The processes of a session's client program. Starting one may take seconds, so an idle process is kept for the node's next client. */
 
 import { addAbortListener } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { ClientProcess, type ProcessOptions, StartTimeout } from './process.ts';
 
 const startTimeoutMs = { least: 3000, most: 120_000 } as const;
 
-export interface PoolOptions extends Pick<ProcessOptions, 'guardian' | 'onAdapterBug'> {
+export interface PoolOptions extends Pick<ProcessOptions, 'launcher' | 'onAdapterBug'> {
   command(node: string): ProcessOptions['command'];
   onStderr(node: string, line: string): void;
   /** Whether a process may hold state of its client, such as a consumer's position. */
@@ -17,11 +14,9 @@ export interface PoolOptions extends Pick<ProcessOptions, 'guardian' | 'onAdapte
 
 export class ProcessPool implements AsyncDisposable {
   readonly #options: PoolOptions;
-  readonly #folder = mkdtempSync(join(tmpdir(), 'dissent-clients-'));
   readonly #all = new Set<ClientProcess>();
   readonly #idle = new Map<string, ClientProcess[]>();
   #phase: 'warm-up' | 'workload' | 'closed' = 'warm-up';
-  #count = 0;
   #timeoutMs: number = startTimeoutMs.most;
   /** The longest start-up before the workload, when no fault could delay it. */
   startupMs = 0;
@@ -68,18 +63,15 @@ export class ProcessPool implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#phase = 'closed';
     await Promise.all([...this.#all].map((process) => process.stop()));
-    rmSync(this.#folder, { recursive: true, force: true });
   }
 
   async #start(node: string): Promise<ClientProcess> {
     if (this.#phase === 'closed') throw new Error('the run has ended');
     const options = this.#options;
     const [startedMs, timeoutMs] = [performance.now(), this.#timeoutMs];
-    this.#count += 1;
     const process = new ClientProcess({
       ...options,
       command: options.command(node),
-      fifo: join(this.#folder, String(this.#count)),
       onStderr: (line) => options.onStderr(node, line),
     });
     this.#all.add(process);

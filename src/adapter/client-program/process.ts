@@ -1,26 +1,17 @@
 /** One process of a client program: it receives a line and responds with a line. */
 
-import { once } from 'node:events';
-import { devNull } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { splitLines } from '#packages/core/lines';
-import type { Guardian } from '../../cluster/guardian.ts';
-import { launch, type Pipes } from '../../cluster/launch.ts';
-import { limits } from '../../cluster/limits.ts';
-import type { NodeCommand, RunningProcess } from '../../cluster/machine.ts';
-import { ProgramInput } from './input.ts';
+import type { NodeCommand } from '../../cluster/machine.ts';
+import type { Launched, Launcher } from './launcher.ts';
 import { quotedStderr, stderrKept } from './stderr-log.ts';
 
 const startPollMs = 10;
-/** How long output may trail the process's exit. A child that it left behind can keep the pipes open. */
-const drainMs = 200;
 const quotedLength = 200;
 
 export interface ProcessOptions {
   readonly command: NodeCommand;
-  readonly guardian: Guardian;
-  /** An unused path for its stdin. */
-  readonly fifo: string;
+  readonly launcher: Launcher;
   onStderr(line: string): void;
   /** Called when the program violates the protocol. */
   onAdapterBug(message: string): void;
@@ -30,13 +21,12 @@ export class StartTimeout extends Error {}
 
 export class ClientProcess {
   readonly #options: ProcessOptions;
-  readonly #launched: Promise<{ readonly input: ProgramInput; readonly running: RunningProcess }>;
-  #input: ProgramInput | undefined;
+  readonly #launched: Promise<Launched>;
+  #started: Launched | undefined;
   #pending: PromiseWithResolvers<string> | undefined;
   /** Why it accepts no more requests. */
   #end: Error | undefined;
   #stopped: Promise<void> | undefined;
-  #drained: Promise<unknown> = Promise.resolve();
   #stderr = '';
   #isRejected = false;
 
@@ -51,9 +41,9 @@ export class ClientProcess {
 
   /** Resolves when the program reads its stdin. Rejects if it exits first, and with StartTimeout. */
   async started(timeoutMs: number): Promise<void> {
-    const { input } = await this.#launched;
+    const launched = await this.#launched;
     const deadlineMs = performance.now() + timeoutMs;
-    while (this.#end === undefined && !input.isRead()) {
+    while (this.#end === undefined && !launched.hasReadInput()) {
       if (performance.now() > deadlineMs) {
         throw new StartTimeout(
           `the client program did not read its stdin within ${Math.round(timeoutMs)} ms`,
@@ -62,14 +52,14 @@ export class ClientProcess {
       await delay(startPollMs);
     }
     if (this.#end !== undefined) throw this.#end;
-    this.#input = input;
+    this.#started = launched;
   }
 
   /** Resolves with the program's next line, and rejects if it exits or is stopped. */
   request(json: string): Promise<string> {
     if (this.#end !== undefined) return Promise.reject(this.#end);
     this.#pending = Promise.withResolvers();
-    this.#input?.writeLine(json);
+    this.#started?.writeLine(json);
     return this.#pending.promise;
   }
 
@@ -90,51 +80,29 @@ export class ClientProcess {
   stop(): Promise<void> {
     this.#fail(new Error('the client program was stopped'));
     this.#stopped ??= this.#launched.then(
-      async ({ input, running }) => {
-        running.signal('SIGKILL');
-        input.close();
-        await running.isEmpty(limits.signalSeen);
-        await this.#drain();
-      },
+      (launched) => launched.stop(),
       () => undefined,
     );
     return this.#stopped;
   }
 
-  async #launch() {
-    const { command, guardian, fifo } = this.#options;
-    const input = await ProgramInput.create(fifo);
-    const args = ['-c', 'exec <"$1"; shift; exec "$@"', 'sh', fifo, command.file, ...command.args];
-    const pipes: Pipes = { stderr: true, connect: (streams) => this.#listen(streams) };
-    const redirected = { ...command, file: '/bin/sh', args };
-    const running = await launch('client', redirected, devNull, guardian, pipes).catch(
-      (error: unknown) => {
-        input.close();
-        throw error;
-      },
-    );
-    void running.ended.then(async ({ code, signal }) => {
-      await this.#drain();
+  async #launch(): Promise<Launched> {
+    const { command, launcher } = this.#options;
+    const readers = {
+      stdout: splitLines((line) => this.#received(line)),
+      stderr: splitLines((line) => this.#options.onStderr(line)),
+    };
+    const launched = await launcher.launch(command, (stream, text) => {
+      if (stream === 'stderr') this.#stderr = (this.#stderr + text).slice(-stderrKept);
+      readers[stream](text);
+    });
+    void launched.ended.then(({ code, signal }) => {
       // The frames of a stack trace are indented, and its message is not.
       const last = this.#stderr.match(/^\S.*/gm)?.at(-1)?.slice(0, quotedLength);
       const how = signal ?? `code ${code}`;
       this.#fail(new Error(`the client program exited with ${how}${last ? `: ${last}` : ''}`));
     });
-    return { input, running };
-  }
-
-  #listen({ stdout, stderr }: Parameters<Pipes['connect']>[0]): void {
-    if (stdout === null || stderr === null) return;
-    const log = splitLines((line) => this.#options.onStderr(line));
-    stdout.setEncoding('utf8').on(
-      'data',
-      splitLines((line) => this.#received(line)),
-    );
-    stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      this.#stderr = (this.#stderr + chunk).slice(-stderrKept);
-      log(chunk);
-    });
-    this.#drained = Promise.allSettled([once(stdout, 'close'), once(stderr, 'close')]);
+    return launched;
   }
 
   #received(line: string): void {
@@ -149,10 +117,6 @@ export class ClientProcess {
         if (!this.#isRejected) void this.reject(line, 'while no operation was pending');
       });
     }
-  }
-
-  #drain(): Promise<unknown> {
-    return Promise.race([this.#drained, delay(drainMs)]);
   }
 
   #fail(error: Error): void {

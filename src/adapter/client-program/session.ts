@@ -1,21 +1,17 @@
 /** The session of an adapter whose client is a program: an ordinary session, over clients that are processes. */
 
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import type { NativeWorkload } from '#workloads/native';
-import { startGuardian } from '../../cluster/guardian.ts';
 import type { NodeCommand } from '../../cluster/machine.ts';
-import type { StartContext } from '../../system-kind/system.ts';
 import { adapterError, messageOf } from '../mistakes.ts';
 import { type AdapterSession, runOf, setUpData, type Target } from '../session.ts';
 import type { Address, At, ClientProgram, NativeClient, Run, System } from '../system.ts';
-import { keyValueClient, nativeClient } from './clients.ts';
+import { keyValueClient, methodsOf, nativeClient } from './clients.ts';
+import type { Launcher } from './launcher.ts';
 import { ProcessPool } from './pool.ts';
 import { stderrLog } from './stderr-log.ts';
 import { warmUp } from './warm-up.ts';
-
-/** The stderr of all the processes, in the run folder. */
-const clientLog = 'clients.log';
 
 function commandOf(target: Target, program: ClientProgram, node: string, run: Run): NodeCommand {
   const [file = '', ...args] = program.command(target.address(node), target.at(node), run);
@@ -37,21 +33,30 @@ function withClients(
   return Object.setPrototypeOf(clients, system);
 }
 
-/** `open` is the session of the workload's native client, or without a workload that of the key-value client. */
+/** Whether the program is the client of this native workload, or without one the key-value client. */
+export const isClient = (
+  program: ClientProgram | undefined,
+  workload: NativeWorkload | undefined,
+): program is ClientProgram =>
+  program !== undefined && (workload !== undefined || methodsOf(program).length > 0);
+
+/** `open` is the session of the workload's native client, or without a workload that of the key-value client. It disposes of the launcher. */
 export async function programSession<Request>(
-  target: Target & { readonly context: StartContext<unknown> },
+  target: Target & { readonly context: { readonly signal: AbortSignal } },
+  launcher: Launcher,
   program: ClientProgram,
   workload: NativeWorkload | undefined,
   open: (target: Target) => Promise<AdapterSession<Request>>,
 ): Promise<AdapterSession<Request>> {
   const { system, file, context } = target;
   await using starting = new AsyncDisposableStack();
-  const log = starting.use(stderrLog(join(context.folder, clientLog)));
+  starting.use(launcher);
+  const log = stderrLog((text) => launcher.log(text));
   const mistaken = new AbortController();
   const run = runOf(target, workload);
   const pool = starting.use(
     new ProcessPool({
-      guardian: starting.use(await startGuardian()),
+      launcher,
       isStateful: workload !== undefined,
       command: (node) => commandOf(target, program, node, run),
       onStderr: log.add,

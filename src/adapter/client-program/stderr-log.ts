@@ -1,6 +1,5 @@
 /** The stderr of client programs, as a log file and in messages. */
 
-import { createWriteStream, type WriteStream } from 'node:fs';
 import { limits } from '../../cluster/limits.ts';
 
 /** How many characters are kept for messages. */
@@ -20,24 +19,19 @@ export function quotedStderr(stderr: string): string {
   return `\nIts stderr ends:${lines.map((line) => `\n    ${line}`).join('')}`;
 }
 
-export interface StderrLog extends AsyncDisposable {
+export interface StderrLog {
   /** `node` is the one that the process talks to. */
   readonly add: (node: string, line: string) => void;
   tail(): string;
 }
 
-/** The file is created with its first line. It is only a diagnostic, so a failure to write it is ignored. */
-export function stderrLog(path: string): StderrLog {
-  let file: WriteStream | undefined;
+export function stderrLog(write: (text: string) => void): StderrLog {
   let tail = '';
   return {
     add(node, line) {
-      file ??= createWriteStream(path, { flags: 'a' }).on('error', () => undefined);
-      file.write(`${node}: ${line}\n`);
+      write(`${node}: ${line}\n`);
       tail = `${tail}${node}: ${line}\n`.slice(-stderrKept);
     },
     tail: () => quotedStderr(tail),
-    [Symbol.asyncDispose]: () =>
-      new Promise((resolve) => (file ? file.close(() => resolve()) : resolve())),
   };
 }

@@ -1,8 +1,8 @@
-/** The built Go server of an adapter, for real nodes and for simulated ones. */
+/** The built Go server of an adapter, for real nodes. */
 
 import { BadInput } from '#packages/core/errors';
-import { readSource } from '../../sim/runtime/loader/sources.ts';
 import type { StartContext } from '../../system-kind/system.ts';
+import { serverOption } from '../server.ts';
 import type { Options, System } from '../system.ts';
 import { buildGo, type GoBuild } from './build.ts';
 import { buildProgress } from './progress.ts';
@@ -11,6 +11,11 @@ import { describeSource, goSourceOf, versionOption } from './source.ts';
 /** An adapter that also names an installed server uses that one on real nodes, unless a version is requested. */
 export const buildsNatively = ({ go, server }: System, options: Options): boolean =>
   go !== undefined && (server === undefined || options[versionOption] !== undefined);
+
+/** A simulation prefers the build, unless the options name a program and no version. */
+export const simulatesBuild = ({ go, server }: System, options: Options): boolean =>
+  go !== undefined &&
+  (!(server && options[serverOption(server)]) || options[versionOption] !== undefined);
 
 /** Undefined if the nodes run their command as it is. */
 export async function nativeServer(
@@ -28,25 +33,4 @@ export async function nativeServer(
   }
   const onProgress = buildProgress(name, (text) => process.stderr.write(text));
   return buildGo(source, 'real', { signal, onProgress });
-}
-
-const simulated = new Map<string, GoBuild>();
-
-/** For a simulation worker, which is replaced when a source file changes. Undefined for an adapter without `go`. */
-export async function simulatedServer(
-  system: System,
-  file: string | undefined,
-  options: Options,
-  print: (text: string) => void,
-): Promise<GoBuild | undefined> {
-  const source = goSourceOf(system, options, file);
-  if (source === undefined) return undefined;
-  const key = JSON.stringify(source);
-  if (!simulated.has(key)) {
-    const onProgress = buildProgress(`${describeSource(source)} for simulation`, print);
-    const build = await buildGo(source, 'sim', { onProgress });
-    for (const input of build.inputs) readSource(input);
-    simulated.set(key, build);
-  }
-  return simulated.get(key);
 }

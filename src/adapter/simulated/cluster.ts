@@ -44,6 +44,7 @@ export class AdapterCluster {
       cwd,
       nodes,
       spares,
+      executable: context.executable,
       options: context.options as Options,
       // Nodes dial each other directly, and have no accounts, traces or mounts on this machine.
       network: 'namespaces',
@@ -123,10 +124,9 @@ export class AdapterCluster {
         const own = {
           ...env,
           ...Object.fromEntries(
-            Object.entries(simulatedEnvironment(this.#system) ?? {}).map(([name, value]) => [
-              name,
-              String(value),
-            ]),
+            Object.entries((goModule && simulatedEnvironment(this.#system)) ?? {}).map(
+              ([name, value]) => [name, String(value)],
+            ),
           ),
           ANTITHESIS_SDK_LOCAL_OUTPUT: assertionsPath,
         };

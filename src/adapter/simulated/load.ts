@@ -8,9 +8,10 @@ import { resolveModule } from '../../sim/runtime/loader/resolve.ts';
 import { readSource } from '../../sim/runtime/loader/sources.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { systemFactory } from '../described.ts';
-import { simulatedServer } from '../go/server.ts';
 import { checkedSystem } from '../problems.ts';
 import type { Options, System } from '../system.ts';
+import { executeSimulated } from './commands.ts';
+import { simulatedServer } from './server.ts';
 import { startAdapter } from './start.ts';
 
 type Start = (context: SimulatedContext) => Promise<SimulatedSystem>;
@@ -22,14 +23,17 @@ export async function loadAdapter(
   source: { readonly file: string } | { readonly shippedFile: string },
   options: unknown,
   print: (text: string) => void,
+  onNote?: (text: string) => void,
 ): Promise<Start> {
   const start =
     'file' in source ? cachedStarter(source.file) : shippedStarter(system.name, source.shippedFile);
   const file = 'file' in source ? source.file : undefined;
-  const built = await simulatedServer(system, file, options as Options, print);
-  if (built === undefined) return start;
-  const { file: goModule, inputs: _, ...build } = built;
-  return async (context) => ({ ...(await start({ ...context, goModule })), build });
+  const server = await simulatedServer(system, file, options as Options, print);
+  if (server.note !== undefined) onNote?.(server.note);
+  return async (context) => ({
+    ...(await start({ ...context, ...server.context })),
+    ...server.identity,
+  });
 }
 
 function cachedStarter(file: string): Start {
@@ -50,7 +54,7 @@ function starterOf(file: string): Start {
   const path = resolve(file);
   readSource(path);
   if (/\.ya?ml$/i.test(file)) {
-    const createSystem = systemFactory(readUserYaml(file, 'the system'), file);
+    const createSystem = systemFactory(readUserYaml(file, 'the system'), file, executeSimulated);
     return (context) => startAdapter(createSystem(), file, context);
   }
   const id = resolveModule(path, path, 'require');

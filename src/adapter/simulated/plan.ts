@@ -4,18 +4,18 @@ import { dirname } from 'node:path';
 import type { Machine as Host } from '../../cluster/machine.ts';
 import type { NodePlan } from '../../cluster/plan.ts';
 import { fsOf } from '../../sim/runtime/fs/module.ts';
-import { refuse } from '../../sim/runtime/kernel/escapes.ts';
 import type { Machine } from '../../sim/runtime/kernel/machine.ts';
 import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import { clientHostOf } from '../../sim/runtime/net/network.ts';
+import { nodeCommands } from './commands.ts';
 
 /** Ports differ between nodes, so that programs that bind to 127.0.0.1 can be told apart. */
 const portOf = (node: number, listener: number): number => 7000 + 100 * listener + node;
 
 /** Adapters use only this part of a host. Their files go through the harness, which has all data directories mounted. */
-function hostOf({ address }: Machine): Host {
+function hostOf(simulation: Simulation, machine: Machine): Host {
   const used: Pick<Host, 'address' | 'path' | 'home' | 'makeFolder' | 'write' | 'launch'> = {
-    address,
+    address: machine.address,
     path: (file) => file,
     home: async (folder) => folder,
     makeFolder: async () => undefined,
@@ -23,7 +23,7 @@ function hostOf({ address }: Machine): Host {
       fsOf().mkdirSync(dirname(file), { recursive: true });
       fsOf().writeFileSync(file, text);
     },
-    launch: (_node, { file }) => refuse(`a child process (${file})`),
+    ...nodeCommands(simulation, machine),
   };
   return used as Host;
 }
@@ -49,7 +49,7 @@ export function planNodes(
     const others = machines.filter((other) => other !== machine);
     return {
       node: machine.name,
-      machine: hostOf(machine),
+      machine: hostOf(simulation, machine),
       folder,
       dataDir,
       logFile: `${folder}/log`,

@@ -1,32 +1,22 @@
 /** Starts an adapter's system in a simulation and opens its clients. The adapter itself runs in the harness process. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
+import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { limits } from '../../cluster/limits.ts';
-import { useRealWorld } from '../../sim/runtime/kernel/escapes.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
+import type { Session } from '../../system-kind/system.ts';
+import type { Launcher } from '../client-program/launcher.ts';
+import { isClient, programSession } from '../client-program/session.ts';
 import { isLeaderless } from '../groups.ts';
 import { refuseLeftoverData } from '../leftover-data.ts';
 import { callAdapter } from '../program.ts';
 import { untilAllJoined } from '../ready.ts';
-import { keyValueSession, nativeSession, type Target } from '../session.ts';
-import type { Options, System } from '../system.ts';
+import { type AdapterSession, keyValueSession, nativeSession, type Target } from '../session.ts';
+import type { System } from '../system.ts';
+import { simulatedLauncher } from './client-launcher.ts';
 import { AdapterCluster } from './cluster.ts';
 
 const pollMs = 50;
-
-function assertSimulatable(system: System, file: string, options: Options): void {
-  const reasons = {
-    'has a client program': system.clientProgram,
-    'runs its nodes in containers': system.engine,
-    'runs an installed server': system.go === undefined ? system.server : undefined,
-    'tests a running cluster':
-      typeof system.endpoints === 'function' ? system.endpoints(options) : system.endpoints,
-  };
-  const [reason] = Object.entries(reasons).find(([, applies]) => applies !== undefined) ?? [];
-  if (reason === undefined) return;
-  throw new Undecided(`${file} ${reason}, which cannot be simulated.\n${useRealWorld}`);
-}
 
 /**
  * Waits until every node reports its status and one is the leader. Throws on a timeout or crash.
@@ -75,16 +65,61 @@ function startFailure(
   );
 }
 
+function targetOf(
+  system: System,
+  file: string,
+  cluster: AdapterCluster,
+  context: SimulatedContext,
+) {
+  const { simulation, signal, retryPauseMs } = context;
+  const { world, program } = cluster;
+  const hooks: Target['context'] = {
+    onBadInput: (error) => simulation.abort(error),
+    onHarnessFailure: (reason) => simulation.abort(new HarnessFailure(reason)),
+  };
+  return {
+    system,
+    file,
+    external: false,
+    retryPauseMs,
+    context: { ...hooks, signal },
+    nodes: () => program.layout.roles(world.nodes).servers,
+    leaders: () => world.leaders(),
+    isUp: (node: string) => !cluster.node(node).isDown,
+    address: (node: string) => cluster.planOf(node).clientProxy,
+    at: (node: string) => program.at(node),
+  };
+}
+
+function openSession(
+  target: ReturnType<typeof targetOf>,
+  launcher: Launcher,
+  { simulation, workload }: SimulatedContext,
+): Promise<Session> {
+  const { clientProgram } = target.system;
+  const open = <Request>(sessionOn: (on: Target) => Promise<AdapterSession<Request>>) =>
+    isClient(clientProgram, workload)
+      ? programSession(target, launcher, clientProgram, workload, sessionOn)
+      : sessionOn(target);
+  if (workload) return open((on) => nativeSession(on, workload));
+  return open(async (on) => {
+    const session = await keyValueSession(on);
+    // Only real files outlive a simulation. The check takes virtual time, which would change the runs of stored repros.
+    if (simulation.hasOpenedRealFile || simulation.hostFiles.size > 0)
+      await refuseLeftoverData(on, session);
+    return session;
+  });
+}
+
 /** Throws BadInput if the cluster does not start, and Undecided if it cannot be simulated. */
 export async function startAdapter(
   system: System,
   file: string,
   context: SimulatedContext,
 ): Promise<SimulatedSystem> {
-  const { simulation, workload } = context;
-  assertSimulatable(system, file, context.options as Options);
+  const { simulation } = context;
   const cluster = new AdapterCluster(system, file, context);
-  const { world, program } = cluster;
+  const { world } = cluster;
   try {
     await cluster.start();
     await form(system, file, cluster);
@@ -93,24 +128,8 @@ export async function startAdapter(
   } catch (error) {
     throw startFailure(error, file, cluster, context.seed);
   }
-  const target: Target = {
-    system,
-    file,
-    external: false,
-    retryPauseMs: context.retryPauseMs,
-    context: {
-      onBadInput: (error) => simulation.abort(error),
-      onHarnessFailure: (reason) => simulation.abort(new HarnessFailure(reason)),
-    },
-    nodes: () => program.layout.roles(world.nodes).servers,
-    leaders: () => world.leaders(),
-    isUp: (node) => !cluster.node(node).isDown,
-    address: (node) => cluster.planOf(node).clientProxy,
-    at: (node) => program.at(node),
-  };
-  const session = await (workload ? nativeSession(target, workload) : keyValueSession(target));
-  // Only real files outlive a simulation. The check takes virtual time, which would change the runs of stored repros.
-  if (simulation.hasOpenedRealFile) await refuseLeftoverData(target, session);
+  const launcher = simulatedLauncher(simulation);
+  const session = await openSession(targetOf(system, file, cluster, context), launcher, context);
   const statuses: SimulatedSystem['statuses'] = async () =>
     [...(await cluster.views())].map(([node, { role, term, status }]) => {
       const { leader, committed: commitIndex, counters } = status;
@@ -125,6 +144,9 @@ export async function startAdapter(
     nodes: [...cluster.nodes.values()],
     linkTraffic: async () => ({ unit: 'byte', sent: simulation.network.sentBytes() }),
     traffic: () => simulation.network.traffic,
-    writeFiles: (folder, originNs) => cluster.traces.write(folder, originNs),
+    writeFiles(folder, originNs) {
+      cluster.traces.write(folder, originNs);
+      launcher.writeLog(folder);
+    },
   };
 }

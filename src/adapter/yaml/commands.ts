@@ -7,12 +7,25 @@ import type { Dial } from './requests.ts';
 import { excerpt, parseJson, type Response, satisfies } from './responses.ts';
 import type { Command, Described, Probe } from './schema.ts';
 
+interface Ended {
+  readonly stdout: string;
+  readonly stderr: string;
+  /** Undefined if the command did not start, or timed out. */
+  readonly exitCode?: number | undefined;
+  readonly failed: boolean;
+  readonly shortMessage?: string | undefined;
+}
+
+export type Execute = (words: readonly string[], cwd: string, timeoutMs: number) => Promise<Ended>;
+
 /** A validated YAML adapter. */
 export interface Adapter {
   readonly described: Described;
   /** The folder of its file. */
   readonly cwd: string;
   readonly dial: Dial;
+  /** Default: in a real process. */
+  readonly execute?: Execute | undefined;
 }
 
 const commandTimeoutMs = 8_000;
@@ -20,24 +33,23 @@ const commandTimeoutMs = 8_000;
 /** The history keeps this much of what a maintenance command prints. */
 const evidenceLength = 200;
 
-const execute = ([file = '', ...args]: readonly string[], cwd: string) =>
-  execa(file, args, { cwd, reject: false, stdin: 'ignore', timeout: commandTimeoutMs });
+const executeReal: Execute = ([file = '', ...args], cwd, timeout) =>
+  execa(file, args, { cwd, reject: false, stdin: 'ignore', timeout });
 
-async function run(words: readonly string[], cwd: string): Promise<string> {
-  const { failed, stdout, stderr, shortMessage } = await execute(words, cwd);
+const execute = (words: readonly string[], adapter: Adapter): Promise<Ended> =>
+  (adapter.execute ?? executeReal)(words, adapter.cwd, commandTimeoutMs);
+
+async function run(words: readonly string[], adapter: Adapter): Promise<string> {
+  const { failed, stdout, stderr, shortMessage } = await execute(words, adapter);
   if (!failed) return stdout;
   throw new Error([shortMessage, ...stderr.trim().split('\n').slice(-1)].join(': '));
 }
 
 /** Runs a command, or sends a request to the node `to`, with the placeholders of `at`. */
-export async function respond(
-  probe: Probe,
-  { described, cwd, dial }: Adapter,
-  at: At,
-  to = at,
-): Promise<Response> {
+export async function respond(probe: Probe, adapter: Adapter, at: At, to = at): Promise<Response> {
+  const { described, dial } = adapter;
   if (probe.run !== undefined) {
-    const ended = await execute(commandFor(probe.run, described, at), cwd);
+    const ended = await execute(commandFor(probe.run, described, at), adapter);
     if (ended.exitCode === undefined) throw new Error(ended.shortMessage);
     const text = ended.failed ? ended.stderr : ended.stdout;
     return { code: `exit code ${ended.exitCode}`, text, isError: ended.failed };
@@ -73,16 +85,17 @@ export async function probed(probe: Probe, adapter: Adapter, at: At): Promise<St
   return { leads: matches, answer: `it responded ${excerpt(response)}`, ...(shard && { shard }) };
 }
 
-export function commandsOf({ described, cwd }: Adapter): Partial<System> {
+export function commandsOf(adapter: Adapter): Partial<System> {
+  const { described } = adapter;
   const change = (command: Command, at: At, leader: At | undefined): Promise<string> => {
     if (leader === undefined) throw refused('no other node runs');
     const { host, port } = leader.listen.client;
-    return run(commandFor(command, described, at, { leader: `${host}:${port}` }), cwd);
+    return run(commandFor(command, described, at, { leader: `${host}:${port}` }), adapter);
   };
   const maintain =
     (command: Command) =>
     async (at: At): Promise<string> =>
-      (await run(commandFor(command, described, at), cwd)).trim().slice(-evidenceLength);
+      (await run(commandFor(command, described, at), adapter)).trim().slice(-evidenceLength);
   const { add, remove, members, transfer, maintenance } = described;
   return {
     ...(add && {
@@ -100,7 +113,9 @@ export function commandsOf({ described, cwd }: Adapter): Partial<System> {
     }),
     ...(members && {
       members: async (at) => [
-        ...new Set((await run(commandFor(members, described, at), cwd)).match(/\bn\d+\b/g) ?? []),
+        ...new Set(
+          (await run(commandFor(members, described, at), adapter)).match(/\bn\d+\b/g) ?? [],
+        ),
       ],
     }),
   };

@@ -17,9 +17,14 @@ export interface Command {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether standard input stays open. Otherwise it is empty. */
   readonly hasInput: boolean;
+  /** Called when the program waits for standard input. */
+  readonly onInputRead?: () => void;
   /** A Go program built for simulation, which runs in place of the first word. */
   readonly goModule?: string | undefined;
 }
+
+/** Through a pipe, in ns. Not 0, so that an endless exchange lets time pass. */
+export const pipeNs = 20_000;
 
 /** Nodes do not inherit the environment, so that a run repeats on any machine. */
 const baseEnvironment = { HOME: '/home/node', PATH: '/usr/bin:/bin', TZ: 'UTC' };
@@ -55,6 +60,7 @@ export function launch(
   if (file.endsWith('.wasm')) return startWasi(process, { file, args, env, delayMs });
   const { execPath } = processObjectOf(process);
   prepareProcess(process, cwd, { argv: [execPath, file, ...args], execArgv, env });
+  if (command.onInputRead) stdinOf(process)._read = command.onInputRead;
   if (command.hasInput) process.handles += 1;
   process.request(delayMs, () => {
     if (!command.hasInput) stdinOf(process).push(null);

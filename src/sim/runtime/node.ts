@@ -13,7 +13,7 @@ import type { Machine } from './kernel/machine.ts';
 import type { Exit, VirtualProcess } from './kernel/process.ts';
 import { outside } from './kernel/running.ts';
 import type { Simulation } from './kernel/simulation.ts';
-import { type Command, launch } from './launch.ts';
+import { type Command, launch, pipeNs } from './launch.ts';
 import { programFrames } from './loader/stacks.ts';
 import { SimLog } from './node-log.ts';
 
@@ -34,8 +34,6 @@ export interface NodeProgram {
 /** From `exec` to the program's first line, in ms. */
 const startMs = { min: 5, max: 45 };
 const readyPollMs = 20;
-/** Through a pipe, in ns. Not 0, so that an endless exchange lets time pass. */
-const pipeNs = 20_000;
 const tailCharacters = 4000;
 /** As on real processes, triggers match only the start of a longer line. */
 const maxLineLength = 64 * 1024;
