@@ -129,6 +129,8 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
   const replayed = await replayRepro(repro, {
     variations: flags.variations,
     signal: shell.signal,
+    onDifferences: (lines) =>
+      shell.line(['Inputs differ from the recorded run:', ...lines].join('\n  ')),
     onVariation(count, of) {
       if (count % 50 === 1)
         status.phase(`the execution has changed: trying variation ${count} of ${of}`);

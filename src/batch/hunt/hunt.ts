@@ -4,10 +4,12 @@ import { availableParallelism } from 'node:os';
 import { expandKinds, faults } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
+import { simulatedTrial } from '../../run/programs/simulate-program.ts';
+import type { Trial } from '../../run/spec/abilities.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { offeredByAll, systems } from '../../systems/index.ts';
 import type { HuntResult } from '../formats/hunt-result.ts';
-import { isGo } from './generate/program.ts';
+import { isGo, programStrategy } from './generate/program.ts';
 import type { Strategy } from './generate/strategy.ts';
 import { openReal, type RealSettings } from './real.ts';
 import { type HuntLimits, runHunt } from './run-hunt.ts';
@@ -28,7 +30,10 @@ export const huntDefaults = {
 
 /** Shrinking gets more time where every run takes seconds. */
 const worlds = {
-  sim: { open: openSimulated, shrinkSeconds: (of: HuntSubject) => (isGo(of) ? 180 : 60) },
+  sim: {
+    open: openSimulated,
+    shrinkSeconds: (of: HuntSubject) => (isGo(of) || of.isNative ? 180 : 60),
+  },
   real: { open: openReal, shrinkSeconds: () => 300 },
 };
 
@@ -57,17 +62,31 @@ export async function huntIn(
     throw new BadInput('a hunt needs a limit: specify --runs, --time-budget, or both');
   }
   const { open, shrinkSeconds } = worlds[world];
-  const shrinkBudgetMs = 1000 * shrinkSeconds(request);
-  const defaults = { ...huntDefaults, workers: availableParallelism(), shrinkBudgetMs };
-  const options = { ...defaults, ...withoutUndefined(request) };
+  const defaults = { ...huntDefaults, workers: availableParallelism() };
+  const given = { ...defaults, ...withoutUndefined(request) };
   const strategy = strategyOf(request.system, world);
   const subject = await subjectOf(request, strategy);
   // Refuses an invalid subject now: in a worker, that would look like a failure of the harness.
-  strategy.generate(subject, options.seed);
-  const workloads =
-    subject.workload === undefined ? await strategy.workloads?.(subject, options) : undefined;
-  await using opened = await open({ ...subject, ...(workloads && { workloads }) }, options);
+  strategy.generate(subject, given.seed);
+  const probed = { ...subject, ...(await probe(subject, strategy, given)) };
+  const options = { shrinkBudgetMs: 1000 * shrinkSeconds(probed), ...given };
+  await using opened = await open(probed, options);
   return await runHunt({ ...options, ...subject }, opened);
+}
+
+/** What only a running cluster can tell about the subject. */
+async function probe(
+  subject: HuntSubject,
+  strategy: Strategy,
+  trial: Trial,
+): Promise<Partial<HuntSubject>> {
+  const isOpen = subject.workload === undefined;
+  if (strategy === programStrategy) {
+    const { isNative, workloads } = await simulatedTrial(strategy.generate(subject, 1));
+    return { ...(isNative && { isNative }), ...(isOpen && workloads && { workloads }) };
+  }
+  const workloads = isOpen ? await strategy.workloads?.(subject, trial) : undefined;
+  return workloads ? { workloads } : {};
 }
 
 /** The subject as plain data for worker threads, with its files loaded and its fault kinds spelled out. */

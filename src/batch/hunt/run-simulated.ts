@@ -77,7 +77,7 @@ export async function runSimulated(
     // Even if liveness is not checked, so that the run stays the same.
     core: 'some',
   });
-  const { history, faults, endNs, traceHash, build } = run;
+  const { history, faults, endNs, traceHash, build, host } = run;
   const features = run.features ?? collector?.features;
   return {
     verdict,
@@ -87,6 +87,7 @@ export async function runSimulated(
     coverage,
     ...(traceHash && { traceHash }),
     ...(build && { build }),
+    ...(host && { host }),
     ...(features && { features }),
   };
 }

@@ -3,7 +3,7 @@
 import type { History } from '#packages/core/history/operation';
 import { type FoundBy, isSameFailure, type Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import type { ModuleBuild } from '../../system-kind/simulated-system.ts';
+import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 
 /** What every world reports of a checked run. */
 export interface Outcome {
@@ -13,6 +13,7 @@ export interface Outcome {
   readonly traceHash?: string;
   /** The module of a simulated Go server. */
   readonly build?: ModuleBuild;
+  readonly host?: HostInputs;
   readonly evidence?: Evidence;
 }
 

@@ -52,8 +52,8 @@ export async function openSimulated(
     world: 'sim',
     workers,
     omittedFaults: omittedKinds(subject, 'sim'),
-    // A test of a Go server takes seconds, which the rest of a job would add to the time budget and to a failure's report.
-    seedsPerJob: isGo(subject) ? () => 1 : usualSize,
+    // A test of a Go or native server takes seconds, which the rest of a job would add to the time budget and to a failure's report.
+    seedsPerJob: isGo(subject) || subject.isNative ? () => 1 : usualSize,
     guide,
     async attempt(seeds) {
       const attempts = await (guide?.attempt(seeds) ?? request({ kind: 'attempt', seeds }));

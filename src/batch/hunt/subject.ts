@@ -46,6 +46,8 @@ export interface HuntSubject extends FixedParts {
   readonly workload?: string | undefined;
   /** The workloads to choose from. Default: those that the system declares. */
   readonly workloads?: readonly string[] | undefined;
+  /** Whether simulated nodes are native programs. A hunt detects that. */
+  readonly isNative?: boolean | undefined;
   /** The guarantee to check, which limits the choice of workloads. Default: what the system declares. */
   readonly consistencyModels?: readonly string[] | undefined;
   /** The fault kinds to choose from. Default: those that the system must tolerate, and those of `faultFiles`. */

@@ -17,10 +17,14 @@ type Response = HuntResponses[HuntJob['kind']];
 const subject = workerData as HuntSubject;
 const loaded = loadParts(subject);
 
+/** Nothing stops a native program from using an instruction that is not deterministic, perhaps only after some faults. */
+const verifiedEvery = 50;
+
 const testOf = ({ seed, spec }: Origin): TestSpec => spec ?? drawTest(subject, seed);
 
 async function attempt(origin: Origin): Promise<Attempt> {
-  const options = { features: origin.spec !== undefined };
+  const isVerified = subject.isNative === true && origin.seed % verifiedEvery === 0;
+  const options = { features: origin.spec !== undefined, isVerified };
   const { verdict, endNs, coverage, features } = await runSimulated(testOf(origin), options);
   return { seed: origin.seed, verdict, virtualSeconds: endNs / 1e9, coverage, features };
 }

@@ -29,7 +29,7 @@ export async function recordSimulated(run: RunInFolder): Promise<void> {
     onProgress: progressOn(run),
   });
   const { spec = run.spec, history, traceHash, build, removed = [] } = simulated;
-  const version = build?.version?.replace(/^v/, '');
+  const version = build?.version?.replace(/^v/, '') ?? simulated.version;
   writeHistory(join(folder, runFiles.history), history);
   writeEventLog(run, simulated);
   const byMs = (timeNs: number): number => Date.parse(startedAt) + Math.ceil(timeNs / 1e6);

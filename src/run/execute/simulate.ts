@@ -7,7 +7,7 @@ import type { History } from '#packages/core/history/operation';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import type { Feature } from '../../sim/feature.ts';
 import type { NodeEnd } from '../../sim/process.ts';
-import type { ModuleBuild } from '../../system-kind/simulated-system.ts';
+import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { ClusterSummary, InProcessOptions } from '../../system-kind/simulator.ts';
 import { type BuiltinObservers, systems } from '../../systems/index.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
@@ -50,6 +50,10 @@ export interface Simulated extends ClusterSummary {
   readonly brokenNodes: readonly NodeEnd[];
   /** Go servers: the module that ran. */
   readonly build?: ModuleBuild;
+  /** Installed servers: their version. */
+  readonly version?: string;
+  /** Native programs: the files and the CPU that the run depends on. */
+  readonly host?: HostInputs;
   /** The nodes that were not running at the end. */
   readonly down: readonly string[];
   /** With `settleMs`: the running nodes whose commit index still lagged. */

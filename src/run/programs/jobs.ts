@@ -7,7 +7,7 @@ import type { LoggedEvent } from '#reports/trace/event-log';
 import type { Feature } from '../../sim/feature.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import type { Removal } from '../../sim/runtime/fs/removals.ts';
-import type { ModuleBuild } from '../../system-kind/simulated-system.ts';
+import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import type { SentError } from '../execute/sent-error.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -35,6 +35,12 @@ export interface ProgramRun {
   readonly endNs: number;
   readonly traceHash: string;
   readonly build?: ModuleBuild;
+  /** Of an installed server. */
+  readonly version?: string;
+  /** If any native program ran. */
+  readonly host?: HostInputs;
+  /** Whether a node is a native program. */
+  readonly isNative: boolean;
   readonly counts: Readonly<Record<'messages' | 'bytes' | 'fsyncs' | 'events', number>>;
   readonly ends: readonly NodeEnd[];
   readonly down: readonly string[];

@@ -175,8 +175,13 @@ class ProgramTest {
 
 type StartSystem = Awaited<ReturnType<ProgramSimulator['load']>>;
 
+const noted = new Set<string>();
+
 /** Call it outside a run. The result is called in the harness process of a run. */
-async function loadTest(spec: TestSpec, print: JobHost['print']): Promise<StartSystem> {
+async function loadTest(
+  { spec, files, isTrial }: ProgramJob,
+  print: JobHost['print'],
+): Promise<StartSystem> {
   await loadParts(spec);
   const simulator = systems.get(spec.system)?.simulation;
   if (simulator?.runs !== 'in-worker') {
@@ -184,7 +189,11 @@ async function loadTest(spec: TestSpec, print: JobHost['print']): Promise<StartS
       `${spec.systemFile ?? 'the test'} does not define the program "${spec.system}"`,
     );
   }
-  const start = await simulator.load(spec.systemOptions, print);
+  const start = await simulator.load(spec.systemOptions, print, (text) => {
+    if (!(files || isTrial) || noted.has(text)) return;
+    noted.add(text);
+    print(`note: ${plainLines(text)}\n`);
+  });
   const [cwd, env] = [process.cwd(), { ...process.env }];
   return (context) => {
     const { simulation } = context;
@@ -217,6 +226,9 @@ function summary(
     endNs: timeline.nowNs() - test.originNs,
     traceHash: hash.digest(),
     counts: { ...system.traffic(), fsyncs, events: timeline.events },
+    isNative: system.nodes.some(({ machine }) => simulation.nativeMachines.has(machine)),
+    ...(system.build && { build: system.build }),
+    ...(system.version && { version: system.version }),
     ends: test.ends,
     removed: test.removed,
     assertions: [...simulation.assertions.values()].map((one) => ({
@@ -240,7 +252,7 @@ function supportedWorkloads({ system: name }: TestSpec, system: SimulatedSystem)
 }
 
 export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
-  const startSystem = await loadTest(job.spec, host.print);
+  const startSystem = await loadTest(job, host.print);
   const { seed, sim = defaultSimOptions, time, recoveryTimeoutMs } = job.spec;
   let logged: LoggedEvent[] = [];
   const log = (event: LoggedEvent): void => {
@@ -286,7 +298,6 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     events,
     logs: logsOf(system, (log) => log.text()),
     ...(features && { features }),
-    ...(system.build && { build: system.build }),
     ...(job.isTrial && supportedWorkloads(job.spec, system)),
   };
 }

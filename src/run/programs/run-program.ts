@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Interrupted, Undecided } from '#packages/core/errors';
 import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
+import { hostDifferences } from './host-differences.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { type Observers, SimWorker, type WorkerOptions } from './worker.ts';
 
@@ -95,8 +96,23 @@ export async function runProgramTwice(
     lastVerified = { spec: structuredClone(job.spec), traceHash: run.traceHash };
     return run;
   }
-  throw new Undecided(
-    `two simulations of seed ${job.spec.seed} differ, so ${job.spec.system} depends on something that is not simulated.\n` +
-      `${firstDifference(run, again)}\nnext: run it with --world real`,
-  );
+  throw notDeterministic(job.spec, describeDifference(run, again));
 }
+
+function describeDifference(a: ProgramRun, b: ProgramRun): string {
+  const inputs = hostDifferences(a.host, b.host);
+  if (inputs.length > 0) return ['Their inputs differ:', ...inputs].join('\n  ');
+  const causes = a.host
+    ? '\nA native program may use the instruction rdrand or rdseed, or read a host directory that changes.'
+    : '';
+  return `${firstDifference(a, b)}${causes}`;
+}
+
+export const notDeterministic = (
+  { seed, system }: ProgramJob['spec'],
+  evidence: string,
+): Undecided =>
+  new Undecided(
+    `two simulations of seed ${seed} differ, so ${system} depends on something that is not simulated.\n` +
+      `${evidence}\nnext: run it with --world real`,
+  );

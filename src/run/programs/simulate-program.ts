@@ -1,9 +1,12 @@
 /** `simulate` for users' programs. */
 
 import { judgeAssertions } from '#checkers/assertions';
-import { systems } from '../../systems/index.ts';
+import { simulatesBuild } from '../../adapter/go/server.ts';
+import type { Options } from '../../adapter/system.ts';
+import { adapterOf, systems } from '../../systems/index.ts';
 import type { Simulated, SimulateOptions } from '../execute/simulate.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import type { ProgramRun } from './jobs.ts';
 import { runProgram, runProgramTwice } from './run-program.ts';
 
 export async function simulateProgram(
@@ -16,6 +19,7 @@ export async function simulateProgram(
     counts,
     assertions,
     workloads: _,
+    isNative: _isNative,
     ...run
   } = await (isVerified ? runProgramTwice : runProgram)(job, options);
   return {
@@ -25,6 +29,18 @@ export async function simulateProgram(
     behind: [],
     owing: [],
   };
+}
+
+/** What only a running system can tell. Starts the cluster of this test once, unless its adapter ships. */
+export async function simulatedTrial(
+  spec: TestSpec,
+): Promise<Pick<ProgramRun, 'workloads' | 'isNative'>> {
+  const adapter = adapterOf(spec.system);
+  if (adapter !== undefined && systems.get(spec.system)?.file === undefined) {
+    return { isNative: !simulatesBuild(adapter, spec.systemOptions as Options) };
+  }
+  const { workloads, isNative } = await runProgram({ spec, stopsAtCrash: true, isTrial: true });
+  return { isNative, ...(workloads && { workloads }) };
 }
 
 /** The workloads that the clients of a user's adapter support; undefined for other systems, which declare them. Starts the cluster of this test once. */

@@ -3,10 +3,11 @@
 import { plural } from '#reports/kit/text';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { isSameFailure, type Verdict, withoutNumbers } from '../../../run/analyze/verdict.ts';
+import { hostDifferences } from '../../../run/programs/host-differences.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { type RealOptions, type RealOutcome, runReal } from '../run-real.ts';
-import { runSimulated } from '../run-simulated.ts';
+import { recordSimulated, runSimulated } from '../run-simulated.ts';
 import { type Outcome, repeated, reproduce } from '../runner.ts';
 import { variationOf } from '../shrink/variations.ts';
 import { pinnedSpec, type Repro } from './repro.ts';
@@ -17,6 +18,8 @@ export type Replayed = {
   readonly traceHash: string;
   /** For a Go server: the module that ran. */
   readonly build?: Repro['build'];
+  /** For a native program: the files and CPU features that differ from the recorded ones. */
+  readonly differences?: readonly string[];
   /** How many variations were run; omitted if the stored test needed none. */
   readonly variations?: number;
   /** The variation that failed. */
@@ -36,6 +39,8 @@ export interface ReplayOptions {
   readonly variations?: number;
   /** Aborting ends the variations early. */
   readonly signal?: AbortSignal;
+  /** Receives `differences` before the variations, if there are any. */
+  readonly onDifferences?: (differences: readonly string[]) => void;
   readonly onVariation?: (number: number, of: number) => void;
 }
 
@@ -46,8 +51,13 @@ export interface ReplayOptions {
  */
 export async function replayRepro(repro: Repro, options: ReplayOptions = {}): Promise<Replayed> {
   const outcome = await runSimulated(repro.spec, { hash: true });
-  const { build } = outcome;
-  return { ...(await compared(repro, outcome, options)), ...(build && { build }) };
+  const { build, host, traceHash } = outcome;
+  const differences = repro.host && host && hostDifferences(repro.host, host);
+  if (differences?.length) options.onDifferences?.(differences);
+  // Nothing explains the change, so check that the program is deterministic.
+  if (differences?.length === 0 && traceHash !== repro.traceHash) await recordSimulated(repro.spec);
+  const replayed = await compared(repro, outcome, options);
+  return { ...replayed, ...(build && { build }), ...(differences && { differences }) };
 }
 
 async function compared(
@@ -85,6 +95,9 @@ async function compared(
 export function describeReplay(replayed: Replayed, repro: Repro): string {
   const [before, now] = [repro.build, replayed.build];
   const outcome = describeOutcome(replayed, repro);
+  if (replayed.differences?.length === 0 && replayed.traceHash !== repro.traceHash) {
+    return `${outcome} The program's files and the CPU are the same; the adapter, Dissent or a directory that it lists may differ.`;
+  }
   if (before === undefined || now === undefined || before.hash === now.hash) return outcome;
   return `${outcome} It was found with module ${before.hash} (${before.toolchain}); this is ${now.hash} (${now.toolchain}).`;
 }
@@ -96,8 +109,9 @@ function describeOutcome(replayed: Replayed, { failure }: Repro): string {
     return `Same outcome, same events (trace hash ${traceHash}): ${recorded}.`;
   }
   if (replayed.kind === 'same-failure') {
+    const what = replayed.differences === undefined ? 'the code' : 'an input';
     return variations === undefined
-      ? `Same outcome, different events (trace hash ${traceHash}): the code has changed since this was found.`
+      ? `Same outcome, different events (trace hash ${traceHash}): ${what} has changed since this was found.`
       : `Same outcome in variation ${variations}: ${recorded}. The stored test now has a different execution and passes, but its bug is still there.`;
   }
   const tried = plural(variations ?? 0, 'variation');

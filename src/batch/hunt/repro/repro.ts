@@ -11,6 +11,7 @@ import { shellWord } from '#packages/core/shell-word';
 import { versionOption } from '../../../adapter/go/source.ts';
 import { readDocument } from '../../../run/folder/document.ts';
 import { withOwnFiles } from '../../../run/folder/folder.ts';
+import { notDeterministic } from '../../../run/programs/run-program.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
 import { describeIssues, outlineOf, specSchema } from '../../../run/spec/spec.ts';
 import type { Run } from '../runner.ts';
@@ -28,9 +29,16 @@ const wholeReproSchema = z.strictObject({
   }),
   /** Simulated repros only: the hash of all events of the failing run. */
   traceHash: z.string().optional(),
-  /** Simulated Go servers only: the WebAssembly module that failed. */
+  /** Simulated Go servers only: the build that failed. */
   build: z
     .strictObject({ hash: z.string(), toolchain: z.string(), version: z.string().optional() })
+    .optional(),
+  /** Simulated native programs only: the hashes of the host's files that they read, and the CPU that they saw. */
+  host: z
+    .strictObject({
+      files: z.record(z.string(), z.string()),
+      cpu: z.strictObject({ model: z.string(), features: z.string() }),
+    })
     .optional(),
   /** Real repros only: how often the final test was repeated, and how many of those runs failed in the same way. */
   again: z
@@ -81,8 +89,9 @@ export const originOf = (run: Run): Repro['origin'] => ({
 /** The repro of a failed run. */
 export function reproOf(run: Run, origin: Repro['origin']): Repro {
   const { spec, outcome } = run;
-  const { verdict, traceHash, build } = outcome;
+  const { verdict, traceHash, build, host } = outcome;
   if (verdict.kind !== 'failed') {
+    if (host !== undefined) throw notDeterministic(spec, 'One failed, and the other did not.');
     throw new Error(`a failing test passes when it is run again: ${JSON.stringify(spec)}`);
   }
   const { by, name, explanation } = verdict;
@@ -92,6 +101,7 @@ export function reproOf(run: Run, origin: Repro['origin']): Repro {
     failure: { by, name, explanation },
     ...(traceHash === undefined ? { again: { runs: 1, failed: 1 } } : { traceHash }),
     ...(build && { build }),
+    ...(host && { host }),
     operations: operationsIn(run),
     origin,
   };

@@ -3,6 +3,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { FoundBy } from '../../../run/analyze/verdict.ts';
 import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
+import { notDeterministic } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Repro } from '../repro/repro.ts';
 import {
@@ -72,19 +73,21 @@ export async function shrinkSeed(
   seed: number,
   budgetMs: number,
 ): Promise<ShrunkSeed> {
-  return shrinkTest(drawTest(subject, seed), seed, budgetMs);
+  const passes = () => new BadInput(`seed ${seed} of ${subject.system} does not fail`);
+  return shrinkTest(drawTest(subject, seed), seed, budgetMs, passes);
 }
 
-/** The same for a given test. `seed` is the hunt's: a mutant has the seed of the test that it was derived from. */
+/** The same for a test that has failed. `seed` is the hunt's: a mutant has the seed of the test that it was derived from. */
 export async function shrinkTest(
   spec: TestSpec,
   seed: number,
   budgetMs: number,
+  passes = (): Error => notDeterministic(spec, 'One failed, and the other did not.'),
 ): Promise<ShrunkSeed> {
   const startedMs = performance.now();
   const outcome = await runSimulated(spec);
   const { verdict } = outcome;
-  if (verdict.kind !== 'failed') throw new BadInput(`seed ${seed} of ${spec.system} does not fail`);
+  if (verdict.kind !== 'failed') throw passes();
   const candidates = candidatesOf(spec.system, outcome, verdict.by);
   const repro = await shrinkFailure({ spec, outcome }, candidates, { budgetMs });
   const seconds = (performance.now() - startedMs) / 1000;
