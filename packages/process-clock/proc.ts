@@ -9,7 +9,7 @@ export const hasProc = existsSync('/proc/self/stat');
  * The fields of a stat file from the third on. The second is a name in parentheses, which may
  * itself contain parentheses.
  */
-function statFields(path: string): readonly string[] | undefined {
+export function statFields(path: string): readonly string[] | undefined {
   try {
     const text = readFileSync(path, 'utf8');
     return text.slice(text.lastIndexOf(')') + 2).split(' ');

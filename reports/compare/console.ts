@@ -22,6 +22,7 @@ import {
   notCompared,
   otherDifferences,
   overall,
+  unmeasuredNote,
 } from './text.ts';
 import type { Overview } from './types.ts';
 
@@ -63,8 +64,8 @@ function costTable(overview: Overview): string[][] {
   const { systems, table } = overview;
   const rows = costRows(table);
   return [
-    ['', ...rows.map((row) => costName(row, overview))],
-    ...systems.map((system) => [system, ...rows.map((row) => cell(row, system))]),
+    ['whole run', ...systems],
+    ...rows.map((row) => [costName(row, overview), ...systems.map((system) => cell(row, system))]),
   ];
 }
 
@@ -84,6 +85,7 @@ export function compareSummary(comparison: CompareSummary): string {
     ),
     '',
     ...notCompared(table),
+    ...unmeasuredNote(table),
     `${intervalNote} * Significantly better.`,
     ...thresholdNote(comparison.outageThreshold),
     ...timeoutsInWords(comparison.timeouts),

@@ -19,6 +19,7 @@ import {
   mainRows,
   notCompared,
   otherDifferences,
+  unmeasuredNote,
 } from './text.ts';
 import type { CompareReportData } from './types.ts';
 
@@ -99,6 +100,7 @@ export function compareMarkdown(data: CompareReportData): string {
         md(describeDifference(row)),
       ]),
     ),
+    ...unmeasuredNote(data.table),
     `${intervalNote} ${errorNote} ${md(capital(data.network))}.`,
     ...thresholdNote(data.outageThreshold).map(md),
     ...timeoutsInWords(data.timeouts).map(md),

@@ -7,7 +7,7 @@ import {
   headlineMetrics,
   type Spread,
 } from '#packages/core/metrics/compare';
-import { type EpisodeMetric, wholeRun } from '#packages/core/metrics/episodes';
+import { type EpisodeMetric, resourceMetrics, wholeRun } from '#packages/core/metrics/episodes';
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { accessMetrics } from '#packages/core/metrics/ranking';
 import { fewestRounds } from '#packages/core/metrics/significance';
@@ -100,16 +100,29 @@ export const latencyRows = (
   ).map((metric) => siblingRow(table, row, metric));
 
 /** The headline metrics of the whole run that were measured. */
-function headlineRows(table: readonly TitledMetric[]): TitledMetric[] {
+function headlineRows(
+  table: readonly TitledMetric[],
+  metrics: readonly EpisodeMetric[] = headlineMetrics,
+): TitledMetric[] {
   const whole = mainRows(table).find(({ fault }) => fault === wholeRun);
   return whole === undefined
     ? []
-    : headlineMetrics.flatMap((metric) => siblingRow(table, whole, metric) ?? []);
+    : metrics.flatMap((metric) => siblingRow(table, whole, metric) ?? []);
 }
 
-/** Throughput, and the cost per operation as far as the systems report it. */
+/** Throughput, and the cost per operation as far as it was measured. */
 export const costRows = (table: readonly TitledMetric[]): TitledMetric[] =>
-  headlineRows(table).filter(({ metric }) => !metric.startsWith('latency'));
+  headlineRows(table, [...new Set([...headlineMetrics, ...resourceMetrics])]).filter(
+    ({ metric }) => !metric.startsWith('latency'),
+  );
+
+/** A sentence that names the resources that were measured for no system, if any. */
+export function unmeasuredNote(table: readonly TitledMetric[]): string[] {
+  const missing = (['cpuMsPerOp', 'peakMemoryBytes', 'diskBytesPerOp', 'bytesPerOp'] as const)
+    .filter((metric) => !table.some((row) => row.metric === metric))
+    .map((metric) => metricWords[metric].name);
+  return missing.length === 0 ? [] : [`Not measured: ${listed(missing)}.`];
+}
 
 /**
  * The heading of a row of `costRows`. Throughput at a fixed rate is no measure of capacity, so that

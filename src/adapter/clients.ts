@@ -40,8 +40,13 @@ async function onEmptyStore(target: Target): Promise<AdapterSession<Call>> {
 
 export async function openClients(
   cluster: ProxiedCluster,
-  target: Target & { readonly context: StartContext<unknown> },
+  proxied: Target & { readonly context: StartContext<unknown> },
 ): Promise<Clients> {
+  // The check of lost responses needs the proxies, so clients bypass them only afterwards.
+  let isDirect = false;
+  const address: Target['address'] = (node) =>
+    isDirect ? proxied.at(node).listen.client : proxied.address(node);
+  const target = { ...proxied, address };
   const { system, context } = target;
   const original = unwatched(system);
   const { clients = {}, clientProgram: program } = original;
@@ -63,5 +68,6 @@ export async function openClients(
     context.workload === undefined
       ? await verified(await open(undefined, onEmptyStore), original, target, cluster)
       : await session(context.workload);
+  isDirect = context.bypassProxies === true;
   return { ...opened, session };
 }

@@ -57,6 +57,7 @@ export interface UserProgramOptions {
   readonly faultyDisks: boolean;
   readonly faultyClocks?: boolean | undefined;
   readonly network?: NetworkKind | undefined;
+  readonly bypassProxies?: boolean | undefined;
   readonly onHarnessFailure: (reason: string) => void;
 }
 
@@ -399,7 +400,8 @@ class Nodes implements UserProgram, OperatorHooks {
 
   /** What has to be relayed to reach the proxies. Nodes in namespaces reach each other directly. */
   get #relayed(): Pick<System, 'addresses' | 'peerPorts'> {
-    return this.#options.network === 'namespaces' ? {} : this.#options.system;
+    const { network, bypassProxies, system } = this.#options;
+    return network === 'namespaces' || bypassProxies ? {} : system;
   }
 
   #pollsOf(node: string): Polls {

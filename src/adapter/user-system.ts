@@ -42,6 +42,7 @@ const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
     network: context.network,
     diskProfile: context.diskProfile,
     shapedLinks: context.shapedLinks,
+    bypassProxies: context.bypassProxies,
     signal: context.signal,
     onHarnessFailure: context.onHarnessFailure,
     onUnexpectedExit: (exit) =>
@@ -148,6 +149,7 @@ async function start(
   return {
     ...session,
     world: cluster,
+    usage: cluster.usage,
     verifyLinks,
     silentNodes,
     linkTraffic: () => bytesCarried(cluster.evidence),

@@ -319,6 +319,7 @@ async function start(
     toxiproxy: context.toxiproxy,
     network: context.network,
     shapedLinks: context.shapedLinks,
+    bypassProxies: context.bypassProxies,
     ...(context.hosts === undefined ? {} : { hosts: context.hosts }),
     signal: context.signal,
     onHarnessFailure: context.onHarnessFailure,
@@ -327,15 +328,18 @@ async function start(
         ? context.onNodeExit(exit.node, exitText(exit))
         : context.onNodeExit(exit.node, exit.expected.line, exit.expected.kind),
   });
+  const addressOf = (node: string) =>
+    context.bypassProxies ? cluster.directAddress(node) : cluster.clientAddress(node);
   return {
     world: cluster,
+    usage: cluster.usage,
     connect(node) {
       const machine = own && { queries: own.machine.queries };
       const ofClients = keys?.get(clientsKey);
       if (agreeing === undefined || ofClients === undefined) {
-        return connect({ ...cluster.clientAddress(node), ...machine });
+        return connect({ ...addressOf(node), ...machine });
       }
-      const addresses = context.nodes.map((one) => cluster.clientAddress(one));
+      const addresses = context.nodes.map(addressOf);
       return connectToAll({ addresses, agreeing, keys: ofClients, ...machine });
     },
     linkTraffic: () => bytesCarried(cluster.evidence),

@@ -6,13 +6,14 @@ import { basename, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
 import { HarnessFailure } from '#packages/core/errors';
-import { eventually } from '#packages/process-clock/proc';
+import { eventually, hasProc } from '#packages/process-clock/proc';
 import { newMark, ProcessTree, rootAt } from '#packages/process-clock/tree';
 import { inContainer } from './container.ts';
 import { executableIn, isExecutable } from './executable.ts';
 import type { Guardian } from './guardian.ts';
 import { recordLogTimes } from './log-times.ts';
 import type { ExitStatus, NodeCommand, RunningProcess } from './machine.ts';
+import { processMeter } from './usage/process-meter.ts';
 
 /** Poll interval while waiting for the descendants of an exited program. */
 const orphanPollMs = 250;
@@ -85,6 +86,25 @@ function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipe
   }
 }
 
+/** Once a tree has been sampled, it is sampled again before it is killed. */
+function metered(tree: ProcessTree): Pick<RunningProcess, 'usage' | 'signal'> {
+  let sample: RunningProcess['usage'];
+  return {
+    usage() {
+      sample ??= processMeter(() => tree.members());
+      return sample();
+    },
+    signal(signal) {
+      if (signal === 'SIGKILL' && sample !== undefined) {
+        // Stopped first, so that the sample does not delay the fault.
+        tree.signal('SIGSTOP');
+        sample();
+      }
+      tree.signal(signal);
+    },
+  };
+}
+
 /** See `Machine.launch`. */
 export async function launch(
   node: string,
@@ -100,6 +120,7 @@ export async function launch(
     ended,
     closeStdin,
     signal: (signal) => tree.signal(signal),
+    ...(hasProc && command.container === undefined && metered(tree)),
     isSeen: (state, withinMs) =>
       eventually(() => (state === 'stopped' ? tree.isStopped() : tree.isRunning()), withinMs),
     isEmpty: (withinMs) => eventually(() => tree.isEmpty(), withinMs),

@@ -12,6 +12,7 @@ import { launch } from './launch.ts';
 import { limits } from './limits.ts';
 import { type Sockets, socketsOf } from './network/direct-connections.ts';
 import { freePorts, type PortRange } from './ports.ts';
+import type { ProcessUsage } from './usage/process-meter.ts';
 
 export interface NodeCommand {
   readonly file: string;
@@ -36,6 +37,8 @@ export interface RunningProcess {
   readonly ended: Promise<ExitStatus>;
   /** How long a signal may take to show its effect, if that differs from the default. */
   readonly signalSeenMs?: number;
+  /** Its totals so far. Omitted in a container, on a remote host and without /proc. */
+  readonly usage?: () => ProcessUsage;
   closeStdin(): void;
   /** Reaches every descendant. Signals arrive in the order in which they were sent. */
   signal(signal: NodeJS.Signals): void;

@@ -5,6 +5,7 @@ import { crashExcerpt } from './last-words.ts';
 import { limits } from './limits.ts';
 import type { ExitStatus, Machine, NodeCommand, RunningProcess } from './machine.ts';
 import type { ProcessControl } from './owned-processes.ts';
+import { inSequence, type ProcessUsage } from './usage/process-meter.ts';
 
 export interface NodeExit {
   readonly node: string;
@@ -112,6 +113,8 @@ export class NodeProcess implements ProcessControl {
   #lastLaunched: RunningProcess | undefined;
   /** Settles when the time between SIGTERM and SIGKILL is over. */
   #grace: Promise<unknown> | undefined;
+  /** Of the programs before `#lastLaunched`. */
+  #earlierUsage: ProcessUsage | undefined;
 
   constructor(options: NodeProcessOptions) {
     this.#options = options;
@@ -120,6 +123,15 @@ export class NodeProcess implements ProcessControl {
   /** Whether the process exists and is not paused, as far as the harness knows. */
   get isRunning(): boolean {
     return this.#state.kind === 'running' && !this.#state.stopped;
+  }
+
+  get hasStarted(): boolean {
+    return this.#state.kind !== 'never-started';
+  }
+
+  /** The totals over all its starts; undefined if they cannot be measured. */
+  usage(): ProcessUsage | undefined {
+    return inSequence(this.#earlierUsage, this.#lastLaunched?.usage?.());
   }
 
   get hasCrashed(): boolean {
@@ -234,6 +246,8 @@ export class NodeProcess implements ProcessControl {
     throwIfClosing();
     const child = await machine.launch(node, how, logFile);
     this.#lastLaunched = child;
+    // Starts the meter, in case the node is killed before the next sample.
+    child.usage?.();
     this.#state = { kind: 'running', child, stopped: false, ready: false };
     void child.ended.then((ended) => this.#onExit(child, ended));
     if (this.#closing) await this.stop();
@@ -304,7 +318,9 @@ export class NodeProcess implements ProcessControl {
         `${this.#options.node} (pid ${child.pid}) was sent SIGKILL and is still there`,
       );
     }
-    if (this.#lastLaunched === child) this.#lastLaunched = undefined;
+    if (this.#lastLaunched !== child) return;
+    this.#earlierUsage = this.usage();
+    this.#lastLaunched = undefined;
   }
 
   async #explain(what: string): Promise<string> {

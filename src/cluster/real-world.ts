@@ -13,6 +13,7 @@ import type { Node, Operator, World } from '#nemesis/world/world';
 import type { Address } from '#packages/core/address';
 import { HarnessFailure } from '#packages/core/errors';
 import type { Configuration } from '#packages/core/members';
+import type { ClusterUsage } from '#packages/core/metrics/usage';
 import type { Roles } from '#packages/core/roles';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { type ClockKind, processClockSupport, type Support } from './clock-support.ts';
@@ -25,6 +26,7 @@ import { type NodeCommand, thisMachine } from './machine.ts';
 import { type Network, type NetworkOptions, startNetwork } from './network/network.ts';
 import { type NodeExit, NodeNotReady, type NodeProcess } from './node-process.ts';
 import type { ClusterPlan, NodePlan } from './plan.ts';
+import { accountsWrites, clusterUsage } from './usage/cluster-usage.ts';
 
 /** The minimal status that a node reports. */
 export interface NodeView {
@@ -175,6 +177,8 @@ export interface RealCluster<View extends NodeView = NodeView>
   readonly exits: readonly NodeExit[];
   /** Which Toxiproxy carries the links, for the report. */
   readonly proxy: string;
+  /** The resources that the nodes have used so far. */
+  readonly usage: () => Promise<ClusterUsage>;
   /** Restarts the crashed nodes that no fault keeps down. Throws NodeNotReady. */
   revive(): Promise<void>;
   /** Deletes what a node has on disk. Throws RangeError when it is running: kill it first. */
@@ -186,6 +190,7 @@ export interface RealCluster<View extends NodeView = NodeView>
 class Cluster<View extends NodeView> implements RealCluster<View> {
   readonly operator: Operator | undefined;
   readonly proxy: string;
+  readonly usage: RealCluster['usage'];
   readonly evidence: Network['evidence'];
   readonly cutPackets: Network['cutPackets'];
   readonly clientLine: Network['clientLine'];
@@ -212,6 +217,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
     readonly members: MembersInForce;
     readonly damaged: DamagedNodes;
     readonly network: Network;
+    readonly usage: RealCluster['usage'];
     readonly children: ReadonlyMap<Node, NodeProcess>;
     readonly processes: World['processes'];
     readonly clocks: World['clocks'];
@@ -224,6 +230,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
     this.#members = parts.members;
     this.#damaged = parts.damaged;
     this.proxy = parts.network.description;
+    this.usage = parts.usage;
     this.evidence = parts.network.evidence;
     this.cutPackets = parts.network.cutPackets;
     this.clientLine = parts.network.clientLine;
@@ -466,5 +473,7 @@ export async function startCluster<View extends NodeView>(
   starting.defer(() => all([...children.values()].map((child) => child.stop())));
   await startMembers(options, children, folders);
   const parts = { options, network, children, ...controls, exits, members: membership, damaged };
-  return new Cluster({ ...parts, owned: starting.move() });
+  const countsDisk = accountsWrites(folder) && !members.some((node) => folders?.folder(node));
+  const usage = () => clusterUsage(children, network, countsDisk);
+  return new Cluster({ ...parts, usage, owned: starting.move() });
 }

@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HarnessFailure } from '#packages/core/errors';
 import type { Machine } from './machine.ts';
+import { trackProxy } from './usage/harness.ts';
 
 export interface Sidecar extends AsyncDisposable {
   /** Resolves with the reason if the process exits unexpectedly. */
@@ -43,6 +44,7 @@ export async function startSidecar(
       `the relay between the nodes and their proxies did not start: ${await died}`,
     );
   }
+  const tracked = trackProxy(running.usage && running.pid);
   return {
     died: new Promise((resolve) => {
       void died.then((why) => {
@@ -51,6 +53,7 @@ export async function startSidecar(
     }),
     async [Symbol.asyncDispose]() {
       isStopped = true;
+      tracked[Symbol.dispose]();
       running.closeStdin();
       await running.ended;
     },

@@ -3,6 +3,7 @@
 import { Unavailable, type World } from '#nemesis/world/world';
 import type { Connection } from '#packages/core/client/connection';
 import { BadInput } from '#packages/core/errors';
+import { type ClusterUsage, withPeerBytes } from '#packages/core/metrics/usage';
 import { stream } from '#packages/core/random/random';
 import { plain } from '#reports/kit/text';
 import { ownedProcesses } from '../cluster/owned-processes.ts';
@@ -29,6 +30,7 @@ export interface Cluster extends AsyncDisposable {
   readonly world: World;
   connect(node: string): Connection<Body>;
   linkTraffic(): Promise<LinkTraffic>;
+  readonly usage: () => Promise<ClusterUsage>;
 }
 
 /** The timeout of `init`. */
@@ -113,8 +115,14 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
     world: worldOf(nodes, network, processes),
     connect,
     linkTraffic: async () => ({ unit: 'message', sent: new Map(network.sentMessages) }),
+    usage: async () => usageOf(processes, network),
     [Symbol.asyncDispose]: () => owned.disposeAsync(),
   };
+}
+
+function usageOf(processes: ReadonlyMap<string, MaelstromNode>, network: Network): ClusterUsage {
+  const nodes = [...processes].map(([node, child]) => [node, child.usage?.() ?? {}] as const);
+  return { nodes: withPeerBytes(nodes, network.sentBytes) };
 }
 
 function refusal(node: string, line: string, problem: string, advice: string): BadInput {
@@ -146,7 +154,7 @@ function receive(
     const advice = 'A node learns its own name and those of its peers from the "init" message.';
     return onBadLine(refusal(node, line, problem, advice));
   }
-  network.send(message, node);
+  network.send(message, node, Buffer.byteLength(line) + 1);
 }
 
 async function init(

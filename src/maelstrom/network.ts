@@ -54,6 +54,7 @@ export class Network {
   readonly #isJournaled: boolean;
   /** By link, such as `n1->n2`. */
   readonly sentMessages = new Map<string, number>();
+  readonly sentBytes = new Map<string, number>();
   readonly #nodes: ReadonlySet<string>;
   readonly #receivers = new Map<string, Receive>();
   readonly #wants = new Claims<Want>();
@@ -91,7 +92,7 @@ export class Network {
    * `from` is the participant that wrote the message. A node may forward a request under its client's name: that counts as a client's
    * message, as in Maelstrom, but it crosses the link between the two nodes. Messages to clients that are gone are lost.
    */
-  send(message: Message, from = message.src): void {
+  send(message: Message, from = message.src, bytes = 0): void {
     const { dest } = message;
     this.#options.onSend?.(message);
     if (this.#isJournaled) this.journal.onSend(message, from, this.timers.nowNs());
@@ -102,6 +103,7 @@ export class Network {
     }
     const link = nameOf(from, dest);
     this.sentMessages.set(link, (this.sentMessages.get(link) ?? 0) + 1);
+    this.sentBytes.set(link, (this.sentBytes.get(link) ?? 0) + bytes);
     const delayMs = this.#delayMs(link);
     if (delayMs === 0) return this.#arrive(message, link);
     const cancel = this.timers.after(delayMs, () => {

@@ -10,6 +10,7 @@ import { crashExcerpt } from '../cluster/last-words.ts';
 import { launch } from '../cluster/launch.ts';
 import { limits } from '../cluster/limits.ts';
 import { lastLines, type RunningProcess } from '../cluster/machine.ts';
+import { accountsWrites } from '../cluster/usage/cluster-usage.ts';
 import { type MaelstromNode, type NodeEvents, type StartNode, stdoutReader } from './node.ts';
 import type { Message } from './protocol.ts';
 import { logFileOf } from './run-files.ts';
@@ -114,7 +115,9 @@ export const processesOf =
         });
       },
     });
+    const countsDisk = accountsWrites(folder);
     return Object.assign(new NodeProcess(node, running, streams, logFile, onExit), {
       unfinishedLine,
+      usage: () => ({ ...running.usage?.(), ...(!countsDisk && { diskBytes: undefined }) }),
     });
   };

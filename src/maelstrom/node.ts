@@ -1,6 +1,7 @@
 /** What a cluster needs of a node, whether it is a process or runs in virtual time. */
 
 import { splitLines } from '#packages/core/lines';
+import type { NodeUsage } from '#packages/core/metrics/usage';
 import type { ProcessControl } from '../cluster/owned-processes.ts';
 import type { Message } from './protocol.ts';
 
@@ -15,6 +16,7 @@ export interface MaelstromNode extends ProcessControl {
   deliver(message: Message): void;
   /** The beginning of what the node has written to stdout since its last newline. */
   unfinishedLine?(): string;
+  usage?(): NodeUsage;
   stop(): Promise<void>;
 }
 

@@ -97,6 +97,7 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     world: cluster.world,
     connect: (node) => cluster.connect(node),
     statuses: async () => [],
+    usage: cluster.usage,
     linkTraffic: () => cluster.linkTraffic(),
     traffic: () => ({ messages: stopped?.traffic.betweenNodes ?? 0, bytes: 0 }),
     writeFiles: (folder) => stopped && writeRunFiles(folder, context.nodes, stopped),

@@ -76,6 +76,8 @@ export const specSchema = z.strictObject({
   world: z.enum(['real', 'sim']),
   /** How the nodes of a real cluster are connected. If omitted, as the system prefers. */
   network: z.enum(networkKinds).optional(),
+  /** Whether a real run bypasses the proxies if it does not need them. If omitted, a closed loop does. */
+  bypassProxies: z.boolean().optional(),
   /** What a power loss keeps of an external system's files. If omitted, `ext4`. */
   diskProfile: z.enum(diskProfiles).optional(),
   /** The simulator's options. Ignored on real processes. */

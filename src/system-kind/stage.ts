@@ -3,6 +3,7 @@
 import type { Clock } from '#nemesis/schedule/clock';
 import type { WatchEvents } from '#nemesis/schedule/trigger';
 import type { Operation } from '#packages/core/history/operation';
+import type { HarnessUsage } from '#packages/core/metrics/usage';
 import type { Core, Stall } from './stall.ts';
 import type { RunningSystem } from './system.ts';
 import type { Timeline } from './timeline.ts';
@@ -20,6 +21,7 @@ export interface Stage {
     | 'startClients'
     | 'clientStartupMs'
     | 'linkTraffic'
+    | 'usage'
   > & {
     /** The number of client requests that each node has left without a response, if they are counted. */
     readonly owing?: ReadonlyMap<string, number>;
@@ -32,6 +34,8 @@ export interface Stage {
   readonly isWaitingCostly?: boolean;
   /** The time between two polls of the nodes' statuses, if it is not the usual one. */
   readonly sampleEveryMs?: number | undefined;
+  /** Only in real time. */
+  readonly harnessUsage?: () => HarnessUsage;
   /** The events that can trigger faults. */
   readonly watchEvents?: WatchEvents;
   /**

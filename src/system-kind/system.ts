@@ -7,6 +7,7 @@ import type { CutStyle, NodePart, World } from '#nemesis/world/world';
 import type { Call, Connection } from '#packages/core/client/connection';
 import type { BadInput, Undecided } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
+import type { ClusterUsage } from '#packages/core/metrics/usage';
 import type { NodeStatus } from '#packages/core/node-status';
 import type { OptionFlag } from '#packages/core/option-flag';
 import type { Roles } from '#packages/core/roles';
@@ -19,7 +20,8 @@ import type { Protocol } from './protocol.ts';
 import type { SimProgram } from './sim-program.ts';
 import type { Simulator } from './simulator.ts';
 
-export interface StartContext<Options> extends Pick<NetworkOptions, 'network' | 'shapedLinks'> {
+export interface StartContext<Options>
+  extends Pick<NetworkOptions, 'network' | 'shapedLinks' | 'bypassProxies'> {
   readonly nodes: readonly string[];
   /** The names of nodes that may join. Omitted if the system has no membership changes. */
   readonly spares?: readonly string[];
@@ -109,6 +111,8 @@ export interface RunningSystem extends Session {
   silentNodes?(): Promise<readonly string[]>;
   /** Undefined if the network does not count it. */
   linkTraffic?(): Promise<LinkTraffic | undefined>;
+  /** The resources that the nodes have used so far. Never rejects. */
+  usage?(): Promise<ClusterUsage>;
   /** Which Toxiproxy carries the links, for the report. */
   readonly proxy: string;
   /** The version of the installed server. */

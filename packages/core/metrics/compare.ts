@@ -86,6 +86,7 @@ export const headlineMetrics = [
   'messagesPerOp',
   'bytesPerOp',
   'fsyncsPerOp',
+  'cpuMsPerOp',
 ] as const satisfies EpisodeMetric[];
 
 /** The primary metric, for the whole run and for each fault. */

@@ -18,13 +18,25 @@ import { quantiles } from './latency.ts';
 import { leaderChanges } from './leaderships.ts';
 import { measuredAttempts } from './outage-threshold.ts';
 import { outcomeCodes } from './outcome-codes.ts';
-import { throughputIn } from './throughput.ts';
+import { successesIn, throughputIn } from './throughput.ts';
 import type { Availability, FaultImpact, Leadership } from './types.ts';
+import { resourcesIn, type UsageSample } from './usage.ts';
 import type { Span } from './waits.ts';
 import { measuredSpan, type Workload } from './warm-up.ts';
 
+/** What the nodes used in a whole run, all together and on the busiest one. */
+export const resourceMetrics = [
+  'cpuMsPerOp',
+  'peakMemoryBytes',
+  'diskBytesPerOp',
+  'busiestCpuMsPerOp',
+  'busiestPeakMemoryBytes',
+  'busiestDiskBytesPerOp',
+  'busiestBytesPerOp',
+] as const;
+
 /**
- * The compared metrics, in display order. Times are in ms, `availability` and `success...` are fractions, and the last three are per
+ * The compared metrics, in display order. Times are in ms, `availability` and `success...` are fractions, and `...PerOp` are per
  * successful operation.
  */
 export const episodeMetrics = [
@@ -55,6 +67,7 @@ export const episodeMetrics = [
   'messagesPerOp',
   'bytesPerOp',
   'fsyncsPerOp',
+  ...resourceMetrics,
 ] as const;
 export type EpisodeMetric = (typeof episodeMetrics)[number];
 
@@ -105,6 +118,7 @@ export interface EpisodeEvidence extends Workload {
   /** Start times of elections and pre-votes in ns, ascending. Default: `electionsNs`. */
   readonly campaignsNs?: readonly number[];
   readonly samples: readonly TimedCounters[];
+  readonly usage?: readonly UsageSample[];
   /** The cluster size. If omitted, roles are named after the scheduled targets. */
   readonly nodes?: number;
 }
@@ -214,6 +228,7 @@ function wholeEpisode(view: View, whole: Span): Episode {
       ...clientFigures(view, whole, uptime),
       ...latencies(view.attempts, { During: whole }),
       ...nodeFigures(view, whole),
+      ...resourceFigures(view, whole),
     },
     atLeast: {},
     ...lowerBoundsOf(uptime),
@@ -254,8 +269,9 @@ function latencies(attempts: Attempts, phases: Phases): EpisodeFigures {
 /** Elections, leader changes and cost per successful operation. */
 function nodeFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {
   const { electionsNs, leaderships } = evidence;
-  const { successNs } = attempts;
-  const okCount = firstAtLeast(successNs, span.toNs) - firstAtLeast(successNs, span.fromNs);
+  const okCount = successesIn(attempts, span);
+  const counted = costIn(evidence.samples, span, okCount);
+  const { total } = resourcesIn(evidence.usage ?? [], span, okCount) ?? {};
   // Without traces, leadership is unknown. A traced run has at least one election or leader.
   const traced = electionsNs.length + leaderships.length > 0;
   const changes = leaderChanges(leaderships).filter(({ startMs }) => within(startMs * 1e6, span));
@@ -264,7 +280,26 @@ function nodeFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {
     elections:
       electionsNs.length > 0 ? electionsNs.filter((timeNs) => within(timeNs, span)).length : null,
     leaderChanges: traced ? changes.length : null,
-    ...costIn(evidence.samples, span, okCount),
+    ...counted,
+    ...(total && {
+      // The network counts alike for every system, which their own counters do not.
+      bytesPerOp: total.peerBytesPerOp ?? counted.bytesPerOp,
+      cpuMsPerOp: total.cpuMsPerOp,
+    }),
+  };
+}
+
+function resourceFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {
+  const resources = resourcesIn(evidence.usage ?? [], span, successesIn(attempts, span));
+  if (resources === undefined) return {};
+  const { total, busiest } = resources;
+  return {
+    peakMemoryBytes: total.peakMemoryBytes,
+    diskBytesPerOp: total.diskBytesPerOp,
+    busiestCpuMsPerOp: busiest.cpuMsPerOp,
+    busiestPeakMemoryBytes: busiest.peakMemoryBytes,
+    busiestDiskBytesPerOp: busiest.diskBytesPerOp,
+    busiestBytesPerOp: busiest.peerBytesPerOp,
   };
 }
 

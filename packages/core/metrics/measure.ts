@@ -1,5 +1,6 @@
 /** Computes all metrics of a run. */
 
+import { withoutUndefined } from '../fields.ts';
 import type { History } from '../history/operation.ts';
 import { countOutcomes } from './attempts.ts';
 import { availability } from './availability.ts';
@@ -10,8 +11,15 @@ import { correctedLatencyByF, latencyByF, type Pace } from './latency.ts';
 import { campaignsOf, leaderFigures, type RoleEvent } from './leaderships.ts';
 import { measuredAttempts } from './outage-threshold.ts';
 import { killsIn, strikesOf } from './strikes.ts';
-import { throughputIn } from './throughput.ts';
+import { successesIn, throughputIn } from './throughput.ts';
 import type { Availability, FaultFigures, Leadership, Load, Quantiles } from './types.ts';
+import {
+  type HarnessLoad,
+  harnessLoadIn,
+  type Resources,
+  resourcesIn,
+  type UsageSample,
+} from './usage.ts';
 import { measuredSpan, type Workload } from './warm-up.ts';
 
 export interface Measured {
@@ -27,6 +35,8 @@ export interface Measured {
   /** Null if the nodes left no traces. */
   readonly leader: { readonly changes: number | null; readonly elections: number | null };
   readonly cost: Cost;
+  readonly resources?: Resources;
+  readonly harness?: HarnessLoad;
   readonly leaderships: readonly Leadership[];
 }
 
@@ -35,6 +45,7 @@ export interface Evidence extends Workload {
   /** From the nodes' traces; empty if there are none. */
   readonly roleEvents?: Iterable<RoleEvent>;
   readonly samples?: Iterable<CounterSample & Partial<CommitSample>>;
+  readonly usage?: readonly UsageSample[];
   /** Omitted if clients ran in a closed loop, without a target rate. */
   readonly pace?: Pace;
 }
@@ -70,6 +81,9 @@ export function measure(evidence: Evidence): Measured {
       timeNs === undefined || commitIndex === undefined ? [] : [{ timeNs, node, commitIndex }],
     ),
   });
+  const { usage = [] } = evidence;
+  const resources = resourcesIn(usage, span, successesIn(attempts, span));
+  const cost = costPerOp(samples, counts.ok);
   return {
     counts,
     refused,
@@ -89,7 +103,8 @@ export function measure(evidence: Evidence): Measured {
       ...impacts[i],
     })),
     leader: roleEvents.length === 0 ? { changes: null, elections: null } : leader,
-    cost: costPerOp(samples, counts.ok),
+    cost: { ...cost, bytesPerOp: resources?.total.peerBytesPerOp ?? cost.bytesPerOp },
+    ...withoutUndefined({ resources, harness: harnessLoadIn(usage, span) }),
     leaderships,
   };
 }

@@ -48,6 +48,13 @@ const success = (when: string, definition: string): MetricWords => ({
   better: 'higher',
 });
 
+const resource = (unit: Unit, name: string, definition: string): MetricWords => ({
+  name,
+  definition,
+  unit,
+  better: 'lower',
+});
+
 const before =
   'and completed between the healing of the previous fault (or the start) and this one';
 const during = 'while the fault was in effect';
@@ -122,6 +129,37 @@ export const metricWords: Readonly<Record<EpisodeMetric, MetricWords>> = {
     'fsyncs per operation',
     'Calls to fsync on all nodes per successful operation.',
   ),
+  cpuMsPerOp: resource(
+    'ms',
+    'CPU time per operation',
+    'User and system time of all nodes and their child processes, per successful operation.',
+  ),
+  peakMemoryBytes: resource('bytes', 'peak memory', "The sum of each node's peak resident memory."),
+  diskBytesPerOp: resource(
+    'bytes',
+    'disk writes per operation',
+    'Bytes that all nodes wrote to disk per successful operation.',
+  ),
+  busiestCpuMsPerOp: resource(
+    'ms',
+    'CPU time per operation, busiest node',
+    'The most CPU time that one node used, per successful operation of the cluster.',
+  ),
+  busiestPeakMemoryBytes: resource(
+    'bytes',
+    'peak memory, busiest node',
+    'The highest peak resident memory of one node.',
+  ),
+  busiestDiskBytesPerOp: resource(
+    'bytes',
+    'disk writes per operation, busiest node',
+    'The most bytes that one node wrote to disk, per successful operation of the cluster.',
+  ),
+  busiestBytesPerOp: resource(
+    'bytes',
+    'bytes per operation, busiest node',
+    'The most bytes that one node sent to the others, per successful operation of the cluster.',
+  ),
 };
 
 /** Three significant digits, without an exponent. Integers stay exact. */
@@ -147,6 +185,7 @@ export function inWords(metric: EpisodeMetric, value: number): string {
     case 'share':
       return percent(value);
     case 'bytes':
+      if (value >= 999_500) return `${significant(value / 1e6)} MB`;
       return value < 999.5 ? `${Math.round(value)} B` : `${significant(value / 1000)} kB`;
     case 'rate':
       return `${significant(value)}/s`;

@@ -51,3 +51,7 @@ export function throughput(attempts: Attempts, binMs: number, untilNs = Infinity
   }
   return { binMs, ...counts };
 }
+
+/** The number of operations that succeeded in the span. */
+export const successesIn = ({ successNs }: Attempts, { fromNs, toNs }: Span): number =>
+  firstAtLeast(successNs, toNs) - firstAtLeast(successNs, fromNs);

@@ -18,6 +18,7 @@ import {
   latencyRows,
   mainRows,
   notCompared,
+  unmeasuredNote,
 } from '../text.ts';
 import type { CompareReportData, TitledMetric } from '../types.ts';
 import { drawBar } from './bars.ts';
@@ -112,7 +113,7 @@ export function costTable(data: CompareReportData): HTMLElement {
       `${intervalNote.replace(' %', '\u00a0%')} `,
       h('b', { class: 'better' }, 'Highlighted'),
       ' values are significantly better.',
-      ...thresholdNote(data.outageThreshold).map((text) => ` ${text}`),
+      ...[...thresholdNote(data.outageThreshold), ...unmeasuredNote(all)].map((text) => ` ${text}`),
       silent.length === 0 ? null : ` No cost counters from ${silent.join(', ')}.`,
     ),
   );

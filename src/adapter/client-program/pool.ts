@@ -41,10 +41,13 @@ export class ProcessPool implements AsyncDisposable {
 
   /** Starts one process for each node. Rejects if one does not start, and when the signal is aborted. */
   async fill(nodes: readonly string[], signal: AbortSignal): Promise<void> {
-    using _ = addAbortListener(signal, () => {
-      for (const process of this.#all) this.#discard(process);
-    });
+    using _ = addAbortListener(signal, () => this.discardAll());
     await Promise.all(nodes.map(async (node) => this.release(node, await this.#start(node))));
+  }
+
+  discardAll(): void {
+    this.#idle.clear();
+    for (const process of this.#all) this.#discard(process);
   }
 
   release(node: string, process: ClientProcess): void {

@@ -42,7 +42,12 @@ export const isClient = (
 
 /** `open` is the session of the workload's native client, or without a workload that of the key-value client. It disposes of the launcher. */
 export async function programSession<Request>(
-  target: Target & { readonly context: { readonly signal: AbortSignal } },
+  target: Target & {
+    readonly context: {
+      readonly signal: AbortSignal;
+      readonly bypassProxies?: boolean | undefined;
+    };
+  },
   launcher: Launcher,
   program: ClientProgram,
   workload: NativeWorkload | undefined,
@@ -97,6 +102,8 @@ export async function programSession<Request>(
   return {
     ...session,
     async startClients(nodes) {
+      // The processes so far were given the addresses of the proxies.
+      if (context.bypassProxies) pool.discardAll();
       await warm(nodes);
       pool.beginWorkload();
     },

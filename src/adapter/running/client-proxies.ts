@@ -6,11 +6,13 @@ import type { Address } from '#packages/core/address';
 import { limits } from '../../cluster/limits.ts';
 import { type LineProxy, proxiedLines } from '../../cluster/network/lines.ts';
 import { clientsOver } from '../../cluster/network/links.ts';
+import { bypassedText } from '../../cluster/network/network.ts';
 import { createProxies } from '../../cluster/network/proxy-fleet.ts';
 import { toxiproxyOptions } from '../../cluster/network/proxy-layer.ts';
 import { reservePorts } from '../../cluster/ports.ts';
 import { startToxiproxy } from '../../cluster/toxiproxy/discover.ts';
 import { connectProxies } from '../../cluster/toxiproxy/proxies.ts';
+import { trackProxy } from '../../cluster/usage/harness.ts';
 import type { StartContext } from '../../system-kind/system.ts';
 
 export interface ClientProxies {
@@ -23,12 +25,21 @@ export interface ClientProxies {
 /** Everything is stopped with `owner`. */
 export async function startClientProxies(
   upstreams: readonly Address[],
-  { nodes, ports: range, folder, seed, toxiproxy, onHarnessFailure }: StartContext<unknown>,
+  {
+    nodes,
+    ports: range,
+    folder,
+    seed,
+    toxiproxy,
+    bypassProxies,
+    onHarnessFailure,
+  }: StartContext<unknown>,
   owner: AsyncDisposableStack,
 ): Promise<ClientProxies> {
   const [apiPort, ...ports] = owner.use(await reservePorts(1 + nodes.length, range)).ports;
   const options = { toxiproxy, folder, seed };
   const server = owner.use(await startToxiproxy(toxiproxyOptions(options, apiPort)));
+  if (!bypassProxies) owner.use(trackProxy(server.pid));
   void server.died.then(onHarnessFailure);
   const prefix = `dissent-${randomBytes(4).toString('hex')}`;
   const address = (node: string): Address => ({
@@ -46,6 +57,6 @@ export async function startClientProxies(
   const proxies = new Map(nodes.map((node) => [node, clientLine(node)]));
   const lines = proxiedLines(proxies, ['upstream', 'downstream'], seed);
   owner.defer(() => lines.stop());
-  const description = `${server.kind} ${server.version}`;
+  const description = bypassProxies ? bypassedText : `${server.kind} ${server.version}`;
   return { description, clients: clientsOver(lines), address, clientLine };
 }

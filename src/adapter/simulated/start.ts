@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
+import { withPeerBytes } from '#packages/core/metrics/usage';
 import { limits } from '../../cluster/limits.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { Session } from '../../system-kind/system.ts';
@@ -143,6 +144,12 @@ export async function startAdapter(
     hasLog: withLog.length === context.nodes.length,
     nodes: [...cluster.nodes.values()],
     linkTraffic: async () => ({ unit: 'byte', sent: simulation.network.sentBytes() }),
+    async usage() {
+      const disks = [...cluster.nodes].map(
+        ([node, { disk }]) => [node, { diskBytes: disk.writtenBytes }] as const,
+      );
+      return { nodes: withPeerBytes(disks, simulation.network.sentBytes()) };
+    },
     traffic: () => simulation.network.traffic,
     writeFiles(folder, originNs) {
       cluster.traces.write(folder, originNs);

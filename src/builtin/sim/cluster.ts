@@ -237,6 +237,10 @@ export class PortableCluster {
     return [...nodes.map((node) => node.describeWaiting()), ...memberSetsText(sets)];
   }
 
+  async usage() {
+    return { nodes: Object.fromEntries([...this.#nodes].map(([id, { usage }]) => [id, usage])) };
+  }
+
   async linkTraffic() {
     return { unit: 'message', sent: this.#network.sentMessages() } as const;
   }

@@ -135,6 +135,7 @@ export class SimNode implements SimProcess {
   #messagesSent = 0;
   #bytesSent = 0;
   #bytesPersisted = 0;
+  #earlierUsage = { peerBytes: 0, diskBytes: 0 };
   #fsyncsBefore = 0;
   #starting: PromiseWithResolvers<void> | undefined;
 
@@ -216,6 +217,12 @@ export class SimNode implements SimProcess {
     ];
     const what = waits.length === 0 ? 'is idle' : `waits for ${waits.join(', and for ')}`;
     return `${id} (${role}, term ${term}, commit index ${commitIndex}) ${what}`;
+  }
+
+  /** Over all its starts. */
+  get usage(): { readonly peerBytes: number; readonly diskBytes: number } {
+    const { peerBytes, diskBytes } = this.#earlierUsage;
+    return { peerBytes: peerBytes + this.#bytesSent, diskBytes: diskBytes + this.#bytesPersisted };
   }
 
   get incarnation(): number {
@@ -374,6 +381,7 @@ export class SimNode implements SimProcess {
       this.#incarnation = incarnation;
       this.#fsyncsBefore = this.disk.fsyncs;
       this.#messagesSent = 0;
+      this.#earlierUsage = this.usage;
       this.#bytesSent = 0;
       this.#bytesPersisted = 0;
       this.#traced = 0;

@@ -26,7 +26,7 @@ const textOf = ({ host, port }: Address): string => `${host}:${port}`;
 
 const portOf = (address: string): string => address.slice(address.lastIndexOf(':') + 1);
 
-function inodesOf(pid: number): readonly string[] {
+export function inodesOf(pid: number): readonly string[] {
   try {
     const folder = `/proc/${pid}/fd`;
     return readdirSync(folder).flatMap((fd) => {

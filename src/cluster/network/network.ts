@@ -17,6 +17,8 @@ export interface NetworkOptions {
   readonly network?: NetworkKind | undefined;
   /** False if no fault will delay, throttle or reset a link. Connections between namespaces then pass no proxy. */
   readonly shapedLinks?: boolean | undefined;
+  /** Nodes and clients dial nodes directly, so network faults are impossible. The client proxies still exist, to check adapters. */
+  readonly bypassProxies?: boolean | undefined;
   /** Default: any free ports. */
   readonly ports?: PortRange | undefined;
   /** URL of a running Toxiproxy, or which kind to start. */
@@ -43,11 +45,24 @@ export interface NetworkRequest extends NetworkOptions {
   readonly onHarnessFailure: (reason: string) => void;
 }
 
+/** The payload between nodes since the cluster started. */
+export interface PeerBytes {
+  /** By link. */
+  readonly sent: ReadonlyMap<string, number>;
+  /** On connections whose two nodes are unknown. */
+  readonly unattributed?: number;
+}
+
+/** How reports describe the proxies of a run that bypasses them. */
+export const bypassedText = 'bypassed (no network faults)';
+
 export interface Network extends Pick<World, 'links' | 'clients' | 'limitsEachConnection'> {
   readonly plan: ClusterPlan;
   /** What carries the links, for the report. */
   readonly description: string;
   readonly evidence: Evidence;
+  /** Undefined if it cannot be counted. */
+  readonly peerBytes: () => Promise<PeerBytes | undefined>;
   /** The proxy between clients and this node. Changes to it have to be undone before a fault acts on it. */
   readonly clientLine: (node: Node) => LineProxy;
   /**

@@ -8,11 +8,12 @@
 import { connectHosts, type RemoteMachine } from '../hosts/remote-machine.ts';
 import { orderedPairs } from '../plan.ts';
 import { linesBothWays } from './both-ways.ts';
+import { bypassedLinks } from './bypassed.ts';
 import { proxiedLines } from './lines.ts';
 import { linksOver } from './links.ts';
 import type { Network, NetworkRequest } from './network.ts';
 import { packetLinks, replaceable } from './packet-links.ts';
-import { provenLinks } from './proven-links.ts';
+import { bytesCarried, type Evidence, provenLinks } from './proven-links.ts';
 import { proxyEvidence } from './proxy-evidence.ts';
 import { startProxyLayer } from './proxy-layer.ts';
 
@@ -30,6 +31,21 @@ async function connectAll(
   return machines;
 }
 
+/** Inspecting the sockets is costly, so it happens once, when the workload has made the nodes connect. */
+const inspectedSample = 3;
+
+/** The proxies' counts, unless nodes also have connections past them. */
+function proxiedBytes(evidence: Evidence, mayBypass: boolean): Network['peerBytes'] {
+  let samples = 0;
+  let isComplete = true;
+  return async () => {
+    samples += 1;
+    if (mayBypass && samples === inspectedSample)
+      isComplete = (await evidence.direct()).length === 0;
+    return isComplete ? bytesCarried(evidence) : undefined;
+  };
+}
+
 export async function proxyNetwork(
   request: NetworkRequest,
   owner: AsyncDisposableStack,
@@ -40,9 +56,14 @@ export async function proxyNetwork(
   const layout = {
     machines: new Map(nodes.map((node, i) => [node, remotes[i] ?? here])),
     servers: new Map(remotes.map((remote) => [remote, remote.proxies])),
+    ...(request.bypassProxies === true && { isRouted: true as const }),
   };
   const layer = await startProxyLayer(request, layout, owner);
   const { plan, servers, clients, clientLine } = layer;
+  const description = [layer.description, ...hosts].join(', ');
+  if (request.bypassProxies === true) {
+    return { plan, description, clients, clientLine, ...bypassedLinks(request, plan, owner) };
+  }
   const proxies = layer.lines(plan.linkProxies);
   const lines = request.answersPeers
     ? linesBothWays(orderedPairs(nodes), proxies, seed, layer.prefix)
@@ -61,7 +82,8 @@ export async function proxyNetwork(
   const cutPackets = async () => replace(await packetLinks(new Map(filtered)));
   return {
     plan,
-    description: [layer.description, ...hosts].join(', '),
+    description,
+    peerBytes: proxiedBytes(evidence, request.mayBypassProxies),
     links,
     limitsEachConnection: !layer.isEmbedded && remotes.length === 0,
     clients,

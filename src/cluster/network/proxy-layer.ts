@@ -11,9 +11,10 @@ import { reservePorts } from '../ports.ts';
 import { startToxiproxy } from '../toxiproxy/discover.ts';
 import { connectProxies, type Proxies } from '../toxiproxy/proxies.ts';
 import type { ToxiproxyOptions } from '../toxiproxy/server.ts';
+import { trackProxy } from '../usage/harness.ts';
 import { type LineProxy, proxiedLines } from './lines.ts';
 import { clientsOver } from './links.ts';
-import type { Network, NetworkRequest } from './network.ts';
+import { bypassedText, type Network, type NetworkRequest } from './network.ts';
 import { createProxies, type ProxyFleet } from './proxy-fleet.ts';
 
 export interface Layout {
@@ -78,6 +79,8 @@ export async function startProxyLayer(
   await mkdir(request.folder, { recursive: true });
   const toxiproxy = owner.use(await startToxiproxy(toxiproxyOptions(request, apiPort)));
   if (toxiproxy.pid !== undefined) await guardian.guard(toxiproxy.pid);
+  if (!request.bypassProxies)
+    owner.use(trackProxy(layout.servers?.size ? undefined : toxiproxy.pid));
   void toxiproxy.died.then(request.onHarnessFailure);
   signal.throwIfAborted();
   const servers = new Map<Machine, Proxies>([
@@ -105,7 +108,7 @@ export async function startProxyLayer(
     isEmbedded: toxiproxy.version.includes('embedded'),
     servers,
     lines,
-    description: `${toxiproxy.kind} ${toxiproxy.version}`,
+    description: request.bypassProxies ? bypassedText : `${toxiproxy.kind} ${toxiproxy.version}`,
     clients: clientsOver(clients),
     clientLine: (node) => line(plan.clientProxies.get(node) ?? ''),
   };

@@ -32,12 +32,15 @@ import { type Nemesis, startNemesis } from './nemesis.ts';
 import { markPhase } from './phase-marks.ts';
 import { coreOf, findStall } from './progress.ts';
 import { startSampler } from './sampler.ts';
+import { startUsageSampler } from './usage-sampler.ts';
 
 export interface Observers {
   /** Receives the lines of the run's log. */
   readonly log?: ((line: string) => void) | undefined;
   /** Receives the nodes' periodic statuses as JSON lines. If omitted, they are not polled. Must not throw. */
   readonly onSamples?: ((lines: string) => void) | undefined;
+  /** The same for resource usage. */
+  readonly onUsage?: ((lines: string) => void) | undefined;
   readonly onProgress?: OnProgress | undefined;
   /** Receives the name of each phase after the last client operation. */
   readonly onPhase?: (phase: string) => void;
@@ -70,8 +73,10 @@ export interface Performed {
 export async function perform(run: Performance): Promise<Performed> {
   const { stage, recorder, control, onSamples } = run;
   const { world } = stage.system;
+  const usage = run.onUsage && startUsageSampler(stage, run.onUsage);
   const sampler =
-    onSamples && startSampler(stage.system, stage.clock, onSamples, stage.sampleEveryMs);
+    onSamples &&
+    startSampler(stage.system, stage.clock, onSamples, stage.sampleEveryMs, usage?.tick);
   const nemesis = startNemesis(run);
   let interpreted: Interpreted;
   try {
@@ -79,9 +84,12 @@ export async function perform(run: Performance): Promise<Performed> {
     const markMembers = memberMarks(recorder, stage);
     const traffic = trafficMeter(stage, control);
     let core: readonly string[] = [];
-    const generator = wholeRun(run, nemesis, () => {
-      core = stage.chooseCore?.() ?? [];
-      traffic.start();
+    const generator = wholeRun(run, nemesis, {
+      beforeHealing: () => usage?.sample(),
+      chooseCore() {
+        core = stage.chooseCore?.() ?? [];
+        traffic.start();
+      },
     });
     interpreted = await runClients(run, generator, {
       beforeEach: markMembers,
@@ -101,6 +109,7 @@ export async function perform(run: Performance): Promise<Performed> {
     nemesis.healNow();
     await nemesis.over;
     await sampler?.stop();
+    if (usage) await usage.flushed();
   }
   recordServedWhileDown(run);
   return { faults: await nemesis.over, ended: interpreted.ended };
@@ -139,11 +148,16 @@ function nodeOf({ spec, stage }: Performance, thread: number): string {
 }
 
 /** The generator of the whole run: the workload under faults, healing, a rest if the workload asks for one, and the final operations. */
-function wholeRun(run: Performance, nemesis: Nemesis, chooseCore: () => void): Generator {
+function wholeRun(
+  run: Performance,
+  nemesis: Nemesis,
+  { beforeHealing, chooseCore }: Readonly<Record<'beforeHealing' | 'chooseCore', () => void>>,
+): Generator {
   const { workload, recorder, stage } = run;
   const { timeline } = stage;
   const heal = (): Generator => {
     markPhase(recorder, timeline.nowNs(), 'heal');
+    beforeHealing();
     nemesis.healNow();
     return gate(nemesis.isHealed);
   };

@@ -29,6 +29,7 @@ export function startSampler(
   clock: Clock,
   append: (lines: string) => void,
   sampleEveryMs = usualEveryMs,
+  onTick?: () => void,
 ): Sampler {
   const ended = new AbortController();
   let leader: string | undefined;
@@ -48,6 +49,7 @@ export function startSampler(
   };
   const loop = (async () => {
     while (!ended.signal.aborted) {
+      onTick?.();
       await sample();
       await clock.sleepUntil(clock.nowNs() + sampleEveryMs * 1e6, ended.signal);
     }

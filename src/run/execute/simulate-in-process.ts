@@ -33,6 +33,8 @@ export async function simulateInProcess(
   const files = new BufferedFiles();
   const options = { ...given, ...(given.files && writingTo(given.files.folder, files, spec)) };
   const { log, onSamples, onProgress } = options;
+  const usageFile = given.files && join(given.files.folder, runFiles.usage);
+  const onUsage = usageFile ? (lines: string) => files.append(usageFile, lines) : undefined;
   const control = new RunControl(options.signal);
   const cluster = simulator.create(
     {
@@ -54,7 +56,7 @@ export async function simulateInProcess(
   const environment = { system: stage.system, control, open: () => stage };
   const limitMs = spec.time * 1000 + spec.recoveryTimeoutMs + overheadMs;
   const { history, faults, ended } = await timeline
-    .until(execute(spec, environment, { log, onSamples, onProgress }), limitMs * 1e6)
+    .until(execute(spec, environment, { log, onSamples, onUsage, onProgress }), limitMs * 1e6)
     .catch(failure);
   const { settleMs, idleMs }: SimulateOptions = ended === 'aborted' ? {} : options;
   const unsettled = await converge(cluster, spec, settleMs);

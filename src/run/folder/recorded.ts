@@ -29,6 +29,7 @@ import { parseJson, validated } from './document.ts';
 import { type RecordedTest, readTest } from './folder.ts';
 import { unstampedLogs } from './node-logs.ts';
 import { runFiles } from './run-files.ts';
+import { usageSchema } from './usage-file.ts';
 
 /** What a run folder holds. */
 export interface Recorded extends RecordedTest {
@@ -116,6 +117,7 @@ async function observed(recorded: Recorded) {
       timeNs: event.timeNs - circumstances.originNs,
     })),
     samples: await readSamples(folder),
+    usage: await readLines(join(folder, runFiles.usage), usageSchema, (sample) => sample),
     ...(isPaced(spec) && { pace: paceOfStagger(1000 / spec.rate) }),
   };
 }
@@ -139,21 +141,29 @@ export async function evidenceOf(recorded: Recorded): Promise<EpisodeEvidence> {
   };
 }
 
-async function readSamples(folder: string): Promise<TimedCounters[]> {
-  const file = join(folder, runFiles.samples);
-  const samples: TimedCounters[] = [];
+/** Empty if there is no such file. */
+async function readLines<Line, Kept>(
+  file: string,
+  schema: z.ZodType<Line>,
+  keep: (line: Line) => Kept,
+): Promise<Kept[]> {
+  const samples: Kept[] = [];
   if (!existsSync(file)) return samples;
   await forEachLine(file, ({ text, number, terminated }) => {
     // A last line without a line break was torn by a kill of the harness.
     if (!terminated) return;
     // A bad line is refused: metrics from half of the samples would be silently wrong.
     const place = `${file}:${number}`;
-    const { timeNs, status } = validated(sampleSchema, parseJson(text, place), place);
-    const { node, pid, counters, commitIndex } = status;
-    samples.push({ timeNs, node, pid, counters, ...withoutUndefined({ commitIndex }) });
+    samples.push(keep(validated(schema, parseJson(text, place), place)));
   });
   return samples;
 }
+
+const readSamples = (folder: string): Promise<TimedCounters[]> =>
+  readLines(join(folder, runFiles.samples), sampleSchema, ({ timeNs, status }) => {
+    const { node, pid, counters, commitIndex } = status;
+    return { timeNs, node, pid, counters, ...withoutUndefined({ commitIndex }) };
+  });
 
 /** The part of a `Sample` that the metrics need. */
 const sampleSchema = z.looseObject({

@@ -5,6 +5,7 @@ export const runFiles = {
   schedule: 'schedule.json',
   history: 'history.jsonl',
   samples: 'samples.jsonl',
+  usage: 'usage.jsonl',
   log: 'run.log',
   results: 'results.json',
   report: 'report.html',

@@ -63,6 +63,7 @@ function timelineFrom({ timeline }: Simulation, originNs: number): Timeline & Cl
 
 class ProgramTest {
   readonly samples: string[] = [];
+  readonly usage: string[] = [];
   readonly log: string[] = [];
   readonly features: ProgramFeatures | undefined;
   /** Time 0 of the history on the simulation's timeline. */
@@ -119,6 +120,7 @@ class ProgramTest {
       log: (line) => this.log.push(`${line}\n`),
       // Always, because status requests are part of the run.
       onSamples: (lines) => this.samples.push(lines),
+      onUsage: this.#job.files && ((lines) => this.usage.push(lines)),
       onProgress: this.#host.onProgress,
     });
   }
@@ -281,6 +283,7 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     writeWorkerFiles(job.files.folder, {
       logs: logsOf(system, (log) => log.stamped(test.originNs)),
       samples: test.samples,
+      usage: test.usage,
       log: test.log,
       assertions: run.assertions,
     });

@@ -9,6 +9,7 @@ interface Recording {
   /** By node. */
   readonly logs: ReadonlyMap<string, string>;
   readonly samples: readonly string[];
+  readonly usage: readonly string[];
   readonly log: readonly string[];
   readonly assertions: readonly PassedAssertion[];
 }
@@ -33,9 +34,10 @@ function writeAssertions(folder: string, assertions: readonly PassedAssertion[])
 
 export function writeWorkerFiles(
   folder: string,
-  { logs, samples, log, assertions }: Recording,
+  { logs, samples, usage, log, assertions }: Recording,
 ): void {
   writeFileSync(join(folder, runFiles.samples), samples.join(''));
+  writeFileSync(join(folder, runFiles.usage), usage.join(''));
   writeFileSync(join(folder, runFiles.log), log.join(''));
   writeAssertions(folder, assertions);
   for (const [node, text] of logs) {

@@ -72,6 +72,8 @@ export interface TestRequest {
   readonly world?: string;
   /** `proxies` or `namespaces`. If omitted, as the system prefers. */
   readonly network?: string;
+  /** Whether a real run without network faults bypasses the proxies. By default, a closed loop does. */
+  readonly bypassProxies?: boolean;
   /** What a power loss keeps of an external system's files; see docs/disks.md. Default: `ext4`. */
   readonly diskProfile?: DiskProfile;
   /** The simulator's options; see `simOptionsSchema`. */
@@ -309,6 +311,7 @@ const extrasOf = ({
   require = [],
   closedLoop = false,
   oddValues = false,
+  bypassProxies,
   firstNode = 1,
   outageThresholdMs,
 }: TestRequest) => ({
@@ -316,6 +319,7 @@ const extrasOf = ({
   ...(faultFiles.length > 0 ? { faultFiles: faultFiles.map(faultInTest) } : {}),
   ...(require.length > 0 ? { require } : {}),
   ...(closedLoop ? { closedLoop } : {}),
+  ...(bypassProxies === undefined ? {} : { bypassProxies }),
   ...(oddValues ? { oddValues } : {}),
   ...(outageThresholdMs === undefined ? {} : { outageThresholdMs }),
   ...(firstNode === 1 ? {} : { firstNode }),

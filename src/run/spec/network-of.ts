@@ -54,3 +54,14 @@ export const mayShapeLinks = ({ schedule }: TestSpec): boolean =>
     ({ fault: { kind } }) =>
       (faults.get(kind)?.group === 'links' && kind !== 'loss') || !shippedKinds.includes(kind),
   );
+
+/** Whether the test may need its links, or the proxies of its clients. */
+export const mayTouchLinks = ({ schedule }: TestSpec): boolean =>
+  schedule.some(({ fault: { kind } }) => {
+    const group = faults.get(kind)?.group;
+    return group === 'cuts' || group === 'links' || !shippedKinds.includes(kind);
+  });
+
+/** The proxies would limit the throughput that such a run measures. */
+export const bypassesProxies = (spec: TestSpec): boolean =>
+  (spec.bypassProxies ?? spec.closedLoop) === true && !mayTouchLinks(spec);

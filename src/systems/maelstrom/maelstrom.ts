@@ -122,6 +122,7 @@ async function start(context: StartContext<Options>): Promise<RunningSystem> {
     connect: (node) => cluster.connect(node),
     // They say nothing of themselves.
     statuses: async () => [],
+    usage: cluster.usage,
     linkTraffic: () => cluster.linkTraffic(),
     proxy: 'none: all messages pass the harness',
     [Symbol.asyncDispose]: () => owned.disposeAsync(),

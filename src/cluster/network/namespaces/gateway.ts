@@ -6,6 +6,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import type { Address } from '#packages/core/address';
 import { HarnessFailure } from '#packages/core/errors';
+import { trackProxy } from '../../usage/harness.ts';
 import type { GatewayRequest, Proxying } from './gateway-main.ts';
 import type { Route } from './rules.ts';
 import type { Namespace } from './spaces.ts';
@@ -29,6 +30,7 @@ export function startGateway(router: Namespace, onDied: (reason: string) => void
   // Node adds an exit listener for each server from which a connection is passed on: up to one per
   // published port.
   child.setMaxListeners(0);
+  const tracked = trackProxy(child.pid);
   let errors = '';
   let isStopping = false;
   child.stderr?.on('data', (data) => {
@@ -69,6 +71,7 @@ export function startGateway(router: Namespace, onDied: (reason: string) => void
     proxy: async (routes, seed) => (await send({ kind: 'proxy', routes, seed })) as Proxying,
     async [Symbol.asyncDispose]() {
       isStopping = true;
+      tracked[Symbol.dispose]();
       child.kill('SIGKILL');
       await ended;
     },

@@ -12,6 +12,7 @@ import { limits } from '../../limits.ts';
 import type { Machine } from '../../machine.ts';
 import { orderedPairs } from '../../plan.ts';
 import { connectProxies } from '../../toxiproxy/proxies.ts';
+import { startPoller } from '../../usage/poller.ts';
 import { linesBothWays } from '../both-ways.ts';
 import { linkName, linksOver } from '../links.ts';
 import type { Network, NetworkRequest } from '../network.ts';
@@ -27,7 +28,9 @@ import {
   baseRules,
   faultRules,
   liberalTracking,
+  listPayload,
   listTraffic,
+  payloadIn,
   portMap,
   type Route,
   redirectRules,
@@ -170,8 +173,10 @@ export async function namespaceNetwork(
     direct: async () => [],
     hint: 'Give each node the addresses in `peers`, and let it listen on the hosts in `listen`.',
   };
+  const payload = owner.use(startPoller(listPayload, { prefix: router.enter }));
   return {
     plan: layer.plan,
+    peerBytes: () => payload.poll().then((lines) => lines && { sent: payloadIn(lines) }),
     description: `${layer.description}, network namespaces`,
     links: request.mayBypassProxies ? provenLinks(faults, evidence) : faults,
     clients: layer.clients,

@@ -28,6 +28,9 @@ const chain = (name: string, hook: string, rules: readonly string[] = [], within
   ...rules.map((rule) => `add rule ${within} ${name} ${rule}`),
 ];
 
+/** With the IP header, and TCP's timestamp option. */
+const headerBytes = { tcp: 52, udp: 28 } as const;
+
 export function baseRules(routes: readonly Route[]): string {
   // Only payload counts: a node that keeps dialling a closed port exchanges packets too.
   const counting = [
@@ -44,6 +47,15 @@ export function baseRules(routes: readonly Route[]): string {
     ...chain('tcp_traffic', 'filter hook postrouting priority 220', [
       'meta l4proto != tcp accept',
       ...counting,
+    ]),
+    ...chain('payload', 'filter hook postrouting priority 230', [
+      `udp dport ${probePort} accept`,
+      ...routes.flatMap((route) =>
+        Object.entries(headerBytes).map(
+          ([protocol, bytes]) =>
+            `${between(route)} meta l4proto ${protocol} counter comment "${route.name} ${bytes}"`,
+        ),
+      ),
     ]),
   ];
   return `${lines.join('\n')}\n`;
@@ -127,4 +139,19 @@ export function trafficIn(listing: string, routes: readonly Route[]): ReadonlyMa
   const counters = listing.matchAll(/(ip saddr \S+ ip daddr \S+) counter packets \d+ bytes (\d+)/g);
   const bytes = new Map([...counters].map(([, pair, count]) => [pair, Number(count)]));
   return new Map(routes.map((route) => [route.name, bytes.get(between(route)) ?? 0]));
+}
+
+export const listPayload = `nft list chain ${table} payload`;
+
+/** Bytes without headers by link, from the lines of `listPayload`. */
+export function payloadIn(listing: readonly string[]): ReadonlyMap<string, number> {
+  const sent = new Map<string, number>();
+  for (const line of listing) {
+    const [, packets, bytes, link, header] =
+      /packets (\d+) bytes (\d+) comment "(\S+) (\d+)"/.exec(line) ?? [];
+    if (link === undefined) continue;
+    const payload = Math.max(0, Number(bytes) - Number(packets) * Number(header));
+    sent.set(link, (sent.get(link) ?? 0) + payload);
+  }
+  return sent;
 }

@@ -18,6 +18,8 @@ export interface Namespace {
   readonly pid: number;
   /** Runs a command in it as the user of the harness. The command keeps the process id. */
   wrap(command: readonly string[]): Command;
+  /** The prefix of a command that runs in it with the right to configure it. */
+  readonly enter: Command;
   /** Runs a shell script in it with the right to configure it. Throws HarnessFailure. */
   configure(script: string, input?: string): Promise<string>;
 }
@@ -111,18 +113,18 @@ async function hold(create: Command, owner: AsyncDisposableStack): Promise<Child
   return child;
 }
 
-function spaceOf({ pid = 0 }: ChildProcess, hasUserNamespace: boolean) {
+function spaceOf({ pid = 0 }: ChildProcess, hasUserNamespace: boolean): Namespace {
   const user = hasUserNamespace ? ['--user', '--preserve-credentials'] : [];
   const enter: Command = [pathOf('nsenter'), `--target=${pid}`, '--net', ...user, '--'];
   // Its administrator is user 0, as whom PostgreSQL and others refuse to run. A nested user namespace restores the real ids.
   const ids = [`--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
   const restore = hasUserNamespace ? [pathOf('unshare'), ...ids, '--'] : [];
-  const space: Namespace = {
+  return {
     pid,
+    enter,
     wrap: (command) => [...enter, ...restore, ...command],
     configure: (script, input) => run([...enter, 'sh', '-ec', script], input),
   };
-  return { ...space, enter };
 }
 
 const set = (name: string, value: number): string => `echo ${value} > /proc/sys/net/ipv4/${name}`;

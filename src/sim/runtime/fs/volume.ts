@@ -30,6 +30,7 @@ export class Volume implements ProcessDisk {
   /** Writable mappings, whose stores the volume learns of only when they are collected. */
   readonly mappings = new Set<{ collect(): unknown }>();
   fsyncs = 0;
+  writtenBytes = 0;
   powerLosses = 0;
   isDamaged = false;
   /** True time, as the machine's process has reached it. */
@@ -119,6 +120,7 @@ export class Volume implements ProcessDisk {
 
   write(file: File, offset: number, bytes: Uint8Array): void {
     this.#throwInjected('write', 'write');
+    this.writtenBytes += bytes.length;
     this.store(file, offset, bytes);
   }
 
