@@ -48,6 +48,8 @@ export function scheduleJsonSchema(faults: Faults = shipped): Record<string, unk
           ...property(entry, 'target'),
           description: 'a role, a node such as n2, or several: n1,n3',
         },
+        except: { ...property(entry, 'except'), description: 'a node that the fault spares' },
+        sequence: { ...property(entry, 'sequence'), description: 'a label that hunts set' },
         withLeader: {
           ...property(entry, 'withLeader'),
           description: `whether the leader is among them, with the targets ${countedRoles.join(', ')}`,

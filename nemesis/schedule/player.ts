@@ -135,8 +135,8 @@ function quorumMismatch(
 
 /** An entry that is due. */
 interface Triggered extends PlannedFault {
-  /** The target `trigger`. It need not be a member: it may be catching up in order to join, or have been removed. */
-  readonly triggeredAt?: Node;
+  /** Where its trigger fired. That node need not be a member: it may be catching up in order to join, or have been removed. */
+  readonly triggeredAt?: Node | undefined;
 }
 
 type Targeting = { readonly leader?: Node } & (
@@ -167,14 +167,16 @@ function resolveAndReserve(
   const shardOf = (node: Node): string | undefined => world.shardOf?.(node);
   const members = { nodes, leaders, shardOf, harms: before, roles };
   const found =
-    triggeredAt === undefined
+    triggeredAt === undefined || entry.target !== triggerTarget
       ? resolveTarget(entry.target, members, random, entry.withLeader)
       : ({ kind: 'resolved', nodes: [triggeredAt] } as const);
   const hit = found.kind === 'resolved' ? found.nodes : [];
   const [first] = [...primariesOf(members).filter((node) => hit.includes(node)), ...leaders];
   const leader = first === undefined ? {} : { leader: first };
   if (found.kind === 'skipped') return { ...leader, ...found };
-  const targets = found.nodes;
+  const spared = entry.except === triggerTarget ? triggeredAt : entry.except;
+  const targets = found.nodes.filter((node) => node !== spared);
+  if (targets.length === 0) return { ...leader, kind: 'skipped', reason: `it spares ${spared}` };
   const harms =
     fault.harms?.(parameters, { targets, nodes, random: randomFor(options, `fault/${index}`) }) ??
     [];
@@ -381,11 +383,6 @@ function sustain(during: During | undefined, { clock, signal }: Play): () => Pro
   };
 }
 
-function withTriggerNode(planned: PlannedFault, trigger: Occurrence | undefined): Triggered {
-  if (trigger === undefined || planned.entry.target !== triggerTarget) return planned;
-  return { ...planned, triggeredAt: trigger.node };
-}
-
 const neverFired = (reason: string): Awaited<ReturnType<typeof fire>> => ({
   fired: { resolved: [], outcome: { kind: 'skipped', reason } },
 });
@@ -420,7 +417,7 @@ async function playOne(planned: PlannedFault, index: number, options: Play): Pro
   const { fired, during } =
     awaited !== undefined && 'reason' in awaited
       ? neverFired(awaited.reason)
-      : await fire(withTriggerNode(planned, trigger), index, options);
+      : await fire({ ...planned, triggeredAt: trigger?.node }, index, options);
   const startNs = clock.nowNs();
   const end = sustain(during, options);
   // An aborted fault has no heal in the history, which would list its strikes.

@@ -51,6 +51,16 @@ const entryFields = z.strictObject({
   target: z.string().regex(new RegExp(`^(${targetPattern}|${triggerTarget})$`), allowedTargets),
   /** For `countedRoles`: whether the leader is included. By default, that is random at injection. */
   withLeader: z.boolean().optional(),
+  /** A node that the fault spares even if the target includes it. */
+  except: z
+    .string()
+    .regex(
+      new RegExp(`^(n\\d+|${triggerTarget})$`),
+      `allowed: a node name such as n2, or ${triggerTarget}`,
+    )
+    .optional(),
+  /** The fault sequence of a hunt that the entry belongs to. It has no effect on the run. */
+  sequence: z.string().optional(),
 });
 
 export const entrySchema = entryFields
@@ -61,6 +71,10 @@ export const entrySchema = entryFields
   .refine(({ target, on }) => target !== triggerTarget || on !== undefined, {
     path: ['target'],
     message: 'only an entry with "on" has a trigger to target',
+  })
+  .refine(({ except, on }) => except !== triggerTarget || on !== undefined, {
+    path: ['except'],
+    message: 'only an entry with "on" has a trigger to spare',
   });
 export type ScheduleEntry = z.infer<typeof entrySchema>;
 

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { addFault, drawnKinds, faults, removeFault } from '#nemesis/index';
 import { stream } from '#packages/core/random/random';
-import { faultPatterns, patternsWithLosses } from '#src/batch/hunt/generate/fault-patterns';
-import { timingPatterns } from '#src/batch/hunt/generate/timing-patterns';
+import { familyOf, sequences } from '#src/batch/hunt/generate/sequences';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { algorithms } from '#src/builtin/consensus/algorithms';
 import { streamIn } from '#src/run/spec/spec';
@@ -144,21 +143,21 @@ describe('swarm test generation', () => {
 });
 
 describe('fault schedule patterns', () => {
-  for (const [name, shape] of Object.entries({ ...timingPatterns, ...faultPatterns })) {
+  for (const name of [...familyOf('timing'), ...familyOf('protocol')]) {
     it(`${name} stays within its window`, () => {
       const options = {
         fromMs: 200,
         untilMs: 3000,
         endMs: 4000,
-        electionTimeoutMs: 100,
+        t: 100,
         nodes: ['n1', 'n2', 'n3'],
         spare: 1,
       };
       for (let seed = 0; seed < 100; seed += 1) {
-        const slots = shape(stream(seed, name), options);
+        const slots = sequences[name].generate(stream(seed, name), options);
         assert.ok(slots.length > 0);
         for (const { at, for: lasts } of slots) {
-          const last = patternsWithLosses.has(name) ? 4001 : 3001;
+          const last = sequences[name].hasLosses ? 4001 : 3001;
           assert.ok(at >= 200 && lasts >= 1 && at + lasts <= last, `${at} for ${lasts}`);
         }
       }

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { independentStream } from '#packages/core/random/random';
 import { drawDenseTest } from '#src/batch/hunt/builtin/dense';
-import { inTimeOrder } from '#src/batch/hunt/generate/dense';
+import { inTimeOrder } from '#src/batch/hunt/generate/compose';
 import { Corpus } from '#src/batch/hunt/guided/corpus';
 import { mutate } from '#src/batch/hunt/guided/mutate';
 import { GuidedSearch } from '#src/batch/hunt/guided/search';

@@ -6,7 +6,7 @@
 import type { Trigger } from '#nemesis/schedule/trigger';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { drawDenseSchedule, someFaults } from '../generate/dense.ts';
+import { dense, someFaults } from '../generate/layouts.ts';
 import type { HuntSubject } from '../subject.ts';
 import { drawUnsizedTest, faultSpace } from './draw.ts';
 import { withCanary, withNewFinalChecks, withSmallRetention } from './draw-final-checks.ts';
@@ -48,7 +48,7 @@ export function drawDenseTest(
   const requestsPerTimeout = pick(random, [2, 6]);
   const test = {
     ...plain,
-    ...drawDenseSchedule(random, space, triggers),
+    ...dense(random, space, triggers),
     clients: plain.nodes,
     rate: Math.min(plain.rate, Math.ceil((1000 * requestsPerTimeout) / space.t)),
   };

@@ -6,25 +6,17 @@
 import { changesClocks, drawnKinds, faultsOf, isOffered } from '#nemesis/index';
 import { independentStream, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { expendable } from '#packages/core/roles';
 import { traceKindOf } from '../../../builtin/consensus/algorithm-kind.ts';
 import { defaultMaxSessions } from '../../../builtin/consensus/state-machine/sessions.ts';
 import { eventNames } from '../../../builtin/consensus/words.ts';
-import { nodeNames } from '../../../run/spec/build-spec.ts';
 import { known } from '../../../run/spec/known.ts';
-import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
 import { buildTest, fittingNodes, takesOddValues } from '../generate/build.ts';
-import { faultPatterns, patternsWithLosses } from '../generate/fault-patterns.ts';
-import { type AllowedFaults, drawPattern, drawSchedule } from '../generate/patterned.ts';
-import {
-  diskTriggers,
-  type FaultSpace,
-  faultSpaceOf,
-  withTriggeredFaults,
-} from '../generate/reactions.ts';
-import type { PatternOptions } from '../generate/timing-patterns.ts';
+import { drawProtocolSequence, layered, triggered } from '../generate/layouts.ts';
+import type { Window } from '../generate/sequence.ts';
+import { type SequenceName, sequences } from '../generate/sequences.ts';
+import { diskTriggers, type FaultSpace, faultSpaceOf } from '../generate/space.ts';
 import { drawWorkload } from '../generate/workload.ts';
 import { type HuntSubject, loadFields } from '../subject.ts';
 import {
@@ -62,15 +54,13 @@ export function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
 }
 
 /** Leases that the hunt chose get only clock faults that they tolerate. Those that the user chose get all. */
-function allowedFaults(subject: HuntSubject, { systemOptions: options }: TestSpec): AllowedFaults {
-  const { system, nemesis, systemOptions } = subject;
+function allowedFaults(subject: HuntSubject, { systemOptions: options }: TestSpec) {
+  const { nemesis, systemOptions } = subject;
   const isLeased = systemOptions === undefined && options['reads'] === 'lease';
   return {
     faults: faultsOf(nemesis ?? defaultKinds(subject)).filter(
       ({ kind }) => !(isLeased && changesClocks(kind)),
     ),
-    isLeaderless: systems.get(system)?.leaderless === true,
-    isRequested: nemesis !== undefined,
     maxClockDrift: isLeased && nemesis === undefined ? Number(options['maxClockDrift']) : undefined,
   };
 }
@@ -93,8 +83,8 @@ export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
     // Otherwise retries would fill the cluster with more than it can do.
     ...(fillsUp(sim) ? { maxBatchEntries: 256 } : {}),
   };
-  const pattern = drawPattern(random('plot'), systemOptions['reads'] === 'lease');
-  const shape = fitted(drawWindow(sizes, pattern, t, nodes), subject.time);
+  const main = drawProtocolSequence(random('plot'), systemOptions['reads'] === 'lease');
+  const shape = fitted(drawWindow(sizes, main, t), subject.time);
   const batch = Number(systemOptions['maxBatchEntries'] ?? 256);
   const load = drawLoad(sizes, nodes, t, costOf(subject, sim, batch));
   const oddValues =
@@ -124,11 +114,10 @@ export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
     sim,
     schedule: [],
   });
-  const spare = expendable(shape.nodes, rolesOf(draft)).length;
-  const allowed = allowedFaults(subject, draft);
-  const schedule = drawSchedule(seed, { ...shape, spare }, faultPatterns[pattern ?? ''], allowed);
   const space = faultSpace(subject, draft);
-  return withTriggeredFaults({ ...draft, schedule }, space, random('triggers'), shape.untilMs);
+  const allowed = { ...space, ...allowedFaults(subject, draft), t, fillsEverySlot: true };
+  const timed = layered(seed, allowed, shape, main, subject.nemesis !== undefined);
+  return { ...draft, schedule: [...timed, ...triggered(random('triggers'), space, shape.untilMs)] };
 }
 
 function drawNodes({ system }: HuntSubject, random: Random): number {
@@ -143,31 +132,22 @@ function drawNodes({ system }: HuntSubject, random: Random): number {
   return Math.max(drawn, algorithmOf(system)?.fewestNodes ?? 1);
 }
 
-type FaultWindow = Omit<PatternOptions, 'spare'>;
-
-function drawWindow(
-  random: Random,
-  pattern: string | undefined,
-  t: number,
-  nodes: number,
-): FaultWindow {
+function drawWindow(random: Random, main: SequenceName | undefined, t: number): Window {
   const lengthMs = (8 + random.below(25)) * t;
   const drawnMs = weighted(random, [
     [0, 2],
     [quiet.afterFaults * t, 1],
   ] as const);
-  const calmMs = patternsWithLosses.has(pattern ?? '') ? quiet.afterLosses * t : drawnMs;
+  const calmMs = main && sequences[main].hasLosses ? quiet.afterLosses * t : drawnMs;
   return {
     fromMs: random.below(4 * t),
     untilMs: lengthMs,
     endMs: lengthMs + calmMs,
-    electionTimeoutMs: t,
-    nodes: nodeNames(nodes),
   };
 }
 
 /** The window within a duration that the user has set, in seconds. */
-function fitted(window: FaultWindow, time: number | undefined): FaultWindow {
+function fitted(window: Window, time: number | undefined): Window {
   if (time === undefined) return window;
   const endMs = Math.ceil(time * 1000);
   return {

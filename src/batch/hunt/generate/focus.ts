@@ -3,16 +3,7 @@
  * dozen tests that a hunt of real servers runs in ten minutes, so consecutive seeds take the foci in turn.
  */
 
-import {
-  crashes,
-  crashLoop,
-  crashOnSlowDisk,
-  type FaultSequence,
-  isolation,
-  longOutage,
-  maintenanceCrash,
-  staggered,
-} from './fault-sequences.ts';
+import type { SequenceName } from './sequences.ts';
 
 /** Whatever it omits is random. */
 export interface Focus {
@@ -20,7 +11,7 @@ export interface Focus {
   readonly needs?: readonly (readonly string[])[];
   readonly needsReplicas?: true;
   /** Most sequences of the test are one of these. An empty list means few faults. */
-  readonly sequences?: readonly FaultSequence[];
+  readonly sequences?: readonly SequenceName[];
   /** `replicated`: the smallest that survives the loss of a node, if there is one. */
   readonly size?: 'smallest' | 'replicated' | 'largest';
   readonly pace?: 'low' | 'steady' | 'closed';
@@ -41,7 +32,7 @@ const foci: Readonly<Record<string, Focus>> = {
   // The more entries a node applies, the likelier a crash falls between two of its writes.
   recovery: {
     needs: [crash],
-    sequences: [crashes, crashLoop],
+    sequences: ['crashes', 'crash-loop'],
     size: 'replicated',
     pace: 'closed',
     hasShortKeys: true,
@@ -50,7 +41,7 @@ const foci: Readonly<Record<string, Focus>> = {
   // Replication hides a node's missing sync.
   durability: {
     needs: [crash, ['disk']],
-    sequences: [crashOnSlowDisk],
+    sequences: ['crash-on-slow-disk'],
     size: 'smallest',
     pace: 'steady',
     hasShortKeys: true,
@@ -69,7 +60,7 @@ const foci: Readonly<Record<string, Focus>> = {
   logCatchUp: {
     needs: [crash],
     needsReplicas: true,
-    sequences: [staggered],
+    sequences: ['staggered-outages'],
     size: 'largest',
     pace: 'low',
     hasShortKeys: true,
@@ -80,7 +71,7 @@ const foci: Readonly<Record<string, Focus>> = {
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
     needs: [crash, ['maintenance']],
-    sequences: [maintenanceCrash],
+    sequences: ['crash-in-maintenance'],
     size: 'replicated',
     pace: 'steady',
     workload: 'sensitive',
@@ -89,7 +80,7 @@ const foci: Readonly<Record<string, Focus>> = {
   snapshotCatchUp: {
     needs: [['partition']],
     needsReplicas: true,
-    sequences: [longOutage],
+    sequences: ['long-outage'],
     size: 'replicated',
     pace: 'closed',
     hasDefaultOptions: true,
@@ -99,7 +90,7 @@ const foci: Readonly<Record<string, Focus>> = {
   failover: {
     needs: [['partition']],
     needsReplicas: true,
-    sequences: [isolation],
+    sequences: ['isolation'],
     size: 'replicated',
     pace: 'steady',
     workload: 'sensitive',

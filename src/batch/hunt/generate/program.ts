@@ -11,8 +11,8 @@ import { adapterOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
 import { declaredSpace, toleratedKinds } from './declared.ts';
-import { diskTriggers, type FaultSpace, faultSpaceOf, withTriggeredFaults } from './reactions.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
+import { diskTriggers, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
 import { adapterFaultSpace, generateAdapterTest, testSeconds } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
@@ -90,10 +90,7 @@ function adapterTest(subject: HuntSubject, space: HuntSpace, seed: number, rando
   // A stall matters only while other requests are in progress.
   const rateMax = { open, closed: hasStalls ? 80 : open };
   const world = { name: 'sim', rateMax, request } as const;
-  const spec = generateAdapterTest(subject, space, seed, world);
-  // Only the simulator sees disk operations.
-  const untilMs = Math.ceil(spec.time * 1000);
-  return withTriggeredFaults(spec, faultSpace(subject, spec), random('triggers'), untilMs);
+  return generateAdapterTest(subject, space, seed, world);
 }
 
 /** Maelstrom's router has a latency of its own, which is 0 by default. */

@@ -5,7 +5,7 @@ import type { Random } from '#packages/core/random/random';
 import type { Trial } from '../../../run/spec/abilities.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { HuntSubject } from '../subject.ts';
-import type { FaultSpace } from './reactions.ts';
+import type { FaultSpace } from './space.ts';
 
 export interface Strategy {
   /** Selects the faults that can be injected, by `Fault.worlds`. Simulated programs exchange bytes, so they get those of real clusters. */

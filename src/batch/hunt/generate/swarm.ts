@@ -11,9 +11,9 @@ import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { toleratedKinds, variedOptions } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
-import { diskTriggers, type FaultSpace, faultSpaceOf } from './reactions.ts';
-import { sequenceSchedule } from './swarm-schedule.ts';
-import { between, logUniform } from './timing-patterns.ts';
+import { between, logUniform } from './sequence.ts';
+import { diskTriggers, type FaultSpace, faultSpaceOf } from './space.ts';
+import { consecutive } from './swarm-schedule.ts';
 import { drawWorkload } from './workload.ts';
 
 /** What a world contributes to its swarm tests. */
@@ -145,7 +145,12 @@ export function generateAdapterTest(
   let schedule: TestSpec['schedule'] = [];
   // A subset of features may leave no fault at all.
   for (let attempt = 0; attempt < attemptsMax && schedule.length === 0; attempt += 1) {
-    schedule = sequenceSchedule(scheduling, spec, adapterFaultSpace(spec, kinds), focus);
+    schedule = consecutive(
+      scheduling,
+      adapterFaultSpace(spec, kinds),
+      focus,
+      Math.floor(spec.time * 1000),
+    );
   }
   // With `nemesis`, the workload would continue until every kind has taken effect.
   return { ...spec, nemesis: [], schedule };

@@ -9,64 +9,24 @@
  *     overlap   -=====================-      one long fault, and churn within it
  */
 
-import type { Random } from '#packages/core/random/random';
+import type { FaultSpec } from '#nemesis/schedule/schedule';
+import { pick } from '#packages/core/random/random';
+import { between, type Generate, logUniform, type Slot, within } from './sequence.ts';
 
-/** A time slot. The target and the fault are omitted where the pattern does not depend on them. */
-export interface Slot {
-  /** ms after the start of the workload. */
-  readonly at: number;
-  readonly for: number;
-  readonly target?: string;
-  readonly fault?: { readonly kind: string; readonly [parameter: string]: unknown };
-}
-
-export interface PatternOptions {
-  /** No fault starts earlier, so that a leader can be elected first. */
-  readonly fromMs: number;
-  /** All faults have ended by then, ms. */
-  readonly untilMs: number;
-  /** The end of the workload. Permanent faults last until then. */
-  readonly endMs: number;
-  /** A new leader is expected after one to three election timeouts. */
-  readonly electionTimeoutMs: number;
-  readonly nodes: readonly string[];
-  /** How many nodes can crash permanently without losing the quorum. */
-  readonly spare: number;
-}
-
-export type Pattern = (random: Random, options: PatternOptions) => readonly Slot[];
-
-/** Log-uniform between `min` and `max`: most faults are short, and some are long. */
-export function logUniform(random: Random, min: number, max: number): number {
-  const share = random.below(1_000_001) / 1_000_000;
-  return Math.max(1, Math.round(min * (max / min) ** share));
-}
-
-/** A uniformly random integer in this range. */
-export const between = (random: Random, min: number, max: number): number =>
-  Math.round(min) + random.below(Math.max(1, Math.round(max - min) + 1));
-
-/** Clips the slots to the window, and to at least 1 ms. */
-export const within = ({ untilMs }: PatternOptions, slots: readonly Slot[]): Slot[] =>
-  slots
-    .filter(({ at }) => at < untilMs)
-    .map((slot) => ({ ...slot, at: Math.max(0, Math.round(slot.at)) }))
-    .map((slot) => ({ ...slot, for: Math.max(1, Math.min(slot.for, untilMs - slot.at)) }));
-
-const scatter: Pattern = (random, options) => {
-  const { fromMs, untilMs, electionTimeoutMs } = options;
+export const scatter: Generate = (random, options) => {
+  const { fromMs, untilMs, t } = options;
   const count = 1 + random.below(8);
   return within(
     options,
     Array.from({ length: count }, () => ({
       at: between(random, fromMs, untilMs),
-      for: logUniform(random, 5, 12 * electionTimeoutMs),
+      for: logUniform(random, 5, 12 * t),
     })),
   );
 };
 
-const churn: Pattern = (random, options) => {
-  const { fromMs, untilMs, electionTimeoutMs: t } = options;
+export const churn: Generate = (random, options) => {
+  const { fromMs, untilMs, t } = options;
   const slots: Slot[] = [];
   // The next leader is hit at once in some tests, later in others.
   const pause = between(random, 0, 4 * t);
@@ -80,8 +40,8 @@ const churn: Pattern = (random, options) => {
   return within(options, slots);
 };
 
-const rolling: Pattern = (random, options) => {
-  const { fromMs, electionTimeoutMs: t, nodes } = options;
+export const rolling: Generate = (random, options) => {
+  const { fromMs, t, nodes } = options;
   const length = logUniform(random, t / 4, 6 * t);
   const step = between(random, length / 2, length * 2);
   const rounds = 1 + random.below(2);
@@ -93,8 +53,8 @@ const rolling: Pattern = (random, options) => {
   return within(options, slots);
 };
 
-const storm: Pattern = (random, options) => {
-  const { fromMs, untilMs, electionTimeoutMs: t } = options;
+export const storm: Generate = (random, options) => {
+  const { fromMs, untilMs, t } = options;
   const bursts = 1 + random.below(3);
   return within(
     options,
@@ -108,16 +68,21 @@ const storm: Pattern = (random, options) => {
   );
 };
 
-const overlap: Pattern = (random, options) => [
+export const overlap: Generate = (random, options) => [
   ...within(options, [{ at: options.fromMs, for: options.untilMs - options.fromMs }]),
-  ...churn(random, { ...options, fromMs: options.fromMs + options.electionTimeoutMs }),
+  ...churn(random, { ...options, fromMs: options.fromMs + options.t }),
 ];
 
-/** By name, the most productive first. */
-export const timingPatterns: Readonly<Record<string, Pattern>> = {
-  churn,
-  scatter,
-  overlap,
-  storm,
-  rolling,
+/** Up to four administrative operations, such as membership changes, independent of the other faults. */
+export const operations: Generate = (random, { fromMs, untilMs, t, nodes, faults }) => {
+  const plans = faults
+    .filter(({ onRequest }) => onRequest)
+    .flatMap((fault) => fault.plans(nodes, random));
+  if (plans.length === 0) return [];
+  return Array.from({ length: 1 + random.below(4) }, () => {
+    const { parameters, target } = pick(random, plans);
+    const at = fromMs + random.below(Math.max(1, untilMs - fromMs));
+    const durationMs = Math.min(1 + random.below(4 * t), Math.max(1, untilMs - at));
+    return { at, for: durationMs, fault: parameters as FaultSpec, target };
+  });
 };

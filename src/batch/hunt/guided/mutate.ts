@@ -9,15 +9,12 @@ import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { expendable } from '#packages/core/roles';
-import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Feature } from '../../../sim/feature.ts';
-import { inTimeOrder } from '../generate/dense.ts';
-import { faultPatterns } from '../generate/fault-patterns.ts';
-import { drawPattern, drawSchedule } from '../generate/patterned.ts';
-import { type Anchor, drawReaction, type FaultSpace } from '../generate/reactions.ts';
-import { between, logUniform } from '../generate/timing-patterns.ts';
+import { compose, inTimeOrder } from '../generate/compose.ts';
+import { drawProtocolSequence, layered, reactionAt } from '../generate/layouts.ts';
+import { type Anchor, between, logUniform } from '../generate/sequence.ts';
+import type { FaultSpace } from '../generate/space.ts';
 import { strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
 import type { Branch } from './corpus.ts';
@@ -50,25 +47,25 @@ function laterAnchor({ random, space, feature, chooseTrigger }: Mutation): Ancho
 function reactions(mutation: Mutation): readonly ScheduleEntry[] {
   const { random, space, feature } = mutation;
   const later = Array.from({ length: random.below(4) }, () => laterAnchor(mutation));
-  return [anchorAt(feature, space), ...later].flatMap((anchor) =>
-    drawReaction(random, anchor, space),
+  const slots = [anchorAt(feature, space), ...later].flatMap((anchor) =>
+    reactionAt(random, anchor, space),
   );
+  return compose(slots, space, { endMs: Infinity });
 }
 
 /** A new random schedule from the feature on. */
 function continuation(
   { random, space, feature }: Mutation,
-  spec: TestSpec,
   untilMs: number,
 ): readonly ScheduleEntry[] {
-  const { nodes, t, faults: allowed } = space;
-  if (allowed.length === 0) return [];
-  const window = { fromMs: Math.ceil(feature.ms), untilMs, endMs: untilMs, electionTimeoutMs: t };
-  return drawSchedule(
-    random.below(2 ** 30),
-    { ...window, nodes, spare: expendable(nodes, rolesOf(spec)).length },
-    faultPatterns[drawPattern(random, false) ?? ''],
-    { ...space, isRequested: true },
+  if (space.faults.length === 0) return [];
+  const window = { fromMs: Math.ceil(feature.ms), untilMs, endMs: untilMs };
+  const seed = random.below(2 ** 30);
+  return layered(
+    seed,
+    { ...space, fillsEverySlot: true },
+    window,
+    drawProtocolSequence(random, false),
   );
 }
 
@@ -91,7 +88,7 @@ function drawEnding(mutation: Mutation, spec: TestSpec): Ending {
   return weighted<() => Ending>(random, [
     [() => ({ entries: reactions(mutation), endMs }), 6],
     [() => ({ entries: [...reactions(mutation), ...former], endMs }), 5],
-    [() => ({ entries: continuation(mutation, spec, endMs), endMs }), 3],
+    [() => ({ entries: continuation(mutation, endMs), endMs }), 3],
     // The cluster has to recover from this very state.
     [() => ({ entries: [], endMs: Math.ceil(feature.ms) + 1 }), 1],
   ])();

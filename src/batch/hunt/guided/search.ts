@@ -6,7 +6,7 @@
 import { independentStream } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Feature } from '../../../sim/feature.ts';
-import { inTimeOrder } from '../generate/dense.ts';
+import { inTimeOrder } from '../generate/compose.ts';
 import type { SimulatedStrategy, Tuning } from '../generate/strategy.ts';
 import { strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';

@@ -1,40 +1,28 @@
-/** Fault patterns: fault sequences that lead to a family of known bugs. Targets, times and kinds of crash vary with the seed. */
+/** Sequences that lead to a family of known bugs in consensus protocols. Targets, times and kinds of crash vary with the seed. */
 
+import type { FaultSpec } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import {
   between,
+  crash,
+  type Generate,
   logUniform,
-  type Pattern,
-  type PatternOptions,
+  type Placement,
+  powerLoss,
   type Slot,
   within,
-} from './timing-patterns.ts';
-
-type Parameters = NonNullable<Slot['fault']>;
+} from './sequence.ts';
 
 /** Partitions the target from the rest, alone or within a minority. */
-const partitioned = (random: Random, shape: 'isolate' | 'halves' = 'isolate'): Parameters => ({
+const partitioned = (random: Random, shape: 'isolate' | 'halves' = 'isolate'): FaultSpec => ({
   kind: 'partition',
   shape,
   direction: pick(random, ['both', 'both', 'both', 'in', 'out']),
   style: pick(random, ['hold', 'hold', 'drop', 'refuse']),
 });
 
-const powerLoss = (random: Random): Parameters => ({
-  kind: 'power-loss',
-  unsynced: pick(random, ['lost', 'torn']),
-});
-
-/** A kill or a power loss. */
-const crash = (random: Random): Parameters =>
-  pick(random, [
-    { kind: 'kill' },
-    { kind: 'power-loss', unsynced: 'lost' },
-    { kind: 'power-loss', unsynced: 'torn' },
-  ]);
-
 /** The node loses its leadership but not its memory, and may be elected again. */
-const interruption = (random: Random): Parameters =>
+const interruption = (random: Random): FaultSpec =>
   pick(random, [
     { kind: 'partition', shape: 'isolate', direction: 'in', style: 'hold' },
     { kind: 'partition', shape: 'isolate', direction: 'both', style: 'hold' },
@@ -43,28 +31,25 @@ const interruption = (random: Random): Parameters =>
   ]);
 
 /** `halves`: the leader keeps some followers, but no majority. */
-function silenced(random: Random, isLate: boolean): Parameters {
+function silenced(random: Random, isLate: boolean): FaultSpec {
   if (random.below(4) === 0) return { kind: 'pause' };
   const fault = partitioned(random, pick(random, ['isolate', 'halves']));
   return isLate ? { ...fault, direction: 'out' } : fault;
 }
 
 /** A schedule under construction. */
-interface Draft extends PatternOptions {
+interface Draft extends Placement {
   readonly random: Random;
-  /** The election timeout, in ms. */
-  readonly t: number;
   readonly slots: Slot[];
-  readonly add: (at: number, durationMs: number, target: string, fault: Parameters) => void;
+  readonly add: (at: number, durationMs: number, target: string, fault: FaultSpec) => void;
   readonly someNode: () => string;
 }
 
-function draftOf(random: Random, options: PatternOptions): Draft {
+function draftOf(random: Random, options: Placement): Draft {
   const slots: Slot[] = [];
   return {
     ...options,
     random,
-    t: options.electionTimeoutMs,
     slots,
     add: (at, durationMs, target, fault) => slots.push({ at, for: durationMs, target, fault }),
     someNode: () => pick(random, options.nodes),
@@ -88,7 +73,7 @@ function repeat({ untilMs, slots }: Draft, fromMs: number, atMost: number, round
 }
 
 const rounds =
-  (atMost: number, prepare: (draft: Draft) => Round): Pattern =>
+  (atMost: number, prepare: (draft: Draft) => Round): Generate =>
   (random, options) => {
     const draft = draftOf(random, options);
     repeat(draft, options.fromMs, atMost, prepare(draft));
@@ -96,7 +81,7 @@ const rounds =
   };
 
 /** Leaders are isolated one after the other and rejoin together, which leaves logs with several uncommitted tails. */
-const tails = rounds(Number.POSITIVE_INFINITY, (draft) => {
+export const tails = rounds(Number.POSITIVE_INFINITY, (draft) => {
   const { random, t, nodes, add } = draft;
   slowDisks(draft);
   const leaders = 1 + random.below(Math.max(1, Math.floor(nodes.length / 2)));
@@ -114,7 +99,7 @@ const tails = rounds(Number.POSITIVE_INFINITY, (draft) => {
 });
 
 /** The leader replicates to a minority and crashes, the next one reaches other nodes, and the first returns (Raft, figure 8). */
-const partial = rounds(14, ({ random, t, nodes, add }) => (at) => {
+export const partial = rounds(14, ({ random, t, nodes, add }) => (at) => {
   const durationMs = logUniform(random, t / 5, 3 * t);
   if (nodes.length > 3 && random.below(3) > 0)
     add(at, durationMs, 'leader', partitioned(random, 'halves'));
@@ -125,7 +110,7 @@ const partial = rounds(14, ({ random, t, nodes, add }) => (at) => {
 });
 
 /** A node is isolated, and crashes while it catches up. */
-const comeback = rounds(12, ({ random, t, add, someNode }) => {
+export const comeback = rounds(12, ({ random, t, add, someNode }) => {
   const isOne = random.below(2) === 0;
   const one = someNode();
   return (at) => {
@@ -140,7 +125,7 @@ const comeback = rounds(12, ({ random, t, add, someNode }) => {
 });
 
 /** One node restarts again before messages to its earlier process have arrived. */
-const restarts = rounds(16, (draft) => {
+export const restarts = rounds(16, (draft) => {
   const { random, t, add, someNode } = draft;
   slowDisks(draft);
   return (from) => {
@@ -156,7 +141,7 @@ const restarts = rounds(16, (draft) => {
 });
 
 /** One slow or failing disk, and losses of power. */
-const faultyDisk = rounds(14, ({ random, t, add, someNode }) => (at) => {
+export const faultyDisk = rounds(14, ({ random, t, add, someNode }) => (at) => {
   const target = pick(random, ['leader', 'leader', 'follower', someNode()]);
   const durationMs = logUniform(random, t / 2, 6 * t);
   const isFailing = random.below(3) === 0;
@@ -173,7 +158,7 @@ const faultyDisk = rounds(14, ({ random, t, add, someNode }) => (at) => {
 });
 
 /** All nodes lose power at once, while disks are slow or lose unsynced writes. */
-const blackout = rounds(12, ({ random, fromMs, t, add }) => (at) => {
+export const blackout = rounds(12, ({ random, fromMs, t, add }) => (at) => {
   const durationMs = logUniform(random, 2, t);
   const fsyncMs = logUniform(random, 5, t);
   if (random.below(2) === 0) {
@@ -186,7 +171,7 @@ const blackout = rounds(12, ({ random, fromMs, t, add }) => (at) => {
 });
 
 /** A leader that cannot notice that it was deposed: it is isolated, paused, or has a slow clock. */
-const deposed = rounds(14, ({ random, fromMs, t, add }) => (at) => {
+export const deposed = rounds(14, ({ random, fromMs, t, add }) => (at) => {
   const durationMs = between(random, t, 4 * t);
   const rate = pick(random, [0.1, 0.3, 0.5]);
   if (random.below(3) === 0) {
@@ -208,7 +193,7 @@ const deposed = rounds(14, ({ random, fromMs, t, add }) => (at) => {
 });
 
 /** Nodes crash permanently, and the rest must continue without them. */
-const minorityLost: Pattern = (random, options) => {
+export const minorityLost: Generate = (random, options) => {
   const { fromMs, untilMs, endMs, t, add, slots, someNode } = draftOf(random, options);
   const before = (random.below(2) === 0 ? partial : tails)(random, options).slice(0, 6);
   // The permanent crashes come last.
@@ -227,7 +212,7 @@ const minorityLost: Pattern = (random, options) => {
  * The leader is isolated with uncommitted entries. The next leader commits a few, its followers crash permanently, and it is deposed
  * before the first one rejoins. The two logs compete in the next election.
  */
-const competingLogs: Pattern = (random, options) => {
+export const competingLogs: Generate = (random, options) => {
   const { fromMs, untilMs, endMs, t, add, slots } = draftOf(random, options);
   const durationMs = between(random, 3 * t, 7 * t);
   const at = between(random, fromMs, Math.max(fromMs, untilMs - durationMs));
@@ -252,7 +237,7 @@ const competingLogs: Pattern = (random, options) => {
  * One node gets all messages, but its replies arrive late: after the leader that they are for was replaced, or was elected again.
  * Meanwhile the leader changes once or twice.
  */
-const delayedReplies = rounds(15, ({ random, t, add, someNode }) => (at) => {
+export const delayedReplies = rounds(15, ({ random, t, add, someNode }) => (at) => {
   const held = between(random, 3 * t, 8 * t);
   const target = pick(random, ['follower', 'follower', someNode()]);
   const direction = pick(random, ['out', 'out', 'both']);
@@ -267,7 +252,7 @@ const delayedReplies = rounds(15, ({ random, t, add, someNode }) => (at) => {
 });
 
 /** Successive leaders are isolated or crash just before the workload ends, with requests in flight. */
-const faultsAtTheEnd: Pattern = (random, options) => {
+export const faultsAtTheEnd: Generate = (random, options) => {
   const { fromMs, untilMs, t, add, slots } = draftOf(random, options);
   const at = Math.max(fromMs, untilMs - between(random, t / 4, 4 * t));
   const left = untilMs - at;
@@ -284,8 +269,8 @@ const faultsAtTheEnd: Pattern = (random, options) => {
  * Two sides are connected only by one node, which restarts again and again. It must keep its promises to each side over a restart. In half
  * of the tests the partition lasts to the end.
  */
-const bridgeRestarts: Pattern = (random, options) => {
-  const { untilMs, endMs, electionTimeoutMs: t } = options;
+export const bridgeRestarts: Generate = (random, options) => {
+  const { untilMs, endMs, t } = options;
   // Some entries should be committed by then.
   const fromMs = Math.min(untilMs - 1, options.fromMs + between(random, t, 4 * t));
   const draft = draftOf(random, { ...options, fromMs });
@@ -319,7 +304,7 @@ const bridgeRestarts: Pattern = (random, options) => {
  * The leader fails, and candidates are isolated or crash during their elections. Some nodes have then voted for a candidate that never
  * learns of it, and follow another leader. In half of the tests, one node finally crashes permanently.
  */
-const interruptedElections: Pattern = (random, options) => {
+export const interruptedElections: Generate = (random, options) => {
   const draft = draftOf(random, options);
   const { fromMs, untilMs, endMs, t, nodes, add, slots, someNode } = draft;
   slowDisks(draft);
@@ -344,27 +329,3 @@ const interruptedElections: Pattern = (random, options) => {
   const at = Math.min(untilMs - 1, last + between(random, t / 2, 3 * t));
   return [...all, { at, for: Math.max(1, endMs - at), target: someNode(), fault: crash(random) }];
 };
-
-export const faultPatterns: Readonly<Record<string, Pattern>> = {
-  tails,
-  partial,
-  comeback,
-  restarts,
-  'sick-disk': faultyDisk,
-  blackout,
-  deposed,
-  'minority-lost': minorityLost,
-  'competing-logs': competingLogs,
-  'delayed-replies': delayedReplies,
-  'faults-at-the-end': faultsAtTheEnd,
-  'bridge-restarts': bridgeRestarts,
-  'interrupted-elections': interruptedElections,
-};
-
-/** Patterns that end with permanent crashes. The workload continues for a while, so that the survivors can show progress. */
-export const patternsWithLosses: ReadonlySet<string> = new Set([
-  'minority-lost',
-  'competing-logs',
-  'bridge-restarts',
-  'interrupted-elections',
-]);

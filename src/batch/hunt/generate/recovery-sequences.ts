@@ -1,0 +1,242 @@
+/**
+ * Sequences for bugs in storage, recovery and catch-up. Healthy peers hide what one node has lost, so several of them end by making the
+ * cluster depend on that node.
+ */
+
+import { membership } from '#nemesis/membership';
+import type { FaultSpec } from '#nemesis/schedule/schedule';
+import { pick, type Random, shuffle } from '#packages/core/random/random';
+import {
+  type Anchor,
+  afterwards,
+  between,
+  crash,
+  endOf,
+  type Generate,
+  isolate,
+  logUniform,
+  powerLoss,
+  type Slot,
+} from './sequence.ts';
+import { allowedOf, type FaultSpace } from './space.ts';
+
+/** For a sequence that is written from time 0. */
+const relative =
+  (generate: Generate): Generate =>
+  (random, placement) =>
+    generate(random, placement).map((slot) => ({ ...slot, at: slot.at + placement.anchor.at }));
+
+/** A target that resolves to the same nodes twice in a row. */
+const stableTarget = (random: Random, { nodes, isLeaderless }: FaultSpace): string =>
+  pick(random, [pick(random, nodes), 'all', ...(isLeaderless ? [] : ['leader', 'leader'])]);
+
+/**
+ * Makes the anchor's node the likely leader, without a leadership transfer. While it alone connects two sides, the side without the leader
+ * falls behind. Once the leader is isolated, no node that can reach a quorum has a longer log.
+ */
+export function promote(anchor: Anchor, { t }: FaultSpace): readonly Slot[] {
+  return [
+    { ...anchor, for: 4 * t, fault: { ...isolate, shape: 'bridge' } },
+    {
+      ...afterwards(anchor, t / 2),
+      for: 3.5 * t,
+      fault: isolate,
+      target: 'leader',
+      except: anchor.target,
+    },
+  ];
+}
+
+export const crashes = relative((random, { t }) => {
+  let at = 0;
+  // Without replacement, because a test of a slow system has only a dozen crashes.
+  const targets = shuffle(random, ['leader', 'one', 'majority', 'all', 'all']);
+  return targets.slice(0, between(random, 2, 5)).map((target) => {
+    const slot = { at, for: logUniform(random, 10, 2 * t), fault: crash(random), target };
+    at += slot.for + logUniform(random, t / 4, 3 * t);
+    return slot;
+  });
+});
+
+/** The others keep serving, so every crash interrupts a node under full load, or while it catches up. */
+export const crashLoop = relative((random, { t }) => {
+  const fault = {
+    kind: 'kill',
+    pattern: 'loop',
+    downMs: 10,
+    upMs: logUniform(random, t / 4, 1.5 * t),
+  };
+  return [{ at: 0, for: between(random, 6 * t, 12 * t), fault, target: 'follower' }];
+});
+
+/** Only a power loss discards the writes whose sync is pending. */
+export const crashOnSlowDisk = relative((random, space) => {
+  const target = stableTarget(random, space);
+  const fsyncMs = logUniform(random, 20, space.t / 2);
+  const at = between(random, 2 * fsyncMs, 2 * fsyncMs + space.t);
+  const downMs = logUniform(random, 10, space.t);
+  return [
+    { at: 0, for: at + downMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target },
+    { at, for: downMs, fault: pick(random, [crash, powerLoss])(random), target },
+  ];
+});
+
+/** Each restart waits for the previous one, however long a node needs to start. Whichever node leads afterwards has caught up itself. */
+function rollingRestart(random: Random, { t, nodes }: FaultSpace): readonly Slot[] {
+  const pauses = { downMs: between(random, t / 8, t / 2), upMs: between(random, t / 2, t) };
+  const rollingMs = nodes.length * between(random, 2 * t, 3 * t);
+  const fault = { kind: 'kill', pattern: 'rolling', ...pauses };
+  return [
+    { at: t, for: rollingMs, fault, target: 'all' },
+    { at: rollingMs + 3 * t, for: 2 * t, fault: { kind: 'kill' }, target: 'leader' },
+  ];
+}
+
+function someRestarts(random: Random, { t }: FaultSpace, others: readonly string[]) {
+  let endMs = 0;
+  return Array.from({ length: 1 + random.below(3) }, (): Slot => {
+    const at = endMs + between(random, t / 2, 3.5 * t);
+    const target = random.below(2) === 0 ? 'leader' : pick(random, others);
+    const slot = { at, for: between(random, t / 4, 3 * t), fault: crash(random), target };
+    endMs = at + slot.for;
+    return slot;
+  });
+}
+
+/** One node stays down while others restart, and returns to peers whose logs, terms and caches have all changed. */
+export const staggered = relative((random, space) => {
+  const { t } = space;
+  const [absent = '', ...others] = shuffle(random, space.nodes);
+  const restarts =
+    random.below(3) > 0 ? rollingRestart(random, space) : someRestarts(random, space, others);
+  const endMs = endOf(restarts);
+  // It returns during the last restart, or after it.
+  const downMs = Math.max(1, between(random, endMs - t, endMs + 2 * t));
+  const outage = { at: 0, for: downMs, fault: crash(random), target: absent };
+  if (random.below(3) > 0) return [outage, ...restarts];
+  // What it has just received may not be durable yet.
+  const at = Math.max(downMs, endMs) + between(random, t / 2, 2 * t);
+  return [outage, ...restarts, { at, for: t, fault: crash(random), target: 'all' }];
+});
+
+/** A crash during or just after a maintenance operation. */
+export const maintenanceCrash = relative((random, space) => {
+  const { t } = space;
+  const target = stableTarget(random, space);
+  const at = between(random, t / 2, 2 * t);
+  const fault = { kind: 'maintenance', ...(random.below(3) > 0 && { everyMs: 1 }) };
+  return [
+    { at: 0, for: at + t, fault, target },
+    { at, for: logUniform(random, 10, t), fault: crash(random), target },
+  ];
+});
+
+/** The isolated node keeps serving its clients while the others elect a leader. It may also lead other groups than the one that Dissent sees. */
+export const isolation = relative((random, { t }) => {
+  const target = pick(random, ['leader', 'one']);
+  return [{ at: 0, for: between(random, 2 * t, 4 * t), fault: isolate, target }];
+});
+
+/** The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and its clients stay connected. */
+export const longOutage = relative((random, { nodes, endMs }) => {
+  const target = pick(random, nodes);
+  const outageMs = between(random, endMs / 2, 0.7 * endMs);
+  // A restarted node has only the log since its last snapshot, however much it retained in memory.
+  const at = Math.round(0.8 * outageMs);
+  return [
+    { at: 0, for: outageMs, fault: isolate, target },
+    { at, for: 10, fault: crash(random), target: 'all', except: target },
+  ];
+});
+
+/** A node falls behind, catches up, perhaps restarts from what it has received, and then leads. */
+export const catchUpAndLead = relative((random, space) => {
+  const { t } = space;
+  // Not the first node, which often leads: the others should accept writes throughout.
+  const target = pick(random, space.nodes.slice(1));
+  const fault = pick(random, [
+    { ...isolate, style: 'refuse' },
+    ...allowedOf([{ kind: 'kill' }], space),
+  ]);
+  const slots: Slot[] = [{ at: 0, for: between(random, 1.5 * t, 4 * t), fault, target }];
+  if (random.below(2) === 0) {
+    slots.push({
+      at: endOf(slots) + between(random, t, 2.5 * t),
+      for: 10,
+      fault: crash(random),
+      target,
+    });
+  }
+  return [...slots, ...promote({ at: endOf(slots) + 2 * t, target }, space)];
+});
+
+/** Two successive quorums share one node, which crashes in between. It alone can tell the second what the first has committed. */
+export const bareQuorum = relative((random, { t, nodes, spare }) => {
+  const [shared = '', ...others] = shuffle(random, nodes);
+  const size = Math.max(1, Math.min(spare, Math.floor(others.length / 2)));
+  // Sorted, because the first node often leads and should be in the first quorum.
+  const sorted = others.toSorted();
+  const at = between(random, t / 2, 3 * t);
+  const slow = { kind: 'disk', mode: 'slow', fsyncMs: logUniform(random, 5, t / 5) };
+  return [
+    {
+      at: 0,
+      for: at + 1,
+      fault: { ...isolate, style: 'refuse' },
+      target: sorted.slice(-size).join(),
+    },
+    { at: 0, for: at, fault: slow, target: shared },
+    { at, for: 10, fault: crash(random), target: shared },
+    { at, for: 4 * t, fault: isolate, target: sorted.slice(0, size).join() },
+  ];
+});
+
+/** A deposed leader must truncate its uncommitted entries. A restart shows whether it has done so on disk. */
+export const truncateAndRestart = relative((random, space) => {
+  const { t, nodes } = space;
+  const isolatedMs = between(random, 2.5 * t, 4 * t);
+  const at = isolatedMs + between(random, t / 2, 2 * t);
+  // Clusters that grow from their first node start with it as their leader.
+  const target = pick(random, ['leader', nodes[0] ?? '']);
+  const isNamed = target !== 'leader';
+  return [
+    { at: 0, for: isolatedMs, fault: isolate, target },
+    { at, for: 10, fault: crash(random), target: isNamed ? target : 'all' },
+    ...(isNamed ? promote({ at: at + t, target }, space) : []),
+  ];
+});
+
+/** No node keeps its memory. The second restart reads what was written on top of a recovered state. */
+export const fullRestarts = relative((random, { t }) => {
+  const firstMs = between(random, t / 2, 2 * t);
+  const times = [firstMs, firstMs + between(random, 3 * t, 5 * t)];
+  return times.map((at) => ({ at, for: 10, fault: crash(random), target: 'all' }));
+});
+
+/** The new configuration must survive snapshots and a restart. */
+export const reconfigureAndRestart = relative((random, { t, nodes }) => {
+  const { parameters, target } = pick(random, membership.plans(nodes, random));
+  return [
+    { at: 0, for: between(random, 2 * t, 6 * t), fault: parameters as FaultSpec, target },
+    {
+      at: between(random, t, 5 * t),
+      for: 10,
+      fault: crash(random),
+      target: pick(random, ['leader', 'all']),
+    },
+  ];
+});
+
+/** A server may stop serving after a disk error until it is restarted, so errors reach no more nodes than the cluster can spare, or one. */
+export const diskErrors = relative((random, { t, spare, anchor }) =>
+  Array.from({ length: 1 + random.below(Math.max(1, spare)) }, (_, i) => {
+    // The leader gets the most harmful error. A single failed call reaches only one file.
+    const target = i === 0 ? anchor.target : 'one';
+    const error =
+      target === 'leader'
+        ? { code: 'EIO', once: false }
+        : { code: pick(random, ['EIO', 'ENOSPC']), once: random.below(2) === 0 };
+    const fault = { kind: 'disk', mode: 'error', ...error };
+    return { at: i * t, for: between(random, t / 2, t), fault, target };
+  }),
+);

@@ -1,0 +1,85 @@
+/** What a fault sequence is, and the parts that sequences share. `sequences.ts` has the table of all of them. */
+
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { pick, type Random } from '#packages/core/random/random';
+import type { FaultSpace } from './space.ts';
+
+/** A schedule entry whose fault or target may be left to the composer. */
+export type Slot = Omit<ScheduleEntry, 'fault' | 'target'> &
+  Partial<Pick<ScheduleEntry, 'fault' | 'target'>>;
+
+/** When a fault starts, and the node that it is aimed at. */
+export type Anchor = Pick<ScheduleEntry, 'at' | 'on' | 'target'>;
+
+/** Times are in ms after the start of the workload. */
+export interface Window {
+  readonly fromMs: number;
+  /** Sequences that repeat end by then. */
+  readonly untilMs: number;
+  /** The end of the workload. Permanent faults last until then. */
+  readonly endMs: number;
+}
+
+/** Where in a test a sequence is placed. */
+export interface Placement extends FaultSpace, Window {
+  readonly anchor: Anchor;
+}
+
+/** It may use any fault: the composer replaces or drops those that are not allowed. */
+export type Generate = (random: Random, placement: Placement) => readonly Slot[];
+
+export interface FaultSequence {
+  /** `protocol` and `timing` sequences fill their window; the others start at their anchor and have a length of their own. */
+  readonly family: 'protocol' | 'timing' | 'reaction' | 'recovery';
+  readonly generate: Generate;
+  /** Without these, it would lose its purpose. */
+  readonly needs?: readonly ((space: FaultSpace) => boolean)[];
+  /** Within its family. Default: 1. */
+  readonly weight?: number;
+  /** It may end with permanent crashes, so the workload must go on for the survivors to show progress. */
+  readonly hasLosses?: true;
+}
+
+export const crashKinds: readonly FaultSpec[] = [
+  { kind: 'kill' },
+  { kind: 'power-loss', unsynced: 'lost' },
+  { kind: 'power-loss', unsynced: 'torn' },
+];
+
+export const crash = (random: Random): FaultSpec => pick(random, crashKinds);
+
+export const powerLoss = (random: Random): FaultSpec => pick(random, crashKinds.slice(1));
+
+export const isolate: FaultSpec = {
+  kind: 'partition',
+  shape: 'isolate',
+  direction: 'both',
+  style: 'drop',
+};
+
+/** The anchor, this much later. */
+export const afterwards = (anchor: Anchor, ms: number): Anchor =>
+  anchor.on === undefined
+    ? { ...anchor, at: anchor.at + ms }
+    : { ...anchor, on: { ...anchor.on, delay: (anchor.on.delay ?? 0) + ms } };
+
+/** When the last slot ends, if triggers fire at once. */
+export const endOf = (slots: readonly Slot[]): number =>
+  Math.max(0, ...slots.map((slot) => slot.at + (slot.on?.delay ?? 0) + slot.for));
+
+/** Log-uniform between `min` and `max`: most faults are short, and some are long. */
+export function logUniform(random: Random, min: number, max: number): number {
+  const share = random.below(1_000_001) / 1_000_000;
+  return Math.max(1, Math.round(min * (max / min) ** share));
+}
+
+/** A uniformly random integer in this range. */
+export const between = (random: Random, min: number, max: number): number =>
+  Math.round(min) + random.below(Math.max(1, Math.round(max - min) + 1));
+
+/** Clips the slots to the window, and to at least 1 ms. */
+export const within = ({ untilMs }: Window, slots: readonly Slot[]): Slot[] =>
+  slots
+    .filter(({ at }) => at < untilMs)
+    .map((slot) => ({ ...slot, at: Math.max(0, Math.round(slot.at)) }))
+    .map((slot) => ({ ...slot, for: Math.max(1, Math.min(slot.for, untilMs - slot.at)) }));

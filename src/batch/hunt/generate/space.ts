@@ -1,0 +1,70 @@
+/** The fault space of a test: the faults, nodes and events from which its schedule is generated. */
+
+import { changesClocks, type Fault, faultsOf, isOffered } from '#nemesis/index';
+import type { FaultSpec } from '#nemesis/schedule/schedule';
+import type { Trigger } from '#nemesis/schedule/trigger';
+import type { CutStyle } from '#nemesis/world/world';
+import { expendable } from '#packages/core/roles';
+import { nodesOf } from '../../../run/spec/build-spec.ts';
+import { known } from '../../../run/spec/known.ts';
+import { rolesOf } from '../../../run/spec/roles.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { systems } from '../../../systems/index.ts';
+
+/** What may be added to the schedule of a test. */
+export interface FaultSpace {
+  readonly faults: readonly Fault[];
+  readonly nodes: readonly string[];
+  /** The election timeout, ms. */
+  readonly t: number;
+  readonly isLeaderless: boolean;
+  /** The triggers that are known before the test has run. */
+  readonly triggers: readonly Trigger[];
+  /** How many nodes can crash permanently without losing the quorum. */
+  readonly spare: number;
+  /** The only style of partition, if the system supports no other. */
+  readonly cutStyle?: CutStyle | undefined;
+  /** For a system with leases: a schedule may contain one clock fault within this drift. */
+  readonly maxClockDrift?: number | undefined;
+  /** Whether any allowed kind may stand in for one that is not. That suits tests that cost little. */
+  readonly fillsEverySlot?: boolean;
+}
+
+export const diskTriggers: readonly Trigger[] = [
+  { disk: 'write' },
+  { disk: 'fsync' },
+  { disk: 'rename' },
+];
+
+/** The fault space of a test, with those of these kinds that its system supports. */
+export function faultSpaceOf(
+  spec: TestSpec,
+  kinds: readonly string[],
+  t: number,
+  triggers: readonly Trigger[],
+): FaultSpace {
+  const system = known(systems, 'system', spec.system);
+  // Clock faults could add up to more than the drift that leases allow for.
+  const isLeased = spec.systemOptions['reads'] === 'lease';
+  const { leaderless } = system.running?.(spec.systemOptions) ?? system;
+  return {
+    faults: faultsOf(kinds).filter(
+      (fault) => isOffered(fault, system.offers ?? []) && !(isLeased && changesClocks(fault.kind)),
+    ),
+    nodes: nodesOf(spec),
+    t,
+    isLeaderless: leaderless === true,
+    triggers,
+    spare: expendable(nodesOf(spec), rolesOf(spec)).length,
+    cutStyle: system.cutStyle,
+  };
+}
+
+export const allows = ({ faults }: FaultSpace, kind: string): boolean =>
+  faults.some((fault) => fault.kind === kind);
+
+export const allowedOf = (choices: readonly FaultSpec[], space: FaultSpace): readonly FaultSpec[] =>
+  choices.filter(({ kind }) => allows(space, kind));
+
+export const canCrash = (space: FaultSpace): boolean =>
+  allows(space, 'kill') || allows(space, 'power-loss');
