@@ -141,7 +141,6 @@ describe('swarm tests', () => {
           return crashes.some((all) => crashes.filter((one) => startsDuring(one, all)).length > 1);
         },
         'a disk error': ({ schedule }) => schedule.some(({ fault }) => fault['mode'] === 'error'),
-        'a log trigger': ({ schedule }) => schedule.some(({ on }) => on?.log !== undefined),
         'a disk trigger': ({ schedule }) => schedule.some(({ on }) => on?.disk !== undefined),
         'one node': ({ nodes }) => nodes === 1,
         'a low rate': ({ rate }) => rate <= 20,

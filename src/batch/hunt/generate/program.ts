@@ -66,6 +66,8 @@ const goPolling = { statusMs: 1000, clients: { retryPauseMs: 400 } };
 
 export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
+const hasThreads = (subject: HuntSubject): boolean => isGo(subject) || subject.isNative === true;
+
 type Streams = (name: string) => Random;
 
 /** The parts of a test that every simulated program gets. */
@@ -76,7 +78,7 @@ function drawSimulation(subject: HuntSubject, random: Streams) {
     checkTimeoutMs: 120_000,
     sim: {
       ...drawEnvironment(random('environment')),
-      ...(isGo(subject) && { goroutines: drawGoroutines(random('goroutines')), ...goPolling }),
+      ...(hasThreads(subject) && { goroutines: drawGoroutines(random('goroutines')), ...goPolling }),
     },
   };
 }
@@ -85,7 +87,7 @@ function adapterTest(subject: HuntSubject, space: HuntSpace, seed: number, rando
   // The declared duration makes up for the slow start of a real cluster. A shorter test is quicker to shrink.
   const time = Math.max(minSeconds, Math.round(testSeconds(space) / 3));
   const request = { ...drawSimulation(subject, random), time, oddValues: false };
-  const hasStalls = isGo(subject);
+  const hasStalls = hasThreads(subject);
   const open = pick(random('load'), hasStalls ? [20, 20, 40] : [20, 40, 40, 80]);
   // A stall matters only while other requests are in progress.
   const rateMax = { open, closed: hasStalls ? 80 : open };
