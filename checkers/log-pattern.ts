@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { forEachLine } from '#packages/core/history/index';
 import { remarksIn } from '#packages/core/history/long';
+import { stableText } from '#packages/core/stable-text';
 import type { CheckContext, Checker, CheckResult, NodeLog } from './checker.ts';
 
 /** A line of a node's log that matches the pattern. */
@@ -62,7 +63,7 @@ function excuses(history: CheckContext['history']) {
 }
 
 const limits = {
-  /** Matches reported with their text; an error loop can log millions. */
+  /** Matches reported with their text; an error loop can log millions. As many again are kept if they differ from those. */
   matches: 100,
   /** Characters of a line that are matched, since a pattern may take quadratic time. */
   tested: 8192,
@@ -105,7 +106,7 @@ export function logsInFolder(folder: string | undefined): ReadonlyMap<string, No
 async function search(context: CheckContext, pattern: RegExp): Promise<LogPatternResult> {
   const deadline = performance.now() + context.timeLimitMs;
   const { logs = logsInFolder(context.folder) } = context;
-  const found: Found = { matches: [], count: 0, late: false };
+  const found: Found = { matches: [], distinct: new Set(), count: 0, late: false };
   const isExpected = excuses(context.history);
   const unreadable: string[] = [];
   let done = 0;
@@ -134,6 +135,7 @@ async function search(context: CheckContext, pattern: RegExp): Promise<LogPatter
 
 interface Found {
   readonly matches: LogMatch[];
+  readonly distinct: Set<string>;
   count: number;
   late: boolean;
 }
@@ -156,14 +158,20 @@ async function searchFile(
     );
     if (isTrouble && !isExcused(text, number)) {
       found.count += 1;
-      if (found.matches.length < limits.matches) {
-        found.matches.push({ file, line: number, text: text.trim().slice(0, limits.shown) });
-      }
+      keep({ file, line: number, text: text.trim().slice(0, limits.shown) }, found);
     }
     // Reading the clock for every line would cost more than the search.
     found.late = number % 1024 === 0 && performance.now() > deadline;
     return !found.late;
   });
+}
+
+/** A flood of one error must not crowd out another, which may be a different bug. */
+function keep(match: LogMatch, { matches, distinct }: Found): void {
+  if (matches.length >= 2 * limits.matches) return;
+  const text = stableText(match.text);
+  if (matches.length < limits.matches || !distinct.has(text)) matches.push(match);
+  distinct.add(text);
 }
 
 function violation(found: Found): CheckResult {

@@ -28,6 +28,14 @@ export interface Crash {
   readonly lines?: readonly [first: number, last: number];
 }
 
+export interface RunFailure {
+  readonly by: FoundBy;
+  readonly name: string;
+  readonly explanation: string;
+  /** Identifies it across seeds, nodes and shrinking. Omitted in results of older versions. */
+  readonly signature?: string;
+}
+
 /** What a failure did to clients. */
 export interface Harm {
   readonly kind: 'lost-write' | 'divergent-replicas' | 'stale-read' | 'unavailability' | 'other';
@@ -135,7 +143,9 @@ export interface Results {
    * Identifies the failure: how it was detected, and which rule it violates. Omitted if nothing failed, and in results of older
    * versions.
    */
-  readonly failure?: { readonly by: FoundBy; readonly name: string; readonly explanation: string };
+  readonly failure?: RunFailure;
+  /** All distinct failures, beginning with `failure`. Omitted like it. */
+  readonly failures?: readonly Required<RunFailure>[];
   /** Omitted if nothing failed, and in results of older versions. */
   readonly evidence?: Evidence;
   readonly system: string;

@@ -4,7 +4,15 @@ import { assertionsReached } from '#checkers/assertions';
 import type { NodeEnd } from '../sim/process.ts';
 import { systems } from '../systems/index.ts';
 import { checkRun, detectors, type FinishedRun } from './analyze/check.ts';
-import { type FoundBy, sameCrash, type Verdict } from './analyze/verdict.ts';
+import { crashSignature } from './analyze/crash.ts';
+import { failedWith } from './analyze/signature.ts';
+import {
+  type FoundBy,
+  type Symptom,
+  sameCrash,
+  symptomsIn,
+  type Verdict,
+} from './analyze/verdict.ts';
 import { type Simulated, type SimulateOptions, simulate } from './execute/simulate.ts';
 import { logsInMemory } from './folder/node-logs.ts';
 import { allNodes } from './spec/spares.ts';
@@ -23,7 +31,7 @@ export interface InMemoryRun {
 }
 
 /**
- * The verdict is that of `runTest`, except that a planned fault without effect is tolerated and only the first violation is found.
+ * The verdict is that of `runTest`, except that a planned fault without effect is tolerated and a violated invariant ends the run.
  *
  * Rejects with BadInput for a test that cannot be run, and with HarnessFailure if the simulation itself fails.
  */
@@ -37,14 +45,14 @@ export async function runInMemory(
     .get(spec.system)
     ?.protocol?.monitor(spec, allNodes(spec), { checksInvariants });
   const found = new AbortController();
-  let violation: Verdict | undefined;
+  let violation: Symptom | undefined;
   let crashContext: readonly string[] | undefined;
   const run = await simulate(spec, {
     ...options,
     observe(event) {
       const first = monitor?.observe(event);
       if (first !== undefined) {
-        violation = { kind: 'failed', by: 'invariant', ...first };
+        violation = { by: 'invariant', ...first, signature: `invariant: ${first.name}` };
         found.abort();
       }
       options.observe?.(event);
@@ -59,14 +67,14 @@ export async function runInMemory(
     signal: signal ? AbortSignal.any([found.signal, signal]) : found.signal,
   });
   const [crash] = by.includes('crash') ? run.brokenNodes : [];
-  const verdict =
-    violation ??
-    (crash && crashVerdict(crash, crashContext)) ??
-    (await checkRun(finishedRun(spec, run), { by, stopsAtFirst: true })).verdict;
+  const { verdict: checked } = await checkRun(finishedRun(spec, run), { by, isBrief: true });
+  const symptoms = symptomsIn(checked);
+  const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
+  const verdict = first === undefined ? checked : failedWith(first, symptoms);
   return { run, verdict, coverage: { ...monitor?.coverage(), ...coverageOf(run) } };
 }
 
-const finishedRun = (
+export const finishedRun = (
   given: TestSpec,
   { spec = given, history, logs, assertions }: Simulated,
 ): FinishedRun => ({
@@ -77,12 +85,13 @@ const finishedRun = (
 });
 
 /** Says more than the record in the history. Repro files identify the failure by this name. */
-const crashVerdict = (
+const crashSymptom = (
   { node, error, during }: NodeEnd,
+  checked: readonly Symptom[],
   context: readonly string[] = [],
-): Verdict => ({
-  kind: 'failed',
+): Symptom => ({
   by: 'crash',
+  signature: checked.find(({ by }) => by === 'crash')?.signature ?? crashSignature(error),
   name: sameCrash(error),
   explanation: [
     `${node} ended itself: ${error}`,

@@ -20,7 +20,7 @@ import { type Checked, checkRun } from './check.ts';
 import { type Explained, explainRun } from './evidence.ts';
 import { writeReports } from './render.ts';
 import { silenceText } from './silent-nodes.ts';
-import { outcomeOf, type Verdict } from './verdict.ts';
+import { outcomeOf, symptomsIn, type Verdict } from './verdict.ts';
 
 export interface AnalyzeOptions {
   /** The time limit of each checker, in ms; by default that of the test. */
@@ -126,8 +126,7 @@ function clientsIn({ history, circumstances: { client } }: Recorded): Partial<Re
   return { ...(errors.length === 0 ? {} : { clientErrors: errors }), ...(client && { client }) };
 }
 
-function failureIn(verdict: Verdict): Pick<Results, 'failure'> {
-  if (verdict.kind !== 'failed') return {};
-  const { by, name, explanation } = verdict;
-  return { failure: { by, name, explanation } };
+function failureIn(verdict: Verdict): Pick<Results, 'failure' | 'failures'> {
+  const failures = symptomsIn(verdict);
+  return failures[0] === undefined ? {} : { failure: failures[0], failures };
 }

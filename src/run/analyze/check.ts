@@ -11,6 +11,7 @@ import { workloadOf } from '../folder/recorded.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { commandCheck } from './command-check.ts';
 import { type Finding, findings } from './findings.ts';
+import { withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
 import {
   type CheckResults,
@@ -39,8 +40,8 @@ export interface FinishedRun {
 export interface CheckOptions {
   /** The detectors to apply; by default all. */
   readonly by?: readonly FoundBy[] | undefined;
-  /** For one run among thousands: stops at the first violation, does not minimize anomalies, and skips checkers that only count. */
-  readonly stopsAtFirst?: boolean;
+  /** For one run among thousands: does not minimize anomalies, and skips checkers that only count. */
+  readonly isBrief?: boolean;
   /** The measured faults. If given, a planned fault that never took effect is a finding; otherwise it is tolerated. */
   readonly faults?: readonly FaultFigures[];
   /** The time limit of each checker, in ms; by default that of the test. */
@@ -55,32 +56,32 @@ export interface Checked {
 
 /** Never rejects because of the system under test or a checker: a checker that throws is inconclusive. */
 export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Promise<Checked> {
-  const { by, stopsAtFirst = false, timeLimitMs = run.spec.checkTimeoutMs } = options;
+  const { by, isBrief = false, timeLimitMs = run.spec.checkTimeoutMs } = options;
   const { history, folder, logs } = run;
   const context = {
     history,
     timeLimitMs,
-    isToldInFull: !stopsAtFirst,
+    isToldInFull: !isBrief,
     ...(folder !== undefined && { folder }),
     ...(logs && { logs }),
   };
   const checkers: Record<string, CheckResult> = {};
-  for (const checker of checkersFor(run, stopsAtFirst)) {
+  for (const checker of checkersFor(run, isBrief)) {
     if (by?.includes(detectorOf(checker)) === false) continue;
-    const raw = await checkSafely(stopsAtFirst ? checker : withReduction(checker), context);
+    const raw = await checkSafely(isBrief ? checker : withReduction(checker), context);
     const result = checker.judges === 'nodes' ? raw : unlessSilent(raw, run.circumstances);
     checkers[checker.name] = result;
-    if (stopsAtFirst && result.valid === false) break;
   }
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
-  return { verdict: verdictOf(checkers, found), checkers, findings: found };
+  const verdict = await withSymptoms(verdictOf(checkers, found), run, checkers, found);
+  return { verdict, checkers, findings: found };
 }
 
-function checkersFor(run: FinishedRun, stopsAtFirst: boolean): readonly Checker[] {
+function checkersFor(run: FinishedRun, isBrief: boolean): readonly Checker[] {
   const compared = hasReplicaEvidence(run.history) ? [replicas()] : [];
   const standard = [...checkersOf(workloadOf(run)), ...compared];
   const command = run.spec.check === undefined ? [] : [commandCheck(run.spec.check, run)];
-  if (!stopsAtFirst) return [...standard, ...assertionCheckers(run), ...command];
+  if (!isBrief) return [...standard, ...assertionCheckers(run), ...command];
   // Assertions cost nothing to check, and are closer to the cause.
   const decisive = standard.filter(({ judges }) => judges !== 'run');
   return [...assertionCheckers(run), ...decisive, ...command];

@@ -1,116 +1,168 @@
-/** The first crash of a run, with the panic or exception that its node logged. */
+/** The distinct crashes of a run, each with the panic or exception that its node logged. */
 
 import { basename, dirname, join } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import { type LogMatch, type LogPatternResult, logsInFolder } from '#checkers/log-pattern';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
 import { isStackFrame, type Panic, panicsIn } from '#packages/core/panic';
+import { stableText } from '#packages/core/stable-text';
 import type { Crash, Results } from '#reports/run/results';
+import { crashStart, framesIn, programFrames } from '../../sim/runtime/go/traces.ts';
 import { readTimedLines } from '../folder/log-lines.ts';
-import type { Recorded } from '../folder/recorded.ts';
+import type { FinishedRun } from './check.ts';
 import { isCrash } from './findings.ts';
-
-/** Lines that are read on each side of a match. Java prints up to 1024 frames. */
-const contextLines = 1100;
-const lineLengthMax = 1000;
+import { type Excerpt, excerptBefore, excerptsAround } from './log-excerpts.ts';
 
 /** An exception that more lines than these follow was handled, and does not explain the exit. */
 const shutdownLines = 5;
 
-interface Excerpt {
-  readonly lines: readonly string[];
-  /** The number of its first line. */
-  readonly first: number;
+/** The lines after a message that are searched for the program's innermost frame. */
+const traceLines = 40;
+
+export interface SignedCrash {
+  readonly crash: Crash;
+  readonly signature: string;
+  /** As the log check or the finding of the exit words them. */
+  readonly reason: string;
+  readonly explanation: string;
 }
 
-/** The part of a node's log around a line, or its end. */
-async function excerptOf(
-  { folder, logs = logsInFolder(folder) }: Recorded,
-  node: string,
-  line = Infinity,
-): Promise<Excerpt> {
-  const lines: string[] = [];
-  let first = 1;
-  await logs.get(node)?.((text, number) => {
-    lines[number - first] = stripVTControlCharacters(text.slice(0, lineLengthMax)).trimEnd();
-    if (lines.length > 4 * contextLines) first += lines.splice(0, 2 * contextLines).length;
-    return number < line + contextLines;
-  });
-  return { lines: Array.from(lines, (text: string | undefined) => text ?? ''), first };
+export const crashSignature = (message: string): string => `crash: ${stableText(message)}`;
+
+/** The messages of Go and Node name no place, and every nil dereference has the same one. */
+function withPlace({ message, from, to }: Panic, { lines }: Excerpt): string {
+  if (message !== lines[from]) return message;
+  const trace = lines.slice(to + 1, to + traceLines).join('\n');
+  if (!crashStart.test(message)) {
+    const [, place] = /^\s+at .*?([^/( ]+\.[cm]?[jt]s:\d+):\d+\)?(?: \{)?$/m.exec(trace) ?? [];
+    return place === undefined ? message : `${message} (${place})`;
+  }
+  const frames = framesIn(trace);
+  // A native build has absolute paths, so only a function's name tells its module.
+  const frame =
+    frames.find(({ name }) => programFrames([{ name, place: name }]).length > 0) ??
+    frames.find(({ name }) => !/^(?:panic$|runtime\.|log\.)/.test(name));
+  return frame ? `${message} at ${basename(frame.name)} (${basename(frame.place)})` : message;
 }
 
-const quoted = ({ message, from, to }: Panic, { first }: Excerpt) => ({
-  message,
-  lines: [first + from, first + to] as const,
+const quoted = (node: string, panic: Panic, excerpt: Excerpt) => ({
+  signature: crashSignature(withPlace(panic, excerpt)),
+  crash: {
+    node,
+    message: panic.message,
+    lines: [excerpt.first + panic.from, excerpt.first + panic.to] as const,
+  },
 });
 
-/** Undefined for a simulated node, whose log has another clock. */
-async function timeOf(
-  { folder, logs, circumstances }: Recorded,
-  match: LogMatch,
-): Promise<number | undefined> {
-  if (logs !== undefined) return undefined;
-  let found: number | undefined;
-  await readTimedLines(
-    join(folder, match.file),
-    Date.parse(circumstances.startedAt),
-    ({ line, timeMs }) => {
-      if (line === match.line) found = timeMs;
-      return line < match.line;
-    },
-  );
-  return found;
+/** By line. Empty for a simulated node, whose log has another clock. */
+async function timesOf({ folder, logs, circumstances }: FinishedRun, matches: readonly LogMatch[]) {
+  const times = new Map<number, number>();
+  const last = matches.at(-1);
+  if (logs || folder === undefined || !circumstances || !last) return times;
+  const wanted = new Set(matches.map(({ line }) => line));
+  const startMs = Date.parse(circumstances.startedAt);
+  await readTimedLines(join(folder, last.file), startMs, ({ line, timeMs }) => {
+    if (wanted.has(line)) times.set(line, timeMs);
+    return line < last.line;
+  });
+  return times;
 }
 
 const nodeOf = ({ file }: LogMatch): string => basename(dirname(file));
 
+const logOf = ({ folder, logs = logsInFolder(folder) }: FinishedRun, node: string) =>
+  logs.get(node);
+
+/** Go prints a frame's function on one line, and its place on the next. */
+const isInTrace = ({ lines }: Excerpt, at: number): boolean =>
+  isStackFrame(lines[at] ?? '') || /^\t\S+\.go:\d/.test(lines[at + 1] ?? '');
+
 async function logged(
-  recorded: Recorded,
-  match: LogMatch,
-  exits: readonly Operation[],
-): Promise<Crash> {
-  const node = nodeOf(match);
-  const excerpt = await excerptOf(recorded, node, match.line);
-  const at = match.line - excerpt.first;
-  const panic = panicsIn(excerpt.lines).find(({ from, to }) => from <= at && at <= to);
-  const exit = exits.find((one) => one.node === node);
-  const timeMs = (await timeOf(recorded, match)) ?? (exit && exit.time / 1e6);
-  return {
-    node,
-    ...(timeMs !== undefined && { timeMs }),
-    ...quoted(panic ?? { from: at, to: at, message: match.text }, excerpt),
-  };
+  run: FinishedRun,
+  node: string,
+  matches: readonly LogMatch[],
+  exit: Operation | undefined,
+): Promise<SignedCrash[]> {
+  const numbers = matches.map(({ line }) => line);
+  const excerpts = await excerptsAround(logOf(run, node), numbers);
+  const panics = new Map(excerpts.map((one) => [one, panicsIn(one.lines)]));
+  const times = await timesOf(run, matches);
+  return matches.flatMap(({ file, line, text }, i) => {
+    const excerpt = excerpts.findLast(({ first }) => first <= line) ?? { lines: [], first: 1 };
+    const at = line - excerpt.first;
+    const panic = panics.get(excerpt)?.find(({ from, to }) => from <= at && at <= to);
+    if (panic === undefined && i > 0 && isInTrace(excerpt, at)) return [];
+    const found = quoted(node, panic ?? { from: at, to: at, message: text }, excerpt);
+    const timeMs = times.get(line) ?? (exit && exit.time / 1e6);
+    const explanation = `${file}:${line}: ${text}`;
+    const crash = { ...found.crash, ...(timeMs !== undefined && { timeMs }) };
+    return { ...found, crash, explanation, reason: `a node logged trouble: ${explanation}` };
+  });
+}
+
+/** The record of a real exit quotes the last lines of the log, most of which are incidental. */
+function causeOf(error: string): string {
+  const [status = '', ...tail] = error.split('; ');
+  if (!status.startsWith('it ended ')) return error;
+  const lines = tail.filter((line) => /^\S/.test(line));
+  const complaint = lines.findLast((line) => /err|exception|fatal|panic|assert/i.test(line));
+  const line = complaint ?? (status.includes('exit code') ? lines.at(-1) : undefined);
+  const how = status.replace(/^it ended (?:with|by) /, '');
+  return line === undefined ? how : `${how}: ${stableText(line)}`;
 }
 
 async function exited(
-  recorded: Recorded,
-  { node = '', time, error = 'no reason recorded' }: Operation,
-): Promise<Crash> {
-  const excerpt = await excerptOf(recorded, node);
+  run: FinishedRun,
+  { node = '', time, error = 'no reason known' }: Operation,
+): Promise<SignedCrash> {
+  const excerpt = await excerptBefore(logOf(run, node), error);
   const panic = panicsIn(excerpt.lines).at(-1);
   const later = excerpt.lines
     .slice((panic?.to ?? 0) + 1)
     .filter((line) => /^\S/.test(line) && !isStackFrame(line));
+  const isCause = panic !== undefined && later.length <= shutdownLines;
+  const bare = { crash: { node, message: error }, signature: crashSignature(causeOf(error)) };
+  const found = isCause ? quoted(node, panic, excerpt) : bare;
   // The simulator has already extracted the error and its place.
-  const isCause =
-    panic !== undefined &&
-    later.length <= shutdownLines &&
-    (recorded.logs === undefined || !error.includes(panic.message));
-  return { node, timeMs: time / 1e6, ...(isCause ? quoted(panic, excerpt) : { message: error }) };
+  const { crash } = run.logs !== undefined && error.includes(found.crash.message) ? bare : found;
+  const reason = `node ${node} ended by itself: ${error}`;
+  return { ...found, crash: { ...crash, timeMs: time / 1e6 }, reason, explanation: reason };
 }
 
-/** The earliest fatal error in a log, or else the first exit that no fault explains. */
-export async function crashIn(
-  recorded: Recorded,
-  { checkers }: Pick<Results, 'checkers'>,
-): Promise<Crash | undefined> {
-  const exits = remarksIn(recorded.history).filter(isCrash);
-  const { matches = [] } = (checkers['log-pattern'] ?? {}) as Partial<LogPatternResult>;
-  const firsts = [...Map.groupBy(matches, nodeOf).values()].flatMap((own) => own.slice(0, 1));
-  const crashes = await Promise.all(firsts.map((match) => logged(recorded, match, exits)));
-  const [earliest] = crashes.sort(
-    (a, b) => (a.timeMs ?? Number.MAX_VALUE) - (b.timeMs ?? Number.MAX_VALUE),
+/** Whether an exit quotes a fatal error of its node's log, or the end of Go's long dump of goroutines. */
+const isLogged = ({ error = '' }: Operation, matches: readonly LogMatch[] = []): boolean =>
+  matches.some(
+    ({ text }) =>
+      error.includes(text.slice(0, 200)) || (crashStart.test(text) && /\.go:\d/.test(error)),
   );
-  return earliest ?? (exits[0] && exited(recorded, exits[0]));
+
+/** Fatal errors in logs, the earliest first, and then the exits that neither they nor a fault explain. One for each signature. */
+export async function crashesIn(
+  run: FinishedRun,
+  { checkers }: Pick<Results, 'checkers'>,
+): Promise<SignedCrash[]> {
+  const exits = remarksIn(run.history).filter(isCrash);
+  const { matches = [] } = (checkers['log-pattern'] ?? {}) as Partial<LogPatternResult>;
+  const byNode = Map.groupBy(matches, nodeOf);
+  const all: SignedCrash[] = [];
+  for (const [node, own] of byNode) {
+    const exit = exits.find((one) => one.node === node);
+    all.push(...(await logged(run, node, own, exit)));
+  }
+  all.sort((a, b) => (a.crash.timeMs ?? Number.MAX_VALUE) - (b.crash.timeMs ?? Number.MAX_VALUE));
+  for (const exit of exits) {
+    if (!isLogged(exit, byNode.get(exit.node ?? ''))) all.push(await exited(run, exit));
+  }
+  return all.filter(
+    (one, i) => all.findIndex(({ signature }) => signature === one.signature) === i,
+  );
+}
+
+/** The crash that the results name as their failure, or else the first. */
+export async function crashIn(
+  run: FinishedRun,
+  results: Pick<Results, 'checkers' | 'failure'>,
+): Promise<Crash | undefined> {
+  const all = await crashesIn(run, results);
+  return (all.find(({ signature }) => signature === results.failure?.signature) ?? all[0])?.crash;
 }

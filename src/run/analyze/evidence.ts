@@ -42,7 +42,7 @@ async function harmIn(
   if (failure?.by === 'liveness') {
     return harmOfStall({ name: failure.name, duringNs: stall?.duringNs }, checkers, history);
   }
-  const crash = await crashIn(recorded, { checkers });
+  const crash = await crashIn(recorded, { checkers, ...(failure && { failure }) });
   const atMs = crash?.timeMs;
   return {
     kind: 'other',

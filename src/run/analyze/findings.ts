@@ -20,6 +20,7 @@ import type { FinishedRun } from './check.ts';
 import { withClockCaveat } from './clock-caveats.ts';
 import { servedWhileDownRemark } from './served-while-down.ts';
 import { stallsUnlessSilent } from './silent-nodes.ts';
+import { unlessStarved } from './starvation.ts';
 
 export interface Finding {
   readonly kind:
@@ -55,7 +56,10 @@ export function findings(
     ...withClockCaveat(
       recorded.history,
       stallsUnlessSilent(
-        [...stalls(recorded), ...stallsUnderFaults(recorded)],
+        unlessStarved(
+          [...stalls(recorded), ...stallsUnderFaults(recorded)],
+          recorded.circumstances,
+        ),
         recorded.circumstances,
       ),
     ),

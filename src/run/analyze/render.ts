@@ -26,6 +26,7 @@ import { workloadsOf } from '../spec/known.ts';
 import { loadPartsIfPresent } from '../spec/parts.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { type Explained, explainRun } from './evidence.ts';
+import { narrowedTo } from './signature.ts';
 
 export interface ReportFiles {
   readonly report: string;
@@ -34,7 +35,7 @@ export interface ReportFiles {
 }
 
 /** Throws BadInput when there are no results yet. */
-async function explainFolder(folder: string): Promise<[Recorded, Explained]> {
+async function explainFolder(folder: string, signature?: string): Promise<[Recorded, Explained]> {
   const recorded = await readRecorded(folder);
   const results = readResults(folder);
   if (results === undefined) {
@@ -44,12 +45,13 @@ async function explainFolder(folder: string): Promise<[Recorded, Explained]> {
   }
   await loadPartsIfPresent({ systemFile: recorded.spec.systemFile });
   await loadPartsIfPresent({ workloadFile: recorded.spec.workloadFile });
-  return [recorded, await explainRun(recorded, results, await measureRun(recorded))];
+  const shown = narrowedTo(signature, results);
+  return [recorded, await explainRun(recorded, shown, await measureRun(recorded))];
 }
 
-/** The data of the report of an analyzed run. */
-export const readReport = async (folder: string): Promise<ReportData> =>
-  dataOf(...(await explainFolder(folder)));
+/** The data of the report of an analyzed run. `signature` selects one of several failures. */
+export const readReport = async (folder: string, signature?: string): Promise<ReportData> =>
+  dataOf(...(await explainFolder(folder, signature)));
 
 /**
  * Writes report.html, junit.xml and summary.md, and returns their paths.

@@ -19,6 +19,17 @@ import type { Finding } from './findings.ts';
 
 export type { FoundBy };
 
+/** One of the distinct failures of a run. */
+export interface Symptom {
+  readonly by: FoundBy;
+  readonly name: string;
+  readonly explanation: string;
+  /** Identifies it across seeds, nodes and shrinking. */
+  readonly signature: string;
+  /** In a hunt: the entry of the known failures that mutes it. */
+  readonly known?: string;
+}
+
 export type Verdict =
   | { readonly kind: 'passed' }
   /** Nothing failed, but no response in the history could have shown an anomaly. */
@@ -31,6 +42,11 @@ export type Verdict =
       /** The invariant's id and name, the checker's name, the liveness rule, or the normalized crash message. */
       readonly name: string;
       readonly explanation: string;
+      readonly signature?: string;
+      /** All distinct failures of the run, beginning with this one. */
+      readonly symptoms?: readonly Symptom[];
+      /** Why another checker was inconclusive, unless a crash or a stall explains that. */
+      readonly doubt?: string;
       /** The interval without progress. */
       readonly duringNs?: readonly [from: number, to: number];
     };
@@ -117,14 +133,29 @@ function withoutLineCount(name: string): string {
   return at >= 0 && moreLines.startsWith(name.slice(at)) ? name.slice(0, at) : name;
 }
 
-/** Whether a verdict shows this failure: one with the same detector and name. */
-export const isSameFailure = (
-  verdict: Verdict,
-  failure: { readonly by: FoundBy; readonly name: string },
-): boolean =>
-  verdict.kind === 'failed' &&
-  verdict.by === failure.by &&
-  withoutLineCount(verdict.name) === withoutLineCount(failure.name);
+interface Named {
+  readonly by: FoundBy;
+  readonly name: string;
+  readonly signature?: string | undefined;
+}
+
+/** The name of a panic lacks its message. Its signature has that, and a source line, which an edit may have moved. */
+const isAlike = (a: Named, b: Named): boolean =>
+  a.by === b.by &&
+  (a.by === 'crash' && a.signature !== undefined && b.signature !== undefined
+    ? withoutNumbers(a.signature) === withoutNumbers(b.signature)
+    : withoutLineCount(a.name) === withoutLineCount(b.name));
+
+/** Whether a verdict shows this failure, possibly among others: the same checker, invariant, liveness rule or crash message. */
+export const isSameFailure = (verdict: Verdict, failure: Named): boolean =>
+  verdict.kind === 'failed' && (verdict.symptoms ?? [verdict]).some((one) => isAlike(one, failure));
+
+/** The distinct failures of a run; none unless it failed. */
+export function symptomsIn(verdict: Verdict): readonly Symptom[] {
+  if (verdict.kind !== 'failed') return [];
+  const { by, name, explanation, signature = `${by}: ${name}` } = verdict;
+  return verdict.symptoms ?? [{ by, name, explanation, signature }];
+}
 
 /** The verdict as `results.json` has it. Here a planned fault without effect counts: the run is no evidence for what it was to test. */
 export function outcomeOf(checkers: CheckResults, found: readonly Finding[]) {

@@ -17,6 +17,7 @@ import {
   systems,
 } from '../../systems/index.ts';
 import { silentNodesOf } from '../analyze/silent-nodes.ts';
+import { watchLag } from '../analyze/starvation.ts';
 import { type Circumstances, writeTest } from '../folder/folder.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { watchDirectories } from '../folder/removed-directories.ts';
@@ -126,6 +127,9 @@ function environmentOf(
       const nowNs = (): number => timeline.nowNs();
       circumstances = circumstancesOf(spec, system, timeline);
       writeTest(folder, { spec, circumstances });
+      opened.adopt(watchLag(nowNs), (stop) => {
+        circumstances &&= { ...circumstances, ...stop() };
+      });
       // Built-in nodes have invariants instead of assertions.
       if (kind.protocol === undefined) {
         opened.defer(watchAssertions(folder, nowNs, appender(folder, control)(growthFile)));

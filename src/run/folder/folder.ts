@@ -117,6 +117,8 @@ const circumstancesSchema = z.strictObject({
   proxy: z.string().optional(),
   /** Nodes that were never seen to exchange data with another node. */
   silentNodes: z.array(z.string()).readonly().optional(),
+  /** By second of the history: the ms for which the harness's timers were overdue, if any. */
+  harnessLag: z.record(z.string(), z.number()).optional(),
   /** Which of an adapter's clients was used. */
   client: z
     .object({

@@ -1,0 +1,117 @@
+/**
+ * The distinct failures of a run. A signature is one readable line that identifies a failure across seeds, nodes and shrinking:
+ *
+ *     crash: called `Option::unwrap()` on a `None` value (src/log.rs:88)
+ *     checker linearizable: stale-read
+ *     assertion: the commit index never decreases
+ *     liveness: healed-cluster-serves
+ *
+ * Fault kinds and ordinary log lines are not part of it, because most of them are incidental. A known failure can require them.
+ */
+
+import type { Anomaly, CheckResult } from '#checkers/checker';
+import { exitCodes } from '#packages/core/errors';
+import { asLine, stableText } from '#packages/core/stable-text';
+import type { Results } from '#reports/run/results';
+import type { FinishedRun } from './check.ts';
+import { crashesIn } from './crash.ts';
+import type { Finding } from './findings.ts';
+import { type CheckResults, type Symptom, sameCrash, type Verdict, verdictOf } from './verdict.ts';
+
+/** A witness of a missed write may blame the write or the read, so only other operations distinguish a bug. */
+const registerOperations = new Set(['read', 'write', 'get', 'put']);
+
+function signatureOf(checker: string, anomaly: Anomaly): string {
+  const { name, pattern = name, explanation, operations, impossible } = anomaly;
+  if (checker === 'invariants') return `invariant: ${name}`;
+  if (checker === 'assertions')
+    return `assertion: ${asLine(/^"(.*?)" was /s.exec(explanation)?.[1])}`;
+  const blamed =
+    pattern === 'nonlinearizable' && operations.find(({ index }) => index === impossible);
+  const operation = blamed && !registerOperations.has(blamed.f) ? ` ${blamed.f}` : '';
+  return asLine(`checker ${checker}: ${pattern}${operation}`);
+}
+
+function symptomsOf(checker: string, result: CheckResult): Symptom[] {
+  const { reason = '', anomalies = [] } = result;
+  const by = checker === 'invariants' ? 'invariant' : 'checker';
+  const unlisted = (what: string): Symptom => ({
+    by,
+    name: checker,
+    explanation: reason,
+    signature: asLine(`checker ${checker}: ${what || 'violation'}`),
+  });
+  if (anomalies.length === 0) return [unlisted(stableText(reason.replace(`${checker}: `, '')))];
+  return [
+    ...anomalies.map(
+      (anomaly): Symptom => ({
+        by,
+        name: by === 'invariant' ? anomaly.name : checker,
+        explanation: anomaly.explanation,
+        signature: signatureOf(checker, anomaly),
+      }),
+    ),
+    // A checker lists only its first anomalies, but may count all.
+    ...Object.keys(result['anomalyCounts'] ?? {})
+      .filter((name) => anomalies.every((anomaly) => anomaly.name !== name))
+      .map(unlisted),
+  ];
+}
+
+/** A crash explains every later stall. */
+const stallSymptoms = (found: readonly Finding[], crashMs: number): Symptom[] =>
+  found.flatMap(({ rule, reason, duringNs }) =>
+    rule === undefined || (duringNs?.[1] ?? Number.MAX_VALUE) / 1e6 >= crashMs
+      ? []
+      : { by: 'liveness', name: rule, explanation: reason, signature: `liveness: ${rule}` },
+  );
+
+/** The verdict with all distinct failures of its run. Of several crashes it names the earliest, as the report's headline does. */
+export async function withSymptoms(
+  verdict: Verdict,
+  run: FinishedRun,
+  checkers: CheckResults,
+  found: readonly Finding[],
+): Promise<Verdict> {
+  if (verdict.kind !== 'failed') return verdict;
+  const crashes = await crashesIn(run, { checkers });
+  const all = [
+    ...Object.entries(checkers).flatMap(([name, result]) =>
+      result.valid === false && name !== 'log-pattern' ? symptomsOf(name, result) : [],
+    ),
+    ...crashes.map(({ signature, explanation, reason }): Symptom => {
+      const name = explanation === verdict.explanation ? verdict.name : sameCrash(reason);
+      return { by: 'crash', name, explanation, signature };
+    }),
+    ...stallSymptoms(found, Math.min(...crashes.map(({ crash }) => crash.timeMs ?? 0))),
+  ];
+  const first = all.find(({ by }) => by === verdict.by);
+  if (first === undefined) return verdict;
+  const others = Object.entries(checkers).filter(([, { valid }]) => valid !== false);
+  const rest = verdictOf(Object.fromEntries(others), []);
+  const hasDoubt = rest.kind === 'undecided' && all.every(({ by }) => by === 'checker');
+  return { ...verdict, ...failedWith(first, all), ...(hasDoubt && { doubt: rest.reason }) };
+}
+
+/** The verdict of a run that is reported by its failure `first`. */
+export function failedWith(first: Symptom, others: readonly Symptom[] = []) {
+  const bySignature = Map.groupBy([first, ...others], ({ signature }) => signature);
+  const symptoms = [...bySignature.values()].flatMap((same) => same.slice(0, 1));
+  const { by, name, explanation, signature } = first;
+  return { kind: 'failed', by, name, explanation, signature, symptoms } as const;
+}
+
+/** The results without the run's other violations, for a report about one of several failures. */
+export function narrowedTo(signature: string | undefined, results: Results): Results {
+  const failure = results.failures?.find((one) => one.signature === signature);
+  if (failure === undefined || results.failure?.signature === signature) return results;
+  const checkers = Object.entries(results.checkers).flatMap(([name, result]) => {
+    if (result.valid !== false) return [[name, result] as const];
+    if (name === 'log-pattern') return failure.by === 'crash' ? [[name, result] as const] : [];
+    if (symptomsOf(name, result).every((one) => one.signature !== signature)) return [];
+    const anomalies = result.anomalies?.filter((one) => signatureOf(name, one) === signature);
+    return [[name, { ...result, ...(anomalies && { anomalies }) }] as const];
+  });
+  const exitCode = failure.by === 'liveness' ? exitCodes.notRecovered : results.exitCode;
+  return { ...results, exitCode, failure, checkers: Object.fromEntries(checkers) };
+}
