@@ -1,5 +1,6 @@
 /** A campaign as text: what ran, what failed, and which system had less downtime. */
 
+import { signatureLine } from '../hunt/console.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import { duration, grouped, listed, percent, plain, plural, shorten } from '../kit/text.ts';
 import type { CampaignReportData, ContestRow, Outcome } from './types.ts';
@@ -21,9 +22,10 @@ export function runLine(run: {
   readonly availability: number;
   readonly reasons: readonly string[];
   readonly headline?: string | undefined;
+  readonly known?: true | undefined;
 }): string {
   const { system, group, seed, outcome, availability, reasons } = run;
-  const head = `${system}, ${group}, seed ${seed}: ${outcomeWords[outcome]}`;
+  const head = `${system}, ${group}, seed ${seed}: ${run.known ? 'known failure' : outcomeWords[outcome]}`;
   if (outcome === 'harness') return shorten(plain(`${head}: ${reasons[0] ?? ''}`), 200);
   const why = outcome === 'valid' ? '' : `: ${run.headline ?? reasons[0] ?? ''}`;
   return shorten(plain(`${head}, ${percent(availability)} available${why}`), 200);
@@ -43,25 +45,26 @@ export function campaignSentence(data: CampaignReportData): string {
   const count = data.failures.filter(
     ({ outcome }) => outcome === 'violation' || outcome === 'not-recovered',
   ).length;
+  const none = data.signatures.length > 0 ? 'No new failure' : 'No failure';
   const open = data.failures.length - count;
   const all = data.failuresLeft > 0 ? ' or more' : '';
   if (count > 0) return `${plural(count, 'failure')}${all} in ${done(data)}.`;
   if (data.totals.runs + data.totals.seeds === 0) return 'No test was run.';
   if (open > 0) {
-    return `No failure in ${done(data)}, but ${plural(open, 'run')}${all} ${open === 1 ? 'does' : 'do'} not count as a pass.`;
+    return `${none} in ${done(data)}, but ${plural(open, 'run')}${all} ${open === 1 ? 'does' : 'do'} not count as a pass.`;
   }
   const undecided = data.hunts.reduce((sum, hunt) => sum + hunt.undecided, 0);
   if (undecided > 0) {
-    return `No failure in ${done(data)}; ${plural(undecided, 'simulated history', 'simulated histories')} could not be fully checked.`;
+    return `${none} in ${done(data)}; ${plural(undecided, 'simulated history', 'simulated histories')} could not be fully checked.`;
   }
   const { notRun, exitCode, interrupted, shards } = data;
   if (shards.missing.length > 0 && exitCode === 2 && notRun.length === 0) {
-    return `No failure in ${done(data)}, but ${plural(shards.missing.length, 'shard is', 'shards are')} missing.`;
+    return `${none} in ${done(data)}, but ${plural(shards.missing.length, 'shard is', 'shards are')} missing.`;
   }
   if (notRun.length > 0 && exitCode !== 0 && !interrupted) {
-    return `No failure in ${done(data)}, but there was no time for ${plural(notRun.length, 'part')} of the plan: increase --minutes.`;
+    return `${none} in ${done(data)}, but there was no time for ${plural(notRun.length, 'part')} of the plan: increase --minutes.`;
   }
-  return `No failure in ${done(data)}.`;
+  return `${none} in ${done(data)}.`;
 }
 
 export const campaignWord = ({ exitCode, interrupted, valid }: CampaignReportData): string =>
@@ -86,6 +89,9 @@ const missingShards = ({ had, missing }: CampaignReportData['shards']): string =
 export function campaignNotes(data: CampaignReportData): string[] {
   const { totals, notRun, shards, leftOut, interrupted, contest } = data;
   return [
+    ...data.signatures.map(
+      (row) => `${row.known === undefined ? 'New' : 'Known'} signature: ${signatureLine(row)}`,
+    ),
     ...(totals.faults > 0
       ? [
           `${plural(totals.faults, 'fault')} of ${plural(totals.kinds, 'kind')} took effect on real clusters while clients ran ${grouped(totals.operations)} operations.`,

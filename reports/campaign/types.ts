@@ -4,6 +4,7 @@ import type { Valid } from '#checkers/checker';
 import type { KindCoverage } from '#packages/core/metrics/coverage';
 import type { OutageThreshold } from '#packages/core/metrics/outage-threshold';
 import type { TitledMetric } from '../compare/types.ts';
+import type { SignatureRow } from '../hunt/types.ts';
 
 /** The verdict of a run or a hunt. */
 export type Outcome = 'valid' | 'violation' | 'not-recovered' | 'unknown' | 'harness';
@@ -134,6 +135,8 @@ export interface CampaignReportData {
   readonly madeUpFor: number;
   /** Reachability assertions that held in no run: `kv, sometimes: log truncated`. */
   readonly neverReached: readonly string[];
+  /** Over all runs and hunts, including the known ones. */
+  readonly signatures: readonly SignatureRow[];
   /** Violations first. */
   readonly failures: readonly CampaignFailure[];
   readonly failuresLeft: number;

@@ -1,63 +1,11 @@
 /** The summary of a hunt for a terminal. */
 
 import { shellWord } from '#packages/core/shell-word';
-import { duration, grouped, plain, plural } from '../kit/text.ts';
+import { aligned } from '../kit/aligned.ts';
+import { duration, grouped, plain, plural, shorten } from '../kit/text.ts';
 import { failureTitle } from '../verdict/failure-title.ts';
-
-/** The fields of a result that the summary shows. */
-export interface HuntSummary {
-  readonly valid: boolean | 'unknown';
-  readonly interrupted?: true | undefined;
-  /** The harness failure that ended the hunt early. */
-  readonly harnessFailure?: string | undefined;
-  readonly runs: number;
-  readonly undecided: number;
-  /** Tests in which no response could have revealed an anomaly. */
-  readonly idle: number;
-  readonly undecidedSeeds?:
-    | readonly { readonly seed: number; readonly reason: string }[]
-    | undefined;
-  readonly seconds: number;
-  readonly seedsPerSecond: number;
-  readonly virtualSeconds: number;
-  readonly coverage: Readonly<Record<string, number>>;
-  readonly neverReached: readonly string[];
-  /** Why each of these fault kinds was not used. */
-  readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
-  /** Of a guided hunt, per shard. */
-  readonly guidance?:
-    | readonly {
-        readonly features: number;
-        readonly loaded: number;
-        readonly kept: number;
-        readonly curve: readonly (readonly [seconds: number, features: number])[];
-      }[]
-    | undefined;
-  readonly failures: readonly {
-    readonly seed: number;
-    readonly by: string;
-    readonly invariant: string;
-    readonly explanation: string;
-    readonly headline?: string | undefined;
-    readonly liveness?: readonly string[] | undefined;
-    readonly stallSites?: string | undefined;
-    readonly faults: number;
-    readonly operations: number;
-    readonly repro: string;
-    /** The page that shows it, where there is one. */
-    readonly page?: string | undefined;
-    /** Why the repro file is elsewhere, unshrunk or missing. */
-    readonly trouble?: string | undefined;
-    readonly unshrunk?: boolean | undefined;
-    readonly again?: { readonly runs: number; readonly failed: number } | undefined;
-    readonly amplified?: boolean | undefined;
-    readonly shrinkSeconds: number;
-  }[];
-}
-
-export interface HuntReportData extends HuntSummary {
-  readonly system: string;
-}
+import { countersOf, coveredText, dimensionsOf, omittedTexts } from './coverage.ts';
+import type { FailureRow as Failure, HuntSummary, SignatureRow } from './types.ts';
 
 /** Slow hunts are shown in seeds per minute. */
 export const rateText = (perSecond: number): string =>
@@ -71,13 +19,56 @@ export function huntHeadline(result: HuntSummary): string {
   return `${plural(runs, 'seed')} in ${duration(seconds * 1000)} (${rateText(seedsPerSecond)})${virtual}: ${verdict(result)}`;
 }
 
-/** One line for each reason. */
-function omittedLines({ omittedFaults = {} }: HuntSummary): string[] {
-  const byReason = Map.groupBy(Object.keys(omittedFaults), (kind) => omittedFaults[kind]);
-  const lines = [...byReason].map(
-    ([reason, kinds]) => `  ${plain(`${kinds.join(', ')}: ${reason}`)}`,
-  );
-  return lines.length === 0 ? [] : ['faults not used (--nemesis names others):', ...lines];
+const section = (heading: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [heading, ...lines];
+
+/** The report lists all untested values. */
+const untestedLengthMax = 160;
+
+function untestedText(values: readonly string[]): string {
+  let length = 0;
+  const shown = values
+    .map((value) => shorten(plain(value), untestedLengthMax))
+    .filter((value) => {
+      length += value.length;
+      return length <= untestedLengthMax;
+    });
+  const more = values.length > shown.length ? `, and ${values.length - shown.length} more` : '';
+  return values.length === 0 ? '' : `NOT tested: ${shown.join(', ')}${more}`;
+}
+
+function coverageLines(result: HuntSummary): string[] {
+  const rows = dimensionsOf(result).map((one) => [
+    one.title,
+    coveredText(one),
+    untestedText(one.untested),
+  ]);
+  const omitted = omittedTexts(result).map((text) => `  ${plain(text)}`);
+  return [
+    ...section('reached:', table(countersOf(result))),
+    ...section('covered:', aligned(rows)),
+    ...section('faults not used (--nemesis names others):', omitted),
+  ];
+}
+
+export const seedsText = ({ tests, seeds }: SignatureRow): string =>
+  `${tests === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')}${tests > seeds.length ? ', ...' : ''}`;
+
+/** Each line is valid in a file of known failures. */
+export function signatureLine(row: SignatureRow): string {
+  const source = row.known === undefined ? '' : `; ${row.known}`;
+  return plain(`${row.signature}  # ${plural(row.tests, 'test')}: ${seedsText(row)}${source}`);
+}
+
+function signatureLines({ signatures = [] }: HuntSummary): string[] {
+  const lines = (isKnown: boolean): string[] =>
+    signatures
+      .filter(({ known }) => (known !== undefined) === isKnown)
+      .map((row) => `  ${signatureLine(row)}`);
+  return [
+    ...section('new signatures (to mute one, copy its line to the file of --known):', lines(false)),
+    ...section('known signatures:', lines(true)),
+  ];
 }
 
 export const guidanceLines = ({ guidance = [] }: HuntSummary): string[] =>
@@ -87,15 +78,10 @@ export const guidanceLines = ({ guidance = [] }: HuntSummary): string[] =>
       : `guided by ${plural(features, 'feature')}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`,
   );
 
-/** `words` says what a coverage counter counts. */
-export function huntSummary(
-  result: HuntSummary,
-  words: (counter: string) => string = (counter) => counter,
-): string[] {
-  const { undecided, failures } = result;
-  const counters = Object.entries(result.coverage);
+/** What limits the worth of a hunt's verdict. */
+export function huntNotes(result: HuntSummary): string[] {
+  const { undecided } = result;
   return [
-    huntHeadline(result),
     ...guidanceLines(result),
     ...(result.harnessFailure === undefined
       ? []
@@ -105,17 +91,16 @@ export function huntSummary(
     ...(result.idle > 0
       ? [`in ${plural(result.idle, 'test')} no response could have revealed an anomaly`]
       : []),
-    ...failures.flatMap(failureLines),
-    ...(counters.length === 0 ? [] : ['reached:', ...table(counters)]),
-    ...omittedLines(result),
-    ...(result.neverReached.length === 0
-      ? []
-      : [
-          'NEVER reached, and therefore not tested:',
-          ...result.neverReached.map((name) => `  ${plain(words(name))}`),
-        ]),
   ];
 }
+
+export const huntSummary = (result: HuntSummary): string[] => [
+  huntHeadline(result),
+  ...huntNotes(result),
+  ...result.failures.flatMap(failureLines),
+  ...signatureLines(result),
+  ...coverageLines(result),
+];
 
 const whyUnknown = ({
   interrupted,
@@ -125,12 +110,13 @@ const whyUnknown = ({
   return undecided > 0 ? 'some runs were inconclusive' : 'no run could have revealed one';
 };
 
-const verdict = ({ valid, failures, ...result }: HuntSummary): string =>
-  valid === true
-    ? 'no failure'
-    : valid === 'unknown'
-      ? `no failure, but ${whyUnknown(result)}`
-      : plural(failures.length, 'failure');
+function verdict({ valid, failures, signatures = [], ...result }: HuntSummary): string {
+  const failure = signatures.some(({ known }) => known !== undefined) ? 'new failure' : 'failure';
+  if (valid === true) return `no ${failure}`;
+  if (valid === 'unknown') return `no ${failure}, but ${whyUnknown(result)}`;
+  // The repro of a hunt that was killed may be missing from its results.
+  return plural(Math.max(1, failures.length), failure);
+}
 
 /** The most inconclusive seeds that are listed. */
 const undecidedLinesMax = 5;
@@ -142,8 +128,6 @@ function undecidedLines({ undecided, undecidedSeeds = [] }: HuntSummary): string
     ? [...lines, `  and ${undecided - listed.length} more`]
     : lines;
 }
-
-type Failure = HuntSummary['failures'][number];
 
 /** The title of a crash is the first line of its explanation. */
 function titleLines({ seed, by, invariant: name, explanation }: Failure): string[] {
@@ -165,10 +149,22 @@ export const reproductionText = ({ runs, failed }: NonNullable<Failure['again']>
 
 export const replayLine = ({ repro }: Failure): string => `npx dissent replay ${shellWord(repro)}`;
 
+const evidenceLines = ({ liveness = [], logged = [], signatures = [] }: Failure): string[] =>
+  [...liveness, ...logged, ...signatures.map((one) => `signature: ${one}`)].map(
+    (line) => `  ${plain(line)}`,
+  );
+
+/** For the moment at which a failure is found, before it is shrunk. */
+export const foundLines = (failure: Failure): string[] => [
+  `new failure in seed ${failure.seed}: ${shorten(plain(failure.headline ?? failure.explanation.replace(/\n.*/s, '')), 300)}`,
+  ...evidenceLines(failure),
+  `  ${plain(failure.trouble ?? `saved: ${failure.repro}`)}`,
+];
+
 const failureLines = (failure: Failure): string[] => [
   ...(failure.headline === undefined ? [] : [`✗ ${plain(failure.headline)}`]),
   ...titleLines(failure),
-  ...(failure.liveness ?? []).map((line) => `  ${plain(line)}`),
+  ...evidenceLines(failure),
   ...(failure.repro === ''
     ? []
     : [`  ${reproSize(failure)} in ${duration(failure.shrinkSeconds * 1000)}`]),

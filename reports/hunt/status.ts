@@ -16,6 +16,10 @@ export interface HuntProgress {
   readonly tried?: number;
   readonly reached: number;
   readonly counters: number;
+  /** Covered out of known, such as `3 of 8 fault kinds`. */
+  readonly covered?: readonly string[];
+  /** The distinct signatures that were muted. */
+  readonly known?: number;
   /** Of a guided hunt. */
   readonly features?: number | undefined;
 }
@@ -23,6 +27,8 @@ export interface HuntProgress {
 export interface HuntStatus {
   /** Output is rate-limited. */
   progress(progress: HuntProgress): void;
+  /** Makes room for other output. The next progress draws the line again. */
+  clear(): void;
   /** Removes the line. May be called twice. */
   end(): void;
 }
@@ -34,18 +40,19 @@ const clearLine = '\r\u001b[2K';
 
 function describe(progress: HuntProgress): string {
   const { runs, seconds, virtualSeconds, undecided, failures, shrinking, tried } = progress;
+  const { known = 0, covered = [] } = progress;
+  const failure = known > 0 ? 'new failure' : 'failure';
   return [
     runs === 1 ? '1 seed' : `${grouped(runs)} seeds`,
     rateText(seconds > 0 ? runs / seconds : 0),
     // Real hunts have no virtual time.
     ...(virtualSeconds > 0 ? [`${duration(virtualSeconds * 1000)} of virtual time`] : []),
-    ...(progress.counters > 0
-      ? [`${progress.reached} of ${progress.counters} coverage points reached`]
-      : []),
     ...(progress.features === undefined ? [] : [plural(progress.features, 'feature')]),
-    failures === 0 ? 'no failure' : plural(failures, 'failure'),
+    failures === 0 ? `no ${failure}` : plural(failures, failure),
+    ...(known > 0 ? [`${known} known`] : []),
     ...(shrinking > 0 ? [`shrinking ${shrinking}${triedText(tried)}`] : []),
     ...(undecided > 0 ? [`${undecided} inconclusive`] : []),
+    ...covered,
   ].join(' · ');
 }
 
@@ -67,6 +74,11 @@ export function huntStatus(stream: StatusStream): HuntStatus {
         const line = shorten(text, Math.max(10, (stream.columns ?? 80) - 1));
         stream.write(`${clearLine}${styleText('dim', line, { validateStream: false })}`);
       }
+    },
+    clear() {
+      if (ended || !isTerminal) return;
+      stream.write(clearLine);
+      drawnMs = Number.NEGATIVE_INFINITY;
     },
     end() {
       if (!ended && isTerminal) stream.write(clearLine);

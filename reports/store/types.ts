@@ -64,6 +64,8 @@ export type FindingState = 'new' | 'back' | 'known' | 'open' | 'gone';
 export interface StoredFinding {
   /** Stable across nights and stores. */
   readonly fingerprint: string;
+  /** What `--known` takes. Omitted for results of older versions. */
+  readonly signature?: string;
   readonly state: FindingState;
   readonly system: string;
   /** The detector and the violated property: `checker linearizable`. */

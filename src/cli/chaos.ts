@@ -56,7 +56,10 @@ async function run(shell: Shell, given: readonly string[], flags: Flags): Promis
     ...resumeOptions(flags, chosen),
     // Without a terminal, one line for each finished run is enough.
     ...(shell.stream.isTTY && { words: shell.stream }),
-    onLine: print,
+    onLine: (line) => {
+      status.clear();
+      print(line);
+    },
     onHunt: (progress) => status.progress(progress),
     onHuntEnd: () => {
       status.end();
@@ -138,7 +141,7 @@ export function chaosCommand(): Command {
     .option('--keep <which>', 'run folders to keep: all, or failures', chaosDefaults.keep)
     .option(
       '--shrink-budget <seconds>',
-      'time to shrink each of the first three real failures at the end (default: 120 with --minutes 20 or more, otherwise 0)',
+      'time to shrink each failure; of real ones the first three, at the end (default: 20 simulated; real 120 with --minutes 20 or more, otherwise 0)',
       number,
     )
     .addOption(outageThresholdOption())

@@ -30,6 +30,7 @@ export interface SearchFlags
   readonly workers?: number;
   readonly guided?: boolean;
   readonly corpus?: string;
+  readonly known?: string[];
   readonly resume?: string;
 }
 
@@ -56,7 +57,16 @@ export const withSearchOptions = (command: Command): Command =>
       '--corpus <dir>',
       'keep the tests of a guided search here, and continue from those of earlier hunts (implies --guided)',
     )
-    .option('--workers <k>', 'worker threads for simulation (default: one per core)', number)
+    .option(
+      '--known <file>',
+      "signatures that are counted, but neither shrunk nor fatal; `published` stands for Dissent's findings; may be repeated",
+      (file: string, earlier: string[] | undefined) => [...(earlier ?? []), file],
+    )
+    .option(
+      '--workers <k>',
+      'simulated tests at once (default: one per core), or the clusters of a real hunt (default: one per four cores)',
+      number,
+    )
     .addOption(resumeOption());
 
 /** Only what was given, so that the defaults stay in the library. */
@@ -68,7 +78,7 @@ export function searchOptions(flags: SearchFlags) {
   });
   return withoutUndefined({
     ...pickFields(flags, ['workload', 'workloadOptions', 'check', 'diskProfile']),
-    ...pickFields(flags, ['seed', 'workers', 'guided', 'corpus']),
+    ...pickFields(flags, ['seed', 'workers', 'guided', 'corpus', 'known']),
     systemOptions: Object.keys(named).length === 0 ? systemOptions : { ...systemOptions, ...named },
     consistencyModels: flags.consistencyModel,
     faultFiles: flags.fault,

@@ -6,10 +6,11 @@ import type { Command } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import { pickFields, withoutUndefined } from '#packages/core/fields';
 import { shortPath } from '#packages/core/short-path';
-import { huntSummary } from '#reports/hunt/console';
+import { foundLines, huntSummary } from '#reports/hunt/console';
 import { huntStatus } from '#reports/hunt/status';
 import { huntExitCode } from '../batch/formats/hunt-result.ts';
 import { huntDefaults, huntIn, refuseUnavailableFaults } from '../batch/hunt/hunt.ts';
+import { parallelClusters } from '../batch/hunt/real.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
 import { systemGiven } from '../batch/system-argument.ts';
 import { refuseGuidedRealRuns, worldOf } from '../batch/world.ts';
@@ -51,9 +52,11 @@ const defaultBudgetSeconds = { usual: 60, realServers: 600 };
 function refuseInvalid(flags: Flags): void {
   const { workers, failures, runs, runsPerCandidate, timeBudget, shrinkBudget, seed } = flags;
   requireIntegers(1, { workers, failures, runs, 'runs-per-candidate': runsPerCandidate });
-  const budgets = { 'time-budget': timeBudget, 'shrink-budget': shrinkBudget };
-  for (const [name, value = 1] of Object.entries(budgets)) {
-    if (!(value > 0)) throw new BadInput(`--${name} ${value}: allowed are seconds above 0`);
+  if (timeBudget !== undefined && !(timeBudget > 0)) {
+    throw new BadInput(`--time-budget ${timeBudget}: allowed are seconds above 0`);
+  }
+  if (shrinkBudget !== undefined && !(shrinkBudget >= 0)) {
+    throw new BadInput(`--shrink-budget ${shrinkBudget}: allowed are 0 or more seconds`);
   }
   // The last seed must be a safe integer too.
   requireIntegers(0, { seed }, Number.MAX_SAFE_INTEGER - (runs ?? 2 ** 40));
@@ -61,23 +64,19 @@ function refuseInvalid(flags: Flags): void {
 
 /** Throws BadInput for an option that applies only to the other world. */
 function refuseOtherWorld(world: 'sim' | 'real', flags: Flags): void {
-  const { workers, runsPerCandidate, toxiproxy, network } = flags;
-  const { others, reason } = {
-    real: { others: { workers }, reason: 'sim: real clusters run sequentially' },
-    sim: {
-      others: { 'runs-per-candidate': runsPerCandidate, toxiproxy, network },
-      reason: 'real: a simulated test is deterministic',
-    },
-  }[world];
-  for (const [name, value] of Object.entries(others)) {
-    if (value !== undefined) throw new BadInput(`--${name} ${value} is for --world ${reason}`);
+  const { runsPerCandidate, toxiproxy, network } = flags;
+  const others = { real: {}, sim: { 'runs-per-candidate': runsPerCandidate, toxiproxy, network } };
+  for (const [name, value] of Object.entries<string | number | undefined>(others[world])) {
+    if (value === undefined) continue;
+    throw new BadInput(`--${name} ${value} is for --world real: a simulated test is deterministic`);
   }
   refuseGuidedRealRuns({ ...flags, world });
 }
 
 function requestOf(system: string, world: 'sim' | 'real', flags: Flags) {
   const { runs, shrinkBudget } = flags;
-  const startsServers = worldKindOf({ world }).hasHosts && adapterOf(system) !== undefined;
+  const { hasHosts } = worldKindOf({ world });
+  const startsServers = hasHosts && adapterOf(system) !== undefined;
   const budget = defaultBudgetSeconds[startsServers ? 'realServers' : 'usual'];
   const request = {
     ...pickFields(flags, ['nodes', 'clients', 'rate', 'time', 'nemesis']),
@@ -88,7 +87,8 @@ function requestOf(system: string, world: 'sim' | 'real', flags: Flags) {
     failuresMax: flags.failures,
     shrinkBudgetMs: shrinkBudget && shrinkBudget * 1000,
   };
-  return { system, ...searchOptions(flags), ...withoutUndefined(request) };
+  const subject = { system, ...searchOptions(flags), ...withoutUndefined(request) };
+  return hasHosts ? { workers: parallelClusters(subject, flags.toxiproxy), ...subject } : subject;
 }
 
 async function run(shell: Shell, given: string | undefined, flags: Flags): Promise<Outcome> {
@@ -105,6 +105,10 @@ async function run(shell: Shell, given: string | undefined, flags: Flags): Promi
   const { shard, words } = shardOf(flags, shell);
   const resume = resumeOptions(flags, words);
   const status = huntStatus(shell.stream);
+  const print = (text: string): void => {
+    status.clear();
+    shell.line(text);
+  };
   let folder = flags.resume;
   const result = await huntIn(world, {
     ...request,
@@ -113,7 +117,8 @@ async function run(shell: Shell, given: string | undefined, flags: Flags): Promi
     onFolder: (created) => {
       folder = created;
     },
-    onTrouble: (message) => shell.line(message),
+    onTrouble: print,
+    onFailure: (failure) => print(foundLines(failure).join('\n')),
     signal: shell.signal,
     onProgress: (progress) => status.progress(progress),
   }).finally(() => status.end());
@@ -140,6 +145,7 @@ export function huntCommand(): Command {
     'dissent hunt raft --guided --corpus corpus --time-budget 600',
     'dissent hunt paxos --world real --runs 20 --runs-per-candidate 3',
     'dissent hunt ./kv.yaml --world sim',
+    'dissent hunt etcd --known published',
   )
     .argument('[system]', 'a system from `dissent list`, or an adapter file')
     .option('--runs <n>', 'number of seeds to run', number)
@@ -150,15 +156,20 @@ export function huntCommand(): Command {
     )
     .option(
       '--world <world>',
-      'sim (deterministic simulation) or real (one cluster at a time) (default: sim; real for external systems)',
+      'sim (deterministic simulation) or real (clusters of processes) (default: sim; real for external systems)',
     )
     .option('--workload <name>', 'a workload name or file (default: chosen per seed)')
     .option('--nemesis <kinds>', 'use only these fault kinds (default: chosen per seed)', list);
   return withFixedSizes(withSearchOptions(command))
-    .option('--failures <n>', 'stop after this many failures', number, huntDefaults.failuresMax)
+    .option(
+      '--failures <n>',
+      'stop after this many distinct new failures',
+      number,
+      huntDefaults.failuresMax,
+    )
     .option(
       '--shrink-budget <seconds>',
-      'time to shrink each failure (default: 60 simulated, 180 for a Go server, 300 real)',
+      'time to shrink, repeat and amplify each failure; 0 skips that (default: 60 simulated, 180 for a Go server, 300 real)',
       number,
     )
     .option(

@@ -1,12 +1,13 @@
 /** `dissent merge`: merges the shards of a hunt. */
 
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { huntSummary } from '#reports/hunt/console';
+import { renderHunt } from '#reports/hunt/html';
 import {
   type HuntResult,
   huntExitCode,
@@ -25,6 +26,7 @@ import { writeUserFile } from './write-user-file.ts';
 
 interface Flags {
   readonly out?: string;
+  readonly report?: string;
 }
 
 function read(file: string): HuntResult {
@@ -54,6 +56,11 @@ async function run(shell: Shell, given: readonly string[], flags: Flags): Promis
   const parts = paths.map(async (file) => ({ file, result: await resultOf(file) }));
   const { merged, missing } = merge(await Promise.all(parts));
   if (flags.out !== undefined) await writeUserFile(flags.out, documentText(merged));
+  const { report } = flags;
+  if (report !== undefined) {
+    const html = renderHunt(merged, (page) => relative(dirname(report), page));
+    await writeUserFile(report, html);
+  }
   for (const line of huntSummary(merged)) shell.line(line);
   if (missing > 0) shell.line(`${missing} of ${paths.length + missing} shards are missing`);
   return { result: merged, exitCode: huntExitCode(merged) };
@@ -70,5 +77,6 @@ export const mergeCommand = (): Command =>
       'the hunt folder or --json output of each shard, or one folder that all shards wrote to',
     )
     .option('--out <file>', 'also write the result to this file')
+    .option('--report <file>', 'also write the HTML report to this file')
     .addOption(jsonOption())
     .action(inShell(run));

@@ -1,4 +1,4 @@
-/** Groups the failures of all nights by system, detector and violated rule. Seeds, values and nodes are ignored, as in `isSameFailure`. */
+/** Groups the failures of all nights by system and signature. */
 
 import { hash } from 'node:crypto';
 import type { FindingState, StoredFinding } from '#reports/store/types';
@@ -7,8 +7,28 @@ import type { Failure, Indexed, Tested } from './indexed.ts';
 import { nightOf } from './nights.ts';
 
 /** Eight hex digits, the same for the same failure in every store. */
-export const fingerprintOf = (system: string, { by, name }: Pick<Failure, 'by' | 'name'>): string =>
-  hash('sha256', JSON.stringify([system, by, name]), 'hex').slice(0, 8);
+export const fingerprintOf = (
+  system: string,
+  { by, name, signature = name }: Pick<Failure, 'by' | 'name' | 'signature'>,
+): string => hash('sha256', JSON.stringify([system, by, signature]), 'hex').slice(0, 8);
+
+/**
+ * Assigns fingerprints to failures in order of time. A finding from before signatures keeps its fingerprint and its history: the first
+ * signature that fits it continues it.
+ */
+function fingerprinter(): (system: string, failure: Failure) => string {
+  const assigned = new Map<string, string>();
+  const continued = new Set<string>();
+  return (system, { by, name, signature }) => {
+    const own = fingerprintOf(system, { by, name, signature });
+    const unsigned = fingerprintOf(system, { by, name });
+    const isHeir = !assigned.has(own) && assigned.has(unsigned) && !continued.has(unsigned);
+    if (isHeir) continued.add(unsigned);
+    const fingerprint = assigned.get(own) ?? (isHeir ? unsigned : own);
+    assigned.set(own, fingerprint);
+    return fingerprint;
+  };
+}
 
 /** The runs of one test of one system in one night. */
 interface Sitting {
@@ -92,9 +112,10 @@ export function findingsOf(entries: readonly Indexed[], latest: string): readonl
     .filter(({ kind, path }) => kind !== 'repro' || !hunted.has(path))
     .flatMap((entry) => entry.tested.map((one) => [nightOf(entry.startedMs), one] as const));
   const found = new Map<string, Seen>();
+  const identify = fingerprinter();
   for (const [night, { system, test, failures }] of all) {
     for (const newest of failures) {
-      const fingerprint = fingerprintOf(system, newest);
+      const fingerprint = identify(system, newest);
       const seen = found.get(fingerprint) ?? { system, sightings: [], newest, times: 0 };
       if (seen.sightings.at(-1)?.night !== night) seen.sightings.push({ night, tests: new Set() });
       seen.sightings.at(-1)?.tests.add(test);
@@ -112,6 +133,7 @@ export function findingsOf(entries: readonly Indexed[], latest: string): readonl
         system,
         title: failureTitle(newest),
         explanation: newest.explanation,
+        ...(newest.signature !== undefined && { signature: newest.signature }),
         times,
         first: sightings[0]?.night ?? '',
         last: last?.night ?? '',

@@ -9,6 +9,8 @@ export interface Failure {
   /** The violated rule. */
   readonly name: string;
   readonly explanation: string;
+  /** Omitted for a missed objective, and in results of older versions. */
+  readonly signature?: string | undefined;
   /** Its page, if any, relative to the store. */
   readonly page?: string;
   /** The repro file of a hunt, relative to the store. */

@@ -9,7 +9,7 @@ import { placesIn, refuseOther } from './places.ts';
 import { type Stamp, StoreReader, stampOf } from './store-reader.ts';
 
 /** Incremented when the reading of entries changes. */
-const indexVersion = 1;
+const indexVersion = 2;
 
 /** Hidden, so that nothing takes it for a run. */
 export const indexFile = '.index.json';

@@ -48,6 +48,14 @@ describe('findings of a store', () => {
     );
   });
 
+  it('are separated by signature, and the first signature continues an older finding', () => {
+    const signed = (signature) => ({ failures: [{ ...broken, signature }] });
+    const entries = [entry(2, signed('other')), entry(2, signed('first')), entry(1, failed)];
+    const [other, first] = findingsOf(entries, nightOf(entries[0].startedMs));
+    assert.deepEqual([other.state, first.state, first.times], ['new', 'known', 2]);
+    assert.equal(first.fingerprint, fingerprintOf('raft', broken));
+  });
+
   it('are "new" on the first night, "known" afterwards and "back" after a regression', () => {
     assert.deepEqual(statesOf(entry(1, {}), entry(2, failed)), ['new']);
     assert.deepEqual(statesOf(entry(1, failed), entry(2, failed)), ['known']);

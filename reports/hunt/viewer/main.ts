@@ -1,66 +1,96 @@
-/** Entry point of the script inside the report of a guided hunt. */
+/** Entry point of the script inside the report of a hunt. */
 
-import { counterTable } from '../../campaign/viewer/hunts.ts';
+import { runLink } from '../../campaign/viewer/top.ts';
+import { grouped } from '../../kit/text.ts';
 import { copyable } from '../../kit/viewer/copyable.ts';
-import { coverageCurves } from '../../kit/viewer/coverage-curves.ts';
-import { h } from '../../kit/viewer/dom.ts';
+import { h, table } from '../../kit/viewer/dom.ts';
 import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
 import { failureTitle } from '../../verdict/failure-title.ts';
 import {
-  guidanceLines,
-  type HuntReportData,
   huntHeadline,
+  huntNotes,
   replayLine,
+  reproductionText,
   reproSize,
+  seedsText,
 } from '../console.ts';
+import { coveredText, dimensionsOf } from '../coverage.ts';
+import type { FailureRow, HuntReportData } from '../types.ts';
+import { coverageSection, seedsSection } from './coverage.ts';
 
-const failureBox = (failure: HuntReportData['failures'][number]): HTMLElement =>
-  h(
-    'div',
-    { class: 'failure violation' },
-    failure.headline === undefined ? null : h('h3', {}, failure.headline),
-    h('b', {}, `Seed ${failure.seed}: ${failureTitle({ ...failure, name: failure.invariant })}`),
-    h('p', {}, failure.explanation),
-    ...(failure.liveness ?? []).map((line) => h('p', {}, line)),
-    failure.repro === ''
-      ? null
-      : h('p', {}, `Repro (${reproSize(failure)}): `, copyable(replayLine(failure))),
+const worlds = { sim: 'in simulation', real: 'on real clusters' };
+
+function header(data: HuntReportData): HTMLElement {
+  const { system, world = 'sim', valid } = data;
+  const [tone, word] =
+    valid === 'unknown'
+      ? ['unknown', 'Inconclusive']
+      : valid
+        ? ['valid', 'Passed']
+        : ['violation', 'Failed'];
+  const heading = h('h1', {}, h('span', { class: 'word' }, word), ' ', huntHeadline(data));
+  const notes = huntNotes(data).map((line) => h('li', {}, line));
+  const figures = dimensionsOf(data).map((one) =>
+    h('div', { class: 'figure' }, h('b', {}, coveredText(one)), h('span', {}, one.title)),
   );
-
-function page(data: HuntReportData): readonly HTMLElement[] {
-  const { system, failures, guidance = [], coverage } = data;
-  const counters = Object.entries(coverage)
-    .toSorted(([, a], [, b]) => a - b)
-    .map(([name, count]) => ({ name, counts: { [system]: count } }));
-  const curves = guidance.map(({ curve }) => ({ system: 0, points: curve }));
-  return [
-    h('p', { class: 'brand' }, h('b', {}, 'Dissent'), ' hunt'),
+  return h(
+    'header',
+    {},
+    h('p', { class: 'brand' }, h('b', {}, 'Dissent'), ` hunt of ${system}, ${worlds[world]}`),
     h(
       'div',
-      { class: 'verdict compared' },
-      h(
-        'div',
-        {},
-        h('h1', {}, `Guided hunt of ${system}`),
-        ...[huntHeadline(data), ...guidanceLines(data)].map((line) =>
-          h('p', { class: 'claim' }, line),
-        ),
-      ),
+      { class: `verdict ${tone}` },
+      h('div', {}, heading, h('ul', { class: 'why' }, ...notes)),
     ),
-    ...(failures.length === 0
-      ? []
-      : [h('section', {}, h('h2', {}, 'Failures'), ...failures.map(failureBox))]),
-    h(
-      'section',
-      {},
-      h('h2', {}, 'Coverage'),
-      coverageCurves(curves, 'Features reached over time'),
-      counters.length === 0 ? null : counterTable(counters, [system]),
-    ),
-  ];
+    h('div', { class: 'figures' }, ...figures),
+  );
+}
+
+function failureBox(failure: FailureRow): HTMLElement {
+  const { seed, headline, explanation, liveness = [], logged = [], page, again, trouble } = failure;
+  const title = failure.signatures?.[0] ?? failureTitle({ ...failure, name: failure.invariant });
+  const size = [reproSize(failure), ...(again ? [reproductionText(again)] : [])].join('; ');
+  const lines = [...explanation.split('\n'), ...liveness, ...logged, ...(trouble ? [trouble] : [])];
+  return h(
+    'div',
+    { class: 'failure violation' },
+    headline === undefined ? null : h('h3', {}, headline),
+    h('b', {}, `Seed ${seed}: ${title}`),
+    h('ul', {}, ...lines.map((line) => h('li', {}, line))),
+    failure.repro === '' ? null : h('p', {}, `Repro (${size}): `, copyable(replayLine(failure))),
+    page === undefined ? null : h('a', { href: runLink(page) }, 'Report of this failure'),
+  );
+}
+
+function failuresSection({ failures, signatures = [] }: HuntReportData): HTMLElement | null {
+  if (failures.length + signatures.length === 0) return null;
+  const rows = signatures
+    .toSorted((a, b) => Number(a.known !== undefined) - Number(b.known !== undefined))
+    .map((row) => ({
+      cells: [
+        h('code', {}, row.signature),
+        row.known === undefined
+          ? h('span', { class: 'seed-failed' }, 'new')
+          : `known: ${row.known}`,
+        grouped(row.tests),
+        seedsText(row),
+      ],
+    }));
+  const heads = ['signature', 'status', 'tests', 'first seen'];
+  const columns = heads.map((head) => ({ head, number: head === 'tests' }));
+  const caption = 'To mute a signature, copy it to the file of --known';
+  return h(
+    'section',
+    { id: 'failures' },
+    h('h2', {}, 'Failures'),
+    rows.length === 0 ? null : table(caption, columns, rows),
+    ...failures.map(failureBox),
+  );
 }
 
 showPage(async (main) => {
-  main.replaceChildren(...page(await loadJson<HuntReportData>()));
+  const data = await loadJson<HuntReportData>();
+  const parts = [header(data), failuresSection(data), coverageSection(data), seedsSection(data)];
+  main.replaceChildren(...parts.filter((part) => part !== null));
 }, 'The same results are in results.json beside it.');

@@ -24,7 +24,7 @@ function whenSeen({ first, last, times, tests }: StoredFinding): string {
 }
 
 function findingPart(finding: StoredFinding, base: string): HTMLElement {
-  const { state, system, title, explanation, fingerprint, report } = finding;
+  const { state, system, title, explanation, fingerprint, signature, report } = finding;
   return h(
     'div',
     { class: `finding ${state}`, id: `finding-${fingerprint}` },
@@ -37,6 +37,7 @@ function findingPart(finding: StoredFinding, base: string): HTMLElement {
       report === undefined ? null : ' · ',
       `${whenSeen(finding)} · fingerprint `,
       h('code', {}, fingerprint),
+      ...(signature === undefined ? [] : [' · signature ', h('code', {}, signature)]),
     ),
   );
 }

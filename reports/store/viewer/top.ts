@@ -57,7 +57,7 @@ export const storeHelp = (): HTMLElement =>
     ['test', 'A run, a hunt, or a limit of a failover measurement, that finished.'],
     [
       'fingerprint',
-      'Failures are grouped by violated property, system and options, regardless of seed, nodes and values.',
+      'Failures are grouped by signature (the anomaly or the crash message), system and options, regardless of seed, nodes and values.',
     ],
     ['new', 'First seen in the latest night of this store.'],
     [

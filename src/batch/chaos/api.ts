@@ -85,6 +85,7 @@ function commandOf(request: ChaosInput, { network }: RunOptions): string {
     'recovery-timeout': request.recoveryTimeoutMs,
     check,
     corpus,
+    known: request.known,
     shard: shard !== undefined && shard.of > 1 ? `${shard.index}/${shard.of}` : undefined,
     guided: request.guided || undefined,
     fault: request.faultFiles,

@@ -17,6 +17,8 @@ import {
   campaignRunSchema,
 } from '../formats/campaign.ts';
 import { outcomeOf } from '../formats/campaign-outcome.ts';
+import { newSignatures } from '../formats/hunt-result.ts';
+import { readKnown } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch } from '../run-batch.ts';
@@ -73,6 +75,7 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
   refuseInvalid(given);
   const options = { ...given, ...(await loadCustomParts(given)).named };
   const { systems, worlds, groups, minutes, seed, shard, commandLine, signal } = options;
+  const knownFailures = readKnown(options.known);
   const hasRealRuns = worlds.includes('real');
   const byWorld = {
     real: hasRealRuns ? chosenGroups('real', groups, systems, options) : [],
@@ -88,7 +91,7 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
     schema: partSchema,
     onTrouble: options.onLine,
   });
-  const chaos = new Chaos({ ...options, asked }, byWorld, folder, results.startedAt);
+  const chaos = new Chaos({ ...options, asked, knownFailures }, byWorld, folder, results.startedAt);
   // So that the folder is recognized even if the first run is killed.
   if (options.folder === undefined) chaos.save();
   const failure = await runBatch(chaos, { workers: 1, signal, results, watch: chaos.watch });
@@ -97,7 +100,7 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
 }
 
 /** `asked`: the test of the real runs, with a workload that all systems support. */
-type ChaosOptions = CampaignOptions & Pick<RealOptions, 'asked'>;
+type ChaosOptions = CampaignOptions & Required<Pick<RealOptions, 'asked' | 'knownFailures'>>;
 
 class Chaos implements Batch<Job, Part> {
   readonly watch = new Stopwatch();
@@ -183,8 +186,9 @@ class Chaos implements Batch<Job, Part> {
     const { onLine } = this.#options;
     try {
       const found = await huntCell(cell, this.#folder, this.#options);
-      const { runs, failures } = found.result;
-      const words = failures.length === 0 ? 'no failure' : `${failures.length} FAILED`;
+      const { runs, failures, signatures } = found.result;
+      const none = signatures === undefined ? 'no failure' : 'no new failure';
+      const words = failures.length === 0 ? none : `${failures.length} FAILED`;
       onLine?.(`${nameOfCell(cell)}: ${runs} seeds, ${words}`);
       return this.#unlessStopped(this.#keep({ hunt: found }));
     } catch (error) {
@@ -210,25 +214,37 @@ class Chaos implements Batch<Job, Part> {
   }
 
   async #runReal(cell: RealCell, system: string): Promise<Part | undefined> {
-    const { keep, asked, onLine } = this.#options;
+    const { keep, asked, knownFailures, onLine } = this.#options;
     const options = pickFields(this.#options, ['ports', 'toxiproxy', 'network', 'signal', 'words']);
     const startedSeconds = this.watch.seconds;
-    const run = await runReal(cell, system, { folder: this.#folder, keep, asked, run: options });
+    const run = await runReal(cell, system, {
+      folder: this.#folder,
+      keep,
+      asked,
+      knownFailures,
+      run: options,
+    });
     if (run === undefined) return undefined;
     this.#measured.runs += 1;
     this.#measured.seconds += this.watch.seconds - startedSeconds;
     this.#measured.workloadSeconds += run.seconds;
+    const seen = this.#runs.flatMap(newSignatures);
     const part = this.#keep({ run });
     onLine?.(`${this.#place()} ${runLine({ ...run, outcome: outcomeOf(run) })}`);
+    for (const one of newSignatures(run)) if (!seen.includes(one)) onLine?.(`  signature: ${one}`);
     return run.exitCode === exitCodes.harnessFailure ? undefined : part;
   }
 
-  /** The first real failure of each system and group. This comes last, so it delays nothing. */
+  /** The first real failure of each system and signature. This comes last, so it delays nothing. */
   *#shrinkJobs(): Generator<Job, undefined> {
     const seconds = this.#options.shrinkBudgetSeconds ?? shrinkBudgetSeconds(this.#options.minutes);
     if (seconds === 0) return;
     const failed = this.#runs.filter(({ repro }) => repro !== undefined);
-    const first = new Map(failed.toReversed().map((run) => [`${run.system} ${run.group}`, run]));
+    const first = new Map(
+      failed
+        .toReversed()
+        .map((run) => [`${run.system} ${newSignatures(run)[0] ?? run.group}`, run]),
+    );
     const some = failed.filter((run) => [...first.values()].includes(run)).slice(0, shrunkMax);
     for (const run of some) {
       const name = `shrink ${run.system} ${run.group} ${run.seed}`;
@@ -237,10 +253,15 @@ class Chaos implements Batch<Job, Part> {
   }
 
   async #shrink(run: CampaignRun, seconds: number): Promise<Part | undefined> {
-    const { onLine, signal, ports, toxiproxy = 'auto' } = this.#options;
+    const { onLine, signal, ports, knownFailures, toxiproxy = 'auto' } = this.#options;
     const what = `${run.system}, ${run.group}, seed ${run.seed}`;
     onLine?.(`shrinking the failure of ${what}, for ${seconds} s`);
-    const running = { toxiproxy, ...(ports && { ports }), ...(signal && { signal }) };
+    const running = {
+      toxiproxy,
+      knownFailures,
+      ...(ports && { ports }),
+      ...(signal && { signal }),
+    };
     const options = { folder: this.#folder, budgetMs: seconds * 1000, running };
     const shrunk = await shrunkRun(run, options);
     onLine?.(`${what}: ${shrinkingSaid(shrunk) ?? 'nothing smaller failed'}`);

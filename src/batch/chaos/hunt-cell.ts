@@ -2,16 +2,17 @@
 
 import { join, relative } from 'node:path';
 import { withoutUndefined } from '#packages/core/fields';
+import { foundLines } from '#reports/hunt/console';
 import { algorithmOf } from '../../systems/index.ts';
 import type { CampaignHunt } from '../formats/campaign.ts';
 import { hunt } from '../hunt/hunt.ts';
 import { type CampaignOptions, testOf } from './options.ts';
 import { everything, type HuntCell } from './plan.ts';
 
-/** One failure may hide others, but further ones are mostly duplicates. */
+/** Shrinking each takes time from the other hunts. */
 const failuresMax = 3;
 
-const shrinkBudgetMs = 20_000;
+const shrinkSeconds = 20;
 
 /** `folder`: the campaign's. */
 export async function huntCell(
@@ -24,7 +25,8 @@ export async function huntCell(
   const runsAllWorkloads = algorithmOf(system) !== undefined && test.workloadFile === undefined;
   const name = group?.name ?? everything;
   const out = join(folder, 'sim', name);
-  const result = await hunt({
+  // The line of each seed stays in the hunt's own folder.
+  const { seeds: _, ...result } = await hunt({
     system,
     ...test,
     ...(runsAllWorkloads ? {} : withoutUndefined({ workload, workloadOptions })),
@@ -36,11 +38,13 @@ export async function huntCell(
     corpus,
     shard,
     failuresMax,
-    shrinkBudgetMs,
+    known: options.known,
+    shrinkBudgetMs: 1000 * (options.shrinkBudgetSeconds ?? shrinkSeconds),
     out,
     folder: join(out, system),
     signal,
     onTrouble: onLine,
+    onFailure: (failure) => onLine?.(foundLines(failure).join('\n')),
     onProgress: onHunt,
   });
   onHuntEnd?.();

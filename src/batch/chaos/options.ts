@@ -58,9 +58,10 @@ export interface CampaignRequest extends CampaignTest {
   /** As for a hunt. */
   readonly guided?: boolean | undefined;
   readonly corpus?: string | undefined;
+  readonly known?: string | readonly string[] | undefined;
   /** Which run folders to keep. Default: `all`. */
   readonly keep: Keep;
-  /** The time to shrink each of the first real failures at the end. Default: 120 from 20 minutes on, otherwise 0. */
+  /** The time to shrink each failure. Default: 20 in simulation; for the first real failures 120 from 20 minutes on, otherwise 0. */
   readonly shrinkBudgetSeconds?: number;
 }
 

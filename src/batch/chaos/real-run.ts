@@ -8,6 +8,7 @@ import { pickFields } from '#packages/core/fields';
 import { rolesOf } from '#packages/core/metrics/coverage';
 import type { Results } from '#reports/run/results';
 import { findings } from '../../run/analyze/findings.ts';
+import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
@@ -15,9 +16,12 @@ import { buildSpec } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
 import { downtimeByThreshold } from '../formats/campaign-threshold.ts';
+import { signaturesOf } from '../formats/hunt-coverage.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
 import { realStrategy } from '../hunt/generate/real.ts';
+import { type KnownFailure, newSymptoms } from '../hunt/known/match.ts';
 import { serializeRepro } from '../hunt/repro/repro.ts';
+import { outcomeIn, type RealOutcome } from '../hunt/run-real.ts';
 import { randomTestsName } from './fault-groups.ts';
 import type { CampaignTest } from './options.ts';
 import type { RealCell } from './plan.ts';
@@ -32,6 +36,7 @@ export interface RealOptions {
   readonly keep: Keep;
   /** The parts of the test that all runs share. */
   readonly asked: CampaignTest;
+  readonly knownFailures?: readonly KnownFailure[];
   readonly run: Omit<RunOptions, 'store' | 'summary'>;
 }
 
@@ -65,7 +70,7 @@ export function specOf(
 export async function runReal(
   cell: RealCell,
   system: string,
-  { folder, keep, asked, run }: RealOptions,
+  { folder, keep, asked, run, knownFailures }: RealOptions,
 ): Promise<CampaignRun | undefined> {
   const spec = specOf(cell, system, asked);
   const about = {
@@ -83,7 +88,7 @@ export async function runReal(
     const { results } = made;
     const hasFailed = isFailure(results.exitCode);
     if (run.signal?.aborted === true && !hasFailed) return undefined;
-    const repro = hasFailed ? await keepRepro(made.folder, results) : undefined;
+    const failed = hasFailed && (await outcomeIn(made.folder, results, knownFailures));
     const missed = await missedIn(made.folder, results);
     const byThreshold =
       spec.outageThresholdMs === undefined &&
@@ -96,7 +101,7 @@ export async function runReal(
       ...metricsOf(results, spec.nodes),
       ...(byThreshold && { byThreshold }),
       ...(missed === undefined ? {} : { missed }),
-      ...(repro === undefined ? {} : { repro: relative(folder, repro) }),
+      ...(failed && keepFailure(failed, cell.seed, folder)),
     };
   } catch (error) {
     if (error instanceof Interrupted || run.signal?.aborted === true) return undefined;
@@ -121,11 +126,25 @@ export async function missedIn(folder: string, results: Results): Promise<string
   return [...planned].filter((kind) => !installed.some((fault) => fault.kind === kind));
 }
 
-async function keepRepro(folder: string, results: Results): Promise<string | undefined> {
-  const repro = await reproOfRun(folder, results);
-  if (repro === undefined) return undefined;
+/** Saves the repro of a failed run. Returns what its failures, known or new, change in its summary. */
+export function keepFailure(outcome: RealOutcome, seed: number, campaignFolder: string) {
+  const { verdict, folder, results } = outcome;
+  const repro = reproOfRun(outcome);
+  if (repro === undefined || verdict.kind !== 'failed') return {};
   writeWhole(folder, reproFile, serializeRepro(repro));
-  return join(folder, reproFile);
+  const signatures = signaturesOf(seed, symptomsIn(verdict));
+  if (newSymptoms(verdict).length === 0) {
+    return verdict.doubt === undefined
+      ? ({ signatures, known: true } as const)
+      : { signatures, exitCode: exitCodes.unknown, headline: verdict.doubt };
+  }
+  // The run's own headline may be that of a known failure.
+  const isHeadlined = results.failure?.signature === verdict.signature;
+  return {
+    signatures,
+    repro: relative(campaignFolder, join(folder, reproFile)),
+    ...(!isHeadlined && { headline: verdict.signature }),
+  };
 }
 
 const shortened = (text: string): string =>

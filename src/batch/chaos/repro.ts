@@ -3,11 +3,16 @@
 import { join, relative } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
-import type { Results } from '#reports/run/results';
 import { readResults, readTest, writeWhole } from '../../run/folder/folder.ts';
 import type { CampaignRun } from '../formats/campaign.ts';
 import { type Repro, readRepro, serializeRepro, unshrunkRepro } from '../hunt/repro/repro.ts';
-import { outcomeIn, type RealOptions, realCandidates, runReal } from '../hunt/run-real.ts';
+import {
+  outcomeIn,
+  type RealOptions,
+  type RealOutcome,
+  realCandidates,
+  runReal,
+} from '../hunt/run-real.ts';
 import { shrinkFailure } from '../hunt/shrink/shrink-failure.ts';
 
 /** In the folder of a run that failed. */
@@ -16,11 +21,10 @@ export const reproFile = 'repro.json';
 /** Written beside it if a smaller test fails in the same way. */
 const shrunkFile = 'shrunk.repro.json';
 
-/** Undefined if the run did not fail. Rejects with BadInput if the folder is not a run folder. */
-export async function reproOfRun(folder: string, results: Results): Promise<Repro | undefined> {
-  const outcome = await outcomeIn(folder, results);
+/** Undefined if the run did not fail. */
+export function reproOfRun(outcome: RealOutcome): Repro | undefined {
   if (outcome.verdict.kind !== 'failed') return undefined;
-  return unshrunkRepro({ spec: readTest(folder).spec, outcome });
+  return unshrunkRepro({ spec: readTest(outcome.folder).spec, outcome });
 }
 
 export interface ShrinkOptions {
@@ -46,9 +50,15 @@ export async function shrunkRun(
   const results = own === undefined ? undefined : readResults(own);
   if (own === undefined || run.repro === undefined || results === undefined) return run;
   const whole = readRepro(join(folder, run.repro));
-  const failed = { spec: whole.spec, outcome: await outcomeIn(own, results) };
+  const failed = {
+    spec: whole.spec,
+    outcome: await outcomeIn(own, results, running.knownFailures),
+  };
   const store = join(folder, 'shrunk');
-  const all = realCandidates((spec) => runTest(spec, { ...running, store }), runsPerCandidate);
+  const all = realCandidates(
+    (spec, signal) => runTest(spec, { ...running, store, signal }),
+    runsPerCandidate,
+  );
   const discard: typeof all.discard = (outcome) =>
     outcome === failed.outcome || all.discard?.(outcome);
   try {
@@ -70,7 +80,7 @@ export async function shrunkRun(
         ...(repro.amplified && { amplified: true }),
       };
     }
-    if (isSmaller(repro, whole) || again === undefined) return run;
+    if (isSmaller(repro, whole) || again === undefined || repro.origin.tried === 0) return run;
     writeWhole(own, reproFile, serializeRepro({ ...whole, again }));
     return { ...run, again };
   } catch (error) {

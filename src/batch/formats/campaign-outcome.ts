@@ -57,7 +57,10 @@ export function exitCodeOf(campaign: Campaign): number {
   const { runs, hunts, interrupted } = campaign;
   const madeUp = new Set(madeUpFor(campaign));
   const counted = runs.filter((run) => !madeUp.has(run));
-  const all = [...counted.map(outcomeOf), ...hunts.map(huntOutcome)];
+  const all = [
+    ...counted.map((run) => (run.known ? 'valid' : outcomeOf(run))),
+    ...hunts.map(huntOutcome),
+  ];
   const gravest = gravity.find((outcome) => all.includes(outcome)) ?? 'unknown';
   if (gravest !== 'valid' && gravest !== 'unknown') return codes[gravest];
   if (interrupted) return exitCodes.interrupted;

@@ -24,6 +24,7 @@ import type { Campaign, CampaignFault, CampaignHunt, CampaignRun } from './campa
 import { exitCodeOf, gravity, madeUpFor, outcomeOf } from './campaign-outcome.ts';
 import { leftOut, presentAndMissing } from './campaign-shards.ts';
 import { atCommonThreshold } from './campaign-threshold.ts';
+import { type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
 import { comparedFigures, contestOf, invalidSystems } from './paired-comparison.ts';
 
 /** The report lists this many; campaign.json has all. */
@@ -46,7 +47,7 @@ const counted = (all: readonly Outcome[]): Record<Outcome, number> => {
 
 function realFailure(run: CampaignRun, prefix: string): CampaignFailure[] {
   const outcome = outcomeOf(run);
-  if (outcome === 'valid') return [];
+  if (outcome === 'valid' || run.known) return [];
   const { system, group, seed, folder, repro } = run;
   const shrinking = shrinkingSaid(run);
   const reasons = [run.headline, ...run.reasons, shrinking].filter((one) => one !== undefined);
@@ -222,6 +223,12 @@ function failuresOf(campaign: Campaign, prefix: string): CampaignFailure[] {
   return all.toSorted((a, b) => gravity.indexOf(a.outcome) - gravity.indexOf(b.outcome));
 }
 
+const signatureRows = ({ runs, hunts }: Campaign): CampaignReportData['signatures'] =>
+  [...runs, ...hunts.map(({ result }) => result)].reduce<HuntCoverage>(
+    (sum, { signatures }) => sumOfCoverage(sum, { signatures }),
+    {},
+  ).signatures ?? [];
+
 function totalsOf({ runs, hunts }: Campaign): CampaignReportData['totals'] {
   const installed = runs.flatMap(({ faults }) =>
     faults.filter(({ outcome }) => outcome === 'installed'),
@@ -267,6 +274,7 @@ export function summaryOf(stored: Campaign, folder: string): CampaignReportData 
     madeUpFor: madeUpFor(campaign).length,
     neverReached: neverReached(campaign),
     failures: failures.slice(0, failuresMax),
+    signatures: signatureRows(campaign),
     failuresLeft: Math.max(0, failures.length - failuresMax),
     ...(outageThreshold && { outageThreshold }),
     contest: contestOf(campaign),

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { formatFields } from '#packages/core/format-fields';
 import { hitRoles } from '#packages/core/metrics/coverage';
 import { shardSchema } from './campaign-shards.ts';
+import { coverageFields } from './hunt-coverage.ts';
 import { huntResultSchema } from './hunt-result.ts';
 
 const ms = z.number().nullable();
@@ -45,6 +46,10 @@ export const campaignRunSchema = z.strictObject({
   reasons: z.array(z.string()),
   /** Of a failed run: the first line of its report. */
   headline: z.string().optional(),
+  /** Of a failed run: its distinct failures, the new ones first. */
+  signatures: coverageFields.signatures,
+  /** All its failures are known, so it does not affect the campaign's verdict. */
+  known: z.literal(true).optional(),
   counts: z.strictObject({ ok: z.number(), fail: z.number(), info: z.number() }),
   availability: z.number(),
   longestOutageMs: z.number(),

@@ -6,6 +6,7 @@ import { maskOptions } from '#packages/core/credentials';
 import { BadInput, exitCodes } from '#packages/core/errors';
 import { formatFields, modelList } from '#packages/core/format-fields';
 import type { HuntSubject } from '../hunt/subject.ts';
+import { coverageFields, type HuntCoverage, sumOfCounts, sumOfCoverage } from './hunt-coverage.ts';
 
 export const failureSchema = z.strictObject({
   /** The seed that generated the failing test. */
@@ -14,6 +15,10 @@ export const failureSchema = z.strictObject({
   /** The checker or invariant that found it. */
   invariant: z.string(),
   explanation: z.string(),
+  /** The new signatures of the seed's run, beginning with the one that the repro preserves. */
+  signatures: z.array(z.string()).optional(),
+  /** What nodes logged and disks lost before the failure, one sentence each. */
+  logged: z.array(z.string()).optional(),
   /** The first line of its report. */
   headline: z.string().optional(),
   /** The evidence of a liveness failure, one sentence each. */
@@ -65,7 +70,9 @@ const countFields = {
   virtualSeconds: z.number(),
   /** How often each coverage point was reached, over all runs. */
   coverage: z.record(z.string(), z.number()),
+  /** One for each distinct failure that is not known. */
   failures: z.array(failureSchema),
+  ...coverageFields,
   /** Of a guided hunt, per shard. */
   guidance: z.array(guidanceSchema).optional(),
 } as const;
@@ -129,10 +136,6 @@ export const noCounts: HuntCounts = {
 };
 
 export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
-  const coverage: Record<string, number> = { ...a.coverage };
-  for (const [name, count] of Object.entries(b.coverage)) {
-    coverage[name] = (coverage[name] ?? 0) + count;
-  }
   const undecidedSeeds = [...(a.undecidedSeeds ?? []), ...(b.undecidedSeeds ?? [])];
   undecidedSeeds.sort((one, other) => one.seed - other.seed);
   const guidance = [...(a.guidance ?? []), ...(b.guidance ?? [])];
@@ -144,8 +147,9 @@ export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
       ? {}
       : { undecidedSeeds: undecidedSeeds.slice(0, undecidedListedMax) }),
     virtualSeconds: a.virtualSeconds + b.virtualSeconds,
-    coverage,
+    coverage: sumOfCounts(a.coverage, b.coverage),
     failures: [...a.failures, ...b.failures],
+    ...sumOfCoverage(a, b),
     ...(guidance.length === 0 ? {} : { guidance }),
   };
 }
@@ -177,18 +181,22 @@ export const worldField = (world: HuntIdentity['world'] = defaultWorld) =>
 
 const worldNames = { sim: 'in simulation', real: 'on real clusters' };
 
-/** False if a test failed. Otherwise unknown if a test was inconclusive, all were idle, or the hunt was interrupted. */
+export const newSignatures = ({ signatures = [] }: HuntCoverage): string[] =>
+  signatures.flatMap(({ signature, known }) => (known === undefined ? signature : []));
+
+/** False if a test showed a new failure. Otherwise unknown if a test was inconclusive, all were idle, or the hunt was interrupted. */
 export const verdictOf = ({
   failures,
+  signatures,
   undecided,
   runs,
   idle,
   interrupted,
 }: Pick<
   HuntResult,
-  'failures' | 'undecided' | 'runs' | 'idle' | 'interrupted'
+  'failures' | 'signatures' | 'undecided' | 'runs' | 'idle' | 'interrupted'
 >): HuntResult['valid'] => {
-  if (failures.length > 0) return false;
+  if (failures.length + newSignatures({ signatures }).length > 0) return false;
   return undecided > 0 || runs === idle || interrupted === true ? 'unknown' : true;
 };
 
@@ -212,10 +220,12 @@ export function resultOf(
   };
 }
 
-export function huntExitCode({ valid, failures }: HuntResult): number {
+export function huntExitCode({ valid, failures, signatures }: HuntResult): number {
   if (valid === true) return exitCodes.valid;
   if (valid === 'unknown') return exitCodes.unknown;
-  const isStall = failures.every(({ by }) => by === 'liveness');
+  const isStall =
+    failures.every(({ by }) => by === 'liveness') &&
+    newSignatures({ signatures }).every((one) => one.startsWith('liveness:'));
   return isStall ? exitCodes.notRecovered : exitCodes.violation;
 }
 
@@ -269,8 +279,15 @@ export function merge(parts: readonly { readonly file: string; readonly result: 
     },
   );
   const { omittedFaults } = first.result;
-  return { merged: { ...merged, ...(omittedFaults && { omittedFaults }) }, missing };
+  const failures = smallestOfEach(merged.failures);
+  return { merged: { ...merged, failures, ...(omittedFaults && { omittedFaults }) }, missing };
 }
+
+/** Several shards may have found the same failure. */
+const smallestOfEach = (failures: readonly HuntFailure[]): HuntFailure[] =>
+  [...Map.groupBy(failures, (one) => one.signatures?.[0] ?? one).values()].flatMap((same) =>
+    same.sort((a, b) => a.faults - b.faults || a.operations - b.operations).slice(0, 1),
+  );
 
 const describe = ({ system, seed, shard, asked, world = defaultWorld }: HuntResult): string =>
   `${system} ${worldNames[world]}, first seed ${seed}, ${shard.of} shards, options ${JSON.stringify(asked)}`;

@@ -3,15 +3,23 @@
 import type { Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Feature } from '../../sim/feature.ts';
+import type { KnownFailure } from './known/match.ts';
 import type { FailurePage } from './repro/explain.ts';
 import type { Repro } from './repro/repro.ts';
+import type { HuntSubject } from './subject.ts';
+import type { TestFacts } from './tested.ts';
+
+export interface WorkerData {
+  readonly subject: HuntSubject;
+  readonly knownFailures: readonly KnownFailure[];
+}
 
 export type HuntJob =
   /** Fails unless the test of this seed can be simulated, and repeats exactly. */
   | { readonly kind: 'verify'; readonly seed: number }
   | { readonly kind: 'attempt'; readonly seeds: readonly number[] }
   | { readonly kind: 'guided'; readonly tests: readonly GuidedTest[] }
-  | ({ readonly kind: 'shrink'; readonly budgetMs: number } & Origin)
+  | ({ readonly kind: 'shrink'; readonly signature: string; readonly budgetMs: number } & Origin)
   | { readonly kind: 'explain'; readonly repro: Repro; readonly command: string };
 
 /** The response to each kind of job. */
@@ -41,6 +49,9 @@ export interface Attempt {
   readonly verdict: Verdict;
   readonly virtualSeconds: number;
   readonly coverage: Readonly<Record<string, number>>;
+  readonly facts: TestFacts;
+  /** Of a new simulated failure: its repro before shrinking and verification. */
+  readonly unshrunk?: Repro | undefined;
   /** Only for guided tests. */
   readonly features?: readonly Feature[] | undefined;
 }

@@ -1,23 +1,32 @@
-/** The world of a hunt on real processes: one cluster at a time, each checked from its run folder. */
+/** The world of a hunt on real processes: a cluster for each test, which is checked from its run folder. */
 
 import { existsSync, rmSync } from 'node:fs';
+import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { assertionsReached } from '#checkers/assertions';
+import { BadInput } from '#packages/core/errors';
 import type { NetworkKind } from '../../cluster/network/network.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { systems } from '../../systems/index.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
-import { pageFrom, reproReport } from './repro/explain.ts';
+import { readKnown } from './known/file.ts';
+import { showing } from './known/match.ts';
+import { runRealInProcess } from './real-process.ts';
+import { briefOf, pageFrom, reproReport } from './repro/explain.ts';
 import { unshrunkRepro } from './repro/repro.ts';
-import { saveFailure } from './repro/save-failure.ts';
+import { type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import { retryingStart } from './retry-start.ts';
 import type { HuntLimits, HuntWorld, TestedSeed } from './run-hunt.ts';
 import { discard, type RealOutcome, realCandidates, runReal } from './run-real.ts';
-import type { Run } from './runner.ts';
-import { type ShrinkLimits, shrinkFailure } from './shrink/shrink-failure.ts';
+import type { Run, RunTest } from './runner.ts';
+import { shrinkFailure } from './shrink/shrink-failure.ts';
 import type { HuntSubject } from './subject.ts';
+import { factsOf, searchSpace } from './tested.ts';
 
 export interface RealSettings {
+  /** Clusters that run at once. Several need a process each, so custom parts must be in files. Default: 1. */
+  readonly workers: number;
   /** Runs of a shrunk candidate before it counts as passing. Default: 3. */
   readonly runsPerCandidate: number;
   /** The URL of a running Toxiproxy, or which kind to start. Default: `auto`. */
@@ -26,37 +35,75 @@ export interface RealSettings {
   readonly network?: NetworkKind | undefined;
 }
 
+type Options = HuntLimits & RealSettings;
+
+/** What the nodes of one cluster and its harness need so as not to disturb the timing of another. */
+const perCluster = { cores: 4, bytes: 4 * 2 ** 30 };
+
+/** Why the clusters of a hunt would share something; undefined if they are independent. */
+function whyShared(
+  { system, systemOptions = {} }: HuntSubject,
+  toxiproxy = '',
+): string | undefined {
+  const kind = systems.get(system);
+  const options = kind?.options.safeParse(systemOptions);
+  if (options?.success && kind?.running?.(options.data) !== undefined) return 'a running cluster';
+  return toxiproxy.includes(':') ? 'one Toxiproxy server' : undefined;
+}
+
+/** How many clusters this machine can run at once. */
+export function parallelClusters(subject: HuntSubject, toxiproxy?: string): number {
+  if (whyShared(subject, toxiproxy) !== undefined) return 1;
+  const bytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  const fitting = Math.min(availableParallelism() / perCluster.cores, bytes / perCluster.bytes);
+  return Math.max(1, Math.floor(fitting));
+}
+
+function saveRun(
+  { spec, outcome }: Run<RealOutcome>,
+  { signature, onSaved, onRun }: SaveRequest,
+  runTest: RunTest<RealOutcome>,
+  { out, signal, runsPerCandidate, shrinkBudgetMs: budgetMs }: Options,
+) {
+  const failed = { spec, outcome: showing(signature, outcome) ?? outcome };
+  const original = unshrunkRepro(failed);
+  const brief = outcome.results.failure?.signature === signature && briefOf(outcome.results);
+  // Shrinking discards all runs but the smallest failing one.
+  const folders = [outcome.folder];
+  async function run(candidate: TestSpec, until?: AbortSignal) {
+    const ran = await runTest(candidate, until);
+    if (ran !== undefined) folders.push(ran.folder);
+    return ran;
+  }
+  const candidates = realCandidates(run, runsPerCandidate);
+  return saveFailure(join(out, `${spec.system}-real-${spec.seed}`), {
+    original,
+    onSaved: (failure) => onSaved({ ...failure, ...brief }),
+    shrink: async () =>
+      budgetMs === 0 ? original : shrinkFailure(failed, candidates, { budgetMs, signal, onRun }),
+    async explain(repro, command) {
+      const folder = folders.find(existsSync);
+      return folder === undefined ? undefined : pageFrom(await reproReport(folder, repro, command));
+    },
+  });
+}
+
 export async function openReal(
   subject: HuntSubject,
-  options: HuntLimits & RealSettings,
+  options: Options,
 ): Promise<HuntWorld & AsyncDisposable> {
-  const { out, toxiproxy, network, signal, runsPerCandidate, shrinkBudgetMs: budgetMs } = options;
+  const { out, toxiproxy, network, signal, workers } = options;
+  const shared = workers > 1 && whyShared(subject, toxiproxy);
+  if (shared)
+    throw new BadInput(`--workers ${workers}: the tests would share ${shared}; allowed: 1`);
   const store = join(out, 'runs');
+  const running = { store, toxiproxy, knownFailures: readKnown(options.known) };
+  const run = workers > 1 ? runRealInProcess : runReal;
   const runTest = retryingStart(
-    (spec) => runReal(spec, { store, toxiproxy, signal }),
+    (spec, until = signal) => run(spec, { ...running, signal: until }),
     options.onTrouble,
   );
-
-  function saveRun(failed: Run<RealOutcome>, seed: number, onRun: ShrinkLimits['onRun']) {
-    // Shrinking discards all runs but the smallest failing one.
-    const folders = [failed.outcome.folder];
-    async function run(spec: TestSpec) {
-      const outcome = await runTest(spec);
-      if (outcome !== undefined) folders.push(outcome.folder);
-      return outcome;
-    }
-    return saveFailure(join(out, `${subject.system}-real-${seed}`), {
-      original: unshrunkRepro(failed),
-      shrink: () =>
-        shrinkFailure(failed, realCandidates(run, runsPerCandidate), { budgetMs, signal, onRun }),
-      async explain(repro, command) {
-        const folder = folders.find(existsSync);
-        return folder === undefined
-          ? undefined
-          : pageFrom(await reproReport(folder, repro, command));
-      },
-    });
-  }
+  const space = searchSpace(subject, realStrategy);
 
   /** An interrupted run has no verdict, unless it had failed by then. */
   async function test(seed: number): Promise<readonly TestedSeed[]> {
@@ -68,13 +115,23 @@ export async function openReal(
       discard(outcome);
       if (signal?.aborted === true) return [];
     }
-    const save: TestedSeed['save'] = (onRun) => saveRun({ spec, outcome }, seed, onRun);
-    return [{ seed, verdict, virtualSeconds: 0, coverage: coverageOf(outcome), save }];
+    const tested: TestedSeed = {
+      seed,
+      verdict,
+      virtualSeconds: 0,
+      coverage: coverageOf(outcome, space['faults']),
+      facts: factsOf({ spec, outcome }, subject),
+      save: (request) => saveRun({ spec, outcome }, request, runTest, options),
+      discard: () => discard(outcome),
+    };
+    return [tested];
   }
 
   return {
     world: 'real',
-    workers: 1,
+    workers,
+    repeats: false,
+    space,
     omittedFaults: omittedKinds(subject),
     seedsPerJob: () => 1,
     attempt: async ([seed]) => (seed === undefined ? [] : test(seed)),
@@ -87,8 +144,11 @@ export async function openReal(
 }
 
 /** The coverage points in the nodes' traces, the faults that took effect, and the program's own reachability assertions. */
-function coverageOf({ results }: RealOutcome): Record<string, number> {
-  const reached: Record<string, number> = {};
+function coverageOf(
+  { results }: RealOutcome,
+  kinds: readonly string[] = [],
+): Record<string, number> {
+  const reached = Object.fromEntries(kinds.map((kind) => [`fault ${kind}`, 0]));
   const corners = results.checkers['invariants']?.['corners'];
   if (typeof corners === 'object' && corners !== null) {
     for (const [name, count] of Object.entries(corners)) reached[name] = Number(count);

@@ -10,12 +10,12 @@ export function retryingStart<O extends Outcome>(
   onTrouble: ((message: string) => void) | undefined,
 ): RunTest<O> {
   let hasRun = false;
-  return async (spec) => {
-    const outcome = await run(spec).catch((error: unknown) => {
+  return async (spec, signal) => {
+    const outcome = await run(spec, signal).catch((error: unknown) => {
       if (!hasRun || !isStartFailure(error) || error instanceof Undecided) throw error;
       const [reason] = error.message.split('\n');
       onTrouble?.(`the cluster of seed ${spec.seed} did not start, and is restarted: ${reason}`);
-      return run(spec);
+      return run(spec, signal);
     });
     hasRun = true;
     return outcome;

@@ -1,11 +1,14 @@
 /** Runs seeds until a limit is reached, in either world. Other seeds continue while a failure is shrunk and saved. */
 
+import { relative } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
+import { coveredText, dimensionsOf } from '#reports/hunt/coverage';
 import { renderHunt } from '#reports/hunt/html';
 import type { HuntProgress } from '#reports/hunt/status';
 import { createRunFolder, writeWhole } from '../../run/folder/folder.ts';
 import { runFiles } from '../../run/folder/run-files.ts';
+import { type CrashPointCoverage, seedsListedMax } from '../formats/hunt-coverage.ts';
 import {
   askedOf,
   type Guidance,
@@ -14,6 +17,7 @@ import {
   type HuntIdentity,
   type HuntResult,
   huntCountsSchema,
+  newSignatures,
   noCounts,
   resultOf,
   sumOf,
@@ -22,7 +26,10 @@ import {
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch, seedsOf } from '../run-batch.ts';
 import type { Attempt } from './jobs.ts';
+import { newSymptoms } from './known/match.ts';
+import type { SaveRequest } from './repro/save-failure.ts';
 import { fixedPartsOf, type HuntSubject } from './subject.ts';
+import { countsOf, eachCounted, type SearchSpace } from './tested.ts';
 
 /** How long a hunt runs, and where its results go. */
 export interface HuntLimits {
@@ -34,9 +41,11 @@ export interface HuntLimits {
   readonly timeBudgetSeconds?: number | undefined;
   /** This hunt runs every `of`th seed, starting with the `index`th (from 1). Default: every seed. */
   readonly shard: { readonly index: number; readonly of: number };
-  /** No new seed starts after this many failures. Default: 1. */
+  /** No new seed starts after this many distinct new failures. Default: 1. */
   readonly failuresMax: number;
-  /** The time to shrink each failure. Default: 60 s in simulation, 180 s for a simulated Go server, 300 s on real clusters. */
+  /** Files of signatures that are counted, but neither shrunk nor fatal; `published` stands for Dissent's findings. */
+  readonly known?: string | readonly string[] | undefined;
+  /** The time to shrink, repeat and amplify each failure; 0 skips that. Default: 60 s in simulation, 180 s for a simulated Go server, 300 s on real clusters. */
   readonly shrinkBudgetMs: number;
   /** The directory for repro files. Default: `store/hunt`. */
   readonly out: string;
@@ -48,6 +57,8 @@ export interface HuntLimits {
   readonly onFolder?: ((folder: string) => void) | undefined;
   /** Called with problems that do not end the hunt, such as results that cannot be stored. */
   readonly onTrouble?: ((message: string) => void) | undefined;
+  /** Called with each new failure as soon as its repro is saved, before it is shrunk. */
+  readonly onFailure?: ((failure: HuntFailure) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: HuntProgress) => void) | undefined;
 }
@@ -55,18 +66,26 @@ export interface HuntLimits {
 type Options = HuntLimits & HuntSubject;
 
 export interface TestedSeed extends Attempt {
-  /** Shrinks the failure and saves it. `onRun` receives the number of candidate runs so far. */
-  save(onRun: (runs: number) => void): Promise<HuntFailure>;
+  /** Saves one of its failures, and shrinks it. */
+  save(request: SaveRequest): Promise<HuntFailure>;
+  /** Deletes the files of its run. */
+  discard?(): void;
 }
 
 /** Runs the tests of seeds. */
 export interface HuntWorld {
   readonly world: 'sim' | 'real';
   readonly workers: number;
+  /** Whether a seed has the same verdict every time. */
+  readonly repeats: boolean;
   /** The size of the next job, given the number of seeds before it. */
   seedsPerJob(before: number): number;
   /** Omits the seeds whose run was interrupted. */
   attempt(seeds: readonly number[]): Promise<readonly TestedSeed[]>;
+  /** What its tests are chosen from. */
+  readonly space: SearchSpace;
+  /** The events that were observed so far, and the faults that were injected at each. */
+  crashPoints?(): readonly CrashPointCoverage[];
   /** The fault kinds that no test has, each with the reason. */
   readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
   /** Only in a guided hunt. */
@@ -81,7 +100,9 @@ export async function runHunt(options: Options, where: HuntWorld): Promise<HuntR
   const stored = { asked: hunt.identity, command, schema: huntCountsSchema, onTrouble };
   const results = folder === undefined ? undefined : await ResultsFile.open({ ...stored, folder });
   const { workers } = where;
-  const failure = await runBatch(hunt, { workers, seconds, signal, results, watch: hunt.watch });
+  const error = await runBatch(hunt, { workers, seconds, signal, results, watch: hunt.watch });
+  // Ctrl-C also reaches the simulation's processes.
+  const failure = signal?.aborted === true && error instanceof HarnessFailure ? undefined : error;
   const guidance = await where.guide?.finish();
   const { omittedFaults } = where;
   const found = {
@@ -89,13 +110,17 @@ export async function runHunt(options: Options, where: HuntWorld): Promise<HuntR
     ...(guidance && { guidance: [guidance] }),
     ...(omittedFaults && { omittedFaults }),
   };
-  if (failure !== undefined && (found.valid !== false || !(failure instanceof HarnessFailure))) {
+  if (
+    failure !== undefined &&
+    (found.failures.length === 0 || !(failure instanceof HarnessFailure))
+  ) {
     throw failure;
   }
   const result = failure === undefined ? found : { ...found, harnessFailure: failure.message };
   if (results?.isKept === true && folder !== undefined) {
     writeWhole(folder, runFiles.results, documentText(result));
-    if (guidance !== undefined) writeWhole(folder, runFiles.report, renderHunt(result));
+    const report = renderHunt(result, (page) => relative(folder, page));
+    writeWhole(folder, runFiles.report, report);
   }
   return result;
 }
@@ -113,6 +138,14 @@ function folderOf({ folder, command, out, system, ...callbacks }: Options): stri
   }
 }
 
+/** Whether clients see a divergence depends on the workload and on which keys are read, so it is the better signature to preserve. */
+function newSignaturesOf({ verdict }: Attempt): readonly string[] {
+  const divergence = 'checker replicas: diverged-replicas';
+  const all = newSymptoms(verdict).map(({ signature }) => signature);
+  const isCause = all.includes(divergence) && all[0]?.startsWith('checker ') === true;
+  return isCause ? [divergence, ...all] : all;
+}
+
 /** A job is a list of seeds that one worker runs in order. */
 class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly identity: HuntIdentity;
@@ -121,9 +154,11 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly #where: HuntWorld;
   readonly #seeds: Iterator<number, undefined>;
   #started = 0;
-  #counts = noCounts;
-  /** Failures, including those that are being shrunk. */
-  #found = 0;
+  #counts: HuntCounts;
+  /** The search space with counts of 0, until a job has stored it. */
+  #unstored: HuntCounts;
+  /** The signatures of the saved failures, including those that are being shrunk. */
+  readonly #saved: string[] = [];
   #shrinking = 0;
 
   constructor(options: Options, where: HuntWorld) {
@@ -136,6 +171,8 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     this.#options = options;
     this.#where = where;
     this.#seeds = seedsOf(seed, shard, runs);
+    this.#unstored = { ...noCounts, tested: eachCounted(where.space, 0) };
+    this.#counts = this.#unstored;
   }
 
   next(): readonly number[] | undefined {
@@ -158,16 +195,20 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     let counts = noCounts;
     const tried = await this.#where.attempt(seeds);
     for (const one of tried) counts = sumOf(counts, await this.#count(one));
+    const crashPoints = this.#changedCrashPoints();
     this.#reportProgress();
-    const { signal } = this.#options;
-    // The job is repeated on resume if the shrinking of its failure may have been cut short.
-    const isStopped = signal?.aborted === true && counts.failures.length > 0;
-    return isStopped || tried.length < seeds.length ? undefined : counts;
+    // A resumed simulation finds the failure again, and finishes shrinking it. A real one might not recur.
+    const isRepeated =
+      this.#options.signal?.aborted === true && counts.failures.length > 0 && this.#where.repeats;
+    if (isRepeated || tried.length < seeds.length) return undefined;
+    const stored = sumOf(this.#unstored, { ...counts, crashPoints });
+    this.#unstored = noCounts;
+    return stored;
   }
 
   restore(counts: HuntCounts): void {
     this.#counts = sumOf(this.#counts, counts);
-    this.#found += counts.failures.length;
+    this.#saved.push(...counts.failures.map(({ signatures }) => signatures?.[0] ?? ''));
   }
 
   result(): HuntResult {
@@ -176,31 +217,69 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   }
 
   get #isFull(): boolean {
-    return this.#found >= this.#options.failuresMax;
+    return this.#saved.length >= this.#options.failuresMax;
+  }
+
+  /** Updates the crash points, and returns those that are new or further covered. */
+  #changedCrashPoints(): CrashPointCoverage[] {
+    const before = new Map(this.#counts.crashPoints?.map(({ name, covered }) => [name, covered]));
+    const crashPoints = structuredClone([...(this.#where.crashPoints?.() ?? [])]);
+    this.#counts = sumOf(this.#counts, { ...noCounts, crashPoints });
+    return crashPoints.filter(
+      ({ name, covered }) =>
+        !before.has(name) || covered.some((one) => !before.get(name)?.includes(one)),
+    );
+  }
+
+  /** One bug often shows under several signatures. So a run is a duplicate if its first has a repro, and the others were seen before. */
+  #unsavedOf(signatures: readonly string[]): string | undefined {
+    const seen = newSignatures(this.#counts);
+    return signatures.find((one, i) => !(i === 0 ? this.#saved : seen).includes(one));
   }
 
   async #count(tried: TestedSeed): Promise<HuntCounts> {
-    const counts = countsOf(tried);
-    this.#counts = sumOf(this.#counts, counts);
-    if (tried.verdict.kind !== 'failed' || this.#isFull) return counts;
-    this.#found += 1;
-    this.#shrinking += 1;
-    this.#reportProgress();
-    const failures = [await tried.save((count) => this.#reportProgress(count))];
-    this.#shrinking -= 1;
+    const shown = newSignaturesOf(tried);
+    const signature = this.#unsavedOf(shown);
+    const before = this.#counts;
+    const isListed = before.runs < 2 * seedsListedMax || tried.verdict.kind !== 'passed';
+    const counts = { ...countsOf(tried, this.#where.space), ...(!isListed && { seeds: [] }) };
+    this.#counts = sumOf(before, counts);
+    if (signature === undefined || this.#isFull) {
+      // The first run of every signature is kept, also of a known one.
+      if (this.#counts.signatures?.length === before.signatures?.length) tried.discard?.();
+      return counts;
+    }
+    const failures = [await this.#save(tried, signature, [...new Set([signature, ...shown])])];
     this.#counts = sumOf(this.#counts, { ...noCounts, failures });
     return { ...counts, failures };
   }
 
+  async #save(tried: TestedSeed, signature: string, signatures: string[]): Promise<HuntFailure> {
+    this.#saved.push(signature);
+    this.#shrinking += 1;
+    const failure = await tried.save({
+      signature,
+      onSaved: (unshrunk) => {
+        this.#options.onFailure?.({ ...unshrunk, signatures });
+        this.#reportProgress();
+      },
+      onRun: (count) => this.#reportProgress(count),
+    });
+    this.#shrinking -= 1;
+    return { ...failure, signatures };
+  }
+
   #reportProgress(tried?: number): void {
-    const { runs, virtualSeconds, undecided, coverage } = this.#counts;
+    const { runs, virtualSeconds, undecided, coverage, signatures = [] } = this.#counts;
     const counters = Object.values(coverage);
     this.#options.onProgress?.({
       runs,
       seconds: this.watch.seconds,
       virtualSeconds,
       undecided,
-      failures: this.#found,
+      failures: this.#saved.length,
+      known: signatures.filter(({ known }) => known !== undefined).length,
+      covered: dimensionsOf(this.#counts).map((one) => `${coveredText(one)} ${one.title}`),
       shrinking: this.#shrinking,
       ...(tried === undefined ? {} : { tried }),
       reached: counters.filter((count) => count > 0).length,
@@ -209,15 +288,3 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     });
   }
 }
-
-/** The counts of one seed, without its failure. */
-const countsOf = ({ seed, verdict, virtualSeconds, coverage }: TestedSeed): HuntCounts => ({
-  ...noCounts,
-  runs: 1,
-  idle: verdict.kind === 'idle' ? 1 : 0,
-  ...(verdict.kind === 'undecided'
-    ? { undecided: 1, undecidedSeeds: [{ seed, reason: verdict.reason }] }
-    : {}),
-  virtualSeconds,
-  coverage,
-});

@@ -7,10 +7,12 @@ import { withoutUndefined } from '#packages/core/fields';
 import type { History, Operation } from '#packages/core/history/operation';
 import type { Results } from '#reports/run/results';
 import { findings } from '../../run/analyze/findings.ts';
+import { withSymptoms } from '../../run/analyze/signature.ts';
 import { failedChecker, verdictOf } from '../../run/analyze/verdict.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { type KnownFailure, withKnown } from './known/match.ts';
 import type { Evidence, Outcome, RunTest } from './runner.ts';
 import type { Candidates } from './shrink/shrink-failure.ts';
 
@@ -23,6 +25,8 @@ export interface RealOutcome extends Outcome {
 export interface RealOptions extends Pick<RunOptions, 'store' | 'network' | 'ports' | 'words'> {
   /** URL of a running Toxiproxy, or which kind to start. */
   readonly toxiproxy: string;
+  /** The failures to mark as known in the verdict. */
+  readonly knownFailures?: readonly KnownFailure[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -32,13 +36,13 @@ export interface RealOptions extends Pick<RunOptions, 'store' | 'network' | 'por
  */
 export async function runReal(
   spec: TestSpec,
-  { store, toxiproxy, network, signal, ports, words }: RealOptions,
+  { store, toxiproxy, network, signal, ports, words, knownFailures }: RealOptions,
 ): Promise<RealOutcome | undefined> {
   if (signal?.aborted === true) return undefined;
   try {
     const running = withoutUndefined({ store, toxiproxy, network, signal, ports, words });
     const { results, folder } = await runTest(spec, running);
-    return await outcomeIn(folder, results);
+    return await outcomeIn(folder, results, knownFailures);
   } catch (error) {
     if (error instanceof Interrupted) return undefined;
     throw error;
@@ -46,10 +50,16 @@ export async function runReal(
 }
 
 /** Reads the outcome of a finished run. Rejects with BadInput if the folder is not a run folder. */
-export async function outcomeIn(folder: string, results: Results): Promise<RealOutcome> {
+export async function outcomeIn(
+  folder: string,
+  results: Results,
+  known?: readonly KnownFailure[],
+): Promise<RealOutcome> {
   const recorded = await readRecorded(folder);
   const { history } = recorded;
-  const verdict = verdictOf(results.checkers, findings(recorded, results));
+  const [{ checkers }, found] = [results, findings(recorded, results)];
+  const checked = await withSymptoms(verdictOf(checkers, found), recorded, checkers, found);
+  const verdict = await withKnown(checked, recorded, known);
   const evidence =
     evidenceIn(results, history, recorded.circumstances.originNs) ?? crashIn(results);
   return { verdict, results, history, folder, ...(evidence && { evidence }) };

@@ -2,11 +2,12 @@
 
 import type { FaultRecord } from '#nemesis/schedule/player';
 import type { FoundBy } from '../../run/analyze/verdict.ts';
-import { runInMemory } from '../../run/run-in-memory.ts';
+import { finishedRun, runInMemory } from '../../run/run-in-memory.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Feature } from '../../sim/feature.ts';
 import { featureCollector } from './builtin/protocol-features.ts';
 import type { SimCluster, SimEvent, Traced } from './builtin/simulator.ts';
+import { type KnownFailure, withKnown } from './known/match.ts';
 import type { Outcome } from './runner.ts';
 
 export interface SimulatedOutcome extends Outcome {
@@ -22,6 +23,8 @@ export interface SimulatedOutcome extends Outcome {
 export interface SimulatedOptions {
   /** The detectors to apply. Default: all. Without `checker`, a run ends at its first crash. */
   readonly by?: readonly FoundBy[];
+  /** The failures to mark as known in the verdict. */
+  readonly knownFailures?: readonly KnownFailure[] | undefined;
   /** Whether to compute `traceHash`. Slow. */
   readonly hash?: boolean;
   /** Whether to collect the feedback for a guided search. */
@@ -79,8 +82,9 @@ export async function runSimulated(
   });
   const { history, faults, endNs, traceHash, build, host } = run;
   const features = run.features ?? collector?.features;
+  const finished = { ...finishedRun(spec, run), version: build?.version };
   return {
-    verdict,
+    verdict: await withKnown(verdict, finished, options.knownFailures),
     history,
     faults,
     endNs,

@@ -32,7 +32,10 @@ export interface Run<O extends Outcome = Outcome> {
 }
 
 /** Runs and checks a test. Resolves with undefined if the run was interrupted. */
-export type RunTest<O extends Outcome> = (spec: TestSpec) => Promise<O | undefined>;
+export type RunTest<O extends Outcome> = (
+  spec: TestSpec,
+  signal?: AbortSignal,
+) => Promise<O | undefined>;
 
 /** Runs the tests one at a time until `isOver`, and tells for each whether it shows the failure. */
 export async function* reproduce<O extends Outcome>(

@@ -1,17 +1,20 @@
 /** The world of a simulated hunt: worker threads generate, run and check the tests, and shrink and explain the failures. */
 
 import { join } from 'node:path';
-import { Undecided } from '#packages/core/errors';
 import type { HuntFailure } from '../formats/hunt-result.ts';
 import { Pool } from '../pool.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { isGo } from './generate/program.ts';
 import { CorpusFolder } from './guided/corpus-folder.ts';
 import { Guide, type GuideOptions } from './guided/guide.ts';
-import type { Attempt, HuntJob, HuntResponses, Origin } from './jobs.ts';
-import { orReason, saveFailure } from './repro/save-failure.ts';
+import type { Attempt, HuntJob, HuntResponses, WorkerData } from './jobs.ts';
+import { readKnown } from './known/file.ts';
+import { newSymptoms } from './known/match.ts';
+import { type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits, HuntWorld } from './run-hunt.ts';
+import { strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
+import { searchSpace } from './tested.ts';
 
 export interface SimulatedSettings {
   /** Worker threads. Default: one per core. */
@@ -39,25 +42,32 @@ export async function openSimulated(
   options: HuntLimits & SimulatedSettings,
 ): Promise<HuntWorld & AsyncDisposable> {
   const { workers, seed, signal } = options;
+  const data: WorkerData = { subject, knownFailures: readKnown(options.known) };
   await using resources = new AsyncDisposableStack();
   const program = new URL(import.meta.resolve('#src/batch/hunt/worker'));
-  const pool = resources.use(new Pool<HuntJob, unknown>(program, workers, subject));
+  const pool = resources.use(new Pool<HuntJob, unknown>(program, workers, data));
   const request = ((job) => pool.run(job)) as Request;
   const guide = guideOf(subject, options, (tests) => request({ kind: 'guided', tests }));
   // In a worker thread, so that the hunt reuses its simulation process.
   await unlessAborted(request({ kind: 'verify', seed }), signal);
   const usualSize = guide === undefined ? seedsPerJob : guidedSeedsPerJob;
+  const space = searchSpace(subject, strategyOf(subject.system, 'sim'));
   const opened = resources.move();
   return {
     world: 'sim',
     workers,
+    repeats: true,
+    space,
     omittedFaults: omittedKinds(subject, 'sim'),
     // A test of a Go or native server takes seconds, which the rest of a job would add to the time budget and to a failure's report.
     seedsPerJob: isGo(subject) || subject.isNative ? () => 1 : usualSize,
     guide,
     async attempt(seeds) {
       const attempts = await (guide?.attempt(seeds) ?? request({ kind: 'attempt', seeds }));
-      return attempts.map((one) => ({ ...one, save: () => save(one, subject, request, options) }));
+      return attempts.map((one) => ({
+        ...one,
+        save: (wanted) => save(one, wanted, request, options),
+      }));
     },
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
   };
@@ -75,30 +85,29 @@ function guideOf(
 }
 
 /** Rejects only with Undecided, if the failure does not repeat in a fresh simulation process. */
-async function save(
-  { seed, spec, verdict }: Attempt & Origin,
-  { system }: HuntSubject,
+function save(
+  { seed, verdict, unshrunk }: Attempt,
+  { signature, onSaved }: SaveRequest,
   request: Request,
   { out, shrinkBudgetMs, signal }: HuntLimits,
 ): Promise<HuntFailure> {
-  if (verdict.kind !== 'failed') throw new TypeError('only a failure can be saved');
-  const shrink = (budgetMs: number) => request({ kind: 'shrink', seed, spec, budgetMs });
-  const verified = shrink(0);
-  await verified.catch((error: unknown) => error instanceof Undecided && Promise.reject(error));
-  const original = await orReason(verified);
-  if (typeof original !== 'string') {
-    return saveFailure(join(out, `${system}-${seed}`), {
-      original,
-      shrink: () => unlessAborted(shrink(shrinkBudgetMs), signal),
-      explain: (repro, command) =>
-        unlessAborted(request({ kind: 'explain', repro, command }), signal),
-    });
-  }
-  const again = spec === undefined ? `--seed ${seed} --runs 1` : 'the same options and corpus';
-  const trouble = `${original}: there is no repro file, but the hunt finds it again with ${again}`;
-  const { by, name: invariant, explanation } = verdict;
-  const size = { faults: 0, operations: 0, shrinkSeconds: 0 };
-  return { seed, by, invariant, explanation, ...size, repro: '', trouble };
+  const failure = newSymptoms(verdict).find((one) => one.signature === signature);
+  if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
+  const { spec } = unshrunk;
+  const original = { ...unshrunk, failure };
+  const deadlineMs = performance.now() + shrinkBudgetMs;
+  const shrink = (budgetMs: number) =>
+    unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs }), signal);
+  // Verifying starts a process, which must not use up a small budget.
+  const leftMs = (): number => Math.max(shrinkBudgetMs / 2, deadlineMs - performance.now());
+  return saveFailure(join(out, `${spec.system}-${seed}`), {
+    original,
+    onSaved,
+    verify: () => shrink(0),
+    shrink: async () => (shrinkBudgetMs === 0 ? original : shrink(leftMs())),
+    explain: (repro, command) =>
+      unlessAborted(request({ kind: 'explain', repro, command }), signal),
+  });
 }
 
 /** Resolves with undefined as soon as the signal is aborted. */

@@ -5,16 +5,19 @@ import { toSentError } from '../../run/execute/sent-error.ts';
 import { loadParts } from '../../run/spec/parts.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Reply } from '../pool.ts';
-import type { Attempt, HuntJob, HuntResponses, Origin } from './jobs.ts';
+import type { Attempt, HuntJob, HuntResponses, Origin, WorkerData } from './jobs.ts';
+import { newSymptoms } from './known/match.ts';
 import { failurePage } from './repro/explain.ts';
+import { originOf, type Repro, reproOf } from './repro/repro.ts';
 import { runSimulated } from './run-simulated.ts';
+import type { Run } from './runner.ts';
 import { shrinkTest } from './shrink/shrink-simulated.ts';
 import { drawTest } from './strategies.ts';
-import type { HuntSubject } from './subject.ts';
+import { factsOf } from './tested.ts';
 
 type Response = HuntResponses[HuntJob['kind']];
 
-const subject = workerData as HuntSubject;
+const { subject, knownFailures } = workerData as WorkerData;
 const loaded = loadParts(subject);
 
 /** Nothing stops a native program from using an instruction that is not deterministic, perhaps only after some faults. */
@@ -22,17 +25,32 @@ const verifiedEvery = 50;
 
 const testOf = ({ seed, spec }: Origin): TestSpec => spec ?? drawTest(subject, seed);
 
+/** Built-in algorithms hash their events only on request. */
+async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> {
+  const { traceHash = '' } = outcome.traceHash ? outcome : await runSimulated(spec, { hash: true });
+  const run = { spec, outcome: { ...outcome, traceHash } };
+  return reproOf(run, { ...originOf(run), seed });
+}
+
 async function attempt(origin: Origin): Promise<Attempt> {
-  const isVerified = subject.isNative === true && origin.seed % verifiedEvery === 0;
-  const options = { features: origin.spec !== undefined, isVerified };
-  const { verdict, endNs, coverage, features } = await runSimulated(testOf(origin), options);
-  return { seed: origin.seed, verdict, virtualSeconds: endNs / 1e9, coverage, features };
+  const [{ seed }, spec] = [origin, testOf(origin)];
+  const isVerified = subject.isNative === true && seed % verifiedEvery === 0;
+  const options = { features: origin.spec !== undefined, isVerified, knownFailures };
+  const outcome = await runSimulated(spec, options);
+  const { verdict, endNs, coverage, features } = outcome;
+  const run = { spec, outcome };
+  const facts = factsOf(run, subject);
+  const unshrunk = newSymptoms(verdict).length > 0 ? await unshrunkOf(run, seed) : undefined;
+  return { seed, verdict, virtualSeconds: endNs / 1e9, coverage, features, facts, unshrunk };
 }
 
 async function respond(job: HuntJob): Promise<Response> {
   await loaded;
-  if (job.kind === 'explain') return failurePage(job.repro, job.command);
-  if (job.kind === 'shrink') return (await shrinkTest(testOf(job), job.seed, job.budgetMs)).repro;
+  if (job.kind === 'explain') return failurePage(job.repro, job.command, true);
+  if (job.kind === 'shrink') {
+    const { seed, budgetMs, signature } = job;
+    return (await shrinkTest(testOf(job), seed, budgetMs, { signature, knownFailures })).repro;
+  }
   if (job.kind === 'verify') {
     await runSimulated(testOf(job), { by: [], isVerified: true });
     return undefined;
@@ -48,6 +66,7 @@ const send = (reply: Reply<Response>): void => parentPort?.postMessage(reply);
 parentPort?.on('message', (job: HuntJob) => {
   respond(job).then(
     (answer) => send({ kind: 'answer', answer }),
-    (error: unknown) => send({ kind: 'error', error: toSentError(error, JSON.stringify(job)) }),
+    (error: unknown) =>
+      send({ kind: 'error', error: toSentError(error, JSON.stringify(job).slice(0, 200)) }),
   );
 });

@@ -1,7 +1,7 @@
 /** Hunts and what they found in the index of a store. */
 
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { renderHunt } from '#reports/hunt/html';
 import { plural } from '#reports/kit/text';
@@ -35,14 +35,16 @@ export async function huntTested(
       asked.systemOptions === undefined ? system : await subjectOf(system, asked.systemOptions),
     test: testInWords(`hunt of ${asked.workload ?? 'any workload'}`, world ?? 'sim', faults),
     ended,
-    passed: ended - failures.length,
-    failures: failures.map(({ by, invariant, explanation, repro }): Failure => {
+    // A muted failure has not gone away, so such a hunt is no evidence of a fix.
+    passed: result.signatures === undefined ? ended - failures.length : 0,
+    failures: failures.map(({ by, invariant, explanation, signatures, repro }): Failure => {
       const path = reproOf(repro);
       const page = reader.page(pageOf(path));
       return shortened({
         by,
         name: invariant,
         explanation,
+        signature: signatures?.[0],
         repro: reader.nameOf(path),
         ...(page === undefined ? {} : { page }),
       });
@@ -65,7 +67,7 @@ async function readHunt(reader: StoreReader, folder: string): Promise<EntryField
     faults: faults.length === 0 ? ['any faults'] : faults,
     reproOf,
   });
-  const page = tested.failures[0]?.page;
+  const page = tested.failures[0]?.page ?? reader.page(join(folder, runFiles.report));
   return {
     systems: [tested.system],
     workload: asked.workload ?? '',
@@ -92,6 +94,7 @@ const reproSchema = z.object({
     by: z.enum(['crash', 'invariant', 'checker', 'liveness']),
     name: z.string(),
     explanation: z.string(),
+    signature: z.string().optional(),
   }),
 });
 
@@ -124,11 +127,14 @@ async function readRepro(reader: StoreReader, path: string): Promise<EntryFields
 
 export const hunt: KindActions = {
   read: readHunt,
-  /** Only a guided hunt that has ended has a report of its own. */
+  /** Only a hunt that has ended has a report of its own. */
   async render(folder) {
     if (!existsSync(join(folder, runFiles.results))) return {};
     const result = storedResult<HuntResult>(folder, runFiles.results, 'failures');
-    return result.guidance === undefined ? {} : writeReport(folder, renderHunt(result));
+    // The pages of a campaign's hunt are one folder above it.
+    const linkTo = (page: string): string =>
+      `${existsSync(join(folder, '..', basename(page))) ? '..' : '../..'}/${basename(page)}`;
+    return writeReport(folder, renderHunt(result, linkTo));
   },
 };
 

@@ -36,6 +36,7 @@ const resultsSchema = z.object({
       by: z.enum(['crash', 'invariant', 'checker', 'liveness']),
       name: z.string(),
       explanation: z.string(),
+      signature: z.string().optional(),
     })
     .optional(),
   subject: z.string().optional(),

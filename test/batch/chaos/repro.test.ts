@@ -9,6 +9,7 @@ import { reproFile, reproOfRun, shrunkRun } from '#src/batch/chaos/repro';
 import type { CampaignRun } from '#src/batch/formats/campaign';
 import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { readRepro, reproSchema } from '#src/batch/hunt/repro/repro';
+import { outcomeIn } from '#src/batch/hunt/run-real';
 import { readRecorded } from '#src/run/folder/recorded';
 import { runFiles } from '#src/run/folder/run-files';
 import { runTest } from '#src/run/run-test';
@@ -24,12 +25,17 @@ describe('campaign: repro of a run', () => {
     const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 50, time: 3 };
     const spec = buildSpec({ ...request, nemesis: ['kill'] }, 5);
     const { folder, results } = await runTest(spec, { store });
-    assert.equal(await reproOfRun(folder, results), undefined);
+    assert.equal(reproOfRun(await outcomeIn(folder, results)), undefined);
 
     const found = { valid: false, reason: 'stale', anomalies: [] } as const;
     const stale: Results = { ...results, valid: false, exitCode: 1, checkers: { register: found } };
-    const repro = await reproOfRun(folder, stale);
-    assert.deepEqual(repro?.failure, { by: 'checker', name: 'register', explanation: 'stale' });
+    const repro = reproOfRun(await outcomeIn(folder, stale));
+    assert.deepEqual(repro?.failure, {
+      by: 'checker',
+      name: 'register',
+      explanation: 'stale',
+      signature: 'checker register: stale',
+    });
     const { history } = await readRecorded(folder);
     const invocations = history.filter(
       ({ type, process, time }) => type === 'invoke' && process !== 'nemesis' && time < 3e9,
@@ -62,7 +68,7 @@ describe('campaign: repro of a run', () => {
       const found = { valid: false, reason: 'stale', anomalies: [] } as const;
       const results: Results = { ...ran.results, exitCode: 1, checkers: { register: found } };
       writeFileSync(join(ran.folder, runFiles.results), JSON.stringify(results));
-      const repro = await reproOfRun(ran.folder, results);
+      const repro = reproOfRun(await outcomeIn(ran.folder, results));
       assert.ok(repro !== undefined);
       const path = join(ran.folder, reproFile);
       const inRealWorld = { ...repro.spec, world: 'real', sim: undefined };
@@ -80,6 +86,7 @@ describe('campaign: repro of a run', () => {
       by: 'checker',
       name: 'register',
       explanation: 'stale',
+      signature: 'checker register: stale',
     } as const;
 
     /** A fake runner that creates a folder per run and echoes the scripted operations. */

@@ -3,26 +3,40 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HarnessFailure } from '#packages/core/errors';
-import type { HuntResult } from '#src/batch/formats/hunt-result';
+import { huntSummary } from '#reports/hunt/console';
+import { type HuntResult, huntExitCode, merge } from '#src/batch/formats/hunt-result';
 import {
   type HuntLimits,
   type HuntWorld,
   runHunt,
   type TestedSeed,
 } from '#src/batch/hunt/run-hunt';
+import { unfinishedHunt } from '#src/batch/hunt/stored';
 import type { Verdict } from '#src/run/analyze/verdict';
 
 const failed: Verdict = { kind: 'failed', by: 'checker', name: 'register', explanation: 'stale' };
 const undecided: Verdict = { kind: 'undecided', reason: 'too hard' };
 
-/** Seed 7 fails and seed 5 is inconclusive. The harness fails at seed `brokenAt`. */
-function world(brokenAt?: number): HuntWorld & { readonly tried: number[] } {
+/** By default seed 7 fails and seed 5 is inconclusive. The harness fails at seed `brokenAt`. */
+function world(
+  brokenAt?: number,
+  verdicts = { 5: undecided, 7: failed },
+): HuntWorld & { readonly tried: number[] } {
   const tried: number[] = [];
   const one = (seed: number): TestedSeed => ({
     seed,
-    verdict: seed === 7 ? failed : seed === 5 ? undecided : { kind: 'passed' },
+    verdict: verdicts[seed] ?? { kind: 'passed' },
     virtualSeconds: 2,
     coverage: { elected: seed, never: 0 },
+    facts: {
+      workload: 'register',
+      nodes: 3,
+      options: [],
+      operations: 9,
+      faults: { [seed === 5 ? 'pause' : 'kill']: 2 },
+      triggered: 0,
+      sequences: [],
+    },
     save: async () => ({
       seed,
       by: 'checker',
@@ -38,6 +52,16 @@ function world(brokenAt?: number): HuntWorld & { readonly tried: number[] } {
     tried,
     world: 'sim',
     workers: 1,
+    repeats: true,
+    space: { faults: ['kill', 'pause', 'partition'], workloads: ['register', 'bank'] },
+    crashPoints: () => [
+      {
+        name: 'sync',
+        seen: 1,
+        faults: ['kill', 'disk'],
+        covered: tried.includes(3) ? ['kill'] : [],
+      },
+    ],
     seedsPerJob: () => 2,
     attempt: async (seeds) => {
       if (brokenAt !== undefined && seeds.includes(brokenAt)) throw new HarnessFailure('no disk');
@@ -79,6 +103,50 @@ describe('a hunt', () => {
     const last = world();
     assert.deepEqual(timeless(await runHunt(limits('broken'), last)), whole);
     assert.deepEqual(last.tried, [9, 10, 11, 12]);
+  });
+
+  it('reports what no conclusive test covered, also over shards and from an unfinished folder', async () => {
+    const shard = (index) =>
+      runHunt({ ...limits(`shard-${index}`), shard: { index, of: 2 } }, world());
+    await shard(1);
+    const parts = [await unfinishedHunt(join(store, 'shard-1')), await shard(2)];
+    const { merged } = merge(parts.map((result) => ({ file: '', result })));
+    assert.deepEqual(parts[0].tested.faults, { kill: 5, pause: 0, partition: 0 });
+    assert.deepEqual(merged.seeds, (await runHunt(limits(), world())).seeds);
+    const text = huntSummary(merged).join('\n');
+    assert.match(text, /fault kinds +1 of 3 +NOT tested: pause, partition/);
+    assert.match(text, /crash points +1 of 2 +NOT tested: disk at sync/);
+  });
+
+  const showing = (...signatures) => ({
+    ...failed,
+    symptoms: signatures.map((signature) => ({
+      signature,
+      ...(signature === 'old' && { known: 'known.txt:1' }),
+    })),
+  });
+
+  it('saves each distinct failure once, also across a resume', async () => {
+    const verdicts = {
+      1: showing('a', 'b'),
+      2: showing('a'),
+      6: showing('a', 'b'),
+      8: showing('old', 'a', 'c'),
+    };
+    await runHunt(limits('grouped'), world(5, verdicts));
+    const { failures, signatures } = await runHunt(limits('grouped'), world(undefined, verdicts));
+    assert.deepEqual(
+      failures.map((one) => `${one.seed} ${one.signatures[0]}`),
+      ['1 a', '8 c'],
+    );
+    assert.deepEqual(signatures[0], { signature: 'a', tests: 4, seeds: [1, 2, 6, 8] });
+  });
+
+  it('passes with known failures, unless another checker was inconclusive', async () => {
+    const hunted = (verdict) => runHunt(limits(undefined, 1), world(undefined, { 1: verdict }));
+    const result = await hunted(showing('old'));
+    assert.deepEqual([huntExitCode(result), result.runs, result.failures], [0, 12, []]);
+    assert.equal(huntExitCode(await hunted({ ...showing('old'), doubt: 'too hard' })), 2);
   });
 
   it('counts earlier failures towards its limit when resumed', async () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import type { Operation } from '#packages/core/history/operation';
 import { describeRealReplay } from '#src/batch/hunt/repro/replay';
 import { readRepro, reproSchema } from '#src/batch/hunt/repro/repro';
@@ -112,6 +113,52 @@ describe('shrinking a failure of real processes', () => {
     assert.deepEqual(repro.spec, spec);
     assert.deepEqual(repro.again, { runs: 2, failed: 0 });
     assert.equal(repro.failure.name, 'linearizable');
+  });
+
+  it('does not slide to another bug of the same checker, or to a known one', async () => {
+    const rare = { ...failure, signature: 'rare' };
+    for (const frequent of [
+      { ...failure, signature: 'frequent' },
+      { ...rare, known: 'known.txt:1' },
+    ]) {
+      const run = async ({ operations }) => {
+        const symptoms = operations.some(({ value }) => value === 60)
+          ? [frequent, rare]
+          : [frequent];
+        return ranWith({ ...frequent, symptoms });
+      };
+      const repro = await shrinkReal(
+        { spec, outcome: ranWith(rare) },
+        { ...options, runsPerCandidate: 1 },
+        run,
+      );
+      assert.deepEqual([repro.failure.signature, repro.operations], ['rare', 1]);
+    }
+  });
+
+  it('fits repetitions and amplification into its budget', async () => {
+    for (const budgetMs of [0, 20_000, 300_000]) {
+      let nowMs = 0;
+      const run = async ({ time, schedule }) => {
+        nowMs += 1000 * (time + 4);
+        return ranWith(schedule.length > 5 ? failure : { kind: 'passed' });
+      };
+      performance.now = () => nowMs;
+      const repro = await shrinkReal(
+        { spec, outcome: ranWith(failure) },
+        { budgetMs, runsPerCandidate: 3 },
+        run,
+      ).finally(() => delete performance.now);
+      assert.ok(nowMs <= budgetMs, `${nowMs} of ${budgetMs} ms`);
+      assert.equal(repro.amplified === true, budgetMs === 300_000);
+    }
+  });
+
+  it('interrupts a run at the end of its budget, and does not count it as a pass', async () => {
+    const run = (_, signal) => once(signal, 'abort').then(() => ranWith({ kind: 'undecided' }));
+    const failed = { spec: { ...spec, time: 0.001 }, outcome: ranWith(failure) };
+    const repro = await shrinkReal(failed, { budgetMs: 100, runsPerCandidate: 3 }, run);
+    assert.deepEqual([repro.origin.tried, repro.again], [0, { runs: 1, failed: 1 }]);
   });
 
   it('keeps the shortest failing run of a test that cannot be shrunk', async () => {

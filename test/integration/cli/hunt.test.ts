@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type HuntResult, huntResultSchema } from '#src/batch/formats/hunt-result';
+import { replayRepro } from '#src/batch/hunt/repro/replay';
 import { readRepro } from '#src/batch/hunt/repro/repro';
 import { readTest } from '#src/run/folder/folder';
 import { runTest } from '#src/run/run-test';
@@ -82,6 +83,23 @@ describe('dissent hunt', function () {
     assert.match(String(told.stdout), /Same outcome, different events/);
   });
 
+  it('announces a saved repro before shrinking, keeps it on Ctrl-C, and mutes its signatures', async () => {
+    const args = ['--workload', 'register', '--workers', '1', '--out', at('known'), ...staleReads];
+    const hunt = dissent(['hunt', 'raft', '--runs', '400', '--nemesis', 'partition', ...args]);
+    let printed = '';
+    hunt.stdout.on('data', (text) => {
+      printed += text;
+      if (String(text).includes('saved: ')) hunt.kill('SIGINT');
+    });
+    assert.equal((await hunt).exitCode, 130);
+    const repro = readRepro(/saved: (.*)/.exec(printed)[1]);
+    assert.equal((await replayRepro(repro)).kind, 'same');
+    writeFileSync(at('known.txt'), printed.match(/signature: .*/g).join('\n'));
+    const seed = ['--seed', String(repro.origin.seed), '--runs', '1', '--nemesis', 'partition'];
+    const { code, result } = await hunted(...args, ...seed, '--known', at('known.txt'));
+    assert.deepEqual([code, result.seeds[0].verdict], [0, 'known']);
+  });
+
   it('replays a recorded run with the same surviving quorum', async () => {
     const spec = buildSpec({ system: 'raft', nodes: 5, clients: 5, time: 3, world: 'sim' }, 7);
     const whole = await runTest(spec, { store: at('whole') });
@@ -127,9 +145,9 @@ describe('dissent hunt', function () {
     ['an unknown fault', ['hunt', 'raft', '--runs', '1', '--nemesis', 'meteor'], /meteor/],
     ['an unknown world', ['hunt', 'raft', '--world', 'mars'], /mars.*sim, real/],
     [
-      'several real clusters at once',
-      ['hunt', 'raft', '--world', 'real', '--workers', '2'],
-      /--workers 2 is for --world sim/,
+      'several real clusters on one Toxiproxy',
+      ['hunt', 'raft', '--world', 'real', '--workers', '2', '--toxiproxy', 'http://127.0.0.1:1'],
+      /--workers 2: the tests would share one Toxiproxy/,
     ],
     [
       'repeated runs of a deterministic simulation',
@@ -153,7 +171,7 @@ describe('a hunt on real processes', function () {
     const out = join(store.path, 'found');
     const args = ['hunt', 'raft', '--world', 'real', '--runs', '8', '--out', out, '--json'];
     const only = ['--workload', 'register', '--nemesis', 'partition'];
-    const little = ['--runs-per-candidate', '1', '--shrink-budget', '8'];
+    const little = ['--runs-per-candidate', '1', '--shrink-budget', '20', '--workers', '1'];
     const hunt = await dissent([...args, ...only, ...little, ...staleReads]);
     assert.equal(hunt.exitCode, 1, String(hunt.stderr));
     const result = huntResultSchema.parse(JSON.parse(String(hunt.stdout)));
@@ -183,10 +201,23 @@ describe('a hunt on real processes', function () {
     assert.deepEqual(processesWith(store.path), []);
   });
 
-  it('stops on Ctrl-C with partial results, and leaks no process', async () => {
+  it('stops parallel clusters on Ctrl-C with partial results, and leaks no process', async () => {
     const out = join(store.path, 'ended');
-    const hunt = dissent(['hunt', 'raft', '--world', 'real', '--runs', '50', '--out', out]);
-    await until('nodes', async () => processesWith(out).length >= 4);
+    const hunt = dissent([
+      'hunt',
+      'raft',
+      '--world',
+      'real',
+      '--runs',
+      '50',
+      '--nodes',
+      '3',
+      '--workers',
+      '2',
+      '--out',
+      out,
+    ]);
+    await until('nodes', async () => processesWith(out).length >= 7);
     await sleep(1500);
     hunt.kill('SIGINT');
     const { exitCode, stdout, stderr } = await hunt;

@@ -24,16 +24,18 @@ function pickWorkload(random: Random, served: readonly string[], isSensitive: bo
   );
 }
 
-/** Throws BadInput for an unknown system. */
-export function drawWorkload(
-  { system, systemOptions, workload, workloads: supported, consistencyModels }: HuntSubject,
-  random: Random,
-  preferred?: 'default' | 'sensitive',
-): Drawn {
+function kindOf(system: string) {
   const kind = systems.get(system);
   if (kind === undefined) {
     throw new BadInput(`unknown system "${system}"; there are: ${[...systems.keys()].join(', ')}`);
   }
+  return kind;
+}
+
+/** The workloads that seeds choose from. Throws BadInput for an unknown system. */
+export function workloadChoices(subject: HuntSubject): readonly string[] {
+  const { system, systemOptions, workloads: supported, consistencyModels } = subject;
+  const kind = kindOf(system);
   const served =
     supported ??
     kind.workloads ??
@@ -45,7 +47,19 @@ export function drawWorkload(
     return known === undefined || canCheck(known, guarantee, kind);
   });
   // If none fits, building the test says why.
-  const choices = fitting.length > 0 ? fitting : served;
+  return fitting.length > 0 ? fitting : served;
+}
+
+/** Throws BadInput for an unknown system. */
+export function drawWorkload(
+  subject: HuntSubject,
+  random: Random,
+  preferred?: 'default' | 'sensitive',
+): Drawn {
+  const { workload, consistencyModels } = subject;
+  const kind = kindOf(subject.system);
+  const registered = kind.ownWorkloads ?? workloads;
+  const choices = workloadChoices(subject);
   const usual = kind.defaults?.workload ?? kind.workloads?.[0] ?? 'register';
   const isUsual = preferred === 'default' && choices.includes(usual) && random.below(4) > 0;
   const name =

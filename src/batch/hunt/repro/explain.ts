@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { logsInFolder } from '#checkers/log-pattern';
 import { renderHtml } from '#reports/kit/html';
+import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { readReport } from '../../../run/analyze/render.ts';
@@ -21,23 +22,30 @@ export interface FailurePage {
   readonly headline?: string;
   /** The evidence of a liveness failure, one sentence each. */
   readonly liveness?: string[];
+  /** What nodes logged and disks lost before the failure. */
+  readonly logged?: string[];
   /** Only for a Go server whose failure needs stalls. */
   readonly stallSites?: string;
 }
 
 const stallsLabel = 'goroutines stall at';
 
-export function pageFrom(data: ReportData): FailurePage {
-  const { evidence } = data.results;
-  const stallSites = data.test.more?.[stallsLabel];
+/** The evidence that a hunt prints. The headline of a crash already quotes its cause. */
+export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePage, 'html'> {
+  if (evidence === undefined) return {};
+  const texts = (...kinds: readonly string[]): string[] =>
+    evidence.steps.flatMap(({ kind, text }) => (kinds.includes(kind) ? text : []));
+  const logged = evidence.harm.crash === undefined ? texts('disk', 'log') : texts('disk');
   return {
-    html: renderHtml(data),
-    ...(evidence && { headline: evidence.headline }),
-    ...(evidence?.liveness && {
-      liveness: evidence.steps.flatMap(({ kind, text }) => (kind === 'liveness' ? text : [])),
-    }),
-    ...(stallSites && { stallSites }),
+    headline: evidence.headline,
+    ...(evidence.liveness && { liveness: texts('liveness') }),
+    ...(logged.length > 0 && { logged }),
   };
+}
+
+export function pageFrom(data: ReportData): FailurePage {
+  const stallSites = data.test.more?.[stallsLabel];
+  return { html: renderHtml(data), ...briefOf(data.results), ...(stallSites && { stallSites }) };
 }
 
 /** The report of a run of the repro. `command` replays it. */
@@ -46,29 +54,38 @@ export async function reproReport(
   repro: Repro,
   command: string,
 ): Promise<ReportData> {
-  const data = await readReport(folder);
+  const data = await readReport(folder, repro.failure.signature);
+  const signatures = data.results.failures?.map(({ signature }) => signature).join('; ');
   const canStall = (repro.spec.sim?.goroutines?.stalls ?? 0) > 0;
   const sites = canStall ? await stallSitesIn(logsInFolder(folder).values()) : [];
   const stalls = sites.length > 0 && { [stallsLabel]: sites.join('; ') };
-  const more = { ...data.test.more, ...factsOf(repro), ...stalls };
+  const more = {
+    ...data.test.more,
+    ...factsOf(repro),
+    ...stalls,
+    ...(signatures && { signatures }),
+  };
   return { ...data, test: { ...data.test, command, more } };
 }
 
-/** For a simulated repro. */
-export const failurePage = async (repro: Repro, command: string): Promise<FailurePage> =>
-  pageFrom(await explain(repro, command));
+/** For a simulated repro. `isFresh`: it was just recorded, so it need not be run to see whether the code has changed. */
+export const failurePage = async (
+  repro: Repro,
+  command: string,
+  isFresh = false,
+): Promise<FailurePage> => pageFrom(await explain(repro, command, isFresh));
 
 /**
  * A hunt stops a run at its first violation; this runs it to its end, which can show what clients lost. Rejects with HarnessFailure if
  * the simulation itself fails.
  */
-export async function explain(repro: Repro, command = ''): Promise<ReportData> {
+export async function explain(repro: Repro, command = '', isFresh = false): Promise<ReportData> {
   const store = mkdtempSync(join(tmpdir(), 'dissent-explain-'));
   try {
     const { folder } = await runTest({ ...repro.spec, trace: true }, { store, core: 'some' });
     const data = await reproReport(folder, repro, command);
     const { startedAt: _, ...test } = data.test;
-    const warning = await differenceFrom(repro);
+    const warning = isFresh ? undefined : await differenceFrom(repro);
     return { ...data, test: { ...test, ...(warning && { warning }) } };
   } finally {
     rmSync(store, { recursive: true, force: true });

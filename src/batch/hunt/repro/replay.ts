@@ -79,7 +79,12 @@ async function compared(
   // The same bug may show under another name, so another failure counts, but only if the recorded one is not found.
   let other: { verdict: Verdict; variation?: TestSpec } = { verdict };
   let variations = 0;
-  const runs = reproduce(failure, tests(), runSimulated, () => signal?.aborted === true);
+  const runs = reproduce(
+    failure,
+    tests(),
+    (test) => runSimulated(test),
+    () => signal?.aborted === true,
+  );
   for await (const { spec: variation, outcome, isSame } of runs) {
     variations += 1;
     if (isSame) return { kind: 'same-failure', traceHash, variations, variation };

@@ -26,6 +26,8 @@ const wholeReproSchema = z.strictObject({
     by: z.enum(['checker', 'invariant', 'liveness', 'crash']),
     name: z.string(),
     explanation: z.string(),
+    /** Omitted by older versions. */
+    signature: z.string().optional(),
   }),
   /** Simulated repros only: the hash of all events of the failing run. */
   traceHash: z.string().optional(),
@@ -94,11 +96,11 @@ export function reproOf(run: Run, origin: Repro['origin']): Repro {
     if (host !== undefined) throw notDeterministic(spec, 'One failed, and the other did not.');
     throw new Error(`a failing test passes when it is run again: ${JSON.stringify(spec)}`);
   }
-  const { by, name, explanation } = verdict;
+  const { by, name, explanation, signature } = verdict;
   return {
     kind: 'dissent-repro',
     spec,
-    failure: { by, name, explanation },
+    failure: { by, name, explanation, ...(signature !== undefined && { signature }) },
     ...(traceHash === undefined ? { again: { runs: 1, failed: 1 } } : { traceHash }),
     ...(build && { build }),
     ...(host && { host }),

@@ -1,17 +1,28 @@
 /** Saves a failure of a hunt: a repro file, as small as shrinking can make it, and the page that explains it. */
 
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { HarnessFailure } from '#packages/core/errors';
+import { HarnessFailure, Undecided } from '#packages/core/errors';
 import type { HuntFailure } from '../../formats/hunt-result.ts';
 import type { FailurePage } from './explain.ts';
-import { keepRepro, replaceRepro } from './keep-repro.ts';
+import { type Kept, keepRepro, replaceRepro } from './keep-repro.ts';
 import { type Repro, replayCommand } from './repro.ts';
 import { pageOf } from './repro-page.ts';
 
-export interface FailureSource {
+export interface SaveRequest {
+  /** Which failure of the run to preserve. */
+  readonly signature: string;
+  /** Called once the repro is on disk, before it is shrunk. */
+  readonly onSaved: (failure: HuntFailure) => void;
+  /** Called with the number of candidate runs so far. */
+  readonly onRun: (runs: number) => void;
+}
+
+export interface FailureSource extends Pick<SaveRequest, 'onSaved'> {
   /** The failure before shrinking. */
   readonly original: Repro;
+  /** Rejects with Undecided if the failure does not repeat although it must. */
+  verify?(): Promise<unknown>;
   /** Resolves with undefined if shrinking was interrupted. */
   shrink(): Promise<Repro | undefined>;
   /** `command` replays the repro. Resolves with undefined if it was interrupted. */
@@ -20,48 +31,59 @@ export interface FailureSource {
 
 /**
  * Saves the original first and then replaces it, so that the failure survives if the hunt is killed during shrinking. `stemPath` is the
- * path without `.repro.json`. Never rejects because of the harness: `trouble` says what went wrong.
+ * path without `.repro.json`. Rejects only if `verify` does; `trouble` says what else went wrong.
  */
 export async function saveFailure(stemPath: string, source: FailureSource): Promise<HuntFailure> {
   const startedMs = performance.now();
   const { original } = source;
   const stem = basename(stemPath);
   const first = keepRepro(dirname(stemPath), stem, original);
+  source.onSaved(failureOf(original, first));
+  await source.verify?.().catch((error: unknown) => {
+    if (!(error instanceof Undecided)) return;
+    rmSync(first.path, { force: true });
+    throw error;
+  });
   const shrunk = await orReason(source.shrink());
   const isDone = typeof shrunk !== 'string';
   const repro = isDone ? shrunk : original;
-  const { path, trouble } = isDone
+  const kept = isDone
     ? replaceRepro(first, stem, repro)
     : { trouble: `${shrunk}: the failure is saved unshrunk`, ...first };
   const shrinkSeconds = (performance.now() - startedMs) / 1000;
-  const explained = await writePage(path, repro, source);
-  const { by, name, explanation } = repro.failure;
-  const faults = repro.spec.schedule.length;
+  const explained = await writePage(kept.path, repro, source);
   const isSmaller =
-    faults < original.spec.schedule.length || repro.operations < original.operations;
+    repro.spec.schedule.length < original.spec.schedule.length ||
+    repro.operations < original.operations;
   return {
+    ...failureOf(repro, kept),
     seed: original.origin.seed,
-    by,
-    invariant: name,
-    explanation,
-    faults,
-    operations: repro.operations,
-    repro: path,
     ...explained,
-    ...(trouble === undefined ? {} : { trouble }),
     ...(isSmaller ? {} : { unshrunk: true }),
-    ...(isDone && repro.again && { again: repro.again }),
+    ...(repro.origin.tried > 0 && repro.again && { again: repro.again }),
     ...(repro.amplified && { amplified: true }),
     shrinkSeconds,
   };
 }
+
+const failureOf = ({ origin, failure, spec, operations }: Repro, kept: Kept): HuntFailure => ({
+  seed: origin.seed,
+  by: failure.by,
+  invariant: failure.name,
+  explanation: failure.explanation,
+  faults: spec.schedule.length,
+  operations,
+  repro: kept.path,
+  ...(kept.trouble !== undefined && { trouble: kept.trouble }),
+  shrinkSeconds: 0,
+});
 
 /** Returns the path of the page and its summary, or undefined if it could not be written. */
 async function writePage(
   path: string,
   repro: Repro,
   source: FailureSource,
-): Promise<Pick<HuntFailure, 'page' | 'headline' | 'liveness' | 'stallSites'> | undefined> {
+): Promise<(Omit<FailurePage, 'html'> & { readonly page: string }) | undefined> {
   try {
     const page = await source.explain?.(repro, replayCommand(path));
     if (page === undefined) return undefined;
@@ -75,11 +97,12 @@ async function writePage(
 }
 
 /** The repro, or the reason why there is none. */
-export async function orReason(shrinking: Promise<Repro | undefined>): Promise<Repro | string> {
+async function orReason(shrinking: Promise<Repro | undefined>): Promise<Repro | string> {
   try {
     return (await shrinking) ?? 'shrinking was stopped';
   } catch (error) {
-    if (error instanceof HarnessFailure) return `shrinking failed (${error.message})`;
+    if (error instanceof HarnessFailure)
+      return `shrinking failed (${error.message.replace(/\n.*/s, '')})`;
     throw error;
   }
 }

@@ -3,14 +3,16 @@
  *
  *     script the operations  ->  try the guesses  ->  shrink (shrink.ts)  ->  run the smallest test again  ->  amplify a rare failure
  *
- * A candidate fails if one of its runs fails in the same way. A deterministic world needs one run for that, a real cluster several.
+ * A candidate fails if one of its runs shows the same signature. A deterministic world needs one run for that, a real cluster several.
  */
 
-import type { Verdict } from '../../../run/analyze/verdict.ts';
+import { Interrupted } from '#packages/core/errors';
+import { symptomsIn } from '../../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { showing } from '../known/match.ts';
 import { operationsIn, originOf, type Repro, reproOf, scripted } from '../repro/repro.ts';
 import type { Rate } from '../repro/reproduction-rate.ts';
-import { type Outcome, type Run, type RunTest, repeated, reproduce } from '../runner.ts';
+import type { Outcome, Run, RunTest } from '../runner.ts';
 import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
 import { type ScriptedTest, type ShrinkOptions, shrink } from './shrink.ts';
@@ -26,13 +28,13 @@ export interface Candidates<O extends Outcome> {
   passes(first: O): readonly Pass[];
   isReadable?(test: TestSpec): boolean;
   /** In a deterministic world: runs the final test with every check and a trace hash. Otherwise its failure rate is measured. */
-  record?(spec: TestSpec): Promise<O>;
+  readonly record?: (spec: TestSpec) => Promise<O>;
   /** Deletes the files of a run that is no longer needed. */
   discard?(outcome: O): void;
 }
 
 export interface ShrinkLimits {
-  /** No candidate starts after this time. Running the final test again takes extra, and a rare failure gets as long again to be amplified. */
+  /** For all runs, including the final repetitions and amplification. A real run is interrupted when it is used up. */
   readonly budgetMs: number;
   /** Aborting returns the smallest test so far. */
   readonly signal?: AbortSignal | undefined;
@@ -40,13 +42,13 @@ export interface ShrinkLimits {
   readonly onRun?: ((runs: number) => void) | undefined;
 }
 
-/** Whether a client's checker or only the comparison of replicas shows a divergence depends on which keys are read. */
-const isSameDivergence = (verdict: Verdict, failure: Repro['failure']): boolean =>
-  verdict.kind === 'failed' &&
-  [verdict, failure].every(({ by }) => by === 'checker') &&
-  [verdict.name, failure.name].includes('replicas');
+/** The longest delay of a timer. */
+const timerMaxMs = 2 ** 31 - 1;
 
-/** Runs one candidate at a time, and discards all runs but the smallest failing one. */
+/** Recording a simulated test runs it twice with tracing, and so does its report once. */
+const runsPerRecord = 4;
+
+/** Runs one candidate at a time, and discards all runs but the smallest failing one. It preserves the failure that the verdict names. */
 export const shrinkFailure = <O extends Outcome>(
   failed: Run<O>,
   candidates: Candidates<O>,
@@ -55,19 +57,27 @@ export const shrinkFailure = <O extends Outcome>(
 
 class FailureShrinker<O extends Outcome> {
   readonly #original: Run<O>;
-  readonly #failure: Repro['failure'];
+  readonly #signature: string;
   readonly #candidates: Candidates<O>;
   readonly #limits: ShrinkLimits;
   readonly #deadlineMs: number;
+  readonly #late = new AbortController();
   #smallest: Run<O>;
   #runs = 0;
+  /** The durations of the latest run and of the smallest failing one. */
+  #lastMs = 0;
+  #smallestMs = 0;
+  /** The least that a run took beyond its workload. */
+  #overheadMs: number | undefined;
+  /** Whether every candidate that failed did so in its first run. Undefined until one has failed. */
+  #isReliable: boolean | undefined;
   /** fast-check returns at its time limit without waiting for the candidate that is running. */
   #running: Promise<unknown> = Promise.resolve();
 
   constructor(failed: Run<O>, candidates: Candidates<O>, limits: ShrinkLimits) {
-    const { verdict } = failed.outcome;
-    if (verdict.kind !== 'failed') throw new TypeError('only a failed run can be shrunk');
-    this.#failure = verdict;
+    const [symptom] = symptomsIn(failed.outcome.verdict);
+    if (symptom === undefined) throw new TypeError('only a failed run can be shrunk');
+    this.#signature = symptom.signature;
     this.#original = failed;
     this.#smallest = failed;
     this.#candidates = candidates;
@@ -83,7 +93,8 @@ class FailureShrinker<O extends Outcome> {
       break;
     }
     const { spec } = this.#smallest;
-    const outcome = await this.#candidates.record?.(spec);
+    const recorded = await this.#candidates.record?.(spec);
+    const outcome = recorded && (showing(this.#signature, recorded) ?? recorded);
     if (outcome !== undefined) return reproOf({ spec, outcome }, this.#origin());
     const again = await this.#amplify(await this.#failureRate(spec));
     const amplified = this.#smallest.spec !== spec && ({ amplified: true } as const);
@@ -92,15 +103,13 @@ class FailureShrinker<O extends Outcome> {
 
   /** Replaces the test by the amplification that fails most often, if any fails more often than it does. Returns the final rate. */
   async #amplify(rate: Rate): Promise<Rate> {
-    const deadlineMs = performance.now() + this.#limits.budgetMs;
     const { runsPerCandidate } = this.#candidates;
     let best = rate;
     for (const spec of amplifications(this.#smallest)) {
-      if (best.failed === best.runs || this.#nowMs() + spec.time * 1000 > deadlineMs) break;
+      if (best.failed === best.runs) break;
       const tried = { runs: 0, failed: 0 };
       const isOver = (): boolean =>
-        this.#limits.signal?.aborted === true ||
-        (best !== tried && tried.failed + runsPerCandidate - tried.runs <= best.failed);
+        best !== tried && tried.failed + runsPerCandidate - tried.runs <= best.failed;
       for await (const run of this.#runsOf(spec, isOver)) {
         tried.runs += 1;
         if (run.isSame) tried.failed += 1;
@@ -117,7 +126,7 @@ class FailureShrinker<O extends Outcome> {
       this.#running = running;
       return running;
     };
-    const nowMs = (): number => this.#nowMs();
+    const nowMs = (): number => (this.#isSearchOver() ? Infinity : performance.now());
     let test = start;
     for (const pass of this.#candidates.passes(this.#smallest.outcome)) {
       const budgetMs = this.#deadlineMs - nowMs();
@@ -129,10 +138,13 @@ class FailureShrinker<O extends Outcome> {
   }
 
   async #fails(spec: TestSpec): Promise<boolean> {
-    for await (const run of this.#runsOf(spec, () => this.#nowMs() >= this.#deadlineMs)) {
-      const isKept = run.isSame || isSameDivergence(run.outcome.verdict, this.#failure);
-      this.#keepIf(isKept, run);
-      if (isKept) return true;
+    let runs = 0;
+    for await (const run of this.#runsOf(spec, () => this.#isSearchOver())) {
+      runs += 1;
+      this.#keepIf(run.isSame, run);
+      if (!run.isSame) continue;
+      this.#isReliable = this.#isReliable !== false && runs === 1;
+      return true;
     }
     return false;
   }
@@ -140,30 +152,71 @@ class FailureShrinker<O extends Outcome> {
   /** Keeps the failing run with the fewest operations. */
   async #failureRate(spec: TestSpec): Promise<Rate> {
     let [runs, failed] = [0, 0];
-    for await (const run of this.#runsOf(spec, () => this.#limits.signal?.aborted === true)) {
+    for await (const run of this.#runsOf(spec, () => false)) {
       runs += 1;
       if (run.isSame) failed += 1;
       this.#keepIf(run.isSame && operationsIn(run) <= operationsIn(this.#smallest), run);
     }
-    // After an interruption, the known failing run is the only sample.
+    // Without time for a repetition, the known failing run is the only sample.
     return runs === 0 ? { runs: 1, failed: 1 } : { runs, failed };
   }
 
-  #runsOf(spec: TestSpec, isOver: () => boolean) {
-    const { run, runsPerCandidate } = this.#candidates;
-    return reproduce(this.#failure, repeated(spec, runsPerCandidate), run, isOver);
+  async *#runsOf(spec: TestSpec, isOver: () => boolean) {
+    for (let left = this.#candidates.runsPerCandidate; left > 0; left -= 1) {
+      const outcome = isOver() || !this.#fits(spec) ? undefined : await this.#run(spec);
+      if (outcome === undefined) return;
+      const same = showing(this.#signature, outcome);
+      // A run that was cut short has not passed.
+      if (same === undefined && this.#leftMs() <= 0) return this.#candidates.discard?.(outcome);
+      yield { spec, outcome: same ?? outcome, isSame: same !== undefined };
+    }
+  }
+
+  async #run(spec: TestSpec): Promise<O | undefined> {
+    const { signal } = this.#limits;
+    const late = this.#late;
+    const interrupt = (): void => late.abort(new Interrupted('the time to shrink is used up'));
+    const timer = setTimeout(interrupt, Math.min(timerMaxMs, this.#leftMs()));
+    const startedMs = performance.now();
+    try {
+      return await this.#candidates.run(
+        spec,
+        signal ? AbortSignal.any([signal, late.signal]) : late.signal,
+      );
+    } finally {
+      clearTimeout(timer);
+      this.#lastMs = performance.now() - startedMs;
+      const overheadMs = Math.max(0, this.#lastMs - spec.time * 1000);
+      this.#overheadMs = Math.min(this.#overheadMs ?? overheadMs, overheadMs);
+    }
+  }
+
+  /** Whether a run can be expected to end within the budget. A real one takes at least the time of its workload. */
+  #fits({ time }: TestSpec): boolean {
+    const isSimulated = this.#candidates.record !== undefined;
+    const expectedMs = isSimulated ? 0 : time * 1000 + (this.#overheadMs ?? 0);
+    return expectedMs < this.#leftMs();
+  }
+
+  /** Up to half of the budget is reserved for the final runs. A rare failure needs all of that half, to be amplified. */
+  #isSearchOver(): boolean {
+    const { record, runsPerCandidate } = this.#candidates;
+    const finalMs = this.#smallestMs * (1 + (record ? runsPerRecord : runsPerCandidate));
+    const neededMs = record || this.#isReliable === true ? finalMs : Infinity;
+    return this.#leftMs() <= Math.min(neededMs, this.#limits.budgetMs / 2);
   }
 
   #keepIf(isKept: boolean, run: Run<O>): void {
     this.#runs += 1;
     this.#limits.onRun?.(this.#runs);
     this.#candidates.discard?.((isKept ? this.#smallest : run).outcome);
-    if (isKept) this.#smallest = run;
+    if (isKept) [this.#smallest, this.#smallestMs] = [run, this.#lastMs];
   }
 
   /** An interruption uses up all remaining time. */
-  #nowMs(): number {
-    return this.#limits.signal?.aborted === true ? Infinity : performance.now();
+  #leftMs(): number {
+    const isStopped = this.#limits.signal?.aborted === true || this.#late.signal.aborted;
+    return isStopped ? 0 : this.#deadlineMs - performance.now();
   }
 
   #origin(): Repro['origin'] {

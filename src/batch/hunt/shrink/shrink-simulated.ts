@@ -1,11 +1,12 @@
 /** How the candidates of a simulated failure are run. */
 
 import { BadInput } from '#packages/core/errors';
-import type { FoundBy } from '../../../run/analyze/verdict.ts';
+import { type FoundBy, symptomsIn } from '../../../run/analyze/verdict.ts';
 import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { Repro } from '../repro/repro.ts';
+import { type KnownFailure, showing } from '../known/match.ts';
+import { originOf, type Repro, reproOf } from '../repro/repro.ts';
 import {
   checksUpTo,
   recordSimulated,
@@ -32,10 +33,18 @@ const candidateCheckMs = 5_000;
 const hasFinalPhase = ({ history }: SimulatedOutcome): boolean =>
   phaseStartNs(history, 'final') !== undefined;
 
+/** Which failure of a test to preserve. Default: its first. */
+interface Target {
+  readonly signature?: string;
+  /** A candidate in which the failure is a known one does not count. */
+  readonly knownFailures?: readonly KnownFailure[];
+}
+
 function candidatesOf(
   system: string,
   failed: SimulatedOutcome,
   by: FoundBy,
+  knownFailures: Target['knownFailures'],
 ): Candidates<SimulatedOutcome> {
   const { isCostly } = strategyOf(system, 'sim');
   const endsTheRun = by === 'invariant' || by === 'crash';
@@ -43,11 +52,17 @@ function candidatesOf(
   const staysEarly = isCostly && endsTheRun && !hasFinalPhase(failed);
   // The messages of a program have no protocol labels, so a reader can follow fewer of them.
   const readable = isCostly ? { faults: 2, operations: 10 } : { faults: 5, operations: 20 };
+  // Without the checkers a run would end at its first crash, which may be another one.
+  const crashes = symptomsIn(failed.verdict).filter((one) => one.by === 'crash');
+  const checks = checksUpTo(by === 'crash' && crashes.length > 1 ? 'checker' : by);
   return {
     runsPerCandidate: 1,
     async run(spec) {
       const checkTimeoutMs = Math.min(spec.checkTimeoutMs, candidateCheckMs);
-      const outcome = await runSimulated({ ...spec, checkTimeoutMs }, { by: checksUpTo(by) });
+      const outcome = await runSimulated(
+        { ...spec, checkTimeoutMs },
+        { by: checks, knownFailures },
+      );
       const hasDrifted = staysEarly && hasFinalPhase(outcome);
       return hasDrifted ? { ...outcome, verdict: { kind: 'passed' } } : outcome;
     },
@@ -64,7 +79,7 @@ function candidatesOf(
 }
 
 /**
- * Shrinks the failure of a seed, in about `budgetMs` plus a few runs of the test.
+ * Shrinks the failure of a seed, in about `budgetMs`. With 0, it only records the test.
  *
  * Throws BadInput for a seed that does not fail.
  */
@@ -74,7 +89,7 @@ export async function shrinkSeed(
   budgetMs: number,
 ): Promise<ShrunkSeed> {
   const passes = () => new BadInput(`seed ${seed} of ${subject.system} does not fail`);
-  return shrinkTest(drawTest(subject, seed), seed, budgetMs, passes);
+  return shrinkTest(drawTest(subject, seed), seed, budgetMs, {}, passes);
 }
 
 /** The same for a test that has failed. `seed` is the hunt's: a mutant has the seed of the test that it was derived from. */
@@ -82,14 +97,21 @@ export async function shrinkTest(
   spec: TestSpec,
   seed: number,
   budgetMs: number,
+  { signature, knownFailures }: Target = {},
   passes = (): Error => notDeterministic(spec, 'One failed, and the other did not.'),
 ): Promise<ShrunkSeed> {
   const startedMs = performance.now();
-  const outcome = await runSimulated(spec);
+  const ran = await (budgetMs > 0 ? runSimulated(spec) : recordSimulated(spec));
+  const outcome = showing(signature, ran) ?? ran;
   const { verdict } = outcome;
   if (verdict.kind !== 'failed') throw passes();
-  const candidates = candidatesOf(spec.system, outcome, verdict.by);
-  const repro = await shrinkFailure({ spec, outcome }, candidates, { budgetMs });
+  const candidates = candidatesOf(spec.system, outcome, verdict.by, knownFailures);
+  const failed = { spec, outcome };
+  const leftMs = startedMs + budgetMs - performance.now();
+  const repro =
+    budgetMs > 0
+      ? await shrinkFailure(failed, candidates, { budgetMs: leftMs })
+      : reproOf(failed, originOf(failed));
   const seconds = (performance.now() - startedMs) / 1000;
   return { repro: { ...repro, origin: { ...repro.origin, seed } }, seconds };
 }

@@ -282,6 +282,8 @@ class Shrinker {
         first = false;
         return false;
       }
+      // The caller's clock may jump to the deadline.
+      if (this.#isOver()) throw new fc.PreconditionFailure(true);
       return !(await this.#keeps(make(value as T)));
     });
     const leftMs = this.#deadlineMs - this.#options.nowMs();

@@ -1,0 +1,94 @@
+/** The fields of a hunt's result that its summary and its report show. */
+
+export interface SignatureRow {
+  readonly signature: string;
+  /** The entry that mutes it. */
+  readonly known?: string | undefined;
+  readonly tests: number;
+  readonly seeds: readonly number[];
+}
+
+export interface CrashPointRow {
+  readonly name: string;
+  readonly seen: number;
+  readonly faults: readonly string[];
+  readonly covered: readonly string[];
+}
+
+export interface SeedRow {
+  readonly seed: number;
+  readonly verdict: 'passed' | 'idle' | 'undecided' | 'failed' | 'known';
+  readonly detail?: string | undefined;
+  readonly workload: string;
+  readonly nodes: number;
+  readonly options: readonly string[];
+  readonly operations: number;
+  readonly faults: Readonly<Record<string, number>>;
+  readonly triggered: number;
+}
+
+export interface HuntSummary {
+  readonly valid: boolean | 'unknown';
+  readonly interrupted?: true | undefined;
+  /** The harness failure that ended the hunt early. */
+  readonly harnessFailure?: string | undefined;
+  readonly runs: number;
+  readonly undecided: number;
+  /** Tests in which no response could have revealed an anomaly. */
+  readonly idle: number;
+  readonly undecidedSeeds?:
+    | readonly { readonly seed: number; readonly reason: string }[]
+    | undefined;
+  readonly seconds: number;
+  readonly seedsPerSecond: number;
+  readonly virtualSeconds: number;
+  readonly coverage: Readonly<Record<string, number>>;
+  readonly neverReached: readonly string[];
+  /** Why each of these fault kinds was not used. */
+  readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
+  /** By dimension and value: the conclusive tests that had it. */
+  readonly tested?: Readonly<Record<string, Readonly<Record<string, number>>>> | undefined;
+  readonly crashPoints?: readonly CrashPointRow[] | undefined;
+  readonly signatures?: readonly SignatureRow[] | undefined;
+  readonly seeds?: readonly SeedRow[] | undefined;
+  /** Of a guided hunt, per shard. */
+  readonly guidance?:
+    | readonly {
+        readonly features: number;
+        readonly loaded: number;
+        readonly kept: number;
+        readonly curve: readonly (readonly [seconds: number, features: number])[];
+      }[]
+    | undefined;
+  readonly failures: readonly {
+    readonly seed: number;
+    readonly by: string;
+    readonly invariant: string;
+    readonly explanation: string;
+    /** The new signatures of its run, beginning with the one that its repro preserves. */
+    readonly signatures?: readonly string[] | undefined;
+    readonly logged?: readonly string[] | undefined;
+    readonly headline?: string | undefined;
+    readonly liveness?: readonly string[] | undefined;
+    readonly stallSites?: string | undefined;
+    readonly faults: number;
+    readonly operations: number;
+    readonly repro: string;
+    /** The page that shows it, where there is one. */
+    readonly page?: string | undefined;
+    /** Why the repro file is elsewhere, unshrunk or missing. */
+    readonly trouble?: string | undefined;
+    readonly unshrunk?: boolean | undefined;
+    readonly again?: { readonly runs: number; readonly failed: number } | undefined;
+    readonly amplified?: boolean | undefined;
+    readonly shrinkSeconds: number;
+  }[];
+}
+
+export interface HuntReportData extends HuntSummary {
+  readonly system: string;
+  /** Default: `sim`. */
+  readonly world?: 'sim' | 'real' | undefined;
+}
+
+export type FailureRow = HuntSummary['failures'][number];

@@ -1,0 +1,129 @@
+/** What a hunt has tested and seen, in forms that can be merged in any order. */
+
+import { z } from 'zod';
+
+const counts = z.record(z.string(), z.number());
+type Counts = z.infer<typeof counts>;
+
+const signatureSchema = z.strictObject({
+  signature: z.string(),
+  /** The entry that mutes it: a file and line, or a published finding. */
+  known: z.string().optional(),
+  tests: z.number().int(),
+  /** The first of their seeds. */
+  seeds: z.array(z.number().int()),
+});
+
+const crashPointSchema = z.strictObject({
+  name: z.string(),
+  /** How often the event was observed. */
+  seen: z.number(),
+  /** The fault kinds that apply to it, and those that were injected there. */
+  faults: z.array(z.string()).readonly(),
+  covered: z.array(z.string()).readonly(),
+});
+export type CrashPointCoverage = z.infer<typeof crashPointSchema>;
+
+const seedSchema = z.strictObject({
+  seed: z.number().int(),
+  /** `known`: all its failures are muted. */
+  verdict: z.enum(['passed', 'idle', 'undecided', 'failed', 'known']),
+  /** Its first signature, or why it is inconclusive. */
+  detail: z.string().optional(),
+  workload: z.string(),
+  nodes: z.number().int(),
+  /** The options and magnitudes that the hunt chose. */
+  options: z.array(z.string()),
+  /** The successful operations. */
+  operations: z.number().int(),
+  /** The faults that took effect by kind, and how many of them an event triggered. */
+  faults: counts,
+  triggered: z.number().int(),
+});
+export type SeedLine = z.infer<typeof seedSchema>;
+
+/** Results of older versions omit them all. */
+export const coverageFields = {
+  /** By dimension (`faults`, `workloads`, ...) and value: the conclusive tests that had it. A value that no test had counts 0. */
+  tested: z.record(z.string(), counts).optional(),
+  crashPoints: z.array(crashPointSchema).optional(),
+  /** Every signature that a test showed. */
+  signatures: z.array(signatureSchema).optional(),
+  /** The first 1000 seeds that passed, and the first 1000 others. */
+  seeds: z.array(seedSchema).optional(),
+} as const;
+
+export type HuntCoverage = z.infer<z.ZodObject<typeof coverageFields>>;
+
+export const seedsListedMax = 1000;
+const seedsPerSignature = 5;
+
+export function sumOfCounts(a: Readonly<Counts> = {}, b: Readonly<Counts> = {}): Counts {
+  const sum = new Map(Object.entries(a));
+  for (const [name, count] of Object.entries(b)) sum.set(name, (sum.get(name) ?? 0) + count);
+  return Object.fromEntries(sum);
+}
+
+function mergedBy<T>(
+  keyOf: (item: T) => string,
+  [a = [], b = []]: readonly (T[] | undefined)[],
+  combine: (one: T, other: T) => T,
+): T[] {
+  if (b.length === 0) return a;
+  return [...Map.groupBy([...a, ...b], keyOf).values()].map((same) => same.reduce(combine));
+}
+
+function firstSeeds(a: SeedLine[] = [], b: SeedLine[] = []): SeedLine[] {
+  if (b.length === 0) return a;
+  const left = { passed: seedsListedMax, others: seedsListedMax };
+  return [...a, ...b]
+    .sort((one, other) => one.seed - other.seed)
+    .filter(({ verdict }) => left[verdict === 'passed' ? 'passed' : 'others']-- > 0);
+}
+
+const union = (a: readonly string[], b: readonly string[]): string[] => [...new Set([...a, ...b])];
+
+export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
+  const tested = Object.keys({ ...a.tested, ...b.tested }).map(
+    (name) => [name, sumOfCounts(a.tested?.[name], b.tested?.[name])] as const,
+  );
+  const crashPoints = mergedBy(
+    ({ name }) => name,
+    [a.crashPoints, b.crashPoints],
+    (one, other) => ({
+      name: one.name,
+      // Both are totals so far.
+      seen: Math.max(one.seen, other.seen),
+      faults: union(one.faults, other.faults),
+      covered: union(one.covered, other.covered),
+    }),
+  );
+  const signatures = mergedBy(
+    ({ signature, known }) => `${signature}\n${known}`,
+    [a.signatures, b.signatures],
+    (one, other) => ({
+      ...one,
+      tests: one.tests + other.tests,
+      seeds: [...one.seeds, ...other.seeds].sort((x, y) => x - y).slice(0, seedsPerSignature),
+    }),
+  );
+  const seeds = firstSeeds(a.seeds, b.seeds);
+  return {
+    ...(tested.length > 0 && { tested: Object.fromEntries(tested) }),
+    ...(crashPoints.length > 0 && { crashPoints }),
+    ...(signatures.length > 0 && { signatures }),
+    ...(seeds.length > 0 && { seeds }),
+  };
+}
+
+/** The counts of the signatures of one test. */
+export const signaturesOf = (
+  seed: number,
+  symptoms: readonly { readonly signature: string; readonly known?: string | undefined }[],
+): NonNullable<HuntCoverage['signatures']> =>
+  symptoms.map(({ signature, known }) => ({
+    signature,
+    ...(known !== undefined && { known }),
+    tests: 1,
+    seeds: [seed],
+  }));

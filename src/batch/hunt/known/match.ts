@@ -1,0 +1,118 @@
+/** Marks the failures of a run that a list of known failures mutes. */
+
+import { logsInFolder } from '#checkers/log-pattern';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import { eventsInHistory } from '#reports/run/history-events';
+import type { FinishedRun } from '../../../run/analyze/check.ts';
+import { failedWith } from '../../../run/analyze/signature.ts';
+import { type Symptom, symptomsIn, type Verdict } from '../../../run/analyze/verdict.ts';
+
+export const conditionNames = [
+  'system',
+  'version',
+  'nodes',
+  'workload',
+  'fault',
+  'log',
+  'disk',
+] as const;
+export type ConditionName = (typeof conditionNames)[number];
+
+/** Plain data, for workers. In all its patterns, `*` stands for any text. */
+export interface KnownFailure {
+  /** A file and line, or the name of a published finding. */
+  readonly source: string;
+  readonly signature: string;
+  /** All must hold for the run. */
+  readonly conditions: readonly (readonly [ConditionName, pattern: string])[];
+}
+
+/** Whether the whole text fits. Without a regular expression, which could backtrack for long. */
+export function fits(pattern: string, text: string): boolean {
+  const [first = '', ...parts] = pattern.split('*');
+  const last = parts.pop();
+  if (last === undefined) return text === first;
+  let at = first.length;
+  for (const part of parts) {
+    const found = text.indexOf(part, at);
+    if (found < 0) return false;
+    at = found + part.length;
+  }
+  return text.startsWith(first) && text.slice(at).endsWith(last);
+}
+
+/** Whether a line of some node's log contains the pattern. */
+export async function hasLogged(
+  { folder, logs = logsInFolder(folder) }: FinishedRun,
+  pattern: string,
+): Promise<boolean> {
+  let isFound = false;
+  for (const log of logs.values()) {
+    await log((text) => {
+      isFound ||= fits(`*${pattern}*`, text);
+      return !isFound;
+    });
+  }
+  return isFound;
+}
+
+/** `version`: of the server, if the run has no folder. */
+type Run = FinishedRun & { readonly version?: string | undefined };
+
+const holds: Record<ConditionName, (run: Run, pattern: string) => boolean | Promise<boolean>> = {
+  system: ({ spec }, pattern) => fits(pattern, spec.system),
+  nodes: ({ spec }, pattern) => fits(pattern, String(spec.nodes)),
+  workload: ({ spec }, pattern) => fits(pattern, spec.workload),
+  version: ({ circumstances, version = circumstances?.version ?? '' }, pattern) =>
+    fits(pattern, version) || fits(pattern, /\d+(?:\.\d+)+/.exec(version)?.[0] ?? ''),
+  fault: ({ history }, pattern) =>
+    faultWindowsOf(history).some(
+      ({ kind, outcome }) => outcome.kind === 'installed' && fits(pattern, kind),
+    ),
+  log: hasLogged,
+  disk: ({ history }, pattern) =>
+    eventsInHistory(history, []).some(
+      ({ kind, text }) => kind === 'disk' && fits(`*${pattern}*`, text),
+    ),
+};
+
+async function mutes(entry: KnownFailure, { signature }: Symptom, run: Run): Promise<boolean> {
+  if (!fits(entry.signature, signature)) return false;
+  for (const [name, pattern] of entry.conditions) {
+    if (!(await holds[name](run, pattern))) return false;
+  }
+  return true;
+}
+
+async function marked(symptom: Symptom, run: Run, known: readonly KnownFailure[]) {
+  for (const entry of known) {
+    if (await mutes(entry, symptom, run)) return { ...symptom, known: entry.source };
+  }
+  return symptom;
+}
+
+/** Each failure of the run is matched by itself, and the verdict names the first that is new. */
+export async function withKnown(
+  verdict: Verdict,
+  run: Run,
+  known: readonly KnownFailure[] = [],
+): Promise<Verdict> {
+  if (known.length === 0) return verdict;
+  const symptoms = await Promise.all(symptomsIn(verdict).map((one) => marked(one, run, known)));
+  const first = symptoms.find((one) => one.known === undefined) ?? symptoms[0];
+  return first === undefined ? verdict : { ...verdict, ...failedWith(first, symptoms) };
+}
+
+export const newSymptoms = (verdict: Verdict): readonly Symptom[] =>
+  symptomsIn(verdict).filter(({ known }) => known === undefined);
+
+/** The outcome, reported by its failure with this signature. Undefined if it has none, or a known one. */
+export function showing<O extends { readonly verdict: Verdict }>(
+  signature: string | undefined,
+  outcome: O,
+): O | undefined {
+  const all = symptomsIn(outcome.verdict);
+  const found = all.find((one) => one.signature === signature && one.known === undefined);
+  if (found === undefined) return undefined;
+  return found === all[0] ? outcome : { ...outcome, verdict: failedWith(found, all) };
+}

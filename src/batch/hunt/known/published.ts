@@ -1,0 +1,70 @@
+/**
+ * `--known published`: the bugs of etcd, NATS and ZooKeeper in the catalogue of findings. A fixed bug is muted only in the release that
+ * its finding tests, so that a regression is new.
+ */
+
+import type { ConditionName, KnownFailure } from './match.ts';
+
+/** A finding's name begins with its system. */
+function finding(
+  source: string,
+  signatures: readonly string[],
+  required: Partial<Record<ConditionName, string>>,
+): KnownFailure[] {
+  const all = { system: source.replace(/-.*/, ''), ...required };
+  const conditions = Object.entries(all) as [ConditionName, string][];
+  return signatures.map((signature) => ({ source, signature, conditions }));
+}
+
+/** A replica that lacks writes shows in the checker of any workload. */
+const anomalies = ['checker *'];
+const stalls = ['liveness: *'];
+
+const undoneSnapshot = 'undone: *.snap.db to member/snap/db';
+const discardedLog = { fault: 'kill', disk: 'discarded: *version-2/log.' };
+const writeError = { fault: 'disk', log: 'Critical write error' };
+
+export const publishedFailures: readonly KnownFailure[] = [
+  finding(
+    'etcd-compactor-crash',
+    ['crash: *nil pointer dereference at *.processInternalRaftRequestOnce *'],
+    { log: 'v3compactor.(*Periodic).Run' },
+  ),
+  finding('etcd-snapshot-divergence', anomalies, { disk: undoneSnapshot }),
+  finding('etcd-defragmentation-divergence', anomalies, { version: '3.5.5', log: 'defragmenting' }),
+  finding('etcd-single-node-loss', anomalies, {
+    version: '3.5.0',
+    nodes: '1',
+    fault: 'power-loss',
+  }),
+  finding('etcd-watch-lost-deletion', ['checker watch: missing-event'], {
+    version: '3.5.15',
+    log: 'compact-revision',
+  }),
+  finding(
+    'etcd-watch-replay',
+    ['checker watch: stale-event', 'checker watch: premature-progress'],
+    {
+      version: '3.5.7',
+      log: 'restored mvcc store',
+    },
+  ),
+  finding('nats-corruption', anomalies, { fault: 'damage', disk: 'streams/*/msgs/*.blk' }),
+  finding('nats-stalled-consumer', ['checker ack-queue: stalled-delivery'], writeError),
+  finding('nats-stream-deletion', stalls, { version: '2.10.22', fault: 'kill' }),
+  finding('nats-stuck-leader', stalls, { version: '2.12.1', ...writeError }),
+  finding('zookeeper-lagging-follower', anomalies, {
+    version: '3.9.3',
+    fault: 'kill',
+    log: 'Getting a diff from the leader',
+  }),
+  // Since 3.9.4 the server refuses to start.
+  finding('zookeeper-log-gap', ['crash: *cached out of order*', ...stalls], {
+    ...discardedLog,
+    log: 'cached out of order',
+  }),
+  finding('zookeeper-log-gap', anomalies, {
+    ...discardedLog,
+    log: '[main] *First digest mismatch',
+  }),
+].flat();

@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { campaignConsole } from '#reports/campaign/text';
+import { signatureLine } from '#reports/hunt/console';
+import { catalogue } from '#src/batch/findings/index';
+import { summaryOf } from '#src/batch/formats/campaign-summary';
+import { readKnown } from '#src/batch/hunt/known/file';
+import { fits, newSymptoms, withKnown } from '#src/batch/hunt/known/match';
+import { failedWith } from '#src/run/analyze/signature';
+import { logsInMemory } from '#src/run/folder/node-logs';
+import { campaign, run as campaignRun } from '../chaos/support.ts';
+
+const panic = 'crash: no value (src/node.rs:4)';
+const stale = 'checker linearizable: stale-read';
+
+const lost = { n1: 'not synced and discarded: 1 write to wal/7.log' };
+const value = {
+  index: 0,
+  target: 'n1',
+  resolved: ['n1'],
+  detail: { lost },
+  outcome: { kind: 'installed' },
+};
+const run = {
+  spec: { system: 'kv', workload: 'register', nodes: 3 },
+  history: [{ type: 'info', process: 'nemesis', time: 1, f: 'power-loss', value }],
+  logs: logsInMemory(new Map([['n2', 'installed snapshot 7 from n1']])),
+  version: 'kv v1.2.30',
+};
+
+describe('known failures', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'dissent-known-'));
+  after(() => rmSync(folder, { recursive: true }));
+
+  function read(content) {
+    writeFileSync(join(folder, 'known.txt'), content);
+    return readKnown(join(folder, 'known.txt'));
+  }
+
+  function marked(content, ...signatures) {
+    const [first, ...others] = signatures.map((signature) => ({ signature }));
+    return withKnown(failedWith(first, others), run, read(content));
+  }
+
+  const isMuted = async (content) => newSymptoms(await marked(content, stale)).length === 0;
+
+  it('do not hide a new failure of the same run', async () => {
+    const verdict = await marked('crash: no value (src/node.rs:*)', panic, stale);
+    assert.equal(verdict.signature, stale);
+    assert.deepEqual(newSymptoms(verdict), [{ signature: stale }]);
+  });
+
+  it('are read as people paste and save them', async () => {
+    for (const content of [
+      `  ${signatureLine({ signature: stale, tests: 2, seeds: [1, 2] })}`,
+      `\tsignature: ${stale} `,
+      `- "${stale}"`,
+      `${stale}  #1234`,
+      Buffer.from(`\ufeff# Ticket 7\r\n\r\n${stale}\r\n`, 'utf16le'),
+    ]) {
+      assert.ok(await isMuted(content), String(content));
+    }
+    for (const content of ['', `#${stale}`, stale.slice(0, -1)])
+      assert.ok(!(await isMuted(content)));
+  });
+
+  it('are muted only if all their conditions hold', async () => {
+    const conditions = [
+      ['system', 'kv', 'etcd'],
+      ['version', '1.2.30', '1.2.3'],
+      ['nodes', '3', '1'],
+      ['workload', 'register', 'bank'],
+      ['fault', 'power-loss', 'kill'],
+      ['log', 'snapshot * from', 'compacted'],
+      ['disk', 'wal/*.log', 'snapshot'],
+    ];
+    const entry = (wrong) =>
+      [
+        stale,
+        ...conditions.map(([name, yes, no]) => `  ${name}: ${name === wrong ? no : yes}`),
+      ].join('\n');
+    assert.ok(await isMuted(entry()));
+    for (const [name] of conditions) assert.ok(!(await isMuted(entry(name))), name);
+  });
+
+  it('are refused with the line of a mistake', () => {
+    assert.throws(() => read(`${stale}\n  fualt: kill`), /known.txt:2: .* neither a signature nor/);
+    assert.throws(() => read(`${stale}\n  fault: kil`), /known.txt:2: .* names no fault kind/);
+    assert.throws(() => read(`${stale}\n  log:`), /has no value/);
+    assert.throws(() => read('log: x'), /must follow a signature/);
+    assert.throws(() => readKnown(join(folder, 'none')), /no such file/);
+  });
+
+  it('match patterns as a regular expression does', () => {
+    const text = (...units) => fc.string({ unit: fc.constantFrom(...units), maxLength: 5 });
+    const agrees = (pattern, one) =>
+      fits(pattern, one) === new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(one);
+    fc.assert(fc.property(text('a', 'b', '*'), text('a', 'b'), agrees), { numRuns: 2000 });
+  });
+
+  it('include every published bug of etcd, NATS and ZooKeeper', () => {
+    const bugs = [...catalogue.values()].filter(
+      ({ name, classification }) =>
+        classification === 'bug' && /^(etcd|nats|zookeeper)-/.test(name),
+    );
+    assert.deepEqual(
+      new Set(readKnown('published').map(({ source }) => source)),
+      new Set(bugs.map(({ name }) => name)),
+    );
+  });
+
+  it('are listed by a campaign, and do not fail it', () => {
+    const signatures = [{ signature: stale, known: 'known.txt:1', tests: 1, seeds: [1] }];
+    const known = campaignRun({ exitCode: 1, signatures, known: true });
+    const summary = summaryOf(campaign({ runs: [known] }), '');
+    assert.equal(summary.exitCode, 0);
+    assert.match(
+      campaignConsole(summary).join('\n'),
+      /No new failure.*\n.*Known signature: checker/,
+    );
+    assert.equal(
+      summaryOf(campaign({ runs: [known, campaignRun({ exitCode: 1 })] }), '').exitCode,
+      1,
+    );
+  });
+});
