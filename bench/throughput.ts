@@ -1,19 +1,20 @@
 /**
- * The load that a test puts on a server, beside a client that does nothing else. `npm run bench:throughput -- [seconds] [rounds]`
+ * The load that a test puts on a server, beside a client that does nothing else. `npm run bench:throughput -- [seconds] [rounds] [pattern]`
  *
- * etcd: three members and 32 clients in a closed loop. The baseline has no proxies, and sends puts over one gRPC connection to the leader.
+ * etcd: three members and 32 clients in a closed loop. The baseline is etcd's Go client, which needs Go. Like a test, it spreads its
+ * requests over the members.
  * PostgreSQL: pgbench and a test with `--url` send `list-append`'s statements to one server, with 8 clients.
  */
 
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { aligned } from '#reports/kit/aligned';
+import { harnessText } from '#reports/run/resource-text';
 import { buildSpec, runTest } from '#src/index';
 import type { TestRequest } from '#src/run/spec/build-spec';
 import { EtcdNodes } from './cluster/etcd-nodes.ts';
-import { etcdPipe } from './cluster/etcd-pipe.ts';
-import { load } from './cluster/load.ts';
 import { pgbench, startPostgres } from './cluster/pgbench.ts';
 
 const seconds = Number(process.argv[2] ?? 20);
@@ -25,16 +26,20 @@ async function tested(request: TestRequest): Promise<number> {
   const spec = buildSpec({ ...request, closedLoop: true, time: seconds, nemesis: [] }, 1);
   const { results } = await runTest(spec, { store: store.path });
   if (results.valid !== true) throw new Error(results.reasons.join('; '));
+  if (results.harness) console.error(harnessText(results.harness));
   return results.load?.throughput ?? 0;
 }
 
-async function bareEtcd(): Promise<number> {
+const goClient = join(import.meta.dirname, '../.cache/bin/etcd-go');
+
+async function etcdFromGo(to: 'all' | 'leader'): Promise<number> {
+  await execa('go', ['build', '-o', goClient, '.'], { cwd: join(import.meta.dirname, 'etcd-go') });
   await using nodes = await EtcdNodes.start('etcd');
-  const pipe = await etcdPipe(await nodes.leader(), 0);
-  const endMs = performance.now() + seconds * 1000;
-  const { latencies } = await load(pipe, 'put', 32, (nowMs) => nowMs >= endMs);
-  pipe.close();
-  return latencies.length / seconds;
+  const leader = await nodes.leader();
+  const endpoints = (to === 'all' ? nodes.clients : [leader]).map(
+    ({ host, port }) => `${host}:${port}`,
+  );
+  return Number((await execa(goClient, [`-time=${seconds}s`, ...endpoints])).stdout);
 }
 
 await using postgres = await startPostgres(store.path);
@@ -44,8 +49,11 @@ const systemOptions = { snapshotCount: 100_000, metrics: false };
 const puts = { readShare: 0, cas: false, activeKeys: 100 };
 const keys = 100;
 const subjects: Readonly<Record<string, () => Promise<number>>> = {
-  'etcd, puts, baseline': bareEtcd,
+  'etcd, puts at the leader, Go client': () => etcdFromGo('leader'),
+  'etcd, puts, Go client': () => etcdFromGo('all'),
   'etcd, puts, Dissent': () => tested({ ...etcd, systemOptions, workloadOptions: puts }),
+  'etcd, puts behind Toxiproxy, Dissent': () =>
+    tested({ ...etcd, systemOptions, workloadOptions: puts, bypassProxies: false }),
   'etcd, list-append, Dissent': () => tested({ ...etcd, systemOptions, workload: 'list-append' }),
   'PostgreSQL, list-append, pgbench': () => pgbench(postgres.url, { clients: 8, keys, seconds }),
   'PostgreSQL, list-append, Dissent': () =>

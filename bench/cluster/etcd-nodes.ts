@@ -23,7 +23,7 @@ async function leads({ host, port }: Address): Promise<boolean> {
 
 export class EtcdNodes implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), 'dissent-etcd-'));
-  readonly #clients: readonly Address[];
+  readonly clients: readonly Address[];
   readonly children: readonly ChildProcess[];
 
   static async start(file: string): Promise<EtcdNodes> {
@@ -34,7 +34,7 @@ export class EtcdNodes implements AsyncDisposable {
     const url = (at: number): string => `http://127.0.0.1:${ports[at]}`;
     const names = ['n1', 'n2', 'n3'];
     const cluster = names.map((name, index) => `${name}=${url(index)}`).join(',');
-    this.#clients = names.map((_, index) => ({ host: '127.0.0.1', port: ports[index + 3] ?? 0 }));
+    this.clients = names.map((_, index) => ({ host: '127.0.0.1', port: ports[index + 3] ?? 0 }));
     this.children = names.map((name, index) => {
       const flags = {
         name,
@@ -54,7 +54,7 @@ export class EtcdNodes implements AsyncDisposable {
 
   leader(): Promise<Address> {
     return eventually('a leader of etcd', async () => {
-      for (const address of this.#clients) {
+      for (const address of this.clients) {
         if (await leads(address)) return address;
       }
       return undefined;

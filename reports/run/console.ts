@@ -18,6 +18,7 @@ import { duration, grouped, plain, plural, printableLines, shorten } from '../ki
 import { stepText } from '../verdict/steps.ts';
 import { caveats, verdictOf } from '../verdict/verdict.ts';
 import { clientInWords, errorHeads, errorRows } from './client-text.ts';
+import { harnessText, resourceHeads, resourceRows } from './resource-text.ts';
 import type { Results } from './results.ts';
 import type { VerdictKind } from './types.ts';
 
@@ -101,6 +102,13 @@ function latencies(results: Results, paint: Paint): string[] {
   return rows.length === 0 ? [] : ['', ...grid([['latency', ...heads], ...rows], [0], paint)];
 }
 
+const resourcesTable = ({ resources, harness }: Results, paint: Paint): string[] => [
+  ...(resources
+    ? ['', ...grid([['resources', ...resourceHeads], ...resourceRows(resources)], [0], paint)]
+    : []),
+  ...(harness ? ['', `  ${paint('dim', harnessText(harness))}`] : []),
+];
+
 /**
  * Possible causes of a violation other than the system, which an adapter's author should rule out
  * first.
@@ -149,6 +157,7 @@ export function consoleSummary(results: Results, options: ConsoleOptions = {}): 
     ...faultsTable(results, paint),
     ...errorsTable(results, paint),
     ...latencies(results, paint),
+    ...resourcesTable(results, paint),
     ...ownFigures(options, paint),
     '',
     `  ${paint('dim', 'seed')} ${results.seed}`,

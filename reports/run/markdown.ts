@@ -23,6 +23,7 @@ import {
 } from '../kit/text.ts';
 import { headlineText } from '../verdict/headline.ts';
 import { clientInWords, errorHeads, errorRows } from './client-text.ts';
+import { harnessText, resourceHeads, resourceRows } from './resource-text.ts';
 import type { Cause, EvidenceOperation, ReportAnomaly, ReportData } from './types.ts';
 
 /** Escapes Markdown. */
@@ -208,6 +209,22 @@ function latency({ results }: ReportData): string[] {
   return ['## Latency', table([['operation', 'left'], ...right], cells)];
 }
 
+function resourceUsage({ results: { resources, harness } }: ReportData): string[] {
+  const heads = [['', 'left'] as const, ...resourceHeads.map((name) => [name, 'right'] as const)];
+  const parts = [
+    ...(resources
+      ? [
+          table(
+            heads,
+            resourceRows(resources).map((row) => row.map(md)),
+          ),
+        ]
+      : []),
+    ...(harness ? [`${harnessText(harness)}.`] : []),
+  ];
+  return parts.length === 0 ? [] : ['## Resources', ...parts];
+}
+
 function checkers(data: ReportData): string[] {
   const words = new Map<unknown, string>([
     [true, 'valid'],
@@ -242,6 +259,7 @@ export function markdownSummary(data: ReportData): string {
     ...faults(data),
     ...errors(data),
     ...latency(data),
+    ...resourceUsage(data),
     ...checkers(data),
     '',
   ].join('\n\n');

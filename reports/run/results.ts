@@ -4,6 +4,7 @@ import type { Anomaly, CheckResult, Valid } from '#checkers/checker';
 import type { ClientError } from '#packages/core/metrics/client-errors';
 import type { Coverage } from '#packages/core/metrics/coverage';
 import type { Availability, FaultFigures, Load, Quantiles } from '#packages/core/metrics/types';
+import type { HarnessLoad, Resources } from '#packages/core/metrics/usage';
 import type { ClientUse } from './client-text.ts';
 import type { EvidenceOperation } from './types.ts';
 
@@ -179,6 +180,10 @@ export interface Results {
     readonly bytesPerOp: number | null;
     readonly fsyncsPerOp: number | null;
   };
+  /** What the nodes used during the workload. Omitted for a running cluster, and in results of older versions. */
+  readonly resources?: Resources;
+  /** The load on Dissent itself during the workload. Only for real clusters. */
+  readonly harness?: HarnessLoad & { readonly bypassedProxies: boolean };
   readonly traceHash?: string;
   /** The version of the installed server that was tested. */
   readonly systemVersion?: string;

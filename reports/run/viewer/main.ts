@@ -12,6 +12,7 @@ import { tooltip } from '../../kit/viewer/tooltip.ts';
 import type { ReportData } from '../types.ts';
 import { anomaliesSection } from './anomalies.ts';
 import { clientsSection } from './clients.ts';
+import { resourcesSection } from './resources.ts';
 import {
   assertionsSection,
   checkersSection,
@@ -33,6 +34,7 @@ function page(data: ReportData): readonly HTMLElement[] {
     faultsSection(data, faults, view),
     clientsSection(data),
     h('div', { class: 'columns' }, latencySection(data), costSection(data)),
+    resourcesSection(data),
     checkersSection(data),
     assertionsSection(data),
     controlsSection(data),

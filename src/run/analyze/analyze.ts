@@ -10,6 +10,7 @@ import type { Measured } from '#packages/core/metrics/measure';
 import { assertionLines } from '#reports/run/assertion-text';
 import { consoleSummary } from '#reports/run/console';
 import type { Results } from '#reports/run/results';
+import { bypassedText } from '../../cluster/network/network.ts';
 import { systems } from '../../systems/index.ts';
 import { replayCommand, writeWhole } from '../folder/folder.ts';
 import { measureRun, type Recorded, readRecorded, withThreshold } from '../folder/recorded.ts';
@@ -95,7 +96,8 @@ function resultsOf(
   measured: Measured,
 ): Results {
   const { spec } = recorded;
-  const { traceHash, version } = recorded.circumstances;
+  const { traceHash, version, proxy = '' } = recorded.circumstances;
+  const { resources, harness } = measured;
   return {
     ...outcomeOf(checkers, findings),
     ...failureIn(verdict),
@@ -117,6 +119,8 @@ function resultsOf(
     coverage: coverageOf(measured.faults, spec.nodes, spec.require ?? []),
     leader: measured.leader,
     cost: measured.cost,
+    ...(resources && { resources }),
+    ...(harness && { harness: { ...harness, bypassedProxies: proxy.startsWith(bypassedText) } }),
     ...(traceHash === undefined ? {} : { traceHash }),
   };
 }

@@ -4,12 +4,13 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { growthFile } from '#checkers/assertions';
 import { clock } from '#nemesis/clock';
-import { damage, disk, faults, powerLoss, shippedKinds } from '#nemesis/index';
+import { damage, disk, powerLoss, shippedKinds } from '#nemesis/index';
 import { sparesSetUp } from '#nemesis/power-loss';
 import { wallClock } from '#nemesis/schedule/clock';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
+import { harnessUsage } from '../../cluster/usage/harness.ts';
 import {
   type RunningSystem,
   type StartContext,
@@ -26,7 +27,7 @@ import { RealTimeline } from '../interpreter/real-timeline.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { revealed } from '../spec/credentials.ts';
 import { known } from '../spec/known.ts';
-import { mayShapeLinks } from '../spec/network-of.ts';
+import { bypassesProxies, mayShapeLinks, mayTouchLinks } from '../spec/network-of.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -63,6 +64,7 @@ export async function recordReal(run: RunInFolder): Promise<void> {
   await execute(spec, environmentOf(kind, system, folder, control), {
     log,
     onSamples: appendTo(runFiles.samples),
+    onUsage: appendTo(runFiles.usage),
     onProgress: progressOn(run),
     onPhase: (phase) => status.phase(phase),
   });
@@ -139,6 +141,7 @@ function environmentOf(
         timeline,
         clock: wallClock(nowNs),
         isWaitingCostly: true,
+        harnessUsage,
         chooseCore: () => notEnded(history, system.world.nodes),
         watchEvents: realEvents(system.world, folder, control.guard),
       };
@@ -179,6 +182,7 @@ function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts }: RunInFold
     faultyClocks: mayInclude(spec, [clock.kind]),
     faultyLinks: mayTouchLinks(spec),
     network: spec.network,
+    bypassProxies: bypassesProxies(spec),
     shapedLinks: mayShapeLinks(spec),
   };
 }
@@ -194,9 +198,3 @@ const diskKinds: readonly string[] = [disk.kind, powerLoss.kind, damage.kind];
 /** A custom fault may do anything. */
 const mayInclude = ({ schedule }: TestSpec, kinds: readonly string[]): boolean =>
   schedule.some(({ fault: { kind } }) => kinds.includes(kind) || !shippedKinds.includes(kind));
-
-const mayTouchLinks = ({ schedule }: TestSpec): boolean =>
-  schedule.some(({ fault: { kind } }) => {
-    const group = faults.get(kind)?.group;
-    return group === 'cuts' || group === 'links' || !shippedKinds.includes(kind);
-  });
