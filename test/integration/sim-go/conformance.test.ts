@@ -85,6 +85,12 @@ describe('a Go program in the simulator', function () {
     assert.deepEqual(other.slice(1), ['<nil>', 'main.go']);
   });
 
+  it('skips time in a loop that polls the clock, while its timers fire', async () => {
+    const [{ stdout }] = await simulate([{ name: 'polling' }]);
+    const [rounds, ticks] = stdout.split(' ').map(Number);
+    assert.ok(rounds < 300_000 && ticks >= 95, stdout);
+  });
+
   it('stalls only at the chosen sites, and logs them if they are few', async () => {
     const parts = Array.from({ length: 256 }, (_, i) => ({ from: i / 256, to: (i + 1) / 256 }));
     const runs = await simulate(

@@ -3,6 +3,7 @@
 import { draw } from '../../mix.ts';
 import { allSites, defaultGoroutines, type Goroutines, type StallSites } from '../../options.ts';
 import { epochMs, type VirtualProcess } from '../kernel/process.ts';
+import { ClockPolling, pollingSleepNs } from './clock-polling.ts';
 import type { Memory } from './memory.ts';
 
 /** The offsets in `simState` of `overlay/runtime.ts`. */
@@ -38,6 +39,9 @@ export class GoScheduler {
   readonly #goroutines: Goroutines;
   readonly #sites: StallSites;
   readonly #loggedSites = new Set<number>();
+  readonly #polling = new ClockPolling();
+  /** The next lock or channel operation stalls, because the program polls the clock. */
+  #isSleepDue = false;
   #state: number | undefined;
   #clockReads = 0;
   #lastNs = 0;
@@ -50,11 +54,8 @@ export class GoScheduler {
   }
 
   attach(state: number): void {
-    const { from, to } = this.#sites;
     this.#state = state;
     this.#memory.set32(state + field.yieldBelow, threshold(this.#goroutines.yields));
-    this.#memory.set32(state + field.firstSite, threshold(from));
-    this.#memory.set32(state + field.siteCount, threshold(to - from));
     this.beforeTurn();
     // Stalls begin with the second turn: they would stretch the initialization of packages to seconds.
     this.#memory.set32(state + field.stallBelow, 0);
@@ -62,21 +63,35 @@ export class GoScheduler {
 
   /** The choices of a turn depend on its time and not on earlier ones, which keeps a failure alive while its test is shrunk. */
   beforeTurn(): void {
+    this.#polling.beforeTurn(this.#clockReads, this.#lastNs, this.#machineNs());
     this.#clockReads = 0;
     if (this.#state === undefined) return;
-    const canStall = this.#process.nowNs() < this.#process.simulation.stallsUntilNs;
-    const stalls = canStall ? this.#goroutines.stalls : 0;
-    this.#memory.set32(this.#state + field.stallBelow, threshold(stalls));
+    this.#setStalls(false);
     this.#memory.set32(this.#state + field.random, this.#process.bits('goroutines'));
   }
 
+  #setStalls(isSleepDue: boolean): void {
+    if (this.#state === undefined) return;
+    this.#isSleepDue = isSleepDue;
+    const canStall = this.#process.nowNs() < this.#process.simulation.stallsUntilNs;
+    const stalls = canStall ? this.#goroutines.stalls : 0;
+    const { from, to } = isSleepDue ? allSites : this.#sites;
+    this.#memory.set32(this.#state + field.stallBelow, threshold(isSleepDue ? 1 : stalls));
+    this.#memory.set32(this.#state + field.firstSite, threshold(from));
+    this.#memory.set32(this.#state + field.siteCount, threshold(to - from));
+  }
+
   stall(): bigint {
+    if (this.#isSleepDue) {
+      this.#setStalls(false);
+      return pollingSleepNs;
+    }
     return BigInt(Math.ceil(draw(this.#goroutines.stallMs, this.#process.bits('stall')) * 1e6));
   }
 
   is_new_site(site: number): number {
     const { from, to } = this.#sites;
-    if (to - from > loggedSitesMax || this.#loggedSites.has(site)) return 0;
+    if (this.#isSleepDue || to - from > loggedSitesMax || this.#loggedSites.has(site)) return 0;
     this.#loggedSites.add(site);
     return 1;
   }
@@ -88,6 +103,7 @@ export class GoScheduler {
 
   clock_time_get(id: number, _precision: bigint, out: number): number {
     if (++this.#clockReads > freeClockReads) this.#process.block(clockReadNs);
+    if (this.#polling.shouldSleep(this.#clockReads)) this.#setStalls(true);
     this.#lastNs = Math.max(this.#lastNs + 1, this.#machineNs());
     if (id !== realTime) return this.#memory.set64(out, this.#lastNs);
     const ns = this.#process.machine.wallNsAt(this.#lastNs);

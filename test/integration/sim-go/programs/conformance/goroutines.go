@@ -61,6 +61,24 @@ func init() {
 		group.Wait()
 	}
 
+	cases["polling"] = func() {
+		var mutex sync.Mutex
+		var ticks atomic.Int32
+		go func() {
+			for range time.Tick(10 * time.Millisecond) {
+				ticks.Add(1)
+			}
+		}()
+		rounds := 0
+		for start := time.Now(); time.Since(start) < time.Second; rounds++ {
+			for range 2 {
+				mutex.Lock()
+				mutex.Unlock()
+			}
+		}
+		fmt.Print(rounds, ticks.Load())
+	}
+
 	cases["cwd"] = func() {
 		os.Chdir(startDirectory)
 		_, err := os.Stat("../go.mod")
