@@ -20,6 +20,12 @@ export class SimLog {
       .join('');
   }
 
+  /** What the latest process has printed from this time on. */
+  since(fromNs: number): string {
+    const recent = this.#chunks.slice(this.#processStart).filter(({ timeNs }) => timeNs >= fromNs);
+    return recent.map(({ text }) => text).join('');
+  }
+
   /** The lines of the latest process, in the form that the log checker reads: it excuses them after an injected failure. */
   linesOfProcess(): string {
     const first = this.text(this.#processStart).split('\n').length;

@@ -4,11 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { inspect, stripVTControlCharacters } from 'node:util';
 import type { Unsynced } from '#nemesis/world/world';
 import { splitLines } from '#packages/core/lines';
+import { panicsIn } from '#packages/core/panic';
 import type { NodeClock } from '../clock.ts';
 import { unit } from '../mix.ts';
 import type { NodeEnd, SimProcess } from '../process.ts';
 import type { Volume } from './fs/volume.ts';
 import { rescheduleTimers } from './globals/timers.ts';
+import { crashIn } from './go/traces.ts';
 import type { Machine } from './kernel/machine.ts';
 import type { Exit, VirtualProcess } from './kernel/process.ts';
 import { outside } from './kernel/running.ts';
@@ -34,6 +36,8 @@ export interface NodeProgram {
 /** From `exec` to the program's first line, in ms. */
 const startMs = { min: 5, max: 45 };
 const readyPollMs = 20;
+/** An earlier panic is not taken as the cause of an exit. */
+const panicWithinNs = 500e6;
 const tailCharacters = 4000;
 /** As on real processes, triggers match only the start of a longer line. */
 const maxLineLength = 64 * 1024;
@@ -191,7 +195,7 @@ export class ProgramNode implements SimProcess {
     this.#process = undefined;
     this.#isPaused = false;
     const { isDamaged } = this.disk;
-    const reason = outside(() => describeExit(exit, this.tail));
+    const reason = this.#nativePanic(exit) ?? outside(() => describeExit(exit, this.tail));
     const cause = isDamaged || hasDiskFailed ? 'injected' : 'system';
     const error = cause === 'injected' ? `${reason} ${this.log.linesOfProcess()}` : reason;
     const timeNs = this.#simulation.timeline.nowNs();
@@ -200,9 +204,26 @@ export class ProgramNode implements SimProcess {
     this.#program.onEnd(this.end);
   }
 
+  /** A panic says more than the exit code or the SIGABRT that follows it. */
+  #nativePanic({ code }: Exit): string | undefined {
+    const isNative = this.#simulation.nativeMachines.has(this.machine);
+    const panic = isNative
+      ? causeIn(this.log.since(this.#simulation.timeline.nowNs() - panicWithinNs))
+      : undefined;
+    return panic && `${panic.slice(0, 500)} (exit code ${code})`;
+  }
+
   #note(text: string): void {
     this.#simulation.record?.(this.id, 'process', text);
   }
+}
+
+function causeIn(log: string): string | undefined {
+  const lines = log.split('\n');
+  const panics = panicsIn(lines);
+  // In Rust, one panic causes others through closed channels and poisoned locks.
+  const panic = panics.find(({ from }) => lines[from]?.includes('panicked at')) ?? panics.at(-1);
+  return panic && (crashIn(lines.slice(panic.from).join('\n')) ?? panic.message);
 }
 
 /** The uncaught error with its place in the program, or else the line of the log that most likely gives the reason. */
