@@ -6,7 +6,7 @@ import { delimiter, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
-import { executableIn, isExecutable } from '../cluster/executable.ts';
+import { executableIn, isExecutable } from '#packages/core/executable';
 import type { Options, Server, System } from './system.ts';
 
 export interface InstalledServer {

@@ -5,21 +5,26 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput, exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
+import { withoutUndefined } from '#packages/core/fields';
 import { namespacesAdvice } from '../adapter/user-system.ts';
 import { exampleFile } from '../batch/example-file.ts';
+import { worldOf } from '../batch/world.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { checkAdapter } from '../run/doctor/adapter-check.ts';
+import { checkSimulation } from '../run/doctor/simulation-check.ts';
 import { servesOf, startAlone, workloadsFor } from '../run/spec/abilities.ts';
 import { isExcluded } from '../run/spec/possible-faults.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
-import { adapterOf, type RunningSystem, systems } from '../systems/index.ts';
+import { worldKindOf } from '../run/spec/worlds.ts';
+import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
 import { jsonOption, networkOption, systemOptionsOption } from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 
 interface Flags {
-  readonly nodes: number;
+  readonly nodes: number | undefined;
+  readonly world: string;
   readonly network?: NetworkKind;
   readonly systemOptions?: Record<string, unknown>;
 }
@@ -95,13 +100,35 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
   if (kind === undefined || (kind.file ?? adapterOf(kind.name)) === undefined) {
     throw new BadInput(`${file} is not an adapter file.\nnext: see docs/write-a-system.md`);
   }
+  const nodes = command.getOptionValueSource('nodes') === 'default' ? undefined : flags.nodes;
+  const world = worldOf(flags.world, [kind.name], flags.network);
+  return (worldKindOf({ world }).hasHosts ? checkReal : checkSimulated)(shell, kind, {
+    ...flags,
+    nodes,
+  });
+}
+
+const checkLine = ({ name, problem }: { name: string; problem?: string | undefined }): string =>
+  problem === undefined ? `✓ ${name}` : `✗ ${name}\n    ${problem}`;
+
+async function checkSimulated(shell: Shell, kind: SystemKind, flags: Flags): Promise<Outcome> {
+  const request = withoutUndefined({ nodes: flags.nodes, systemOptions: flags.systemOptions });
+  const { checks, workloads } = await checkSimulation(kind, request, shell.signal);
+  for (const check of checks) shell.line(checkLine(check));
+  const valid = checks.every(({ problem }) => problem === undefined);
+  if (valid)
+    shell.line('\nThe system can be simulated. --world real checks its client in more depth.');
+  return { result: { valid, checks, workloads }, exitCode: exitCodeOfValid(valid) };
+}
+
+async function checkReal(shell: Shell, kind: SystemKind, flags: Flags): Promise<Outcome> {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-adapter-'));
   let valid = false;
   const start: Start = (network) =>
     startAlone(kind, {
       folder: network === flags.network ? folder : join(folder, 'namespaces'),
       systemOptions: flags.systemOptions,
-      nodes: command.getOptionValueSource('nodes') === 'default' ? undefined : flags.nodes,
+      nodes: flags.nodes,
       network,
       signal: shell.signal,
       onNodeExit: (node, message) => shell.line(`✗ ${node}: ${message}`),
@@ -115,8 +142,7 @@ async function run(shell: Shell, file: string, flags: Flags, command: Command): 
     const checks = await checkAdapter(
       system,
       shell.signal,
-      ({ name, problem }) =>
-        shell.line(problem === undefined ? `✓ ${name}` : `✗ ${name}\n    ${problem}`),
+      (check) => shell.line(checkLine(check)),
       kind.nativeWorkloads,
       kind.roles?.(nodes, kind.options.parse(flags.systemOptions ?? {})),
       !isExcluded('kill', [kind.name]),
@@ -154,6 +180,7 @@ export const adapterCommand = (): Command =>
       'an adapter file or a supported server, such as etcd; see docs/write-a-system.md',
     )
     .option('--nodes <n>', 'cluster size, unless the adapter declares a default', number, 3)
+    .option('--world <world>', 'real, or sim to check that it can be simulated', 'real')
     .addOption(networkOption())
     .addOption(systemOptionsOption())
     .addOption(jsonOption())

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { executableIn, isExecutable } from '../executable.ts';
+import { executableIn, isExecutable } from '#packages/core/executable';
 import type { NodeCommand } from '../machine.ts';
 
 /** One message per missing program or file. */

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
-import { isExecutable } from '../executable.ts';
+import { isExecutable } from '#packages/core/executable';
 import { connectProxies } from './proxies.ts';
 import type { Toxiproxy, ToxiproxyOptions } from './server.ts';
 import { startChild } from './start.ts';

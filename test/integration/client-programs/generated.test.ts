@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { executableIn } from '#src/cluster/executable';
+import { executableIn } from '#packages/core/executable';
 import { skip } from '#test/support/skip';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 

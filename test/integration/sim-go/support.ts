@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { executableIn } from '#src/cluster/executable';
+import { executableIn } from '#packages/core/executable';
 import { skip } from '#test/support/skip';
 
 export const programs = join(import.meta.dirname, 'programs');

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { all } from '#nemesis/world/serial';
 import { HarnessFailure } from '#packages/core/errors';
-import { executableIn } from '../../executable.ts';
+import { executableIn } from '#packages/core/executable';
 import { redirected, type Subnet, standIn } from './addresses.ts';
 
 export type Command = readonly [file: string, ...args: string[]];

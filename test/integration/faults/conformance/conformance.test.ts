@@ -5,10 +5,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { executableIn } from '#packages/core/executable';
 import { whyNoMounts } from '#packages/faulty-folder/mount';
 import { isAlive } from '#packages/process-clock/proc';
 import { processClockSupport } from '#src/cluster/clock-support';
-import { executableIn } from '#src/cluster/executable';
 import type { RealCluster } from '#src/cluster/real-world';
 import { skip } from '#test/support/skip';
 import { compile, type Observer, startObservers, type Tick, ticksIn, tools } from './programs.ts';
