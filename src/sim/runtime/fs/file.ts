@@ -35,7 +35,7 @@ export class Contents {
   read(offset: number, into: Uint8Array): number {
     const length = Math.max(0, Math.min(into.length, this.size - offset));
     into.fill(0, 0, length);
-    for (const extent of this.#extents(offset, offset + length)) {
+    for (const extent of this.extents(offset, offset + length)) {
       into.set(extent.bytes, extent.offset - offset);
     }
     return length;
@@ -72,14 +72,14 @@ export class Contents {
   }
 
   #copy(start: number, end: number): Extent[] {
-    return this.#extents(start, Math.min(end, this.size)).map(({ offset, bytes }) => ({
+    return this.extents(start, Math.min(end, this.size)).map(({ offset, bytes }) => ({
       offset,
       bytes: Buffer.from(bytes),
     }));
   }
 
   /** Views of the pages in a range. */
-  #extents(start: number, end: number): Extent[] {
+  extents(start: number, end: number): Extent[] {
     const first = Math.floor(start / pageBytes);
     const count = start < end ? Math.ceil(end / pageBytes) - first : 0;
     const numbers =
@@ -108,7 +108,7 @@ export class Contents {
   }
 
   #clear(start: number, end: number): void {
-    for (const { offset, bytes } of this.#extents(start, end)) {
+    for (const { offset, bytes } of this.extents(start, end)) {
       if (bytes.length === pageBytes) this.#pages.delete(offset / pageBytes);
       else bytes.fill(0);
       for (const watcher of this.watchers) watcher(offset, bytes.length);

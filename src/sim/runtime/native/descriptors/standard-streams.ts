@@ -1,0 +1,78 @@
+/** The pipes between a program and the harness. */
+
+import { StringDecoder } from 'node:string_decoder';
+import type { Inode } from '../../fs/inodes.ts';
+import type { VirtualProcess } from '../../kernel/process.ts';
+import { hint } from '../call.ts';
+import { Description } from './description.ts';
+import { O, POLL } from './flags.ts';
+import { PipeEnd, pipeInode } from './pipe.ts';
+import type { Waker } from './waker.ts';
+
+export class StandardInput extends PipeEnd {
+  /** Called once, when the program first reads or waits for input. */
+  onRead: (() => void) | undefined;
+  readonly #writer: PipeEnd;
+  readonly #waker: Waker;
+
+  constructor(waker: Waker) {
+    super(pipeInode(), O.RDONLY, waker);
+    this.#waker = waker;
+    this.#writer = new PipeEnd(this.inode, O.WRONLY, waker).retain();
+  }
+
+  /** The harness never blocks, so the capacity does not apply. */
+  push(bytes: Buffer): void {
+    this.pipe.queue.push(bytes);
+    this.announce(POLL.IN);
+    this.#waker.schedule();
+  }
+
+  end(): void {
+    this.#writer.release();
+    this.#waker.schedule();
+  }
+
+  override hints(): number {
+    return this.onRead === undefined ? super.hints() : 0;
+  }
+
+  /** Call when the program wants input from a description, which may be this pipe. */
+  noteInterest({ inode }: Description): void {
+    const { onRead } = this;
+    if (onRead === undefined || inode !== this.inode) return;
+    this.onRead = undefined;
+    onRead();
+  }
+}
+
+/** For opening them again, as /dev/stdout. */
+export const textOutputs = new WeakMap<Inode, TextOutput>();
+
+export class TextOutput extends Description {
+  readonly #process: VirtualProcess;
+  readonly #onText: (text: string) => void;
+  readonly #decoder = new StringDecoder();
+
+  constructor(process: VirtualProcess, onText: (text: string) => void) {
+    super(pipeInode(), O.WRONLY);
+    this.#process = process;
+    this.#onText = onText;
+    textOutputs.set(this.inode, this);
+  }
+
+  override events(): number {
+    return POLL.OUT;
+  }
+
+  override hints(): number {
+    return hint.takesOutput | hint.takesMoreOutput;
+  }
+
+  override write(bytes: Buffer): number {
+    this.#process.simulation.note(this.#process.key, bytes);
+    const text = this.#decoder.write(bytes);
+    if (text !== '') this.#onText(text);
+    return bytes.length;
+  }
+}

@@ -1,0 +1,83 @@
+/** A process tree's access to files. Changes go through the volume, with its faults and crash model, unless the file is in memory. */
+
+import { Descriptors, type TimedSync } from '../../fs/descriptors.ts';
+import type { File, Inode } from '../../fs/inodes.ts';
+import type { SyncCall, Volume } from '../../fs/volume.ts';
+import type { VirtualProcess } from '../../kernel/process.ts';
+import { fail } from '../errors.ts';
+import { mirrors } from './mirror.ts';
+import {
+  isDirectory,
+  isRemoved,
+  type Location,
+  pathOf,
+  permission,
+  requirePermission,
+} from './paths.ts';
+
+/** As on ext4. */
+const fileBytesMax = 2 ** 44 - 4096;
+
+export class Disk {
+  readonly process: VirtualProcess;
+  readonly volume: Volume;
+  readonly #files: Descriptors;
+
+  constructor(process: VirtualProcess) {
+    this.process = process;
+    this.volume = process.machine.volume;
+    this.#files = new Descriptors(process);
+  }
+
+  /** A file of the host is an input of the run, which a repro records. */
+  recordInput({ realPath }: File): void {
+    if (realPath !== undefined) this.process.simulation.hostFiles.add(realPath);
+  }
+
+  touch(inode: Inode): void {
+    inode.modifiedMs = this.process.wallMs();
+  }
+
+  create<Created extends Inode>(syscall: string, location: Location, inode: Created): Created {
+    if (location.inode !== undefined) fail('EEXIST');
+    if (location.hasTrailingSlash && !isDirectory(inode)) fail('ENOENT');
+    inode.isVolatile = location.parent.isVolatile;
+    this.touch(inode);
+    this.bind(syscall, [location, inode]);
+    return inode;
+  }
+
+  /** See `Volume.bind`. */
+  bind(syscall: string, ...changes: readonly (readonly [Location, Inode | undefined])[]): void {
+    for (const [{ parent }, inode] of changes) {
+      if (isRemoved(parent)) fail('ENOENT');
+      if (inode !== undefined && inode.isVolatile !== parent.isVolatile) fail('EXDEV');
+      requirePermission(parent, permission.write);
+    }
+    if (changes.some(([{ parent }]) => parent.isVolatile)) {
+      for (const [{ parent, name }, inode] of changes) parent.set(name, inode);
+    } else {
+      this.volume.bind(syscall, ...changes.map(([at, inode]) => [pathOf(at), inode] as const));
+      if (syscall === 'rename') this.#files.report('rename');
+    }
+    for (const [{ parent }] of changes) this.touch(parent);
+  }
+
+  write(file: File, offset: number, bytes: Buffer): void {
+    if (offset + bytes.length > fileBytesMax) fail('EFBIG');
+    if (file.isVolatile) file.contents.write(offset, bytes);
+    else this.#files.writeAt(file, offset, bytes);
+  }
+
+  truncate(file: File, size: number): void {
+    if (size > fileBytesMax) fail('EFBIG');
+    if (size === file.size) this.touch(file);
+    else if (file.isVolatile) file.contents.truncate(size);
+    else this.volume.truncate(file, size);
+  }
+
+  beginSync(inode: Inode, kind: SyncCall): TimedSync {
+    if (mirrors.get(inode)?.collect()) this.#files.report('write');
+    return this.#files.beginSyncOf(inode, kind);
+  }
+}
