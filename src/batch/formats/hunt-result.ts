@@ -135,6 +135,10 @@ export const noCounts: HuntCounts = {
   failures: [],
 };
 
+/** A failure that is shrunk after the search is stored twice. */
+const isReplaced = ({ seed, unshrunk }: HuntFailure, { failures, runs }: HuntCounts): boolean =>
+  unshrunk === true && runs === 0 && failures.some((later) => later.seed === seed);
+
 export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
   const undecidedSeeds = [...(a.undecidedSeeds ?? []), ...(b.undecidedSeeds ?? [])];
   undecidedSeeds.sort((one, other) => one.seed - other.seed);
@@ -148,7 +152,7 @@ export function sumOf(a: HuntCounts, b: HuntCounts): HuntCounts {
       : { undecidedSeeds: undecidedSeeds.slice(0, undecidedListedMax) }),
     virtualSeconds: a.virtualSeconds + b.virtualSeconds,
     coverage: sumOfCounts(a.coverage, b.coverage),
-    failures: [...a.failures, ...b.failures],
+    failures: [...a.failures.filter((one) => !isReplaced(one, b)), ...b.failures],
     ...sumOfCoverage(a, b),
     ...(guidance.length === 0 ? {} : { guidance }),
   };

@@ -61,7 +61,7 @@ export function parallelClusters(subject: HuntSubject, toxiproxy?: string): numb
 
 function saveRun(
   { spec, outcome }: Run<RealOutcome>,
-  { signature, onSaved, onRun }: SaveRequest,
+  { signature, onRun }: SaveRequest,
   runTest: RunTest<RealOutcome>,
   { out, signal, runsPerCandidate, shrinkBudgetMs: budgetMs }: Options,
 ) {
@@ -78,7 +78,7 @@ function saveRun(
   const candidates = realCandidates(run, runsPerCandidate);
   return saveFailure(join(out, `${spec.system}-real-${spec.seed}`), {
     original,
-    onSaved: (failure) => onSaved({ ...failure, ...brief }),
+    ...(brief && { brief }),
     shrink: async () =>
       budgetMs === 0 ? original : shrinkFailure(failed, candidates, { budgetMs, signal, onRun }),
     async explain(repro, command) {

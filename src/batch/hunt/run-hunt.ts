@@ -25,9 +25,10 @@ import {
 } from '../formats/hunt-result.ts';
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch, seedsOf } from '../run-batch.ts';
+import { type Deferred, deferredBatch, isWorthDeferring } from './deferred.ts';
 import type { Attempt } from './jobs.ts';
 import { newSymptoms } from './known/match.ts';
-import type { SaveRequest } from './repro/save-failure.ts';
+import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 import { fixedPartsOf, type HuntSubject } from './subject.ts';
 import { countsOf, eachCounted, type SearchSpace } from './tested.ts';
 
@@ -66,8 +67,8 @@ export interface HuntLimits {
 type Options = HuntLimits & HuntSubject;
 
 export interface TestedSeed extends Attempt {
-  /** Saves one of its failures, and shrinks it. */
-  save(request: SaveRequest): Promise<HuntFailure>;
+  /** Saves one of its failures. */
+  save(request: SaveRequest): SavedFailure;
   /** Deletes the files of its run. */
   discard?(): void;
 }
@@ -100,7 +101,14 @@ export async function runHunt(options: Options, where: HuntWorld): Promise<HuntR
   const stored = { asked: hunt.identity, command, schema: huntCountsSchema, onTrouble };
   const results = folder === undefined ? undefined : await ResultsFile.open({ ...stored, folder });
   const { workers } = where;
-  const error = await runBatch(hunt, { workers, seconds, signal, results, watch: hunt.watch });
+  const searchError = await runBatch(hunt, {
+    workers,
+    seconds,
+    signal,
+    results,
+    watch: hunt.watch,
+  });
+  const error = (await hunt.finishDeferred(results)) ?? searchError;
   // Ctrl-C also reaches the simulation's processes.
   const failure = signal?.aborted === true && error instanceof HarnessFailure ? undefined : error;
   const guidance = await where.guide?.finish();
@@ -158,7 +166,8 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   /** The search space with counts of 0, until a job has stored it. */
   #unstored: HuntCounts;
   /** The signatures of the saved failures, including those that are being shrunk. */
-  readonly #saved: string[] = [];
+  #saved: string[] = [];
+  readonly #deferred: Deferred[] = [];
   #shrinking = 0;
 
   constructor(options: Options, where: HuntWorld) {
@@ -208,7 +217,17 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
 
   restore(counts: HuntCounts): void {
     this.#counts = sumOf(this.#counts, counts);
-    this.#saved.push(...counts.failures.map(({ signatures }) => signatures?.[0] ?? ''));
+    this.#saved = this.#counts.failures.map(({ signatures }) => signatures?.[0] ?? '');
+  }
+
+  /** After an interruption this only writes the pages that need no further run. */
+  finishDeferred(results: ResultsFile<HuntCounts> | undefined): Promise<Error | undefined> {
+    const batch = deferredBatch(this.#deferred, (job, result) => {
+      this.restore(result);
+      if (this.#options.signal?.aborted !== true)
+        results?.add({ job, seconds: this.watch.seconds, result });
+    });
+    return runBatch(batch, { workers: this.#where.workers });
   }
 
   result(): HuntResult {
@@ -256,17 +275,23 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
 
   async #save(tried: TestedSeed, signature: string, signatures: string[]): Promise<HuntFailure> {
     this.#saved.push(signature);
-    this.#shrinking += 1;
-    const failure = await tried.save({
-      signature,
-      onSaved: (unshrunk) => {
-        this.#options.onFailure?.({ ...unshrunk, signatures });
-        this.#reportProgress();
-      },
-      onRun: (count) => this.#reportProgress(count),
-    });
-    this.#shrinking -= 1;
-    return { ...failure, signatures };
+    const saved = tried.save({ signature, onRun: (count) => this.#reportProgress(count) });
+    const unshrunk = { ...saved.unshrunk, signatures };
+    const { onFailure, shrinkBudgetMs, timeBudgetSeconds = Infinity } = this.#options;
+    onFailure?.(unshrunk);
+    this.#reportProgress();
+    await saved.verify();
+    const finish = async (): Promise<HuntFailure> => {
+      this.#shrinking += 1;
+      this.#reportProgress();
+      const failure = await saved.finish();
+      this.#shrinking -= 1;
+      return { ...failure, signatures };
+    };
+    const leftSeconds = this.#isFull ? 0 : timeBudgetSeconds - this.watch.seconds;
+    if (!isWorthDeferring(shrinkBudgetMs, leftSeconds, this.#where.workers)) return finish();
+    this.#deferred.push({ seed: tried.seed, finish });
+    return unshrunk;
   }
 
   #reportProgress(tried?: number): void {

@@ -1,7 +1,6 @@
 /** The world of a simulated hunt: worker threads generate, run and check the tests, and shrink and explain the failures. */
 
 import { join } from 'node:path';
-import type { HuntFailure } from '../formats/hunt-result.ts';
 import { Pool } from '../pool.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { isGo } from './generate/program.ts';
@@ -10,7 +9,7 @@ import { Guide, type GuideOptions } from './guided/guide.ts';
 import type { Attempt, HuntJob, HuntResponses, WorkerData } from './jobs.ts';
 import { readKnown } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
-import { type SaveRequest, saveFailure } from './repro/save-failure.ts';
+import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits, HuntWorld } from './run-hunt.ts';
 import { strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
@@ -84,26 +83,29 @@ function guideOf(
   return new Guide({ subject, workers, folder, stored, run });
 }
 
-/** Rejects only with Undecided, if the failure does not repeat in a fresh simulation process. */
+/** The failure is verified in a fresh simulation process. */
 function save(
   { seed, verdict, unshrunk }: Attempt,
-  { signature, onSaved }: SaveRequest,
+  { signature }: SaveRequest,
   request: Request,
   { out, shrinkBudgetMs, signal }: HuntLimits,
-): Promise<HuntFailure> {
+): SavedFailure {
   const failure = newSymptoms(verdict).find((one) => one.signature === signature);
   if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
   const { spec } = unshrunk;
   const original = { ...unshrunk, failure };
-  const deadlineMs = performance.now() + shrinkBudgetMs;
+  let verifiedMs = 0;
   const shrink = (budgetMs: number) =>
     unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs }), signal);
   // Verifying starts a process, which must not use up a small budget.
-  const leftMs = (): number => Math.max(shrinkBudgetMs / 2, deadlineMs - performance.now());
+  const leftMs = (): number => Math.max(shrinkBudgetMs / 2, shrinkBudgetMs - verifiedMs);
   return saveFailure(join(out, `${spec.system}-${seed}`), {
     original,
-    onSaved,
-    verify: () => shrink(0),
+    async verify() {
+      const startedMs = performance.now();
+      await shrink(0);
+      verifiedMs = performance.now() - startedMs;
+    },
     shrink: async () => (shrinkBudgetMs === 0 ? original : shrink(leftMs())),
     explain: (repro, command) =>
       unlessAborted(request({ kind: 'explain', repro, command }), signal),

@@ -22,10 +22,13 @@ export interface TestFacts extends Omit<SeedLine, 'seed' | 'verdict' | 'detail'>
   readonly sequences: readonly string[];
 }
 
-/** Cluster sizes and the switches of built-in algorithms have no list, so they are collected from the tests of this many seeds. */
+/** The cluster sizes, fault sequences and switches of built-in algorithms that fit a subject are collected from the tests of this many seeds. */
 const sampledSeeds = 40;
 
 const distinct = (values: readonly string[]): string[] => [...new Set(values)];
+
+const sequencesIn = (schedule: TestSpec['schedule']): string[] =>
+  distinct(schedule.flatMap(({ sequence }) => sequence ?? []));
 
 /** The numeric options of a built-in algorithm have too many values to cover. */
 function optionsIn(spec: TestSpec, subject: HuntSubject): string[] {
@@ -44,6 +47,7 @@ export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpa
   const varied = distinct(chosen.flat()).filter((one) => chosen.some((all) => !all.includes(one)));
   return {
     faults: subject.nemesis ?? strategy.defaultKinds(subject),
+    sequences: sequencesIn(tests.flatMap(({ schedule }) => schedule)).sort(),
     workloads: subject.workload === undefined ? workloadChoices(subject) : [subject.workload],
     nodes: distinct(tests.map(({ nodes }) => String(nodes))),
     options: varied.sort(),
@@ -63,7 +67,7 @@ export function factsOf({ spec, outcome: { history } }: Run, subject: HuntSubjec
     operations,
     faults: Object.fromEntries([...byKind].map(([kind, all]) => [kind, all.length])),
     triggered: entries.filter(({ on }) => on !== undefined).length,
-    sequences: [],
+    sequences: sequencesIn(entries),
   };
 }
 

@@ -37,16 +37,23 @@ function world(
       triggered: 0,
       sequences: [],
     },
-    save: async () => ({
-      seed,
-      by: 'checker',
-      invariant: 'register',
-      explanation: 'stale',
-      faults: 1,
-      operations: 2,
-      repro: `raft-${seed}.repro.json`,
-      shrinkSeconds: 0,
-    }),
+    save() {
+      const failure = {
+        seed,
+        by: 'checker',
+        invariant: 'register',
+        explanation: 'stale',
+        faults: 1,
+        operations: 2,
+        repro: `raft-${seed}.repro.json`,
+        shrinkSeconds: 0,
+      };
+      return {
+        unshrunk: { ...failure, unshrunk: true },
+        verify: async () => undefined,
+        finish: async () => ({ ...failure, headline: `shrunk after seed ${tried.at(-1)}` }),
+      };
+    },
   });
   return {
     tried,
@@ -140,6 +147,24 @@ describe('a hunt', () => {
       ['1 a', '8 c'],
     );
     assert.deepEqual(signatures[0], { signature: 'a', tests: 4, seeds: [1, 2, 6, 8] });
+  });
+
+  it('reports a failure at once, and searches first if shrinking could use up its time', async () => {
+    const where = world();
+    const announced = [];
+    const onFailure = () => announced.push(where.tried.at(-1));
+    const short = {
+      ...limits('short'),
+      timeBudgetSeconds: 600,
+      shrinkBudgetMs: 300_000,
+      onFailure,
+    };
+    const { failures } = await runHunt(short, where);
+    assert.deepEqual(
+      [announced, failures.map(({ headline }) => headline)],
+      [[8], ['shrunk after seed 12']],
+    );
+    assert.deepEqual((await unfinishedHunt(short.folder)).failures, failures);
   });
 
   it('passes with known failures, unless another checker was inconclusive', async () => {

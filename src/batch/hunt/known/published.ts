@@ -49,7 +49,11 @@ export const publishedFailures: readonly KnownFailure[] = [
       log: 'restored mvcc store',
     },
   ),
-  finding('nats-corruption', anomalies, { fault: 'damage', disk: 'streams/*/msgs/*.blk' }),
+  finding('nats-corruption', anomalies, {
+    version: '2.12.1',
+    fault: 'damage',
+    disk: 'streams/*/msgs/*.blk',
+  }),
   finding('nats-stalled-consumer', ['checker ack-queue: stalled-delivery'], writeError),
   finding('nats-stream-deletion', stalls, { version: '2.10.22', fault: 'kill' }),
   finding('nats-stuck-leader', stalls, { version: '2.12.1', ...writeError }),

@@ -12,16 +12,24 @@ import { pageOf } from './repro-page.ts';
 export interface SaveRequest {
   /** Which failure of the run to preserve. */
   readonly signature: string;
-  /** Called once the repro is on disk, before it is shrunk. */
-  readonly onSaved: (failure: HuntFailure) => void;
   /** Called with the number of candidate runs so far. */
   readonly onRun: (runs: number) => void;
 }
 
-export interface FailureSource extends Pick<SaveRequest, 'onSaved'> {
+/** A failure whose repro is on disk. */
+export interface SavedFailure {
+  readonly unshrunk: HuntFailure;
+  /** Deletes the repro and rejects with Undecided if the failure does not repeat although it must. */
+  verify(): Promise<unknown>;
+  /** Shrinks the repro and writes its page. Never rejects because of the harness: `trouble` says what went wrong. */
+  finish(): Promise<HuntFailure>;
+}
+
+export interface FailureSource {
   /** The failure before shrinking. */
   readonly original: Repro;
-  /** Rejects with Undecided if the failure does not repeat although it must. */
+  /** Its evidence, if that is known before its page is made. */
+  readonly brief?: Omit<FailurePage, 'html'>;
   verify?(): Promise<unknown>;
   /** Resolves with undefined if shrinking was interrupted. */
   shrink(): Promise<Repro | undefined>;
@@ -29,21 +37,25 @@ export interface FailureSource extends Pick<SaveRequest, 'onSaved'> {
   explain?(repro: Repro, command: string): Promise<FailurePage | undefined>;
 }
 
-/**
- * Saves the original first and then replaces it, so that the failure survives if the hunt is killed during shrinking. `stemPath` is the
- * path without `.repro.json`. Rejects only if `verify` does; `trouble` says what else went wrong.
- */
-export async function saveFailure(stemPath: string, source: FailureSource): Promise<HuntFailure> {
+/** Saves the original at once, so that it survives if the hunt is killed. `stemPath` is the path without `.repro.json`. */
+export function saveFailure(stemPath: string, source: FailureSource): SavedFailure {
+  const stem = basename(stemPath);
+  const first = keepRepro(dirname(stemPath), stem, source.original);
+  return {
+    unshrunk: { ...failureOf(source.original, first), ...source.brief, unshrunk: true },
+    verify: async () =>
+      source.verify?.().catch((error: unknown) => {
+        if (!(error instanceof Undecided)) return;
+        rmSync(first.path, { force: true });
+        throw error;
+      }),
+    finish: () => finish(first, stem, source),
+  };
+}
+
+async function finish(first: Kept, stem: string, source: FailureSource): Promise<HuntFailure> {
   const startedMs = performance.now();
   const { original } = source;
-  const stem = basename(stemPath);
-  const first = keepRepro(dirname(stemPath), stem, original);
-  source.onSaved(failureOf(original, first));
-  await source.verify?.().catch((error: unknown) => {
-    if (!(error instanceof Undecided)) return;
-    rmSync(first.path, { force: true });
-    throw error;
-  });
   const shrunk = await orReason(source.shrink());
   const isDone = typeof shrunk !== 'string';
   const repro = isDone ? shrunk : original;
