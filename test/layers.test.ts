@@ -13,6 +13,7 @@ const layer0 = [
   'packages/toxiproxy-server',
   'packages/faulty-folder',
   'packages/process-clock',
+  'packages/syscall-shim',
 ];
 const layer1 = [...layer0, 'checkers', 'nemesis', 'workloads', 'reports'];
 const environments = [...layer1, 'src/cluster', 'src/sim'];
@@ -36,6 +37,7 @@ const mayImport = new Map([
   ['checkers/porcupine-ts', []],
   ['packages/seeded-random', []],
   ['packages/process-clock', []],
+  ['packages/syscall-shim', []],
   ['packages/toxiproxy-server', ['packages/seeded-random']],
   ['packages/faulty-folder', ['packages/seeded-random']],
   ['packages/core', ['packages/seeded-random']],

@@ -4,14 +4,11 @@ import { Worker } from 'node:worker_threads';
 import { describeGoLoop } from './go/process.ts';
 import { cannotSimulate } from './kernel/escapes.ts';
 import { running } from './kernel/running.ts';
-import { heartbeat } from './kernel/turns.ts';
+import { heartbeat, busySeconds as seconds } from './kernel/turns.ts';
 import type { WatchdogData } from './watchdog.ts';
-
-const defaultSeconds = 10;
 
 /** On a busy loop the watchdog writes `marker` and a JSON string to stderr, and kills this process. */
 export function startWatchdog(marker: string): void {
-  const seconds = Number(process.env['DISSENT_SIM_BUSY_SECONDS']) || defaultSeconds;
   const hook = 'dissent.describeBusyLoop';
   const describe = (): string | undefined => {
     const name = running.process?.machine.name;

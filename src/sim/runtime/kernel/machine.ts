@@ -16,6 +16,8 @@ export class Machine {
   readonly volume: Volume;
   /** The number of processes started so far. */
   starts = 0;
+  /** Called after the clock was set. */
+  readonly clockWatchers = new Set<() => void>();
   readonly #draws = new Map<string, Draws>();
   /** The monotonic clock at the start of the simulation: up to a day, and different on every machine. */
   readonly #bootNs: number;
@@ -57,5 +59,6 @@ export class Machine {
     const beforeMs = this.clock.nowMs(trueNs);
     set(this.clock, trueNs);
     this.#jumpedMs += this.clock.nowMs(trueNs) - beforeMs;
+    for (const watcher of this.clockWatchers) watcher();
   }
 }

@@ -18,6 +18,9 @@ const slotsAfterError = 2;
 /** Counts events, so that a watchdog thread can detect a busy loop. */
 export const heartbeat = new Int32Array(new SharedArrayBuffer(4));
 
+/** The CPU time after which a loop counts as endless. */
+export const busySeconds = Number(process.env['DISSENT_SIM_BUSY_SECONDS']) || 10;
+
 let slots = 0;
 let skip = 0;
 let waiting: { readonly run: () => void; readonly harness: VirtualProcess } | undefined;

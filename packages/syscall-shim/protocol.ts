@@ -1,0 +1,122 @@
+/**
+ * The messages between the simulator and the shim. `build.ts` turns these tables into the shim's `protocol.h`.
+ *
+ * A message consists of 64-bit words, and begins with its length in bytes. The simulator sends commands, each with a kind, four
+ * arguments, a size and that many bytes of data. Only the last command of a message has a response: a batch of requests for `run`,
+ * and otherwise one value followed by data.
+ */
+
+export const command = {
+  /** The clock, its horizon, and the wall clock's offset in s and ns. Data: hints. */
+  run: 0,
+
+  // Without a response:
+
+  /** A seed, the duration of a stall, the first stall site and the number of sites. */
+  turn: 1,
+  /** The probabilities of a yield and of a stall, out of 2^32. */
+  rates: 2,
+  /** An address, and the thread whose call fails if it is bad, or 0. Data: the bytes. */
+  write: 3,
+  /** A thread and the result of its call. */
+  finish: 4,
+  /** The pid, entry point, stack and CPU limit in ms. Data: blocked and ignored signals, and the range of code with frame pointers. */
+  start: 5,
+  /** The pid, tid, stack and FS base of a copy of the running thread. */
+  clone: 6,
+  /** A thread. */
+  endThread: 7,
+  /** An address and a size. */
+  unmap: 8,
+  /** eax, ebx, ecx and edx of the running thread. */
+  setCpuid: 9,
+
+  // With a response:
+
+  /** An address and a size. */
+  read: 10,
+  /** A system call, and which argument points to the buffer, or -1. Data: six arguments and the buffer, which is returned. */
+  realCall: 11,
+  /** The flags of `open`. Data: the six arguments of `mmap`, and a path. */
+  mapFile: 12,
+  /** A leaf and a subleaf. Only for the launcher. */
+  cpuid: 13,
+  /** Returns the child's real pid, and its descriptors for the simulator's ends of a new channel. */
+  fork: 14,
+  /** An address, a maximum and a bit set. Returns the number of threads woken. */
+  futexWake: 15,
+  /** A pid, and a tid or 0. Data: 32 bytes of `siginfo_t`. Returns the thread to interrupt, or 0. */
+  signal: 16,
+  /** A thread. Data: a mask. Returns whether a signal was pending, and its information. */
+  takeSignal: 17,
+  /** A thread. Returns whether children are reaped automatically, and the blocked, ignored and pending signals. */
+  signalState: 18,
+  /** A thread. Returns whether it waits on a futex, and its `gregset_t`. */
+  registers: 19,
+} as const;
+
+/** The words that precede the requests. */
+export const batch = { idleUntil: 1, now: 2, cpuTime: 3, words: 4 } as const;
+
+/** The words of a request. Ranges of memory follow up to `end`, each with its address and size. */
+export const request = {
+  /** A system call or an event. */
+  number: 0,
+  tid: 1,
+  /** The result that the shim has already returned, or -1. */
+  promised: 2,
+  /** Whether a signal interrupts the call if it blocks. */
+  hasSignal: 3,
+  now: 4,
+  end: 5,
+  args: 6,
+  words: 12,
+} as const;
+
+/** Requests that are not system calls. */
+export const event = {
+  /** The signal, and the faulting address or -1. */
+  fatalSignal: -1,
+  /** The leaf and subleaf. */
+  cpuid: -2,
+  /** The site. */
+  stall: -3,
+  /** Whether it has lasted too long. */
+  spin: -4,
+  busyLoop: -5,
+  /** The number of a 32-bit system call. */
+  legacyCall: -6,
+} as const;
+
+/** Bits that say what a call on a descriptor would do now, so that the shim needs no round trip. */
+export const hint = {
+  /** `read` and `recvfrom` fail with EAGAIN. */
+  noInput: 1,
+  /** One `write`, `writev` or `send` of up to 64 KiB succeeds in full, and invalidates no other hint. */
+  takesOutput: 2,
+  /** It is an epoll instance without events. */
+  noEvents: 4,
+  /** With `takesOutput`: so does any number of them, up to 64 KiB in total. */
+  takesMoreOutput: 8,
+} as const;
+
+/** Becomes EINTR, unless the signal's handler has SA_RESTART. */
+export const result = { restart: -512 } as const;
+
+/** The program has all addresses below the shim. */
+export const address = { shim: 0x7000_0000_0000, vdso: 0x7001_0000_1000 } as const;
+
+/** The launcher's descriptors for the simulator's ends of its channel. */
+export const firstChannel = { down: 200, up: 201 } as const;
+
+export const limit = {
+  messageBytes: 2 ** 21,
+  /** In one address space. */
+  threads: 4096,
+  /** Higher descriptors have no hints. */
+  hints: 256,
+  /** The deadline of a wait without one, in ns. */
+  never: 2 ** 52,
+  /** Stalls are reported if at most this many of the 2^32 sites have them. */
+  reportedSites: 2 ** 24,
+} as const;

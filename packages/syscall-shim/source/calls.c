@@ -1,0 +1,88 @@
+/* Dispatches a system call. The shim handles those that concern only threads, because they are too frequent for a round trip each. */
+#include <asm/prctl.h>
+#include <linux/random.h>
+#include "shim.h"
+
+/* A trap costs far more CPU time than a clock read, so a call that finds nothing counts as this many polls. */
+#define EMPTY_CALL_POLLS 20
+
+u64 data_random;
+
+static long get_random(long at, u64 size, int flags) {
+  if (flags & ~(GRND_NONBLOCK | GRND_RANDOM | GRND_INSECURE)) return -EINVAL;
+  for (u64 done = 0; done < size; done += 8) {
+    u64 bits = next_random(&data_random);
+    if (!store(at + done, &bits, MIN(8, size - done))) return done ? (long)done : -EFAULT;
+  }
+  return size;
+}
+
+static bool is_program_range(u64 at, u64 size) { return at <= ADDRESS_SHIM && size <= ADDRESS_SHIM - at; }
+
+static long advise(long at, long size, int advice) {
+  if (!is_program_range(at, size)) return -ENOMEM;
+  switch (advice) {
+  /* After a real MADV_FREE, the contents would depend on the host's memory pressure. */
+  case MADV_FREE: return REAL(madvise, at, size, MADV_DONTNEED);
+  case MADV_DONTNEED: case MADV_WIPEONFORK: case MADV_KEEPONFORK: case MADV_DONTFORK: case MADV_DOFORK:
+    return REAL(madvise, at, size, advice);
+  default: return NOT_HANDLED;
+  }
+}
+
+static long control_fs_base(int operation, long value) {
+  if (operation == ARCH_GET_FS) return STORE(value, current->fs_base) ? 0 : -EFAULT;
+  if (operation != ARCH_SET_FS) return NOT_HANDLED;
+  if (!is_program_range(value, 0)) return -EPERM;
+  load_fs_base(current->fs_base = value);
+  return 0;
+}
+
+static long poll_with_mask(long at, long size) { return (at ? use_temporary_mask(at, size) : 0) ?: NOT_HANDLED; }
+
+static long select_with_mask(long at) {
+  struct { long at, size; } mask = {0, 0};
+  return at && !LOAD(mask, at) ? -EFAULT : poll_with_mask(mask.at, mask.size);
+}
+
+static long local_call(long number, const long *a) {
+  switch (number) {
+  case SYS_futex: return futex_call(a);
+  case SYS_sched_yield: return yield();
+  case SYS_getpid: return current->process->pid;
+  case SYS_gettid: return current->tid;
+  case SYS_getrandom: return get_random(a[0], a[1], a[2]);
+  case SYS_arch_prctl: return control_fs_base(a[0], a[1]);
+  case SYS_mprotect: return is_program_range(a[0], a[1]) ? REAL(mprotect, a[0], a[1], a[2] & ~PROT_GROWSDOWN) : -ENOMEM;
+  case SYS_madvise: return advise(a[0], a[1], a[2]);
+  case SYS_ppoll: return poll_with_mask(a[3], a[4]);
+  case SYS_epoll_pwait: case SYS_epoll_pwait2: return poll_with_mask(a[4], a[5]);
+  case SYS_pselect6: return select_with_mask(a[5]);
+  }
+  long result = signal_call(number, a);
+  return result == NOT_HANDLED ? time_call(number, a) : result;
+}
+
+static bool has_found_nothing(long number, long result) {
+  switch (number) {
+  case SYS_poll: case SYS_ppoll: case SYS_select: case SYS_pselect6: case SYS_wait4:
+  case SYS_epoll_wait: case SYS_epoll_pwait: case SYS_epoll_pwait2:
+    return result == 0;
+  default: return result == -EAGAIN;
+  }
+}
+
+long system_call(long number) {
+  const greg_t *r = current->registers;
+  const long args[] = {r[REG_RDI], r[REG_RSI], r[REG_RDX], r[REG_R10], r[REG_R8], r[REG_R9]};
+  if (number == SYS_reschedule) return 0;
+  if (number == SYS_rt_sigreturn) return leave_handler();
+  if (number != SYS_sched_yield) current->yields = 0;
+  if (number != SYS_nanosleep && number != SYS_clock_nanosleep) current->sleeps = 0;
+  long result = local_call(number, args);
+  if (result == NOT_HANDLED) result = forward(number, args);
+  if (current->state != READY || !has_found_nothing(number, result)) return result;
+  SHARED->polls += EMPTY_CALL_POLLS;
+  /* Unlike epoll, these notice a signal even with a timeout of zero. */
+  return (number == SYS_ppoll || number == SYS_pselect6) && due_signals(current) ? -EINTR : result;
+}

@@ -1,0 +1,186 @@
+/* What the files of the shim share. There is no C library: its headers supply only types and constants. */
+#pragma once
+#include <errno.h>
+#include <signal.h>
+#include <stddef.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <ucontext.h>
+#include "clock.h"
+
+#pragma GCC visibility push(hidden)
+
+#define PAGE 4096L
+#define COUNT(array) ((long)(sizeof(array) / sizeof *(array)))
+#define MIN(a, b) ((a) < (b) ? (a) : (b))
+#define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
+#define UNBLOCKABLE (SIGNAL_BIT(SIGKILL) | SIGNAL_BIT(SIGSTOP))
+#define TRAP_FLAG 0x100L
+#define DIRECTION_FLAG 0x400L
+#define RESUME_FLAG 0x10000L
+/* The result of a handler that leaves the call to the simulator. */
+#define NOT_HANDLED (-4096L)
+
+static inline long real_call(long number, long a, long b, long c, long d, long e, long f) {
+  register long r10 __asm__("r10") = d, r8 __asm__("r8") = e, r9 __asm__("r9") = f;
+  __asm__ volatile("syscall"
+                   : "+a"(number)
+                   : "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9)
+                   : "rcx", "r11", "memory");
+  return number;
+}
+#define FIRST_SIX(a, b, c, d, e, f, ...) (long)(a), (long)(b), (long)(c), (long)(d), (long)(e), (long)(f)
+/* A system call that reaches Linux. */
+#define REAL(name, ...) real_call(SYS_##name, FIRST_SIX(__VA_ARGS__, 0, 0, 0, 0, 0, 0))
+
+static inline u64 hash_word(u64 hash, u64 word) {
+  hash = (hash ^ word) * 0x9e3779b97f4a7c15;
+  return hash ^ hash >> 29;
+}
+
+/* The kernel's `struct sigaction`. */
+struct action {
+  u64 handler, flags, restorer, mask;
+};
+
+/* Usually one per address space. The child of a vfork is another, until it executes a program. */
+struct process {
+  int pid; /* 0 for a free slot */
+  u64 pending;
+  struct action actions[65];
+};
+
+/* The XSAVE area, up to and including AVX-512. */
+struct fpu {
+  _Alignas(64) struct _libc_fpstate legacy;
+  char extended[2176];
+};
+
+enum state { FREE, READY, STALLED, SLEEPING, ON_FUTEX, IN_SIMULATOR };
+
+struct thread {
+  enum state state;
+  int tid;
+  long deadline, slack, blocked_at;
+  long futex;
+  int futex_bits;
+  bool has_wall_deadline, has_saved_mask, has_write_fault;
+  struct process *process;
+  long call;         /* the system call in progress, or -1 */
+  long remaining_at; /* where an interrupted sleep stores the time left */
+  long polls, throttles, yields, sleeps, spins;
+  long fs_base, stack_top;
+  u64 mask, saved_mask, pending, awaited;
+  stack_t altstack;
+  struct fpu *fpu; /* in the kernel's signal frame until another thread runs */
+  gregset_t registers;
+};
+
+/* The first 32 bytes of a `siginfo_t`; the rest is zero. */
+struct signal_info {
+  int number, error, code, padding;
+  long fields[2];
+};
+
+/* entry.S */
+void *memcpy(void *to, const void *from, size_t size);
+void *memset(void *to, int byte, size_t size);
+bool try_copy(void *to, const void *from, size_t size);
+_Noreturn void resume(const greg_t *registers, const struct fpu *fpu);
+extern char try_copy_access[], try_copy_failure[], return_from_signal[], vdso_start[], vdso_end[];
+
+/* Access to the program's memory; false for a bad pointer. */
+#define LOAD(variable, at) try_copy(&(variable), (void *)(at), sizeof(variable))
+#define STORE(at, variable) store(at, &(variable), sizeof(variable))
+static inline bool store(long at, const void *from, long size) {
+  return (u64)at <= (u64)(ADDRESS_SHIM - size) && try_copy((void *)at, from, size);
+}
+
+/* channel.c */
+void open_first_channel(void);
+long fork_with_channel(bool is_launcher);
+long receive(long **message);
+void reply(long value, const void *data, long size);
+void begin_request(long number, const long *args, long promised);
+bool attach(long at, long size);
+void cancel_request(void);
+long unsent_bytes(void);
+void send_requests(long idle_until);
+
+/* commands.c */
+void run_commands(void);
+void exchange(long idle_until);
+void report(long event, long a, long b);
+
+/* forward.c */
+extern unsigned char hints[LIMIT_HINTS];
+long forward(long number, const long *args);
+
+/* threads.c */
+extern struct thread threads[], *threads_end, *current;
+extern bool has_fsgsbase;
+#define EACH_THREAD(t) for (struct thread *t = threads; t < threads_end; t++)
+struct thread *thread_of(int tid);
+void create_first_thread(int pid, long entry, long stack);
+void clone_thread(int pid, int tid, long stack, long fs_base);
+void end_thread(struct thread *t);
+void load_fs_base(long base);
+void switch_to(struct thread *t);
+
+/* scheduler.c */
+void begin_turn(u64 seed, long stall_duration, u64 first_site, u64 site_count);
+long block(enum state state, long deadline, long timeout_result);
+void wake(struct thread *t, long result);
+void favor_switch(void);
+long next_deadline(void);
+long yield(void);
+void schedule(void);
+
+/* stall-sites.c */
+void set_program_text(long start, long end);
+unsigned stall_site(void);
+
+/* time.c */
+long block_until(enum state state, long time_at, bool is_absolute, int clock, long timeout_result);
+void set_wall_offset(long offset);
+long time_call(long number, const long *args);
+
+/* futex.c */
+long futex_wake(long address, int most, int bits);
+long futex_call(const long *args);
+
+/* signals.c */
+u64 due_signals(const struct thread *t);
+bool is_ignored(const struct process *process, int signal);
+long send_signal(int pid, int tid, const struct signal_info *info);
+bool take_signal(struct thread *t, u64 mask, struct signal_info *info);
+void forget_signals(int pid, int tid);
+void deliver_fault(const siginfo_t *info);
+void deliver_signals(void);
+
+/* signal-frames.c */
+stack_t describe_altstack(void);
+bool enter_handler(const struct action *action, const struct signal_info *info);
+long leave_handler(void);
+
+/* signal-calls.c */
+long use_temporary_mask(long at, long size);
+long signal_call(long number, const long *args);
+
+/* calls.c */
+extern u64 data_random;
+long system_call(long number);
+
+/* spins.c */
+void start_cpu_timer(long limit_ms);
+void note_progress(void);
+bool has_exceeded_cpu_limit(ucontext_t *context);
+bool has_proved_spin(ucontext_t *context);
+void stall_spinning_thread(void);
+
+/* traps.c */
+void install_trap_handler(void);
+_Noreturn void continue_program(void);
+
+/* filter.c */
+bool install_filter(void);

@@ -1,0 +1,97 @@
+/* The handler of all real signals: system calls, trapped instructions, faults, and the timer that finds loops. */
+#include <linux/audit.h>
+#include "shim.h"
+
+#define TRAP_NS 200
+#define HAS_RESTORER 0x4000000
+#define CPUID 0xa20f
+#define RDTSC 0x310f
+#define RDTSCP 0xf9010f
+
+static bool is_at_instruction(unsigned opcode, int size) {
+  unsigned code = 0;
+  return try_copy(&code, (void *)current->registers[REG_RIP], size) && code == opcode;
+}
+
+/* The time stamp counter runs at 1 GHz. */
+static bool emulate_instruction(void) {
+  greg_t *registers = current->registers;
+  if (is_at_instruction(CPUID, 2)) {
+    registers[REG_RIP] += 2;
+    report(EVENT_CPUID, (unsigned)registers[REG_RAX], (unsigned)registers[REG_RCX]);
+    return true;
+  }
+  bool reads_core = is_at_instruction(RDTSCP, 3);
+  if (!reads_core && !is_at_instruction(RDTSC, 2)) return false;
+  registers[REG_RIP] += reads_core ? 3 : 2;
+  registers[REG_RAX] = (unsigned)SHARED->now;
+  registers[REG_RDX] = SHARED->now >> 32;
+  if (reads_core) registers[REG_RCX] = 0;
+  return true;
+}
+
+/* Removes all traces of single-stepping, which starts at a moment that differs from run to run. */
+static void save_thread(int signal, const ucontext_t *context) {
+  greg_t *registers = memcpy(current->registers, context->uc_mcontext.gregs, sizeof(gregset_t));
+  current->fpu = (struct fpu *)context->uc_mcontext.fpregs;
+  registers[REG_EFL] &= ~(TRAP_FLAG | RESUME_FLAG);
+  if (signal != SIGSYS) return;
+  registers[REG_R11] &= ~TRAP_FLAG;
+  registers[REG_ERR] = registers[REG_TRAPNO] = registers[REG_CR2] = 0;
+}
+
+static void handle_trap(int signal, const siginfo_t *info) {
+  current->spins = 0;
+  if (signal != SIGSYS) {
+    if (signal != SIGSEGV || info->si_code != SI_KERNEL || !emulate_instruction()) deliver_fault(info);
+  } else if (info->si_arch != AUDIT_ARCH_X86_64) {
+    report(EVENT_LEGACY_CALL, info->si_syscall, 0);
+  } else {
+    current->call = (unsigned)info->si_syscall;
+    long result = system_call(current->call);
+    current->registers[REG_RAX] = result;
+  }
+}
+
+_Noreturn void continue_program(void) {
+  do {
+    schedule();
+    deliver_signals();
+  } while (current->state != READY);
+  note_progress();
+  resume(current->registers, current->fpu);
+}
+
+static void on_signal(int signal, siginfo_t *info, ucontext_t *context) {
+  greg_t *registers = context->uc_mcontext.gregs;
+  if (registers[REG_RIP] >> 32 == ADDRESS_SHIM >> 32) {
+    if (signal == SIGVTALRM) return;
+    if (registers[REG_RIP] != (long)try_copy_access) REAL(exit_group, 1);
+    registers[REG_RIP] = (long)try_copy_failure;
+    return;
+  }
+  bool is_step = signal == SIGTRAP && info->si_code == TRAP_TRACE;
+  if (is_step && !has_proved_spin(context)) return;
+  if (signal == SIGVTALRM && !has_exceeded_cpu_limit(context)) return;
+  save_thread(signal, context);
+  if (signal == SIGVTALRM) report(EVENT_BUSY_LOOP, 0, 0);
+
+  /* The vDSO has passed its own scheduling point. */
+  if (signal != SIGSYS || info->si_syscall != SYS_reschedule) pass_scheduling_point(TRAP_NS);
+  if (is_step) stall_spinning_thread();
+  else handle_trap(signal, info);
+  continue_program();
+}
+
+/* No signal is ever blocked, so the handler can leave without restoring a mask. */
+void install_trap_handler(void) {
+  static char memory[1 << 17];
+  static const int signals[] = {SIGSYS, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGVTALRM};
+  /* The kernel's XSAVE area, at the top, may be shorter than a `struct fpu`. */
+  stack_t stack = {.ss_sp = memory, .ss_size = sizeof memory - sizeof(struct fpu)};
+  u64 flags = SA_SIGINFO | SA_ONSTACK | SA_RESTART | SA_NODEFER | HAS_RESTORER;
+  struct action action = {(u64)on_signal, flags, (u64)return_from_signal, 0};
+  REAL(sigaltstack, &stack);
+  for (long i = 0; i < COUNT(signals); i++) REAL(rt_sigaction, signals[i], &action, 0, 8);
+  REAL(rt_sigprocmask, SIG_SETMASK, &action.mask, 0, 8);
+}

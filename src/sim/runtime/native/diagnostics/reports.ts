@@ -1,0 +1,100 @@
+/** Describes crashes, deadlocks, stalls and refusals, with the thread and its functions. */
+
+import { stallMarker } from '#checkers/log-pattern';
+import { Undecided } from '#packages/core/errors';
+import { command } from '#packages/syscall-shim/protocol';
+import { useRealWorld } from '../../kernel/escapes.ts';
+import { perProcess } from '../../kernel/running.ts';
+import { hex } from '../errors.ts';
+import { callNames, callNumber } from '../numbers.ts';
+import { signalName } from '../processes/signals.ts';
+import type { Thread } from '../thread.ts';
+import type { ProcessTree } from '../tree.ts';
+import { type NativeFrame, stackTrace } from './stack-trace.ts';
+
+const framesShown = 12;
+const threadsShown = 4;
+/** As Go's runtime exits after a deadlock. */
+const deadlockCode = 2;
+
+const isRuntime = ({ name = '', place }: NativeFrame): boolean =>
+  /^(libc|libpthread|libstdc\+\+|libgcc_s|ld)[.-]/.test(place) ||
+  /^(<?(std|core|alloc|panic_abort|parking_lot\w*)::|(runtime|syscall|internal|sync|time)[./]|__|rust_)/.test(
+    name,
+  );
+
+const describeFrame = ({ name, place }: NativeFrame): string =>
+  name === undefined ? `at ${place}` : `at ${name} (${place})`;
+
+/** The innermost frames of the program, after the one of the runtime that they called. */
+function framesOf(thread: Thread): readonly NativeFrame[] {
+  const frames = stackTrace(thread);
+  const first = Math.max(0, frames.findIndex((one) => !isRuntime(one)) - 1);
+  return frames.slice(first, first + framesShown);
+}
+
+/** Without the tid, so that the same failure has the same text in every test. */
+function summarize(thread: Thread): string {
+  const frames = framesOf(thread);
+  const frame = frames.find((one) => !isRuntime(one)) ?? frames[0];
+  return `thread ${JSON.stringify(thread.name)}${frame ? ` ${describeFrame(frame)}` : ''}`;
+}
+
+const describeThread = (thread: Thread): string =>
+  [
+    `  in thread ${JSON.stringify(thread.name)} (${thread.tid})`,
+    ...framesOf(thread).map(describeFrame),
+  ].join('\n  ');
+
+/** `problem` continues a sentence whose subject is the node. */
+export const cannotSimulateThread = (thread: Thread, problem: string): Undecided =>
+  new Undecided(
+    `${thread.process.machine.name} ${problem}\n${describeThread(thread)}\n${useRealWorld}`,
+  );
+
+export function cannotSimulateCall(thread: Thread, detail: string): Undecided {
+  const call = `${callNames[thread.callNumber] ?? thread.callNumber}${detail && ` with ${detail}`}`;
+  return cannotSimulateThread(thread, `uses the system call ${call}, which cannot be simulated`);
+}
+
+const failure = (message: string): Error =>
+  Object.assign(new Error(message), { name: '', stack: '' });
+
+/** `address` is -1 unless the signal is a fault. */
+export function logCrash(thread: Thread, signal: number, address: number): Error {
+  const message = `fatal signal ${signalName(signal)} in ${summarize(thread)}`;
+  const fault = address === -1 ? '' : `  fault address ${hex(address)}\n`;
+  thread.process.write('stderr', `dissent: ${message}\n${fault}${describeThread(thread)}\n`);
+  return failure(message);
+}
+
+const waitsForChild = (thread: Thread): boolean =>
+  thread.callNumber === callNumber.wait4 || thread.callNumber === callNumber.waitid;
+
+/** For a tree without timers. If its threads wait only for futexes and for each other, no input can ever wake it, and it is ended. */
+export function reportDeadlock({ process, guests, waiting }: ProcessTree): void {
+  if (!waiting.every(waitsForChild)) return;
+  const blocked = guests
+    .flatMap((guest) => [...guest.threads.values()])
+    .filter((one) => !waiting.includes(one));
+  const isOnFutex = ({ guest, tid }: Thread): boolean =>
+    guest.channel.ask(command.registers, tid) !== 0;
+  if (blocked.length === 0 || !blocked.every(isOnFutex)) return;
+  const places = [...new Set(blocked.map(summarize))].slice(0, threadsShown);
+  const message = `deadlock: all threads are blocked: ${places.join(', ')}`;
+  process.write('stderr', `dissent: ${message}\n${blocked.map(describeThread).join('\n')}\n`);
+  process.exit({ code: deadlockCode, error: failure(message) });
+}
+
+const loggedSitesOf = perProcess(() => new Set<number>());
+
+/** Once for each site. A shrunk repro shows these lines as the window of its race. */
+export function logStallSite(thread: Thread, site: number): void {
+  const logged = loggedSitesOf(thread.process);
+  if (logged.has(site)) return;
+  logged.add(site);
+  const frames = framesOf(thread).map(
+    ({ name = '?', place }) => `${name.replaceAll(' ', '_')} ${place}`,
+  );
+  thread.process.write('stderr', `${stallMarker} ${frames.join(' ')}\n`);
+}

@@ -1,0 +1,100 @@
+/** The names of functions, from an ELF symbol table or from Go's table of functions. */
+
+import { type ElfFile, stringAt } from '../elf/file.ts';
+import { getWord } from '../words.ts';
+
+/** Takes an address as the file has it. */
+export type NameOf = (address: number) => string | undefined;
+
+const symbolBytes = 24;
+const STT_FUNC = 2;
+/** The first word of Go's table, by the release that introduced its layout. */
+const goMagic = { 2: 0xffff_fffb, 16: 0xffff_fffa } as const;
+
+const rustEscapes: Readonly<Record<string, string>> = {
+  LT: '<',
+  GT: '>',
+  LP: '(',
+  RP: ')',
+  RF: '&',
+  BP: '*',
+  C: ',',
+};
+
+const unescapeRust = (part: string): string =>
+  part
+    .replace(/^_\$/, '$')
+    .replaceAll('..', '::')
+    .replace(/\$u([0-9a-f]{2})\$/g, (_, code: string) =>
+      String.fromCharCode(Number.parseInt(code, 16)),
+    )
+    .replace(/\$([A-Z]+)\$/g, (all, name: string) => rustEscapes[name] ?? all);
+
+/** The path in a C++ or Rust symbol, without its types. Other names are returned as they are. */
+export function demangle(symbol: string): string {
+  const isRustV0 = symbol.startsWith('_R');
+  if (!isRustV0 && !symbol.startsWith('_Z')) return symbol;
+  // Each component has its length in front. Rust's v0 scheme puts tags, hashes and back references between them.
+  const length = isRustV0
+    ? /(?:[sB][0-9a-zA-Z]*_|[ACDF-Za-rt-z0])*([1-9]\d*)_?/y
+    : /N?K?L?(?:St)?(\d+)/y;
+  const parts = /^_ZN?K?St/.test(symbol) ? ['std'] : [];
+  length.lastIndex = 2;
+  for (let found = length.exec(symbol); found !== null; found = length.exec(symbol)) {
+    const start = length.lastIndex;
+    length.lastIndex += Number(found[1]);
+    parts.push(unescapeRust(symbol.slice(start, length.lastIndex)));
+    if (!isRustV0 && symbol[2] !== 'N') break;
+  }
+  return parts.filter((part) => !/^h[0-9a-f]{16}$/.test(part)).join('::') || symbol;
+}
+
+function elfNames(elf: ElfFile): NameOf {
+  const [table, strings] = elf.sections.has('.symtab')
+    ? ['.symtab', '.strtab']
+    : ['.dynsym', '.dynstr'];
+  const symbols = elf.read(elf.sections.get(table));
+  const names = elf.read(elf.sections.get(strings));
+  return (address) => {
+    for (let at = 0; at + symbolBytes <= symbols.length; at += symbolBytes) {
+      const offset = address - getWord(symbols, at + 8);
+      if (offset < 0 || offset >= getWord(symbols, at + 16)) continue;
+      if ((symbols.readUInt8(at + 4) & 15) === STT_FUNC)
+        return demangle(stringAt(names, symbols.readUInt32LE(at)));
+    }
+    return undefined;
+  };
+}
+
+/** Offsets in Go's table. Its index has pairs of a function's address and the offset of its record, each `width` bytes wide. */
+function goLayout(table: Buffer, text: number) {
+  const word = (index: number): number => getWord(table, 8 * index);
+  const magic = table.readUInt32LE();
+  if (magic === goMagic[2]) return { width: 8, base: 0, names: 0, index: 16, records: 0 };
+  if (magic === goMagic[16])
+    return { width: 8, base: 0, names: word(3), index: word(7), records: word(7) };
+  return { width: 4, base: word(3) || text, names: word(4), index: word(8), records: word(8) };
+}
+
+function goNames(elf: ElfFile): NameOf {
+  const table = elf.read(elf.goTable);
+  const { width, base, names, index, records } = goLayout(
+    table,
+    elf.sections.get('.text')?.address ?? 0,
+  );
+  const field = (i: number): number => table.readUInt32LE(index + i * width);
+  return (address) => {
+    for (
+      let i = 0, count = getWord(table, 8);
+      i < count && base + field(2 * i) <= address;
+      i += 1
+    ) {
+      if (address >= base + field(2 * i + 2)) continue;
+      return stringAt(table, names + table.readInt32LE(records + field(2 * i + 1) + width));
+    }
+    return undefined;
+  };
+}
+
+export const namesOf = (elf: ElfFile): NameOf =>
+  elf.goTable === undefined || elf.sections.has('.symtab') ? elfNames(elf) : goNames(elf);

@@ -1,0 +1,50 @@
+/** The requests of a shim that are not system calls. */
+
+import { command, event } from '#packages/syscall-shim/protocol';
+import { busySeconds } from '../kernel/turns.ts';
+import { cpuid } from './cpu.ts';
+import { cannotSimulateThread, logCrash, logStallSite } from './diagnostics/reports.ts';
+import { exit } from './processes/lifecycle.ts';
+import { crashSignals, signalName, stopSignals } from './processes/signals.ts';
+import type { Thread } from './thread.ts';
+
+function takeDefaultAction(thread: Thread, signal: number, address: number): void {
+  if (stopSignals.has(signal)) {
+    throw cannotSimulateThread(
+      thread,
+      `is stopped by ${signalName(signal)}, which cannot be simulated`,
+    );
+  }
+  exit(
+    thread.task,
+    signal,
+    crashSignals.has(signal) ? logCrash(thread, signal, address) : undefined,
+  );
+}
+
+export function handleEvent(thread: Thread, kind: number, a: number, b: number): void {
+  switch (kind) {
+    case event.cpuid:
+      return thread.guest.channel.queue(command.setCpuid, ...cpuid(a, b).map((one) => one >>> 0));
+    case event.fatalSignal:
+      return takeDefaultAction(thread, a, b);
+    case event.stall:
+      return logStallSite(thread, a);
+    case event.spin:
+      if (a === 0) return;
+      throw cannotSimulateThread(
+        thread,
+        'is in a busy loop: a thread has spun on unchanged memory for 10 virtual seconds',
+      );
+    case event.busyLoop:
+      throw cannotSimulateThread(
+        thread,
+        `is in a busy loop: a thread has made no system call for ${busySeconds} s of CPU time`,
+      );
+    default:
+      throw cannotSimulateThread(
+        thread,
+        `uses the 32-bit system call ${a}, which cannot be simulated`,
+      );
+  }
+}

@@ -1,0 +1,86 @@
+/** Futexes that processes may share, and those that a thread releases when it ends. The shim handles all waits and private futexes. */
+
+import type { CallTable } from '../call.ts';
+import { errno, errnoOf, unsupported } from '../errors.ts';
+import type { Guest } from '../guest.ts';
+import type { Thread } from '../thread.ts';
+
+const FUTEX = {
+  WAKE: 1,
+  WAKE_BITSET: 10,
+  WAITERS: 1 << 31,
+  OWNER_DIED: 1 << 30,
+  TID_MASK: 0x3fff_ffff,
+} as const;
+const anyBits = -1;
+const robustHeadBytes = 24;
+const robustLocksMax = 2048;
+
+function wake(guest: Guest, at: number, most: number, bits: number): number {
+  const region = guest.space.regionAt(at);
+  if (region === undefined) return errno.EFAULT;
+  if (!region.isShared) return guest.wakeFutex(at, most, bits);
+  const position = region.offset + at - region.start;
+  let woken = 0;
+  for (const { guest: other, status } of guest.tree.table.tasks.values()) {
+    for (const { object, start, end, offset } of status === undefined ? other.space.regions : []) {
+      const alias = start + position - offset;
+      if (object !== region.object || alias < start || alias >= end || woken >= most) continue;
+      woken += other.wakeFutex(alias, most - woken, bits);
+      other.tree.wake();
+    }
+  }
+  return woken;
+}
+
+function releaseRobustLocks({ guest, memory, tid, robustListAt: head }: Thread): void {
+  let entry = memory.int64(head);
+  for (let count = 0; entry !== head && count < robustLocksMax; count += 1) {
+    const lock = entry + memory.int64(head + 8);
+    const value = memory.int32(lock);
+    if ((value & FUTEX.TID_MASK) === tid) {
+      memory.setInt32(lock, (value & FUTEX.WAITERS) | FUTEX.OWNER_DIED);
+      wake(guest, lock, 1, anyBits);
+    }
+    entry = memory.int64(entry);
+  }
+}
+
+/** Like Linux, ignores bad pointers. */
+export function releaseFutexes(thread: Thread): void {
+  try {
+    if (thread.clearTidAt !== 0) {
+      thread.memory.setInt32(thread.clearTidAt, 0);
+      wake(thread.guest, thread.clearTidAt, 1, anyBits);
+    }
+    if (thread.robustListAt !== 0) releaseRobustLocks(thread);
+  } catch (error) {
+    errnoOf(error);
+  }
+}
+
+export const futexCalls: CallTable<Thread> = {
+  futex({ guest }, at, flags, count, _timeout, _other, bits) {
+    const operation = flags & 127;
+    if (operation !== FUTEX.WAKE && operation !== FUTEX.WAKE_BITSET)
+      unsupported(`the operation ${operation}`);
+    return wake(guest, at, Math.max(1, count | 0), operation === FUTEX.WAKE ? anyBits : bits | 0);
+  },
+
+  set_tid_address(thread, at) {
+    thread.clearTidAt = at;
+    return thread.tid;
+  },
+
+  set_robust_list(thread, at, size) {
+    if (size !== robustHeadBytes) return errno.EINVAL;
+    thread.robustListAt = at;
+    return 0;
+  },
+
+  /** One real thread needs no barriers. The query, 0, returns the commands: global, private and with core synchronization. */
+  membarrier(_, operation, flags) {
+    if ((flags | 0) !== 0 || operation & ~0x7f || operation & (operation - 1)) return errno.EINVAL;
+    return (operation | 0) === 0 ? 0x7f : 0;
+  },
+};

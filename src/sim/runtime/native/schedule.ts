@@ -1,0 +1,55 @@
+/** Seeds the shim's choices of threads, yields and stalls, from the options that also schedule goroutines. */
+
+import { command } from '#packages/syscall-shim/protocol';
+import { draw } from '../../mix.ts';
+import { allSites, defaultGoroutines, type Goroutines } from '../../options.ts';
+import type { VirtualProcess } from '../kernel/process.ts';
+import type { Channel } from './shim/channel.ts';
+
+/** Stalls would stretch the initialization of a runtime to many seconds. */
+const startNs = 200e6;
+const seedPeriodNs = 10e6;
+
+const outOf32Bits = (share: number): number => Math.round(share * 2 ** 32);
+
+export class ThreadSchedule {
+  readonly #process: VirtualProcess;
+  readonly #channel: Channel;
+  readonly #options: Goroutines;
+  readonly #stallsFromNs: number;
+  #turnNs = -1;
+  #stalls = -1;
+
+  constructor(process: VirtualProcess, channel: Channel) {
+    const { goroutines = defaultGoroutines } = process.simulation.environment;
+    this.#process = process;
+    this.#channel = channel;
+    this.#options = process.isAuxiliary ? defaultGoroutines : goroutines;
+    this.#stallsFromNs = process.nowNs() + startNs;
+  }
+
+  /** The choices of a turn depend on its time and not on earlier ones, which keeps a failure alive while its test is shrunk. */
+  update(turnNs: number): void {
+    if (turnNs === this.#turnNs) return;
+    this.#turnNs = turnNs;
+    const process = this.#process;
+    const { yields, stallMs, sites = allSites } = this.#options;
+    const nowNs = process.nowNs();
+    const canStall = nowNs >= this.#stallsFromNs && nowNs < process.simulation.stallsUntilNs;
+    const stalls = canStall ? this.#options.stalls : 0;
+    if (stalls !== this.#stalls)
+      this.#channel.queue(command.rates, outOf32Bits(yields), outOf32Bits(stalls));
+    this.#stalls = stalls;
+    // The seed also feeds `getrandom`, where 32 bits alone would soon repeat a UUID.
+    const high = (Math.floor(nowNs / seedPeriodNs) + process.key) & 0xf_ffff;
+    const seed = high * 2 ** 32 + process.bits('threads');
+    const stallNs = stalls === 0 ? 0 : Math.ceil(draw(stallMs, process.bits('stall')) * 1e6);
+    this.#channel.queue(
+      command.turn,
+      seed,
+      stallNs,
+      outOf32Bits(sites.from),
+      outOf32Bits(sites.to - sites.from),
+    );
+  }
+}

@@ -1,0 +1,72 @@
+/** Starts an unmodified x86-64 Linux program as a simulated process. `packages/syscall-shim/README.md` explains how it runs. */
+
+import { getSystemErrorMessage } from 'node:util';
+import { cannotSimulate } from '../kernel/escapes.ts';
+import type { VirtualProcess } from '../kernel/process.ts';
+import { trapsCpuid } from './cpu.ts';
+import { TaskIo } from './descriptors/io.ts';
+import { serve } from './dispatch.ts';
+import { findExecutable, type Invocation } from './elf/executable.ts';
+import { errno, errnoOf, UnsupportedCall } from './errors.ts';
+import { Guest } from './guest.ts';
+import { startProgram } from './processes/lifecycle.ts';
+import { Task } from './task.ts';
+import { ProcessTree } from './tree.ts';
+
+export interface NativeCommand {
+  /** An executable or a `#!` script. It runs in `process.cwd`. */
+  readonly file: string;
+  /** With the program's name. */
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, unknown>>;
+  readonly delayMs: number;
+  /** Whether standard input stays open. Otherwise it is empty. */
+  readonly hasInput: boolean;
+  /** Called when the program first reads or polls it. */
+  readonly onInputRead?: (() => void) | undefined;
+}
+
+export interface NativeInput {
+  write(data: string | Uint8Array): void;
+  end(): void;
+}
+
+/** Where `cpuid` cannot be trapped, this hides RDRAND and RDSEED from OpenSSL and its forks. */
+const withoutHardwareRandom = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' };
+
+function invocationOf({ file, args, env }: NativeCommand): Invocation {
+  const variables = Object.entries(trapsCpuid() ? env : { ...withoutHardwareRandom, ...env });
+  return {
+    path: file,
+    args: args.map((word) => Buffer.from(word)),
+    env: variables.map(([name, value]) => Buffer.from(`${name}=${String(value)}`)),
+  };
+}
+
+/** A program that cannot be executed exits as it would under a shell. */
+function startRoot(tree: ProcessTree, io: TaskIo, command: NativeCommand): void {
+  const { process } = tree;
+  tree.root = new Task(new Guest(tree), io);
+  try {
+    startProgram(tree.root, findExecutable(io, invocationOf(command)));
+  } catch (error) {
+    if (error instanceof UnsupportedCall) {
+      throw cannotSimulate(process.machine.name, `runs ${command.file}, ${error.message}`);
+    }
+    const number = errnoOf(error);
+    const reason = number === errno.ENOEXEC ? 'exec format error' : getSystemErrorMessage(number);
+    process.write('stderr', `cannot execute ${command.file} or its interpreter: ${reason}\n`);
+    process.exit({ code: number === errno.ENOENT ? 127 : 126 });
+  }
+}
+
+export function startNative(process: VirtualProcess, command: NativeCommand): NativeInput {
+  const tree = new ProcessTree(process, serve);
+  const io = TaskIo.create(process, tree.wake);
+  const { stdin } = io;
+  stdin.onRead = command.onInputRead;
+  if (!command.hasInput) stdin.end();
+  process.handles += 1;
+  process.request(command.delayMs, () => tree.run(() => startRoot(tree, io, command)));
+  return { write: (data) => stdin.push(Buffer.from(data)), end: () => stdin.end() };
+}
