@@ -1,0 +1,57 @@
+/** Runs each case of a JSON argument on a new simulated node, and prints the results as JSON. See `simulate` in `support.ts`. */
+
+import { environmentSchema } from '#src/sim/options';
+import { installRuntime } from '#src/sim/runtime/install';
+import { startNative } from '#src/sim/runtime/native/start';
+
+const host = process;
+const run = installRuntime((error) => {
+  console.error(error);
+  host.exit(1);
+});
+
+function execute(simulation, machine, args, cwd, result) {
+  const program = simulation.spawn(machine);
+  program.cwd = cwd;
+  program.onOutput = (stream, text) => {
+    result[stream] += text;
+  };
+  const env = { PATH: '/usr/bin:/bin' };
+  startNative(program, { file: args[0], args, env, delayMs: 1, hasInput: false });
+  return new Promise((resolve) => {
+    program.onExit = ({ code }) => simulation.harness.at(0, () => resolve(code));
+  });
+}
+
+const results = [];
+for (const one of JSON.parse(host.argv[2])) {
+  const {
+    words,
+    seed = 1,
+    cwd = '/scratch',
+    troubles = [],
+    beside,
+    afterPowerLoss,
+    ...environment
+  } = one;
+  const result = { stdout: '', stderr: '', diskEvents: [] };
+  const options = { seed, environment: environmentSchema.parse(environment), limitMs: 600_000 };
+  await run(options, async (simulation) => {
+    const machine = simulation.addMachine('n1');
+    machine.volume.mount('/scratch', machine.volume.data);
+    machine.volume.setTroubles(troubles);
+    simulation.onNodeEvent = ({ text }) => result.diskEvents.push(text);
+    if (beside) void execute(simulation, machine, beside, cwd, result);
+    result.code = await execute(simulation, machine, words, cwd, result);
+    if (afterPowerLoss) {
+      machine.volume.crash('lost');
+      await execute(simulation, machine, afterPowerLoss, cwd, result);
+    }
+    result.hash = simulation.hash.digest();
+    result.hostFiles = [...simulation.hostFiles];
+  }).catch((error) => {
+    result.refusal = `${error.constructor.name}: ${error.message}`;
+  });
+  results.push(result);
+}
+host.stdout.write(JSON.stringify(results), () => host.exit(0));
