@@ -169,7 +169,7 @@ export function huntCommand(): Command {
     )
     .option(
       '--shrink-budget <seconds>',
-      'time to shrink, repeat and amplify each failure; 0 skips that (default: 60 simulated, 180 for a Go server, 300 real)',
+      'time to shrink, repeat and amplify each failure; 0 skips that (default: 60 simulated, 180 for a Go or native server, 300 real)',
       number,
     )
     .option(

@@ -1,6 +1,8 @@
 /** Maelstrom nodes in a simulation, on the same message router and services as real ones. */
 
+import { existsSync } from 'node:fs';
 import { splitLines } from '#packages/core/lines';
+import { outside } from '../sim/runtime/kernel/running.ts';
 import type { Simulation } from '../sim/runtime/kernel/simulation.ts';
 import { ProgramNode } from '../sim/runtime/node.ts';
 import type { SimulatedContext, SimulatedSystem } from '../system-kind/simulated-system.ts';
@@ -47,7 +49,14 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
   const { simulation, seed, signal, print } = context;
   const { bin, args, latency, latencyDistribution: distribution } = context.options as Options;
   const { logStderr, logNetSend, logNetRecv } = context.options as Options;
-  const command = { words: [bin, ...args], cwd: process.cwd(), env: {}, hasInput: true };
+  // As on real processes, a bare name is a file in the working directory.
+  const isLocal = !bin.includes('/') && outside(() => existsSync(bin));
+  const command = {
+    words: [isLocal ? `./${bin}` : bin, ...args],
+    cwd: process.cwd(),
+    env: {},
+    hasInput: true,
+  };
   const nodes: ProgramNode[] = [];
   const startNode: StartNode = async (name, { onLine, onExit }) => {
     const { write, unfinishedLine } = stdoutReader(onLine);

@@ -1,9 +1,9 @@
 /** Chooses what the simulated nodes of an adapter run: a Go build, the installed server, or their command as it is. */
 
 import { Undecided } from '#packages/core/errors';
-import { nativePlatformProblem } from '../../sim/runtime/command/platform.ts';
 import { useRealWorld } from '../../sim/runtime/kernel/escapes.ts';
 import { readSource } from '../../sim/runtime/loader/sources.ts';
+import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import { buildGo } from '../go/build.ts';
 import { buildProgress } from '../go/progress.ts';
@@ -30,7 +30,7 @@ async function goServer(source: GoSource, print: (text: string) => void): Promis
   let note: string | undefined;
   const { file, inputs, ...build } = await buildGo(source, 'sim', { onProgress }).catch(
     (error: unknown) => {
-      if (!(error instanceof Undecided) || nativePlatformProblem() !== undefined) throw error;
+      if (!(error instanceof Undecided) || nativeProblem() !== undefined) throw error;
       const reason = error.message.split('\n')[0]?.replace(/^.*cannot be simulated: |[.:]$/g, '');
       note = `${name} is simulated as a native program, which explores fewer interleavings: ${reason}`;
       return buildGo(source, 'real', { onProgress });

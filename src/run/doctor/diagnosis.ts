@@ -8,6 +8,8 @@ import { driverVersion, findServer, requireServer } from '../../adapter/server.t
 import type { Options, Server, System } from '../../adapter/system.ts';
 import { probeNamespaces } from '../../cluster/network/namespaces/namespaces.ts';
 import { missingPrerequisite } from '../../cluster/network/namespaces/spaces.ts';
+import { trapsCpuid } from '../../sim/runtime/native/cpu.ts';
+import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import { adapterOf, type SystemKind } from '../../systems/index.ts';
 import { lackHere, possibleKinds } from '../spec/possible-faults.ts';
 import type { TestSpec } from '../spec/spec.ts';
@@ -139,10 +141,31 @@ export async function diagnoseTest(spec: TestSpec): Promise<Part> {
   };
 }
 
+function diagnoseSimulation(): readonly Diagnosis[] {
+  const problem = nativeProblem();
+  const native = (): Part =>
+    trapsCpuid()
+      ? found()
+      : found('this CPU cannot hide rdrand, so a program that uses it is not deterministic');
+  const hasGo = findServer({ program: 'go' }) !== undefined;
+  return [
+    { name: 'Node programs', ...found() },
+    { name: 'Go packages', ...(hasGo ? found() : missing('there is no go on PATH', 'install Go')) },
+    {
+      name: 'native programs',
+      ...(problem === undefined
+        ? native()
+        : missing(problem, 'use --world real, or an x86-64 Linux virtual machine')),
+    },
+  ];
+}
+
 /** Tries each mechanism for real, and leaves nothing behind. */
 export async function diagnose(
   kinds: readonly SystemKind[],
-): Promise<Readonly<Record<'systems' | 'networks' | 'faults', readonly Diagnosis[]>>> {
+): Promise<
+  Readonly<Record<'systems' | 'networks' | 'faults' | 'simulation', readonly Diagnosis[]>>
+> {
   const namespaces = tryNamespaces();
   const [systems, own] = await Promise.all([
     Promise.all(kinds.map((kind) => diagnoseSystem(kind, namespaces))),
@@ -152,5 +175,10 @@ export async function diagnose(
     { name: 'proxies', ...found() },
     { name: 'namespaces', ...own },
   ];
-  return { systems, networks, faults: shippedKinds.map((name) => diagnoseFault(name, kinds)) };
+  return {
+    systems,
+    networks,
+    faults: shippedKinds.map((name) => diagnoseFault(name, kinds)),
+    simulation: diagnoseSimulation(),
+  };
 }

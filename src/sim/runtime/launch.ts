@@ -1,7 +1,8 @@
-/** Starts a command line as a simulated process: a Node program, a Go server or a WASI module. */
+/** Starts a command line as a simulated process: a native or Node program, a Go server or a WASI module. */
 
 import { parseEnv } from 'node:util';
 import { programOf } from './command/program.ts';
+import { systemPath } from './command/search-path.ts';
 import type { PathLike } from './fs/descriptors.ts';
 import { fsOf } from './fs/module.ts';
 import { startGo } from './go/process.ts';
@@ -9,6 +10,7 @@ import type { VirtualProcess } from './kernel/process.ts';
 import { outside } from './kernel/running.ts';
 import { modulesOf } from './loader/modules.ts';
 import { processObjectOf, stdinOf } from './loader/process-object.ts';
+import { startNative } from './native/start.ts';
 import { startWasi } from './wasi/host.ts';
 
 export interface Command {
@@ -27,7 +29,7 @@ export interface Command {
 export const pipeNs = 20_000;
 
 /** Nodes do not inherit the environment, so that a run repeats on any machine. */
-const baseEnvironment = { HOME: '/home/node', PATH: '/usr/bin:/bin', TZ: 'UTC' };
+const baseEnvironment = { HOME: '/home/node', PATH: systemPath, TZ: 'UTC' };
 
 /** Gives a process its `process` object and module loader. */
 export function prepareProcess(process: VirtualProcess, cwd: string, members: object): void {
@@ -57,7 +59,24 @@ export function launch(
   }
   const program = outside(() => programOf({ ...command, env: given }));
   const { file, args, cwd, env, execArgv = [] } = program;
-  if (file.endsWith('.wasm')) return startWasi(process, { file, args, env, delayMs });
+  if (program.nativeName !== undefined) {
+    process.cwd = cwd;
+    process.simulation.nativeMachines.add(process.machine);
+    // Without a locale, Java reads and writes ASCII.
+    const own = { LANG: 'C.UTF-8', ...env };
+    const input = startNative(process, {
+      ...command,
+      file,
+      args: [program.nativeName, ...args],
+      env: own,
+      delayMs,
+    });
+    return (text) => input.write(text);
+  }
+  if (file.endsWith('.wasm')) {
+    command.onInputRead?.();
+    return startWasi(process, { file, args, env, delayMs });
+  }
   const { execPath } = processObjectOf(process);
   prepareProcess(process, cwd, { argv: [execPath, file, ...args], execArgv, env });
   if (command.onInputRead) stdinOf(process)._read = command.onInputRead;

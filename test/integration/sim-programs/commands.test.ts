@@ -155,16 +155,19 @@ describe('commands on simulated programs', function () {
     assert.ok(Math.abs(Number(line) - lineOf('for (;;)')) <= 1, stderr);
   });
 
-  it('a program that is not Node is refused', async () => {
+  it('a native program is refused on another platform', async () => {
     const yaml = readFileSync('examples/systems/kv.yaml', 'utf8');
-    writeFileSync(join(store, 'other.yaml'), yaml.replace('node kv-server.js', 'python3 kv.py'));
+    writeFileSync(join(store, 'other.yaml'), yaml.replace('node kv-server.js', 'sh kv.sh'));
     const { stderr, exitCode } = await dissent(
       `test ${join(store, 'other.yaml')} --world sim ${small}`,
+      {
+        NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'arch',{value:'arm64'})`,
+      },
     );
     assert.equal(exitCode, 2, stderr);
     assert.match(
       stderr,
-      /`python3 kv.py .*` cannot be simulated.*\nnext: run it with --world real/,
+      /`sh kv.sh .*` cannot be simulated: .* only on x86-64 Linux, not on arm64.*\nnext: run it with --world real/,
     );
   });
 

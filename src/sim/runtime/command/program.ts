@@ -1,18 +1,18 @@
 /** Follows a command line through its launchers to the program that it starts. Call it outside simulated processes. */
 
-import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { BadInput, Undecided } from '#packages/core/errors';
 import { useRealWorld } from '../kernel/escapes.ts';
 import { resolveModule } from '../loader/resolve.ts';
 import { type TsxProject, tsxProject } from '../loader/tsconfig.ts';
+import { type Executable, executable } from './executable.ts';
 import { type Invocation, Unsupported } from './invocation.ts';
 import { nodeOptions, type Preload } from './node-options.ts';
 import { packageScript } from './package-script.ts';
+import { findProgram } from './search-path.ts';
 
-export interface Program extends Omit<Invocation, 'words'> {
-  readonly file: string;
-  readonly args: readonly string[];
+export interface Program extends Executable {
   readonly execArgv?: readonly string[];
   readonly preloads?: readonly Preload[];
   /** Defined if it is run by tsx. */
@@ -21,15 +21,6 @@ export interface Program extends Omit<Invocation, 'words'> {
 
 /** Bounds scripts that call each other. */
 const launchersMax = 20;
-
-function firstLine(file: string): string {
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return '';
-  const fd = openSync(file, 'r');
-  const bytes = Buffer.alloc(100);
-  readSync(fd, bytes);
-  closeSync(fd);
-  return bytes.toString().split('\n')[0] ?? '';
-}
 
 function nodeProgram(tool: string, invocation: Invocation): Program {
   const { words, cwd } = invocation;
@@ -46,14 +37,13 @@ function nodeProgram(tool: string, invocation: Invocation): Program {
   }
 }
 
-function executable({ words: [program = '', ...args], cwd, env }: Invocation): Program {
-  const file = resolve(cwd, program);
-  if (!/\.(wasm|[cm]?[jt]s)$/.test(file) && !/^#!.*\bnode\b/.test(firstLine(file))) {
-    const supported = 'node, tsx, a package script that runs them, a Node script or a .wasm file';
-    throw new Unsupported(`it starts ${program}, and not ${supported}`);
-  }
-  if (!existsSync(file)) throw new BadInput(`cannot start ${program}: there is no file ${file}`);
-  return { file: realpathSync(file), args, cwd, env };
+/** `./target/release/node` is somebody's server, and not Node.js. */
+function isNamesake({ words: [name = '', ...args], cwd }: Invocation): boolean {
+  const file = resolve(cwd, name);
+  if (!name.endsWith('/node') || name.startsWith('/usr/') || !existsSync(file)) return false;
+  return (
+    realpathSync(file) !== process.execPath && !args.some((word) => /\.[cm]?[jt]sx?$/.test(word))
+  );
 }
 
 function follow(invocation: Invocation, depth: number): Program {
@@ -64,6 +54,8 @@ function follow(invocation: Invocation, depth: number): Program {
   const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(first) ?? [];
   if (name !== undefined) return next({ env: { ...invocation.env, [name]: value } });
   const tool = basename(first).replace(/\.(exe|cmd)$/, '');
+  if ((tool === 'env' && rest[0]?.startsWith('-')) || isNamesake(invocation))
+    return executable(invocation);
   if (/^(exec|env|cross-env)$/.test(tool)) return next({});
   if (tool === 'npx') {
     return next({
@@ -71,7 +63,14 @@ function follow(invocation: Invocation, depth: number): Program {
     });
   }
   if (/^(npm|yarn|pnpm)$/.test(tool)) return next(packageScript(tool, invocation));
-  return /^(node|nodejs|tsx)$/.test(tool) ? nodeProgram(tool, invocation) : executable(invocation);
+  if (/^(node|nodejs|tsx)$/.test(tool)) return nodeProgram(tool, invocation);
+  const { cwd, env } = invocation;
+  const isMissing = () => !existsSync(resolve(cwd, first)) && !findProgram(first, env['PATH'], cwd);
+  // A package manager would look in node_modules, where tools such as nodemon start child processes.
+  if (depth > 0 && !first.includes('/') && isMissing()) {
+    throw new Unsupported(`it starts ${first}, and not node, tsx or a program on PATH`);
+  }
+  return executable(invocation);
 }
 
 /** Throws Undecided for a command that cannot be simulated, and BadInput for one that would not start. */

@@ -1,0 +1,167 @@
+/** Programs in C, Rust and Python under `--world sim`, each with a planted bug and its fix. */
+
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { executableIn } from '#packages/core/executable';
+import { describeReplay, replayRepro } from '#src/batch/hunt/repro/replay';
+import { type Repro, readRepro, serializeRepro } from '#src/batch/hunt/repro/repro';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { shrinkTest } from '#src/batch/hunt/shrink/shrink-simulated';
+import { simulatedTrial } from '#src/run/programs/simulate-program';
+import { runTest } from '#src/run/run-test';
+import { buildSpec } from '#src/run/spec/build-spec';
+import type { TestSpec } from '#src/run/spec/spec';
+import { loadSystemFile } from '#src/run/spec/system-files';
+import { skip } from '#test/support/skip';
+
+describe('native programs in simulation', function () {
+  this.timeout(300_000);
+  let cwd = '';
+  const sh = (line: string) => execa(line, { cwd, shell: true });
+  const partition = [{ at: 500, for: 1500, target: 'n2', fault: { kind: 'partition' } }];
+  const testOf = (request) =>
+    buildSpec({ world: 'sim', time: 3, rate: 30, clients: 3, ...request }, 1);
+
+  function need(context: Mocha.Context, program: string): void {
+    if (!executableIn(process.env['PATH'] ?? '', program))
+      skip(context, `${program} is not installed`);
+  }
+
+  async function assertPasses(spec): Promise<void> {
+    assert.deepEqual((await runSimulated(spec)).verdict, { kind: 'passed' });
+  }
+
+  before(function () {
+    if (process.platform !== 'linux' || process.arch !== 'x64') skip(this, 'needs x86-64 Linux');
+    cwd = realpathSync(mkdtempSync(join(tmpdir(), 'dissent-native-')));
+    cpSync(join(import.meta.dirname, 'systems'), cwd, { recursive: true });
+  });
+  after(() => cwd && rmSync(cwd, { recursive: true }));
+
+  describe('a store in C', () => {
+    let spec: TestSpec;
+    let repro: Repro;
+    before(async function () {
+      need(this, 'gcc');
+      await sh('gcc -pthread -o store store.c');
+      const system = await loadSystemFile(join(cwd, 'store.yaml'));
+      const fault = { kind: 'power-loss', unsynced: 'lost' };
+      const schedule = [1, 2, 3, 4, 5, 6].map((i) => ({
+        at: 400 * i,
+        for: 50,
+        target: 'n1',
+        fault,
+      }));
+      spec = testOf({ system, schedule });
+      writeFileSync(
+        join(cwd, 'repro.json'),
+        serializeRepro((await shrinkTest(spec, 1, 200_000)).repro),
+      );
+      repro = readRepro(join(cwd, 'repro.json'));
+    });
+
+    it('is recognized as native', async () => assert.ok((await simulatedTrial(spec)).isNative));
+
+    it('loses a write without a directory sync, which shrinks and replays exactly', async () => {
+      assert.equal(repro.failure.by, 'checker');
+      assert.ok(repro.spec.schedule.length === 1 && repro.operations <= 10);
+      assert.deepEqual(await replayRepro(repro), {
+        kind: 'same',
+        traceHash: repro.traceHash,
+        differences: [],
+      });
+    });
+
+    it('triggers faults by its disk operations and assertions', async () => {
+      const schedule = [
+        { at: 100, on: { disk: 'rename' }, for: 50, target: 'trigger', fault: { kind: 'kill' } },
+        {
+          at: 100,
+          on: { assertion: 'started' },
+          for: 50,
+          target: 'trigger',
+          fault: { kind: 'pause' },
+        },
+      ];
+      const { history } = await runSimulated(testOf({ system: spec.system, schedule }));
+      const injected = history.filter(({ process }) => process === 'nemesis').map(({ f }) => f);
+      assert.match(injected.join(' '), /kill.*pause/);
+    });
+
+    it('passes once it is fixed, and the replay names the changed binary and tries variations', async () => {
+      await sh('gcc -pthread -DFIXED -o store store.c');
+      await assertPasses(spec);
+      const replayed = await replayRepro(repro, { variations: 3 });
+      assert.deepEqual(replayed.differences, [`changed: ${join(cwd, 'store')}`]);
+      assert.match(
+        describeReplay(replayed, repro),
+        /nothing fails, in the stored test or in 3 variations/,
+      );
+    });
+
+    it('is reported by a hunt if it is not deterministic', async function () {
+      if (!/\brdrand\b/.test(readFileSync('/proc/cpuinfo', 'utf8'))) skip(this, 'needs rdrand');
+      await sh('gcc -pthread -mrdrnd -DFIXED -o store store.c hardware-random.c');
+      const words = [
+        'hunt',
+        join(cwd, 'store.yaml'),
+        '--out',
+        cwd,
+        ...'--world sim --runs 1 --time 2 --nodes 1 --workers 1'.split(' '),
+      ];
+      const { exitCode, stderr } = await execa(process.execPath, ['bin/dissent.js', ...words], {
+        reject: false,
+      });
+      assert.equal(exitCode, 2, stderr);
+      assert.match(stderr, /two simulations of seed \d+ differ.*rdrand/s);
+    });
+  });
+
+  describe('a store in Rust, with a client program', () => {
+    let inMode: (mode: string) => TestSpec;
+    before(async function () {
+      need(this, 'rustc');
+      await sh('rustc --edition 2021 -C panic=abort primary.rs');
+      const system = await loadSystemFile(join(cwd, 'primary.yaml'));
+      inMode = (mode) => testOf({ system, systemOptions: { mode }, nodes: 3, schedule: partition });
+    });
+
+    it('serves stale reads from its cache in a partition', async () => {
+      assert.equal((await runSimulated(inMode('cached'))).verdict.by, 'checker');
+    });
+
+    it('passes without the cache, and keeps the stderr of its clients', async () => {
+      const { results, folder } = await runTest(inMode('correct'), { store: join(cwd, 'runs') });
+      assert.equal(results.valid, true, results.reasons?.join());
+      assert.match(readFileSync(join(folder, 'clients.log'), 'utf8'), /^n2: client of /m);
+    });
+
+    it('has its crash named by the panic', async () => {
+      const { verdict } = await runSimulated(inMode('fragile'));
+      assert.match(verdict.explanation, /the key k0 is reserved \(primary\.rs:\d+\)/);
+    });
+  });
+
+  describe('a Maelstrom node in Python', () => {
+    before(function () {
+      need(this, '/usr/bin/python3');
+    });
+    const withArgs = (...args) =>
+      testOf({
+        system: 'maelstrom',
+        systemOptions: { bin: join(cwd, 'broadcast.py'), args },
+        workload: 'broadcast',
+        nodes: 3,
+        schedule: partition,
+      });
+
+    it('loses messages in a partition', async () => {
+      assert.equal((await runSimulated(withArgs())).verdict.by, 'checker');
+    });
+
+    it('passes with retries', () => assertPasses(withArgs('retry')));
+  });
+});
