@@ -20,6 +20,7 @@ export const viewers = {
   run: entryIn('run', 'main.ts', 'run.css'),
   history: entryIn('run', 'history.ts', 'run.css'),
   comparison: entryIn('compare'),
+  curves: entryIn('curves'),
   failover: entryIn('failover'),
   isolation: entryIn('isolation'),
   sweep: entryIn('sweep'),

@@ -3,7 +3,9 @@
 export { BadInput, exitCodes, HarnessFailure } from '#packages/core/errors';
 export type { BatchResult } from './batch/batch-folder.ts';
 export { type ChaosInput, chaos } from './batch/chaos/api.ts';
+export { type CapacityInput, compareCapacity } from './batch/compare/capacity/capacity.ts';
 export { type CompareInput, compare } from './batch/compare/compare.ts';
+export { compareAcross, type VariedInput } from './batch/compare/vary/vary.ts';
 export { type FailoverInput, failover } from './batch/failover/failover.ts';
 export { type SweepInput, sweep } from './batch/sweep/sweep.ts';
 export { checkFile } from './check/check-file.ts';

@@ -5,8 +5,8 @@ import { duration, grouped, plain, shorten } from './text.ts';
 
 export interface RunProgress {
   readonly elapsedMs: number;
-  /** The duration of the workload. */
-  readonly totalMs: number;
+  /** The duration of the workload. Undefined if it is not known beforehand. */
+  readonly totalMs: number | undefined;
   /** Responses so far, including failed preconditions. */
   readonly answered: number;
   readonly fail: number;
@@ -74,10 +74,12 @@ function bar(share: number): string {
 /** The line without styles. It is truncated to the terminal's width, so it must not contain escape sequences. */
 function describe(progress: RunProgress, rate: number | undefined): string {
   const { elapsedMs, totalMs, answered, fail, info, active, leader } = progress;
-  const leftMs = totalMs - elapsedMs;
+  const leftMs = (totalMs ?? 0) - elapsedMs;
   const left = leftMs > 0 ? `${duration(Math.ceil(leftMs / 1000) * 1000)} left` : 'finishing';
   return [
-    `${bar(elapsedMs / totalMs)} ${left}`,
+    totalMs === undefined
+      ? `${Math.floor(elapsedMs / 1000)} s`
+      : `${bar(elapsedMs / totalMs)} ${left}`,
     ...(rate === undefined ? [] : [`${grouped(rate)} ops/s`]),
     `${grouped(answered)} completed ${grouped(fail)} fail ${grouped(info)} info`,
     ...(leader === undefined ? [] : [`leader ${leader}`]),

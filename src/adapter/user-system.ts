@@ -217,6 +217,7 @@ export const userSystem = (system: System, file?: string): SystemKind<Options> =
   options: optionsOf(system) as unknown as z.ZodType<Options>,
   flags: [],
   leaderless: system.leads === undefined,
+  hasClientProgram: system.clientProgram !== undefined,
   ...offersOf(system),
   ...partsOf(system),
   networks: networksOf(system),

@@ -1,12 +1,17 @@
 /** `dissent compare`: the same test on several systems, side by side. */
 
 import { randomInt } from 'node:crypto';
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { BadInput } from '#packages/core/errors';
+import { withoutUndefined } from '#packages/core/fields';
 import { fewestRounds } from '#packages/core/metrics/significance';
 import { compareSummary } from '#reports/compare/console';
-import { compare } from '../batch/compare/compare.ts';
+import { planCapacity } from '../batch/compare/capacity/plan.ts';
+import { faultTitle } from '../batch/compare/capacity/words.ts';
+import { type AnyRequest, compareAny, summaryOf } from '../batch/compare/modes.ts';
 import { compareStored, storedRun } from '../batch/compare/stored.ts';
+import { parseDimension } from '../batch/compare/vary/dimension.ts';
+import { planAcross } from '../batch/compare/vary/vary.ts';
 import { systemsGiven } from '../batch/system-argument.ts';
 import { buildSpec } from '../run/spec/build-spec.ts';
 import { subjectOf } from '../run/spec/subjects.ts';
@@ -20,6 +25,9 @@ import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-o
 interface Flags extends TestFlags {
   readonly rounds: number;
   readonly machine?: string;
+  readonly capacity?: boolean;
+  readonly maxP99?: number;
+  readonly vary?: string;
 }
 
 /** Whether these are stored runs and not systems. Throws BadInput for both together. */
@@ -37,7 +45,14 @@ function areStored(names: readonly string[], { out: store }: Flags): boolean {
 
 async function run(shell: Shell, given: readonly string[], flags: Flags): Promise<Outcome> {
   const names = await systemsGiven(given, flags.machine);
+  const { capacity, maxP99: maxP99Ms } = flags;
+  const vary = flags.vary === undefined ? undefined : parseDimension(flags.vary);
+  if (maxP99Ms !== undefined && !capacity) {
+    throw new BadInput('--max-p99 is the objective of a capacity search.\nnext: add --capacity');
+  }
   if (areStored(names, flags)) {
+    if (capacity || vary)
+      throw new BadInput(`--${capacity ? 'capacity' : 'vary'} needs systems, not stored runs`);
     const { result, exitCode } = await compareStored(names, {
       store: flags.out,
       outageThresholdMs: flags.outageThreshold,
@@ -47,17 +62,40 @@ async function run(shell: Shell, given: readonly string[], flags: Flags): Promis
   }
   const { rounds, seed = randomInt(2 ** 31) } = flags;
   const test = await testRequest(flags);
-  if (flags.dryRun) {
-    const alike = names.map((name) => subjectOf(name).system);
-    return showPlan(buildSpec({ ...test, alike, ...subjectOf(names[0] ?? '') }, seed), shell);
-  }
-  const options = { ...runOptions(flags, shell), ...resumeOptions(flags, ['--seed', `${seed}`]) };
-  const { result, exitCode, folder } = await compare(
-    { ...test, systems: names, rounds, seed },
-    options,
-  );
-  shell.line(compareSummary(result));
+  const request = {
+    ...test,
+    systems: names,
+    rounds,
+    seed,
+    ...withoutUndefined({ capacity, maxP99Ms, vary }),
+  };
+  if (flags.dryRun) return dryRun(request, shell);
+  const chosen = flags.seed === undefined ? ['--seed', `${seed}`] : [];
+  const options = { ...runOptions(flags, shell), ...resumeOptions(flags, chosen) };
+  const { result, exitCode, folder } = await compareAny(request, options);
+  shell.line(summaryOf(result));
   return { result, exitCode, resumable: folder };
+}
+
+/** Validates every value of a dimension, and shows the faults of the first. */
+function dryRun({ vary, ...whole }: AnyRequest, shell: Shell): Outcome {
+  const [request = whole] = vary === undefined ? [] : planAcross({ ...whole, vary });
+  if (!whole.capacity) {
+    const alike = request.systems.map((name) => subjectOf(name).system);
+    const first = subjectOf(request.systems[0] ?? '');
+    return showPlan(buildSpec({ ...request, alike, ...first }, request.seed), shell);
+  }
+  const plan = planCapacity(request);
+  shell.line('capacity without faults');
+  for (const entry of plan.faults)
+    shell.line(`capacity while, and backlog after, ${faultTitle(entry, plan)}`);
+  shell.line(`seed ${request.seed}; nothing was run`);
+  return { result: plan.faults };
+}
+
+function once(text: string, earlier: string | undefined): string {
+  if (earlier !== undefined) throw new InvalidArgumentError('only one dimension can vary');
+  return text;
 }
 
 export const compareCommand = (): Command =>
@@ -66,10 +104,12 @@ export const compareCommand = (): Command =>
       'compare',
       'dissent compare raft paxos --nemesis partition,kill,pause --rounds 5 --time 15 --seed 3',
       'dissent compare raft raft:preVote=false --nemesis partition --rounds 5',
+      'dissent compare raft paxos --capacity --max-p99 50 --nemesis kill',
+      'dissent compare raft paxos --vary nodes=3,5,7',
       'dissent compare store/raft-register/2026-01-31T12-00-00.000 latest',
     ).argument(
       '<systems...>',
-      'two or more systems (see `dissent list`), with options as in raft:preVote=false, or adapter files; or stored runs: folders, latest, names in the store',
+      'two or more systems (see `dissent list`; one is enough for --capacity and --vary), with options as in raft:preVote=false, or adapter files; or stored runs: folders, latest, names in the store',
     ),
   )
     .option(
@@ -77,6 +117,20 @@ export const compareCommand = (): Command =>
       'runs of each system; 3 test downtime and cost, 5 or more test every metric',
       number,
       fewestRounds,
+    )
+    .option(
+      '--capacity',
+      'raise an open-loop load until each system saturates; --time is then the length of a step, and --clients a maximum; see docs/capacity.md',
+    )
+    .option(
+      '--max-p99 <ms>',
+      'with --capacity: count only rates with at most this p99 latency',
+      number,
+    )
+    .option(
+      '--vary <name=values>',
+      'repeat for each value of nodes, clients, rate, a workload option or a system option, such as nodes=3,5,7',
+      once,
     )
     .option(...machineOption)
     .addOption(resumeOption())

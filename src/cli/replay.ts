@@ -6,13 +6,12 @@ import type { Command } from 'commander';
 import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
-import { compareSummary } from '#reports/compare/console';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
 import { failureText } from '#reports/verdict/failure-title';
 import { storedCommand } from '../batch/compare/command.ts';
-import { compare } from '../batch/compare/compare.ts';
 import { recordedRequest } from '../batch/compare/conclude-again.ts';
+import { compareAny, storedRequest, summaryOf } from '../batch/compare/modes.ts';
 import { withCustomParts, writePage } from '../batch/hunt/repro/render-repro.ts';
 import {
   defaultVariations,
@@ -201,7 +200,7 @@ async function replayComparison(shell: Shell, folder: string, flags: Flags): Pro
   if (flags.inspect !== undefined) {
     throw new BadInput('--inspect is for a single run: name one of the runs of this comparison');
   }
-  const recorded = recordedRequest(folder);
+  const recorded = (await storedRequest(folder)) ?? recordedRequest(folder);
   if (recorded.runs !== undefined) {
     throw new BadInput(
       `${folder} compares stored runs: there is nothing to run again.\n` +
@@ -211,8 +210,8 @@ async function replayComparison(shell: Shell, folder: string, flags: Flags): Pro
   const request = { ...recorded, ...pickFields(flags, ['world', 'diskProfile']) };
   for (const systemFile of request.systemFiles ?? []) await loadParts({ systemFile });
   await loadParts(request);
-  const { result, exitCode } = await compare(request, runOptions(flags, shell));
-  shell.line(compareSummary(result));
+  const { result, exitCode } = await compareAny(request, runOptions(flags, shell));
+  shell.line(summaryOf(result));
   return { result, exitCode };
 }
 

@@ -57,6 +57,20 @@ export const specSchema = z.strictObject({
   rate: z.number().positive().max(1_000_000),
   /** Whether each client sends its next request as soon as it has a response. `rate` is then ignored. */
   closedLoop: z.boolean().optional(),
+  /**
+   * The load of `compare --capacity`, which ends the workload when its measurement is complete. `search` raises the load in steps, with up to
+   * `clients` clients. `steady` keeps `rate` until the backlog of the one fault has cleared, or `waitMs` after its healing.
+   */
+  openLoop: z
+    .discriminatedUnion('kind', [
+      z.strictObject({
+        kind: z.literal('search'),
+        stepMs: z.number().positive(),
+        maxP99Ms: z.number().positive().optional(),
+      }),
+      z.strictObject({ kind: z.literal('steady'), waitMs: z.number().positive() }),
+    ])
+    .optional(),
   /** Seconds of workload and faults, before the cluster is healed for the final operations. */
   time: z.number().positive().max(limits.timeSeconds),
   /** The timeout of one operation, in ms. */

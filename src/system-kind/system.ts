@@ -150,6 +150,8 @@ export interface SystemDescription<Options> {
   readonly algorithm?: string;
   /** The user's file that defines it, relative to the working directory. */
   readonly file?: string;
+  /** Whether each of its clients is a process. */
+  readonly hasClientProgram?: boolean;
   /** Replace the defaults of a test. */
   readonly defaults?: {
     readonly workload?: string;

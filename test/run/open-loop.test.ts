@@ -1,62 +1,225 @@
 import assert from 'node:assert/strict';
-import { paceOfStagger, stagger } from '#packages/core/generator/index';
-import { parseHistory, serializeHistory } from '#packages/core/history/index';
-import { attemptsOf } from '#packages/core/metrics/attempts';
-import { correctedLatencyByF, latencyByF } from '#packages/core/metrics/latency';
-import { memoryRecorder } from '#src/run/interpreter/recorder';
-import { run } from './support.ts';
+import { simulate } from '#packages/core/generator/simulate';
+import { clearingOf } from '#packages/core/metrics/backlog';
+import { bracketOf, capacityOf, outcomeOfStep } from '#packages/core/metrics/capacity';
+import { capacityDifferences, pooledCapacity } from '#packages/core/metrics/capacity-rounds';
+import { fraction } from '#packages/core/random/random';
+import { clientPool } from '#src/run/load/client-pool';
+import { searchSteps } from '#src/run/load/search';
+import { steadySteps } from '#src/run/load/steady';
+import { Step } from '#src/run/load/step';
+import { SteppedLoad } from '#src/run/load/stepped-load';
+import { register } from '#workloads/register';
 
-const read = () => ({ f: 'read', value: null });
-
-/**
- * One client issues `count` reads at 100/s. Each takes 1 ms, except the `slow`-th, which takes 1 s.
- */
-async function reads(count: number, slow: number) {
-  const recorder = memoryRecorder();
-  let sent = 0;
-  await run(
-    stagger(10, () => (sent < count ? read() : undefined)),
-    () => {
-      sent += 1;
-      return { afterMs: sent === slow ? 1000 : 1, completion: { type: 'ok', value: 1 } };
-    },
-    { recorder, concurrency: 1 },
+/** `server(nowMs, random)` returns when it responds, or undefined to reject the request. */
+function drive(server, stepsAt, clients, seed = 1) {
+  const measured = [];
+  let nowMs = 0;
+  const { generator } = register.create(register.options.parse({}), {
+    concurrency: clients,
+    nodes: ['n1'],
+  });
+  const load = new SteppedLoad(generator, {
+    steps: stepsAt(() => nowMs),
+    clients,
+    servers: 1,
+    onStep: (step) => measured.push(step),
+  });
+  const next = load.next.bind(load);
+  load.next = (context) => {
+    nowMs = context.timeNs / 1e6;
+    return next(context);
+  };
+  const answer = (_op, random) => {
+    const endMs = server(nowMs, random);
+    return {
+      afterNs: ((endMs ?? nowMs + 1) - nowMs) * 1e6,
+      completion: { type: endMs === undefined ? 'info' : 'ok' },
+    };
+  };
+  assert.equal(
+    simulate(load, { concurrency: clients, answer, seed, operationsMax: 1e6 }).ended,
+    'exhausted',
   );
-  return recorder.operations;
+  return measured;
 }
 
-describe('coordinated omission', () => {
-  it('delayed operations record their intended start time', async () => {
-    const history = await reads(300, 50);
-    const late = history.filter(({ due }) => due !== undefined);
-    assert.ok(late.every(({ type, time, due = 0 }) => type === 'invoke' && time - due >= 1e6));
-    const latest = Math.max(...late.map(({ time, due = 0 }) => (time - due) / 1e6));
-    // The next operation was due 0 to 20 ms after the slow one began.
-    assert.ok(latest >= 980 && latest <= 1000, `${latest} ms`);
-    const lines = serializeHistory(history);
-    assert.deepEqual(parseHistory(lines, { file: 'h', format: 'jsonl' }).history, history);
+function queue(serviceMs, { workers = 1, roundTripMs = 0, jitter = 0, limitMs = Infinity } = {}) {
+  const freeAt = Array(workers).fill(0);
+  return (nowMs, random) => {
+    freeAt.sort((a, b) => a - b);
+    if (freeAt[0] - nowMs > limitMs) return undefined;
+    freeAt[0] = Math.max(freeAt[0], nowMs) + serviceMs * (1 + jitter * (2 * fraction(random) - 1));
+    return freeAt[0] + roundTripMs;
+  };
+}
+
+const search = (server, { clients = 512, seed = 1, maxP99Ms = undefined } = {}) =>
+  drive(
+    server,
+    () =>
+      searchSteps({
+        stepMs: 1500,
+        maxClients: clients,
+        opTimeoutMs: 5000,
+        maxP99Ms,
+        isReady: () => true,
+      }),
+    clients,
+    seed,
+  );
+
+const assertNear = (actual, expected) =>
+  assert.ok(Math.abs(actual / expected - 1) < 0.1, `${actual} is not within 10 % of ${expected}`);
+
+describe('a capacity search', () => {
+  for (const [name, server, perSecond] of [
+    ['one worker', queue(5), 200],
+    ['a slow server', queue(100), 10],
+    ['40 workers', queue(100, { workers: 40 }), 400],
+    ['random service times', queue(4, { jitter: 1 }), 250],
+    ['a distant server', queue(5, { roundTripMs: 200 }), 200],
+    ['a server that sheds load', queue(5, { limitMs: 60 }), 200],
+  ]) {
+    it(`is within 10 % for ${name}`, () => {
+      const found = capacityOf(search(server));
+      assertNear(found.perSecond, perSecond);
+      assert.equal(found.bottleneck, 'system');
+    });
+  }
+
+  it('counts the wait for a client as latency', () => {
+    const steps = function* () {
+      yield { phase: 'rise', clients: 1, offered: 125, ms: 2000 };
+    };
+    const [step] = drive(queue(10), steps, 1);
+    assertNear(step.serviceMs, 10);
+    assertNear(step.p99Ms, 500);
+    assertNear(step.throughput, 100);
+    assert.equal(step.lagP99Ms, 0);
+    assert.equal(outcomeOfStep(step), 'backlog');
   });
 
-  it('corrected latency includes the requests that a stall prevented', async () => {
-    const attempts = attemptsOf(await reads(300, 50));
-    const pace = paceOfStagger(10);
-    const { read: uncorrected } = latencyByF(attempts);
-    const { read: due } = correctedLatencyByF(attempts, pace);
-    assert.ok(uncorrected && due);
-    // Only 1 of 300 responses was slow, but a quarter of the roughly 400 intended requests fell
-    // into that second.
-    assert.equal(uncorrected.p99, 1);
-    assert.ok(due.p99 > 900 && due.p99 <= 1001, `${due.p99}`);
-    assert.ok(due.p90 > 500 && due.p90 < 800, `${due.p90}`);
-    assert.ok(due.p50 < 30, `${due.p50}`);
+  it('finds the highest rate within a latency objective', () => {
+    // Latency is 1 ms for each request of the last 200 ms.
+    let arrivals = [];
+    const limited = queue(2.5);
+    const server = (nowMs, random) => {
+      arrivals = [...arrivals.filter((ms) => ms > nowMs - 200), nowMs];
+      return Math.max(limited(nowMs, random), nowMs + arrivals.length);
+    };
+    assertNear(capacityOf(search(server, { maxP99Ms: 50 }), 50).perSecond, 250);
   });
 
-  it('the correction changes nothing while clients keep up', async () => {
-    const history = await reads(300, -1);
-    const attempts = attemptsOf(history);
-    const late = history.filter(({ due }) => due !== undefined).length;
-    const quick = attemptsOf(history.map((op) => ({ ...op, due: op.time })));
-    assert.deepEqual(correctedLatencyByF(quick, paceOfStagger(10)), latencyByF(attempts));
-    assert.ok(late < 30, `${late} of 300 were late although every response took 1 ms`);
+  it('finds no capacity for a server that rejects everything, or an impossible objective', () => {
+    assert.equal(capacityOf(search(() => undefined, { clients: 1 })).perSecond, 0);
+    assert.equal(capacityOf(search(queue(10), { maxP99Ms: 5 }), 5).perSecond, 0);
+  });
+
+  it('blames the clients if there are too few', () => {
+    for (const clients of [1, 16]) {
+      assert.equal(
+        capacityOf(search(queue(100, { workers: 40 }), { clients })).bottleneck,
+        'clients',
+      );
+    }
+  });
+
+  it('blames a saturated harness, proxy or shared host', () => {
+    const steps = search(queue(10));
+    const idle = {
+      seconds: 1,
+      cores: 2,
+      cpuSeconds: 0.2,
+      proxyCpuSeconds: 0,
+      eventLoopUtilization: 0.2,
+      proxyUtilization: 0,
+      hostUtilization: 0.5,
+    };
+    const blamed = (load) =>
+      capacityOf(steps.map((step) => ({ ...step, harness: { ...idle, ...load } }))).bottleneck;
+    assert.equal(blamed({ hostUtilization: 1 }), 'system');
+    assert.equal(blamed({ eventLoopUtilization: 0.95 }), 'harness');
+    assert.equal(blamed({ proxyUtilization: 0.95 }), 'proxies');
+    assert.equal(blamed({ hostUtilization: 1, cpuSeconds: 0.5, proxyCpuSeconds: 0.7 }), 'proxies');
+  });
+
+  it('blames the harness for requests that it sends late to an idle server', () => {
+    const { sustained } = bracketOf(search(queue(10)));
+    const step = new Step({ phase: 'rise', clients: 64, offered: 125, ms: 1000 }, 0);
+    for (let ns = 0; step.dueNs(ns) !== undefined; ns += 10e6) {
+      step.sent(0, step.dueNs(ns), ns);
+      step.completed(0, { type: 'ok', time: ns + 1e6 });
+    }
+    assertNear(step.measured().lagP99Ms, 250);
+    assert.equal(capacityOf([sustained, step.measured()]).bottleneck, 'harness');
+  });
+
+  it('spreads a client pool over the servers and over both halves of the threads', () => {
+    const threads = [...clientPool(30, 512, 5).threads];
+    assert.deepEqual(
+      [...Map.groupBy(threads, (thread) => thread % 5).values()].map(({ length }) => length),
+      [6, 6, 6, 6, 6],
+    );
+    assert.ok(Math.abs(threads.filter((thread) => thread < 256).length - 15) <= 5);
+  });
+});
+
+describe('capacities of several rounds', () => {
+  const rounds = (serviceMs, first) =>
+    pooledCapacity(
+      [0, 1, 2].map((i) => search(queue(serviceMs, { jitter: 1 }), { seed: first + i })),
+    );
+  const between = (a, b, invalid = []) => capacityDifferences({ a, b }, invalid, 0.05)[0];
+
+  it('do not differ for equal servers', () => {
+    for (const seed of [10, 20, 30])
+      assert.equal(between(rounds(15, seed), rounds(15, seed + 3)).kind, 'within-noise');
+  });
+
+  it('have a winner, unless one is a lower bound, is invalid or has too few rounds', () => {
+    const [slow, fast] = [rounds(15, 1), rounds(10, 4)];
+    assert.ok(fast.interval.from < 100 && fast.interval.to > 100);
+    assert.equal(between(slow, fast).better, 'b');
+    assert.equal(between({ ...slow, isLowerBound: true }, fast).reason, 'lower-bound');
+    assert.equal(between(slow, fast, ['b']).reason, 'invalid');
+    assert.equal(between(slow, { ...fast, byRound: [100] }).kind, 'too-few');
+  });
+});
+
+describe('the backlog after an outage of 2 s at 80 requests per second', () => {
+  function clearing(after, before = queue(10)) {
+    const traces = [];
+    const server = (nowMs, random) =>
+      nowMs < 4000 ? before(nowMs, random) : after(Math.max(nowMs, 6000), random);
+    const options = {
+      offered: 80,
+      clients: 8,
+      faultMs: 4000,
+      waitMs: 15_000,
+      onTrace: (one) => traces.push(one),
+    };
+    drive(server, (now) => steadySteps({ ...options, isHealed: () => now() >= 6000 }), 8);
+    return clearingOf(traces[0]);
+  }
+
+  it('clears in 8 s at a capacity of 100 per second', () => {
+    const { outcome, ms, peak } = clearing(queue(10));
+    assert.equal(outcome, 'cleared');
+    assertNear(ms, 8000);
+    assertNear(peak, 160);
+  });
+
+  it('is still draining with little headroom, and never clears with none', () => {
+    assert.equal(clearing(queue(12)).outcome, 'draining');
+    assert.equal(clearing(queue(14)).outcome, 'never');
+  });
+
+  it('has not cleared while requests are rejected', () => {
+    assert.equal(clearing(() => undefined).outcome, 'never');
+  });
+
+  it('is inconclusive if the server was overloaded before', () => {
+    assert.equal(clearing(queue(20), queue(20)).outcome, 'overloaded');
   });
 });

@@ -9,6 +9,7 @@ import { type FaultWindow, faultFigures } from './faults.ts';
 import { type CommitSample, impactsOf } from './impact.ts';
 import { correctedLatencyByF, latencyByF, type Pace } from './latency.ts';
 import { campaignsOf, leaderFigures, type RoleEvent } from './leaderships.ts';
+import { openLoopIn } from './open-loop.ts';
 import { measuredAttempts } from './outage-threshold.ts';
 import { killsIn, strikesOf } from './strikes.ts';
 import { successesIn, throughputIn } from './throughput.ts';
@@ -96,6 +97,7 @@ export function measure(evidence: Evidence): Measured {
       throughput: throughputIn(attempts, span) ?? 0,
       ...(evidence.pace && { offered: Number((1000 / evidence.pace.intervalMs).toPrecision(12)) }),
       warmUpMs: Math.max(0, span.fromNs - (attempts.invokeNs[0] ?? span.fromNs)) / 1e6,
+      ...openLoopIn(evidence.history, evidence.usage),
     },
     faults: faultFigures(attempts, evidence.faults, evidence.workloadEndNs).map((figures, i) => ({
       ...figures,

@@ -1,5 +1,7 @@
 /** The metrics of a run, as stored in `results.json`. Durations are in milliseconds. */
 
+import type { OpenLoopFigures } from './open-loop.ts';
+
 export interface Quantiles {
   readonly p50: number;
   readonly p90: number;
@@ -29,6 +31,8 @@ export interface Load {
   readonly offered?: number;
   /** How long the warm-up lasted. Its operations are checked, but not measured. */
   readonly warmUpMs: number;
+  /** Only in the runs of `compare --capacity`. */
+  readonly openLoop?: OpenLoopFigures;
 }
 
 export interface Availability extends Uptime {

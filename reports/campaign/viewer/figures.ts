@@ -2,9 +2,10 @@
 
 import { inWords, metricWords } from '#packages/core/metrics/metric-words';
 import { capital, errorNote, spreadInWords } from '../../compare/text.ts';
+import { systemClass } from '../../kit/system-look.ts';
 import { duration } from '../../kit/text.ts';
 import { type Child, h, s, table } from '../../kit/viewer/dom.ts';
-import { systemClass, systemName } from '../../kit/viewer/system-mark.ts';
+import { systemName } from '../../kit/viewer/system-mark.ts';
 import { contestSentence, signTestText } from '../text.ts';
 import type {
   CampaignReportData,

@@ -1,8 +1,8 @@
 /** A mean as a bar from zero, with its confidence interval: ███████├──┤ */
 
 import type { Spread } from '#packages/core/metrics/compare';
+import { systemClass } from '../../kit/system-look.ts';
 import { s } from '../../kit/viewer/dom.ts';
-import { systemClass } from '../../kit/viewer/system-mark.ts';
 
 const width = 96;
 

@@ -1,6 +1,7 @@
 /** Throughput and latency of all systems over one time axis, below the faults. */
 
 import type { Timeline } from '#packages/core/metrics/timeline';
+import { systemClass, systemDash } from '../../kit/system-look.ts';
 import { duration, significant } from '../../kit/text.ts';
 import { type Chart, type ChartOptions, chart } from '../../kit/viewer/charts/chart.ts';
 import { faultsChart } from '../../kit/viewer/charts/faults-chart.ts';
@@ -8,7 +9,7 @@ import { plotOf } from '../../kit/viewer/charts/quantities.ts';
 import type { Series } from '../../kit/viewer/charts/series.ts';
 import { h, s } from '../../kit/viewer/dom.ts';
 import { drawBands, type NumberedFault } from '../../kit/viewer/fault-words.ts';
-import { systemClass, systemColor, systemDash, systemName } from '../../kit/viewer/system-mark.ts';
+import { systemColor, systemName } from '../../kit/viewer/system-mark.ts';
 import { onThemeChange } from '../../kit/viewer/theme.ts';
 import { toolbar } from '../../kit/viewer/timeline.ts';
 import { capital } from '../text.ts';

@@ -6,8 +6,9 @@
  */
 
 import type { Spread } from '#packages/core/metrics/compare';
+import { systemClass } from '../../kit/system-look.ts';
 import { s } from '../../kit/viewer/dom.ts';
-import { systemClass, systemMark } from '../../kit/viewer/system-mark.ts';
+import { systemMark } from '../../kit/viewer/system-mark.ts';
 
 const width = 230;
 const laneHeight = 20;

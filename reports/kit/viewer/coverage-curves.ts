@@ -1,9 +1,10 @@
 /** The coverage of guided searches over time, for the reports of hunts and campaigns. */
 
+import { systemDash } from '../system-look.ts';
 import { duration, grouped } from '../text.ts';
 import { figureOf } from './charts/quantities.ts';
 import { h } from './dom.ts';
-import { systemColor, systemDash } from './system-mark.ts';
+import { systemColor } from './system-mark.ts';
 
 export interface Curve {
   /** The index of its system, which determines colour and dashes. */

@@ -1,5 +1,6 @@
 /** Entry point of the script inside the page of `dissent reproduce`. */
 
+import { systemDash } from '../../kit/system-look.ts';
 import { duration, significant } from '../../kit/text.ts';
 import { distributionChart, rangeOf } from '../../kit/viewer/charts/distribution.ts';
 import { figureOf, type Quantities } from '../../kit/viewer/charts/quantities.ts';
@@ -7,7 +8,7 @@ import type { Series } from '../../kit/viewer/charts/series.ts';
 import { h, table } from '../../kit/viewer/dom.ts';
 import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
-import { systemColor, systemDash, systemName } from '../../kit/viewer/system-mark.ts';
+import { systemColor, systemName } from '../../kit/viewer/system-mark.ts';
 import { criterion, statusOf, total } from '../text.ts';
 import type { Figure, Finding, ReproducedExperiment } from '../types.ts';
 

@@ -43,7 +43,9 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
   const { systems, runs } = request;
   if (runs !== undefined) return storedCommand(request, folder);
   const { names, machine } = subjectsGiven(systems);
-  return commandFor('compare', names, {
+  // `--vary` also takes a single system, whose comparison is a repeated test.
+  const isAlone = names.length === 1;
+  return commandFor(isAlone ? 'test' : 'compare', names, {
     machine,
     workload: request.workloadFile ?? spec.workload,
     'workload-options': json(request.workloadOptions),
@@ -63,7 +65,7 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     network: spec.network,
     'disk-profile': spec.diskProfile,
     'sim-options': json(request.sim),
-    rounds: request.rounds,
+    rounds: isAlone ? undefined : request.rounds,
     seed: request.seed,
   });
 }
@@ -75,7 +77,9 @@ function subjectsGiven(names: readonly string[]): { names: readonly string[]; ma
     kinds.map((kind) => (kind?.algorithm === undefined ? undefined : kind.file)),
   );
   if (machine === undefined || others.length > 0) {
-    return { names: names.map((name, i) => kinds[i]?.file ?? name) };
+    return {
+      names: names.map((name, i) => name.replace(/^[^:]*/, (own) => kinds[i]?.file ?? own)),
+    };
   }
   const algorithms = names.map(
     (name, i) => (kinds[i]?.algorithm ?? '') + name.slice(kinds[i]?.name.length),

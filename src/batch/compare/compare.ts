@@ -9,15 +9,14 @@
  */
 
 import { randomInt } from 'node:crypto';
-import { mkdirSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { z } from 'zod';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import { BadInput } from '#packages/core/errors';
 import { fewestRounds } from '#packages/core/metrics/significance';
 import { duration, listed, plain, plural } from '#reports/kit/text';
-import { readResults, writeWhole } from '../../run/folder/folder.ts';
-import { runFiles } from '../../run/folder/run-files.ts';
+import { readResults } from '../../run/folder/folder.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
 import { buildSpec, isLeaderless, nodeNames, withoutRoles } from '../../run/spec/build-spec.ts';
@@ -33,6 +32,7 @@ import {
 import type { Batch } from '../run-batch.ts';
 import { systemsGiven } from '../system-argument.ts';
 import { type CompareRequest, type Comparison, conclude, type Run, runOf } from './comparison.ts';
+import { prepareFolder } from './folder.ts';
 import { withFixedMix } from './same-mix.ts';
 
 export type CompareInput = WithDefaults<Omit<CompareRequest, 'runs' | 'systemFiles'>, 'systems'>;
@@ -48,23 +48,38 @@ export async function compare(
 ): Promise<BatchResult<Comparison>> {
   const { rounds = fewestRounds, seed = randomInt(2 ** 31) } = input;
   const given = { ...input, systems: await systemsGiven(input.systems), rounds, seed };
-  checkRequest(given);
-  const subjects = given.systems.map((name) => subjectOf(name).system);
-  const request = await fittedToAll(given, subjects, options);
+  if (given.systems.length < 2) throw needsDifferent(given.systems);
+  return compareAtRate(given, options);
+}
+
+/** The specs by round and system. Throws BadInput for a request that cannot be run. Starts nothing. */
+export function planRounds(request: CompareRequest) {
+  checkRequest(request);
   const specs = specsOf(request);
   const [first] = specs[0] ?? [];
   if (first === undefined) throw new BadInput('nothing to compare');
   const names = specs[0]?.map(subjectName) ?? [];
   refuseSame(names);
   validateSchedule(first.schedule, { nodes: nodeNames(first.nodes) });
+  return { specs, first, names };
+}
 
+/** Also takes a single system, which `--vary` compares with itself. */
+export async function compareAtRate(
+  given: CompareRequest,
+  options: RunOptions & ResumeOptions,
+): Promise<BatchResult<Comparison>> {
+  const { rounds, seed } = given;
+  checkRequest(given);
+  const subjects = given.systems.map((name) => subjectOf(name).system);
+  const request = await fittedToAll(given, subjects, options);
+  const { specs, first, names } = planRounds(request);
   const jobs = specs.flatMap((round, i) => round.map((spec) => jobOf(spec, i + 1, rounds)));
   const runs: Run[] = [];
   const name = `compare-${names.map(folderPart).join('-').slice(0, 100)}-${first.workload}`;
   const stored = { name, request, schema: finishedSchema };
   const { failure, ...batch } = await runInFolder(stored, options, (folder) => {
-    mkdirSync(join(folder, 'runs'), { recursive: true });
-    writeWhole(folder, runFiles.schedule, `${JSON.stringify(first.schedule, null, 2)}\n`);
+    prepareFolder(folder, first.schedule);
     const note =
       rounds < fewestRounds ? `; a significance test needs --rounds ${fewestRounds} or more` : '';
     const size = `${plural(rounds, 'round')} of ${first.time} s, seed ${seed}`;
@@ -134,8 +149,11 @@ const batchOf = (
 });
 
 function refuseSame(names: readonly string[]): void {
-  if (names.length >= 2 && new Set(names).size === names.length) return;
-  throw new BadInput(
+  if (new Set(names).size < names.length) throw needsDifferent(names);
+}
+
+function needsDifferent(names: readonly string[]): BadInput {
+  return new BadInput(
     `compare needs two or more different systems, got: ${names.join(' ') || 'none'}; there are: ${[...systems.keys()].join(', ')}, ` +
       'each also with other options: raft:preVote=false',
   );

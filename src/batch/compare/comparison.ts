@@ -23,6 +23,7 @@ import type {
   CompareReportData,
   Overview,
 } from '#reports/compare/types';
+import { comparisonCsv } from '#reports/curves/csv';
 import { firingInWords, titled } from '#reports/kit/fault-sentence';
 import type { Results } from '#reports/run/results';
 import type { Analyzed } from '../../run/analyze/analyze.ts';
@@ -49,6 +50,7 @@ import { systems } from '../../systems/index.ts';
 import type { BatchResult } from '../batch-folder.ts';
 import { timeoutsOf } from '../timeouts.ts';
 import { compareCommand } from './command.ts';
+import { csvFile, exitCodeAmong } from './folder.ts';
 import { mixWarning } from './same-mix.ts';
 
 export interface CompareRequest extends Omit<TestRequest, 'system' | 'systemOptions'> {
@@ -247,7 +249,13 @@ export async function conclude(given: Finished): Promise<Compared> {
     ...(harnessFailure === undefined ? {} : { harnessFailure }),
   };
   writeWhole(folder, runFiles.results, documentText(comparison));
-  return { folder, result: comparison, exitCode: exitCodeOf(finished) };
+  writeWhole(folder, csvFile, comparisonCsv(overview));
+  const codes = runs.map(({ results }) => results.exitCode);
+  return {
+    folder,
+    result: comparison,
+    exitCode: exitCodeAmong(codes, interrupted, harnessFailure),
+  };
 }
 
 /** In the order of the rounds. */
@@ -278,15 +286,6 @@ const episodesByRound = (runs: readonly Run[]): Round[] =>
     const leaderless = round.filter(({ spec }) => isLeaderless(spec));
     return matched(Object.fromEntries(episodes), new Set(leaderless.map(({ system }) => system)));
   });
-
-/** The most severe of the runs. A harness failure hides no failure of a system. */
-function exitCodeOf({ runs, interrupted, harnessFailure }: Finished): number {
-  const codes = new Set(runs.map((run) => run.results.exitCode));
-  const found = [exitCodes.violation, exitCodes.notRecovered].find((code) => codes.has(code));
-  if (found === undefined && harnessFailure !== undefined) return exitCodes.harnessFailure;
-  const gravest = found ?? (codes.has(exitCodes.unknown) ? exitCodes.unknown : undefined);
-  return gravest ?? (interrupted ? exitCodes.unknown : exitCodes.valid);
-}
 
 /** The proof that all systems of a round got the same faults at the same times on the same roles. */
 function schedulesOf(runs: readonly Run[]) {

@@ -134,7 +134,11 @@ function runFolders(folder: string): readonly RunFolder[] {
   return found.toSorted((a, b) => (a.start < b.start ? -1 : 1));
 }
 
-async function analyzed(own: string, { checks, checkTimeoutMs }: AgainOptions): Promise<Analyzed> {
+/** The stored results of a run, or new ones if there are none or `checks` is set. */
+export async function analyzed(
+  own: string,
+  { checks, checkTimeoutMs }: AgainOptions,
+): Promise<Analyzed> {
   const results = checks ? undefined : readResults(own);
   if (results !== undefined) return { folder: own, results };
   return analyze(own, checkTimeoutMs === undefined ? {} : { checkTimeoutMs });

@@ -29,12 +29,14 @@ export interface Nemesis extends Playing {
   healNow(): void;
   /** The faults in effect, for the status line. */
   active(): readonly string[];
+  /** The nodes that they are aimed at. */
+  readonly targets: () => readonly string[];
 }
 
 export function startNemesis(run: Performance): Nemesis {
   const { recorder, control } = run;
   const ended = new AbortController();
-  const active = new Map<number, string>();
+  const active = new Map<number, { readonly f: string; readonly nodes: readonly string[] }>();
   let isOver = false;
   const report = ({ type, f, timeNs, value, error }: FaultEvent): void => {
     const failure = error === undefined ? {} : { error };
@@ -44,7 +46,7 @@ export function startNemesis(run: Performance): Nemesis {
     if (type === 'invoke') return;
     if (f.startsWith('heal-')) active.delete(value.index);
     else if (value.outcome?.kind === 'installed') {
-      active.set(value.index, `${f} ${value.resolved?.join(',') ?? ''}`.trim());
+      active.set(value.index, { f, nodes: value.resolved ?? [] });
     }
     run.log?.(`nemesis ${f} ${JSON.stringify(value)}${error === undefined ? '' : ` ${error}`}`);
   };
@@ -63,7 +65,8 @@ export function startNemesis(run: Performance): Nemesis {
     isHealed: () => isOver && areMembersFinal(),
     // The default reason is an Error, whose stack trace costs more than many simulated messages.
     healNow: () => ended.abort('the faults are over'),
-    active: () => [...active.values()],
+    active: () => [...active.values()].map(({ f, nodes }) => `${f} ${nodes.join(',')}`.trim()),
+    targets: () => [...active.values()].flatMap(({ nodes }) => nodes),
   };
 }
 

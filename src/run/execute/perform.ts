@@ -10,6 +10,7 @@ import {
   stagger,
   timeLimit,
 } from '#packages/core/generator/index';
+import { isReadOnly } from '#packages/core/metrics/read-only';
 import { canMakeProgress } from '#packages/core/roles';
 import type { Workload } from '#workloads/workload';
 import type { Stage } from '../../system-kind/stage.ts';
@@ -22,6 +23,9 @@ import { type Interpreted, interpret, type Progress } from '../interpreter/inter
 import { finalPhase, gate, lazily, once, pause, unless } from '../interpreter/phases.ts';
 import type { Recorder } from '../interpreter/recorder.ts';
 import { sweepKeys } from '../interpreter/sweep-keys.ts';
+import { type ClientPool, onPool } from '../load/client-pool.ts';
+import { openLoopOf } from '../load/open-loop.ts';
+import type { SteppedLoad } from '../load/stepped-load.ts';
 import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
@@ -84,7 +88,8 @@ export async function perform(run: Performance): Promise<Performed> {
     const markMembers = memberMarks(recorder, stage);
     const traffic = trafficMeter(stage, control);
     let core: readonly string[] = [];
-    const generator = wholeRun(run, nemesis, {
+    const load = openLoopOf(run.workload.generator, run, nemesis);
+    const generator = wholeRun(run, nemesis, load, {
       beforeHealing: () => usage?.sample(),
       chooseCore() {
         core = stage.chooseCore?.() ?? [];
@@ -93,7 +98,9 @@ export async function perform(run: Performance): Promise<Performed> {
     });
     interpreted = await runClients(run, generator, {
       beforeEach: markMembers,
-      onProgress: (progress) => run.onProgress?.(progress, nemesis.active(), sampler?.leader()),
+      avoided: load && nemesis.targets,
+      onProgress: (progress) =>
+        run.onProgress?.(progress, nemesis.active().concat(load?.status ?? []), sampler?.leader()),
     });
     // Refreshes the members: a membership change may have committed after the last client request.
     await world.leaders().catch(() => []);
@@ -118,7 +125,12 @@ export async function perform(run: Performance): Promise<Performed> {
 function runClients(
   run: Performance,
   generator: Generator,
-  hooks: { readonly beforeEach: () => void; readonly onProgress: (progress: Progress) => void },
+  hooks: {
+    readonly beforeEach: () => void;
+    /** Clients that wait for a faulty node would use up the pool of an open loop. */
+    readonly avoided: (() => readonly string[]) | undefined;
+    readonly onProgress: (progress: Progress) => void;
+  },
 ): Promise<Interpreted> {
   const { spec, stage, workload, recorder, control } = run;
   return interpret({
@@ -128,10 +140,14 @@ function runClients(
     timeline: stage.timeline,
     recorder,
     open: (_process, thread) =>
-      processClient(workload, stage.system.connect(nodeOf(run, thread)), spec.opTimeoutMs),
+      processClient(
+        workload,
+        stage.system.connect(nodeOf(run, thread, hooks.avoided?.())),
+        spec.opTimeoutMs,
+      ),
     node: (_process, thread) => {
       hooks.beforeEach();
-      return nodeOf(run, thread);
+      return nodeOf(run, thread, hooks.avoided?.());
     },
     preparesClients: stage.system.startClients !== undefined,
     signal: control.signal,
@@ -141,16 +157,20 @@ function runClients(
   });
 }
 
-/** Client thread i talks to server i modulo the number of servers. */
-function nodeOf({ spec, stage }: Performance, thread: number): string {
+/** Client thread i talks to server i modulo the number of servers. The clients of an avoided server are spread over the others. */
+function nodeOf({ spec, stage }: Performance, thread: number, avoided?: readonly string[]): string {
   const { servers } = rolesOf(spec, stage.system.world.nodes);
-  return servers[thread % servers.length] as string;
+  const home = servers[thread % servers.length] as string;
+  if (!avoided?.includes(home)) return home;
+  const others = servers.filter((node) => !avoided.includes(node));
+  return others[Math.floor(thread / servers.length) % others.length] ?? home;
 }
 
 /** The generator of the whole run: the workload under faults, healing, a rest if the workload asks for one, and the final operations. */
 function wholeRun(
   run: Performance,
   nemesis: Nemesis,
+  load: SteppedLoad | undefined,
   { beforeHealing, chooseCore }: Readonly<Record<'beforeHealing' | 'chooseCore', () => void>>,
 ): Generator {
   const { workload, recorder, stage } = run;
@@ -163,8 +183,9 @@ function wholeRun(
   };
   const rest = (): Generator => pause(timeline.nowNs() + (workload.restMs ?? 0) * 1e6);
   const choose = stage.chooseCore ? [lazily(() => once(timeline, chooseCore))] : [];
-  const final = lazily(() => finalOperations(run));
-  return phases(mainPhase(run, nemesis), lazily(heal), lazily(rest), ...choose, final);
+  const final = lazily(() => finalOperations(run, load?.used));
+  const main = load ? timeLimit(run.spec.time * 1000, load) : mainPhase(run, nemesis);
+  return phases(main, lazily(heal), lazily(rest), ...choose, final);
 }
 
 function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Generator {
@@ -178,8 +199,8 @@ function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Ge
   return spec.inTurn === true ? unless(nemesis.isOver, timed) : timed;
 }
 
-/** Every client retries until it is served again; then the workload's final reads cover every key. */
-function finalOperations(run: Performance): Generator {
+/** Every client retries until it is served again; then the workload's final reads cover every key. `pool`: the clients that an open loop used. */
+function finalOperations(run: Performance, pool: ClientPool | undefined): Generator {
   const { spec, workload, recorder, stage } = run;
   const { timeline } = stage;
   const history = recorder.operations;
@@ -190,15 +211,18 @@ function finalOperations(run: Performance): Generator {
   const patienceNs = (spec.recoveryTimeoutMs + startupMs) * 1e6;
   const isLost = (thread: number, isServed: boolean): boolean =>
     stage.isLost?.(nodeOf(run, thread), isServed) === true;
+  const { finalReads: reads } = workload;
+  const operations = workload.finalOperations?.(history) ?? [];
+  // The same reads by hundreds of clients would overload a slow system.
+  const isOnePerServer = pool && reads && !workload.finalFollowUp && operations.every(isReadOnly);
   const recovery = finalPhase(
-    spec.clients,
+    isOnePerServer ? Math.min(spec.clients, spec.nodes) : spec.clients,
     workload.probe,
-    workload.finalOperations?.(history) ?? [],
+    operations,
     timeline.nowNs() + patienceNs,
     isLost,
     workload.finalFollowUp?.(history),
   );
-  const { finalReads: reads } = workload;
   if (reads === undefined) return recovery;
   const sweep = (): Generator =>
     sweepKeys(
@@ -213,7 +237,7 @@ function finalOperations(run: Performance): Generator {
       },
       timeline.nowNs(),
     );
-  return phases(recovery, lazily(sweep));
+  return phases(recovery, pool ? onPool(pool, lazily(sweep)) : lazily(sweep));
 }
 
 /** Records the first liveness rule that the core violates. */

@@ -20,7 +20,7 @@ export const progressOn =
   (progress, active, leader) =>
     status.progress({
       elapsedMs: progress.timeNs / 1e6,
-      totalMs: spec.time * 1000,
+      totalMs: spec.openLoop ? undefined : spec.time * 1000,
       answered: progress.ok + progress.refused,
       fail: progress.fail - progress.refused,
       info: progress.info,

@@ -91,9 +91,9 @@ export function workloadOf({ spec }: Pick<RecordedTest, 'spec'>): Workload<unkno
 export const workloadEndNs = (history: History): number =>
   phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
 
-/** Whether the clients follow `rate`. A closed loop and scripted operations ignore it. */
-export const isPaced = ({ closedLoop, operations }: RecordedTest['spec']): boolean =>
-  closedLoop !== true && operations === undefined;
+/** Whether the clients are staggered at `rate`. A closed loop, load steps and scripted operations are not. */
+export const isPaced = ({ closedLoop, openLoop, operations }: RecordedTest['spec']): boolean =>
+  closedLoop !== true && openLoop === undefined && operations === undefined;
 
 /** The same run, to be measured with another outage threshold, if one is given. */
 export const withThreshold = (recorded: Recorded, outageThresholdMs?: number): Recorded =>

@@ -8,8 +8,9 @@
  *            100 ms   1 s   10 s
  */
 
+import { systemDash, systemShape } from '../../system-look.ts';
 import { duration } from '../../text.ts';
-import { systemColor, systemDash, systemShape } from '../system-mark.ts';
+import { systemColor } from '../system-mark.ts';
 import { roundRange } from './logarithmic.ts';
 import { figureOf, wholePercent } from './quantities.ts';
 import type { Series } from './series.ts';

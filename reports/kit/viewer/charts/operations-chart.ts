@@ -13,7 +13,8 @@ import type { OperationsFilter } from '../operations-filter.ts';
 import type { Selection } from '../selection.ts';
 import { font } from '../theme.ts';
 import { type Chart, type ChartOptions, chart, type Frame, type Hover, within } from './chart.ts';
-import { addShape, paint, shapeOf } from './shapes.ts';
+import { paint } from './paint.ts';
+import { addShape, shapeOf } from './shapes.ts';
 
 const plotHeight = 320;
 

@@ -1,14 +1,19 @@
 /** Marks for operations: the shape shows the function, and colour and fill show the outcome. */
 
-import type { OutcomeName } from '../../../run/types.ts';
-
 export const shapeNames = ['circle', 'square', 'triangle', 'diamond', 'wedge', 'bar'] as const;
 export type ShapeName = (typeof shapeNames)[number];
 
 /** The shape of the function with this index. */
 export const shapeOf = (f: number): ShapeName => shapeNames[f % shapeNames.length] ?? 'circle';
 
-type Path = Pick<CanvasRenderingContext2D, 'moveTo' | 'lineTo' | 'closePath' | 'rect' | 'arc'>;
+/** The part of a canvas that is needed. SVG files are written without a DOM. */
+interface Path {
+  moveTo(x: number, y: number): void;
+  lineTo(x: number, y: number): void;
+  closePath(): void;
+  rect(x: number, y: number, width: number, height: number): void;
+  arc(x: number, y: number, radius: number, from: number, to: number): void;
+}
 
 function polygon(path: Path, points: readonly (readonly [number, number])[]): void {
   points.forEach(([x, y], at) => {
@@ -72,25 +77,4 @@ export function shapePath(shape: ShapeName, x: number, y: number, r: number): st
     r,
   );
   return steps.join('');
-}
-
-/** Paints the path: successes are filled, other outcomes are outlined, and indeterminate ones dashed. */
-export function paint(
-  context: CanvasRenderingContext2D,
-  path: Path2D,
-  outcome: OutcomeName,
-  color: string,
-): void {
-  if (outcome === 'ok') {
-    context.fillStyle = color;
-    context.globalAlpha = 0.75;
-    context.fill(path);
-    context.globalAlpha = 1;
-    return;
-  }
-  context.strokeStyle = color;
-  context.lineWidth = 1.5;
-  context.setLineDash(outcome === 'info' ? [2.2, 1.6] : []);
-  context.stroke(path);
-  context.setLineDash([]);
 }

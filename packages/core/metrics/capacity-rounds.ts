@@ -1,0 +1,151 @@
+/** The capacities and curves of several rounds together, and which differences between systems are significant. */
+
+import {
+  type Bottleneck,
+  bracketOf,
+  capacityOf,
+  type LoadStep,
+  outcomeOfStep,
+  resolution,
+} from './capacity.ts';
+import { quantiles } from './latency.ts';
+import { significanceOf } from './significance.ts';
+import { marginOf, meanOf } from './student.ts';
+import { type ResourceFigures, resourceNames } from './usage.ts';
+
+/** Medians over the rounds of the same step of each. */
+export interface CurvePoint {
+  readonly offered: number;
+  readonly throughput: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  /** In most rounds. */
+  readonly isSustained: boolean;
+}
+
+export interface Capacity {
+  /** The highest sustained throughput, as the mean of the rounds. */
+  readonly perSecond: number;
+  /** Its 95 % confidence interval. Omitted for a single round. */
+  readonly interval?: { readonly from: number; readonly to: number };
+  /** Whether Dissent reached a limit of its own first in any round. */
+  readonly isLowerBound: boolean;
+  /** That limit, or else `system`. */
+  readonly bottleneck: Bottleneck;
+  readonly byRound: readonly number[];
+  /** The largest client pool of the rounds. */
+  readonly clients: number;
+  readonly curve: readonly CurvePoint[];
+  /** At the highest sustained rate, as medians of the rounds. */
+  readonly cost: ResourceFigures;
+}
+
+const medianOf = (values: readonly number[]): number | null =>
+  values.length === 0 ? null : quantiles(Float64Array.from(values)).p50;
+
+function pointOf(steps: readonly LoadStep[], maxP99Ms: number | undefined): CurvePoint {
+  const median = (field: 'offered' | 'throughput' | 'p50Ms' | 'p99Ms'): number =>
+    medianOf(steps.flatMap((step) => step[field] ?? [])) ?? 0;
+  const sustained = steps.filter((step) => outcomeOfStep(step, maxP99Ms) === 'sustained');
+  return {
+    offered: median('offered'),
+    throughput: median('throughput'),
+    p50Ms: median('p50Ms'),
+    p99Ms: median('p99Ms'),
+    isSustained: sustained.length > steps.length / 2,
+  };
+}
+
+/** The rising steps that most rounds have, and their highest sustained step in place of any that is close to it. */
+function curveOf(
+  rounds: readonly (readonly LoadStep[])[],
+  maxP99Ms: number | undefined,
+): CurvePoint[] {
+  const common = (steps: readonly LoadStep[]): CurvePoint[] =>
+    steps.length < rounds.length / 2 ? [] : [pointOf(steps, maxP99Ms)];
+  const rises = rounds.map((steps) =>
+    steps.filter(({ phase, responses }) => phase === 'rise' && responses > 0),
+  );
+  const length = Math.max(...rises.map((steps) => steps.length));
+  const knee = common(rounds.flatMap((steps) => bracketOf(steps, maxP99Ms).sustained ?? []));
+  return Array.from({ length }, (_, at) => common(rises.flatMap((own) => own[at] ?? [])))
+    .flat()
+    .filter((point) =>
+      knee.every(({ offered }) => Math.abs(point.offered / offered - 1) > resolution),
+    )
+    .concat(knee)
+    .sort((a, b) => a.offered - b.offered);
+}
+
+/** `rounds`: the steps of each run. Undefined if none got as far as an open-loop step. */
+export function pooledCapacity(
+  rounds: readonly (readonly LoadStep[])[],
+  maxP99Ms?: number,
+): Capacity | undefined {
+  const found = rounds.flatMap((steps) => capacityOf(steps, maxP99Ms) ?? []);
+  if (found.length === 0) return undefined;
+  const byRound = found.map((one) => one.perSecond);
+  const perSecond = meanOf(byRound);
+  // Rounds that agree exactly are still only as precise as the search.
+  const margin = Math.max(marginOf(byRound) ?? 0, resolution * perSecond);
+  const bottleneck = found.find((one) => one.bottleneck !== 'system')?.bottleneck ?? 'system';
+  const costs = rounds.flatMap((steps) => bracketOf(steps, maxP99Ms).sustained?.cost ?? []);
+  return {
+    perSecond,
+    ...(found.length > 1 && {
+      interval: { from: Math.max(0, perSecond - margin), to: perSecond + margin },
+    }),
+    isLowerBound: bottleneck !== 'system',
+    bottleneck,
+    byRound,
+    clients: Math.max(...found.map(({ clients }) => clients)),
+    curve: curveOf(rounds, maxP99Ms),
+    cost: Object.fromEntries(
+      resourceNames.map((name) => [name, medianOf(costs.flatMap((cost) => cost[name] ?? []))]),
+    ) as ResourceFigures,
+  };
+}
+
+export type CapacityDifference = { readonly systems: readonly [string, string] } & (
+  | {
+      readonly kind: 'larger-than-noise';
+      readonly better: string;
+      readonly worse: string;
+      /** Per second, with half the width of its confidence interval. */
+      readonly by: number;
+      readonly margin: number;
+    }
+  /** `margin`: the smallest difference that would have been significant. */
+  | { readonly kind: 'within-noise'; readonly margin: number }
+  | { readonly kind: 'too-few' }
+  | { readonly kind: 'not-ranked'; readonly reason: 'lower-bound' | 'invalid' }
+);
+
+/** Of each pair of systems. `level` bounds the probability of any false difference among them. */
+export function capacityDifferences(
+  capacities: Readonly<Record<string, Capacity>>,
+  invalid: readonly string[],
+  level: number,
+): CapacityDifference[] {
+  const all = Object.entries(capacities);
+  const pairs = all.flatMap((one, at) => all.slice(at + 1).map((other) => [one, other] as const));
+  return pairs.map(([[first, a], [second, b]]): CapacityDifference => {
+    const systems = [first, second] as const;
+    if (systems.some((name) => invalid.includes(name)))
+      return { systems, kind: 'not-ranked', reason: 'invalid' };
+    if (a.isLowerBound || b.isLowerBound)
+      return { systems, kind: 'not-ranked', reason: 'lower-bound' };
+    const least = resolution * Math.min(a.perSecond, b.perSecond);
+    const [tested] = significanceOf(
+      [{ runs: [a.byRound, b.byRound], rank: 'primary' }],
+      level / pairs.length,
+    );
+    if (tested === undefined || tested.critical === Infinity) return { systems, kind: 'too-few' };
+    const margin = Math.max(least, tested.critical * tested.standardError);
+    const by = Math.abs(a.perSecond - b.perSecond);
+    if (by <= least || tested.chance > level / pairs.length)
+      return { systems, kind: 'within-noise', margin };
+    const [better, worse] = a.perSecond > b.perSecond ? systems : [second, first];
+    return { systems, kind: 'larger-than-noise', better, worse, by, margin };
+  });
+}

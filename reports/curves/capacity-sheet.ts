@@ -1,0 +1,181 @@
+/** The report of `compare --capacity`. */
+
+import { outcomeOfStep, type StepOutcome } from '#packages/core/metrics/capacity';
+import type { Capacity, CurvePoint } from '#packages/core/metrics/capacity-rounds';
+import { meanOf } from '#packages/core/metrics/student';
+import { consistencyInWords } from '../compare/text.ts';
+import { duration, grouped, plural } from '../kit/text.ts';
+import { resourceCells, resourceHeads } from '../run/resource-text.ts';
+import { backlogCharts, latencyChart } from './capacity-charts.ts';
+import {
+  capacityInWords,
+  clearingInWords,
+  findingsOf,
+  hostNote,
+  rateInWords,
+  runInWords,
+  wholePercent,
+} from './capacity-text.ts';
+import { type Section, type Sheet, type Table, warningsOf } from './sheet.ts';
+import type { Capacities, CapacityComparison, FaultCapacities } from './types.ts';
+
+const quantiles = ['p50', 'p99'] as const;
+
+const curveCaption =
+  'Latency counts from the scheduled time of each request. Lines join the medians of the rounds, and small marks are single steps. Hollow marks were not sustained.';
+
+const latencyAt = (point: CurvePoint | undefined): string =>
+  point === undefined
+    ? '–'
+    : `${duration(point.p50Ms)}, ${duration(point.p99Ms)} at ${rateInWords(point.throughput)}`;
+
+/** `baseline`: the fault-free capacities, if these are not. */
+function capacityTable({ capacity }: Capacities, baseline?: Capacities): Table {
+  // The ratio of two lower bounds bounds nothing.
+  const relative = (own: Capacity, healthy: Capacity | undefined): string =>
+    !healthy?.perSecond || healthy.isLowerBound || own.isLowerBound
+      ? ''
+      : ` (${wholePercent(own.perSecond / healthy.perSecond)} of fault-free)`;
+  return {
+    heads: [
+      'system',
+      'capacity',
+      'limited by',
+      'clients',
+      'p50, p99 at light load',
+      'p50, p99 at high load',
+    ],
+    rows: Object.entries(capacity).map(([system, own]) => [
+      system,
+      capacityInWords(own) + relative(own, baseline?.capacity[system]),
+      own.bottleneck,
+      grouped(own.clients),
+      latencyAt(own.curve[0]),
+      latencyAt(own.curve.findLast(({ isSustained }) => isSustained)),
+    ]),
+  };
+}
+
+function costSections({ capacity }: Capacities): Section[] {
+  const rows = Object.entries(capacity)
+    .filter(([, { cost }]) => Object.values(cost).some(Boolean))
+    .map(([system, { cost }]) => [system, ...resourceCells(cost)]);
+  const table = { heads: ['system', ...resourceHeads], rows };
+  return rows.length === 0
+    ? []
+    : [{ title: 'Cost of all nodes at capacity', findings: [], charts: [], table }];
+}
+
+function faultSections(result: CapacityComparison, fault: FaultCapacities, at: number): Section[] {
+  const mean = (values: readonly number[]): string =>
+    values.length === 0 ? '–' : grouped(meanOf(values));
+  return [
+    {
+      title: `While ${fault.title}`,
+      findings: Object.keys(fault.capacity).length === 0 ? ['Not measured.'] : findingsOf(fault),
+      charts: quantiles.map((quantile) => latencyChart(result, quantile, at)),
+      caption: 'Faint lines are the fault-free curves. Clients avoid the targets of the fault.',
+      table: capacityTable(fault, result),
+    },
+    {
+      title: `After ${fault.title} for ${duration(fault.entry.for)}, at ${wholePercent(fault.load)} of the measured capacity`,
+      findings: [],
+      charts: backlogCharts(result, at),
+      caption:
+        'One line per round. Requests keep arriving during the fault; those that fail are not sent again.',
+      table: {
+        heads: ['system', 'backlog', 'peak', 'failed requests'],
+        rows: Object.entries(fault.backlog).map(([system, rounds]) => [
+          system,
+          clearingInWords(rounds),
+          mean(rounds.map(({ peak }) => peak)),
+          mean(rounds.map(({ errors }) => errors)),
+        ]),
+      },
+    },
+  ];
+}
+
+const outcomes: Readonly<Record<StepOutcome, string>> = {
+  sustained: 'sustained',
+  errors: 'requests failed',
+  backlog: 'backlog grew',
+  latency: 'objective missed',
+};
+
+function detailSections(result: CapacityComparison): Section[] {
+  const runs = result.runs.map((run) => ({ ...run, ...runInWords(run, result) }));
+  const busy = (fraction: number | null | undefined): string =>
+    typeof fraction === 'number' ? wholePercent(fraction) : '–';
+  const runTable = {
+    heads: ['run', 'verdict', 'result'],
+    rows: runs.map((run) => [run.name, [run.verdict, ...run.reasons].join('; '), run.result]),
+    folders: runs.map(({ folder }) => folder),
+  };
+  const stepTable = {
+    heads: [
+      'run',
+      'offered',
+      'clients',
+      'throughput',
+      'p50',
+      'p99',
+      'errors',
+      'outcome',
+      'p99 lag',
+      'harness busy',
+      'proxies busy',
+    ],
+    rows: runs.flatMap(({ name, steps }) =>
+      steps.map((step, at) => [
+        at === 0 ? name : '',
+        step.offered === undefined ? step.phase : rateInWords(step.offered),
+        grouped(step.clients),
+        rateInWords(step.throughput),
+        duration(step.p50Ms),
+        duration(step.p99Ms),
+        grouped(step.errors),
+        step.offered === undefined ? '' : outcomes[outcomeOfStep(step, result.maxP99Ms)],
+        duration(step.offered === undefined ? null : step.lagP99Ms),
+        busy(step.harness?.eventLoopUtilization),
+        busy(step.harness?.proxyUtilization),
+      ]),
+    ),
+  };
+  const detail = { findings: [], charts: [], isDetail: true };
+  return [
+    { ...detail, title: 'Every run, with its own report', table: runTable },
+    { ...detail, title: 'Every load step', table: stepTable },
+  ];
+}
+
+export function capacitySheet(result: CapacityComparison): Sheet {
+  const { systems, capacity, maxP99Ms, world } = result;
+  const objective = maxP99Ms === undefined ? '' : ` with p99 within ${duration(maxP99Ms)}`;
+  const each = systems.map((system) => `${system} ${capacityInWords(capacity[system])}`);
+  return {
+    valid: result.valid,
+    setup: `${plural(result.rounds, 'round')} of the ${result.workload} workload on ${plural(result.nodes, 'node')}, seed ${result.seed}`,
+    headline: `${world === 'sim' ? 'Simulated capacity' : 'Capacity'}${objective}: ${each.join(', ')}`,
+    warnings: warningsOf(result),
+    findings: [consistencyInWords(result), ...findingsOf(result)],
+    sections: [
+      {
+        title: 'Without faults',
+        findings: [],
+        charts: quantiles.map((quantile) => latencyChart(result, quantile)),
+        caption: curveCaption,
+        table: capacityTable(result),
+      },
+      ...costSections(result),
+      ...result.faults.flatMap((fault, at) => faultSections(result, fault, at)),
+      ...detailSections(result),
+    ],
+    notes: [
+      'Capacity is the highest throughput without a growing backlog: the mean of the rounds ± half its 95 % confidence interval.',
+      ...result.environment,
+      ...hostNote(result),
+    ],
+    command: result.command,
+  };
+}

@@ -1,0 +1,121 @@
+/** Capacities, their differences and their limits in words. */
+
+import { type Clearing, clearingOf } from '#packages/core/metrics/backlog';
+import {
+  type Bottleneck,
+  bracketOf,
+  capacityOf,
+  overheadOf,
+  saturated,
+} from '#packages/core/metrics/capacity';
+import type { Capacity, CapacityDifference } from '#packages/core/metrics/capacity-rounds';
+import { fewestRounds } from '#packages/core/metrics/significance';
+import { meanOf } from '#packages/core/metrics/student';
+import { duration, listed, plural } from '../kit/text.ts';
+import { numberText } from './scale.ts';
+import type { Capacities, CapacityComparison, CapacityRun } from './types.ts';
+
+const rounded = (value: number): string => numberText(Number(value.toPrecision(3)));
+
+export const rateInWords = (perSecond: number): string => `${rounded(perSecond)}/s`;
+
+export const wholePercent = (fraction: number): string => `${Math.round(100 * fraction)} %`;
+
+/** `4 120 ± 310/s`, `at least 9 800/s` */
+export function capacityInWords(
+  capacity: Pick<Capacity, 'perSecond' | 'interval' | 'bottleneck'> | undefined,
+): string {
+  if (capacity === undefined) return 'not measured';
+  const { perSecond, interval, bottleneck } = capacity;
+  if (bottleneck !== 'system') return `at least ${rateInWords(perSecond)}`;
+  if (interval === undefined || perSecond === 0) return rateInWords(perSecond);
+  return `${rounded(perSecond)} ± ${rateInWords(Number((interval.to - perSecond).toPrecision(2)))}`;
+}
+
+export function differenceInWords(difference: CapacityDifference): string {
+  const both = listed(difference.systems);
+  switch (difference.kind) {
+    case 'larger-than-noise': {
+      const { better, worse, by, margin } = difference;
+      return `${better} sustains ${rateInWords(by)} more than ${worse} (${rounded(Math.max(0, by - margin))} to ${rateInWords(by + margin)}).`;
+    }
+    case 'within-noise':
+      return `No significant difference between ${both} (margin ${rateInWords(difference.margin)}).`;
+    case 'too-few':
+      return `${both} are not ranked: a significance test needs ${fewestRounds} rounds.`;
+    case 'not-ranked':
+      return `${both} are not ranked: ${difference.reason === 'invalid' ? 'a run is invalid' : 'a capacity is only a lower bound'}.`;
+  }
+}
+
+const limits: Readonly<Record<Exclude<Bottleneck, 'system'>, string>> = {
+  clients: 'all clients were busy before the system saturated; try more --clients',
+  harness: "Dissent's load generator saturated first",
+  proxies: 'the proxies saturated first',
+  search: 'the search ended before the system saturated',
+};
+
+export function findingsOf({ capacity, differences }: Capacities): string[] {
+  const caveats = Object.entries(capacity).flatMap(([system, { bottleneck, perSecond }]) => {
+    if (bottleneck !== 'system') return { system, why: limits[bottleneck] };
+    return perSecond === 0
+      ? { system, why: "no rate was sustained; the report's load steps say why" }
+      : [];
+  });
+  return [
+    ...differences.map(differenceInWords),
+    ...[...Map.groupBy(caveats, ({ why }) => why)].map(
+      ([why, all]) => `${listed(all.map(({ system }) => system))}: ${why}.`,
+    ),
+  ];
+}
+
+/** On a saturated host, the nodes would have had the CPU time that Dissent took. */
+export function hostNote({ runs, maxP99Ms }: CapacityComparison): string[] {
+  const loads = runs.flatMap(({ steps }) => bracketOf(steps, maxP99Ms).failed?.harness ?? []);
+  const full = loads.filter(({ hostUtilization }) => hostUtilization >= saturated);
+  if (full[0] === undefined) return [];
+  const share = wholePercent(meanOf(full.map(overheadOf)));
+  return [
+    `The host's ${plural(full[0].cores, 'core')} saturated in ${full.length} of ${plural(loads.length, 'search', 'searches')}, and Dissent used ${share} of that CPU time. Nodes with cores of their own may sustain more.`,
+  ];
+}
+
+/** Of one or several rounds: `cleared in 7.9 s (7.6 s to 8.3 s)`. */
+export function clearingInWords(rounds: readonly Clearing[]): string {
+  const parts = [...Map.groupBy(rounds, ({ outcome }) => outcome)].map(([outcome, own]) => {
+    const times = own.map(({ ms }) => ms);
+    const [mean, least, most] = [meanOf(times), Math.min(...times), Math.max(...times)].map(
+      duration,
+    );
+    const range = least === most ? '' : ` (${least} to ${most})`;
+    const words = {
+      cleared: Math.max(...times) === 0 ? 'none left at the healing' : `cleared in ${mean}${range}`,
+      draining: `still draining after ${mean}`,
+      never: `never cleared: no recovery in ${mean}`,
+      overloaded: 'inconclusive: overloaded before the fault',
+    }[outcome];
+    return own.length === rounds.length
+      ? words
+      : `${words} in ${own.length} of ${rounds.length} rounds`;
+  });
+  return parts.join('; ') || 'not measured';
+}
+
+export function runInWords(
+  { system, round, kind, fault, steps, backlog }: CapacityRun,
+  {
+    faults,
+    maxP99Ms,
+  }: { readonly faults: readonly { readonly title: string }[]; readonly maxP99Ms?: number },
+): { readonly name: string; readonly result: string } {
+  const condition =
+    fault === undefined ? '' : ` ${kind === 'search' ? 'while' : 'after'} ${faults[fault]?.title}`;
+  return {
+    name: `round ${round} of ${system}${condition}`,
+    result:
+      backlog === undefined
+        ? capacityInWords(capacityOf(steps, maxP99Ms))
+        : `backlog ${clearingInWords([clearingOf(backlog)])}`,
+  };
+}

@@ -1,0 +1,180 @@
+/** The metrics of a comparison of either form as one flat list, for CSV and for the charts of `--vary`. */
+
+import type { Capacity } from '#packages/core/metrics/capacity-rounds';
+import { wholeRun } from '#packages/core/metrics/episodes';
+import { type MetricWords, metricWords } from '#packages/core/metrics/metric-words';
+import { marginOf, meanOf } from '#packages/core/metrics/student';
+import { resourceNames } from '#packages/core/metrics/usage';
+import {
+  costRows,
+  estimateInWords,
+  isBetter,
+  latencyRows,
+  mainRows,
+  metricName,
+} from '../compare/text.ts';
+import type { Overview } from '../compare/types.ts';
+import { byteSize, duration } from '../kit/text.ts';
+import { resourceHeads } from '../run/resource-text.ts';
+import { capacityInWords, clearingInWords } from './capacity-text.ts';
+import type { Capacities, CapacityComparison, FaultCapacities } from './types.ts';
+
+export interface Estimate {
+  readonly value: number;
+  /** Half the width of its 95 % confidence interval. */
+  readonly margin?: number | undefined;
+  readonly isLowerBound?: boolean | undefined;
+  /** Significantly. */
+  readonly isBest?: boolean;
+  readonly text: string;
+}
+
+export interface Metric {
+  /** As in the JSON. */
+  readonly id: string;
+  /** Empty for a whole run, or one without faults. */
+  readonly fault: string;
+  readonly title: string;
+  readonly unit: MetricWords['unit'];
+  /** The others are only in the CSV. */
+  readonly isCharted: boolean;
+  /** In the order of the systems. */
+  readonly estimates: readonly (Estimate | undefined)[];
+}
+
+function atOneRate({ systems, table }: Overview): Metric[] {
+  const main = mainRows(table);
+  const whole = main.filter(({ fault }) => fault === wholeRun);
+  const hasDowntime =
+    main.length > whole.length ||
+    whole.some(({ values }) => Object.values(values).some((one) => one?.max));
+  const charted = [
+    ...whole.flatMap((row) => latencyRows(table, row)).filter((row) => row !== undefined),
+    ...costRows(table),
+    ...main,
+  ];
+  return [...new Set([...charted, ...table])].map((row) => {
+    const fault = row.fault === wholeRun ? '' : row.title;
+    const isUnlike = row.verdict.kind === 'unlike-hits' && !charted.includes(row);
+    return {
+      id: row.metric,
+      fault: isUnlike ? `${row.title} (different roles were hit)` : fault,
+      title: `${metricName(row)}${fault && ` when ${fault}`}`,
+      unit: metricWords[row.metric].unit,
+      isCharted: charted.includes(row) && (hasDowntime || !main.includes(row)),
+      estimates: systems.map((system) => {
+        const { mean, margin, isLowerBound } = row.values[system] ?? {};
+        if (mean === undefined) return undefined;
+        return {
+          value: mean,
+          margin,
+          isLowerBound,
+          isBest: isBetter(row, system),
+          text: estimateInWords(row, system),
+        };
+      }),
+    };
+  });
+}
+
+function capacityMetric(
+  systems: readonly string[],
+  { capacity, differences }: Capacities,
+  fault: string,
+): Metric {
+  const estimates = systems.map((system) => {
+    const own = capacity[system];
+    const wins = differences.filter(
+      (one) => one.kind === 'larger-than-noise' && one.better === system,
+    );
+    return (
+      own && {
+        value: own.perSecond,
+        margin: own.interval && own.interval.to - own.perSecond,
+        isLowerBound: own.isLowerBound,
+        isBest: wins.length > 0 && wins.length === systems.length - 1,
+        text: capacityInWords(own),
+      }
+    );
+  });
+  return {
+    id: 'capacity',
+    fault,
+    title: `capacity${fault && ` while ${fault}`}`,
+    unit: 'rate',
+    isCharted: true,
+    estimates,
+  };
+}
+
+function clearingMetric(systems: readonly string[], { title, backlog }: FaultCapacities): Metric {
+  const estimates = systems.map((system) => {
+    const all = backlog[system] ?? [];
+    const rounds = all.filter(({ outcome }) => outcome !== 'overloaded');
+    const times = rounds.map(({ ms }) => ms);
+    if (times.length === 0) return undefined;
+    const isLowerBound = rounds.some(({ outcome }) => outcome !== 'cleared');
+    return {
+      value: meanOf(times),
+      margin: marginOf(times),
+      isLowerBound,
+      text: clearingInWords(all),
+    };
+  });
+  return {
+    id: 'backlogMs',
+    fault: title,
+    title: `time to clear the backlog after ${title}`,
+    unit: 'ms',
+    isCharted: true,
+    estimates,
+  };
+}
+
+function atCapacity(result: CapacityComparison): Metric[] {
+  const { systems, capacity, faults } = result;
+  const plain = (
+    id: string,
+    title: string,
+    of: (own: Capacity) => number | null | undefined,
+  ): Metric => {
+    const [unit, words] = id.includes('Ms')
+      ? (['ms', duration] as const)
+      : (['bytes', byteSize] as const);
+    const estimates = systems.map((system) => {
+      const value = capacity[system] && of(capacity[system]);
+      return typeof value === 'number' ? { value, text: words(value) } : undefined;
+    });
+    return {
+      id,
+      fault: '',
+      title,
+      unit,
+      isCharted: estimates.some((one) => one?.value),
+      estimates,
+    };
+  };
+  return [
+    capacityMetric(systems, result, ''),
+    plain('p50Ms', 'p50 latency at light load', ({ curve }) => curve[0]?.p50Ms),
+    plain('p99Ms', 'p99 latency at light load', ({ curve }) => curve[0]?.p99Ms),
+    ...faults.flatMap((fault) => [
+      capacityMetric(systems, fault, fault.title),
+      clearingMetric(systems, fault),
+    ]),
+    ...resourceNames.map((name, at) =>
+      plain(name, `${resourceHeads[at]} at capacity`, ({ cost }) => cost[name]),
+    ),
+  ];
+}
+
+export const metricsOf = (result: CapacityComparison | Overview): Metric[] =>
+  'table' in result ? atOneRate(result) : atCapacity(result);
+
+export const unitNames: Readonly<Record<Metric['unit'], string>> = {
+  ms: 'ms',
+  share: 'fraction',
+  count: 'count',
+  bytes: 'bytes',
+  rate: 'operations/s',
+};

@@ -1,0 +1,64 @@
+/** The axes of a chart: their ranges, ticks and labels. */
+
+import { multiples, niceStep } from 'porcupine-ts/ticks';
+import { grouped, shorten, significant } from '../kit/text.ts';
+import { roundRange } from '../kit/viewer/charts/logarithmic.ts';
+
+export interface Axis {
+  /** With its unit. */
+  readonly label: string;
+  readonly isLogarithmic?: boolean;
+  /** The labels of evenly spaced values, which are then indices. */
+  readonly categories?: readonly string[];
+}
+
+export interface Scale {
+  /** The position of a value, px. */
+  readonly at: (value: number) => number;
+  readonly ticks: readonly { readonly value: number; readonly text: string }[];
+}
+
+export const numberText = (value: number): string =>
+  value < 1000 ? significant(value) : grouped(value);
+
+const ticksAt = (values: readonly number[]): Scale['ticks'] =>
+  values.map((value) => ({ value, text: numberText(value) }));
+
+/** A scale that contains all values. A linear one contains 0 too. */
+export function scaleOf(
+  { categories, isLogarithmic }: Axis,
+  values: readonly number[],
+  fromPx: number,
+  toPx: number,
+): Scale {
+  const between = (low: number, high: number) => (value: number) =>
+    fromPx + ((toPx - fromPx) * (value - low)) / (high - low);
+  if (categories !== undefined) {
+    const every = Math.ceil(categories.length / 8);
+    const room = Math.floor((every * (toPx - fromPx)) / categories.length / 7);
+    const ticks = categories.map((text, value) => ({
+      value,
+      text: value % every === 0 ? shorten(text, room) : '',
+    }));
+    return { at: between(-0.5, categories.length - 0.5), ticks };
+  }
+  const positive = values.filter((value) => value > 0);
+  if (isLogarithmic && positive.length > 0) {
+    const [low, high] = roundRange(positive);
+    const at = between(Math.log10(low), Math.log10(high));
+    const digits = high / low > 1000 ? [1] : [1, 2, 5];
+    const round = multiples(Math.floor(Math.log10(low)), Math.log10(high), 1).flatMap((power) =>
+      digits.map((digit) => digit * 10 ** power),
+    );
+    return {
+      at: (value) => at(Math.log10(Math.max(low, value))),
+      ticks: ticksAt(round.filter((value) => value >= low && value <= high)),
+    };
+  }
+  const low = values.reduce((a, b) => Math.min(a, b), 0);
+  const high = 1.06 * values.reduce((a, b) => Math.max(a, b), 0) || 1;
+  return {
+    at: between(low, high),
+    ticks: ticksAt(multiples(low, high, niceStep((high - low) / 7))),
+  };
+}

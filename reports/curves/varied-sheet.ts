@@ -1,0 +1,134 @@
+/** The report of `compare --vary`: one chart per metric. */
+
+import { capital, consistencyInWords, intervalNote } from '../compare/text.ts';
+import { listed, plural } from '../kit/text.ts';
+import { findingsOf, hostNote } from './capacity-text.ts';
+import type { Chart } from './chart.ts';
+import { type Metric, metricsOf, unitNames } from './metrics.ts';
+import { type Sheet, type Table, warningsOf } from './sheet.ts';
+import type { VariedComparison, VariedPoint } from './types.ts';
+
+/** One metric at each value of the dimension at which it was measured. */
+type Across = readonly (Metric & { readonly at: number })[];
+
+/** Large byte counts would not fit on an axis. */
+function unitOf(across: Across): readonly [name: string, size: number] {
+  const unit = across[0]?.unit ?? 'count';
+  const most = Math.max(
+    ...across.flatMap(({ estimates }) => estimates.map((one) => one?.value ?? 0)),
+  );
+  if (unit !== 'bytes' || most < 1e4) return [unitNames[unit], 1];
+  return most < 1e7 ? ['kB', 1e3] : ['MB', 1e6];
+}
+
+function chartOf({ vary, systems }: VariedComparison, title: string, across: Across): Chart {
+  const [unit, size] = unitOf(across);
+  return {
+    name: title
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-')
+      .slice(0, 150),
+    title: /^p\d/.test(title) ? title : capital(title),
+    x: { label: vary.name, categories: vary.values.map(String) },
+    y: { label: unit },
+    legend: systems,
+    series: systems.map((name, system) => ({
+      system,
+      look: vary.values.every((value) => typeof value === 'number') ? 'curve' : 'marks',
+      points: across.flatMap(({ at, estimates }) => {
+        const one = estimates[system];
+        if (one === undefined) return [];
+        const tooltip = `${name}, ${vary.name}=${vary.values[at]}: ${one.text}`;
+        return {
+          x: at,
+          y: one.value / size,
+          margin: (one.margin ?? 0) / size,
+          isHollow: one.isLowerBound,
+          tooltip,
+        };
+      }),
+    })),
+  };
+}
+
+const tableOf = (
+  { vary, points, systems }: VariedComparison,
+  metrics: readonly [string, Across][],
+): Table => ({
+  heads: ['metric', 'system', ...points.map(({ value }) => `${vary.name}=${value}`)],
+  rows: metrics.flatMap(([title, across]) =>
+    systems.map((name, system) => [
+      system === 0 ? title : '',
+      name,
+      ...points.map((_, point) => {
+        const one = across.find(({ at }) => at === point)?.estimates[system];
+        return one === undefined ? '–' : `${one.text}${one.isBest ? ' *' : ''}`;
+      }),
+    ]),
+  ),
+});
+
+const findingsAt = ({ result }: VariedPoint): string[] =>
+  'table' in result ? [result.unequalMix ?? []].flat() : findingsOf(result);
+
+const notesAt = ({ result }: VariedPoint): readonly string[] =>
+  'table' in result ? [`${capital(result.network)}.`] : result.environment;
+
+export function variedSheet(varied: VariedComparison): Sheet {
+  const { vary, systems, points } = varied;
+  const all = points.flatMap(({ result }, at) =>
+    metricsOf(result).map((metric) => ({ ...metric, at })),
+  );
+  const metrics = [...Map.groupBy(all, ({ id, fault }) => `${id} ${fault}`).values()]
+    .filter((across) => across.some(({ isCharted }) => isCharted))
+    .map((across): [string, Across] => [across[0]?.title ?? '', across]);
+  const verdicts = Object.fromEntries(
+    systems.map((name, at) => [
+      name,
+      points.flatMap(({ result }) => result.verdicts[result.systems[at] ?? ''] ?? []),
+    ]),
+  );
+  const nameOf = ({ value }: VariedPoint): string => `${vary.name}=${value}`;
+  const searches = points.flatMap(({ result }) => ('table' in result ? [] : result));
+  return {
+    valid: varied.valid,
+    setup: `${plural(varied.rounds, 'round')} for each value, seed ${varied.seed}`,
+    headline: `${listed(systems)} by ${vary.name}`,
+    warnings: warningsOf(varied),
+    findings: [
+      consistencyInWords({ verdicts }),
+      ...[...Map.groupBy(points, (point) => findingsAt(point).join(' '))].flatMap(([text, same]) =>
+        text === '' ? [] : `${vary.name}=${same.map(({ value }) => value).join(',')}: ${text}`,
+      ),
+    ],
+    sections: [
+      {
+        title: 'Metrics',
+        findings: [],
+        charts: metrics.map(([title, across]) => chartOf(varied, title, across)),
+        caption:
+          'Bars are 95 % confidence intervals, and hollow marks are lower bounds. The values are evenly spaced.',
+        table: tableOf(varied, metrics),
+      },
+      {
+        title: 'The report for each value',
+        findings: [],
+        charts: [],
+        isDetail: true,
+        table: {
+          heads: ['comparison', 'verdict'],
+          rows: points.map((point) => [nameOf(point), consistencyInWords(point.result)]),
+          folders: points.map(({ folder }) => folder),
+        },
+      },
+    ],
+    notes: [
+      `${intervalNote}${systems.length > 1 ? ' * Significantly better; each value is tested by itself.' : ''}`,
+      ...new Set(points.flatMap(notesAt)),
+      ...(searches[0]
+        ? hostNote({ ...searches[0], runs: searches.flatMap(({ runs }) => runs) })
+        : []),
+    ],
+    command: varied.command,
+  };
+}

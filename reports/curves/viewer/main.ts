@@ -1,0 +1,92 @@
+/** Entry point of the reports of `compare --capacity` and `compare --vary`. */
+
+import { plain } from '../../kit/text.ts';
+import { below } from '../../kit/viewer/below.ts';
+import { copyable } from '../../kit/viewer/copyable.ts';
+import { h, s, table } from '../../kit/viewer/dom.ts';
+import { loadJson } from '../../kit/viewer/load.ts';
+import { showPage } from '../../kit/viewer/show-page.ts';
+import { type Chart, chartFile, chartTree, type SvgNode } from '../chart.ts';
+import type { Section, Sheet, SheetPage, Table } from '../sheet.ts';
+
+const drawn = ({ tag, attributes, children }: SvgNode): SVGElement =>
+  s(
+    tag,
+    attributes,
+    ...children.map((child) => (typeof child === 'string' ? child : drawn(child))),
+  );
+
+/** The file is part of the link, so that the page works without its folder. */
+const download = (label: string, name: string, type: string, content: string): HTMLElement =>
+  h(
+    'a',
+    { class: 'save', download: name, href: URL.createObjectURL(new Blob([content], { type })) },
+    label,
+  );
+
+const figure = (chart: Chart): HTMLElement =>
+  h(
+    'figure',
+    {},
+    drawn(chartTree(chart)),
+    download('Save as SVG', `${chart.name}.svg`, 'image/svg+xml', chartFile(chart)),
+  );
+
+const paragraphs = (kind: string, texts: readonly string[]): HTMLElement[] =>
+  texts.map((text) => h('p', { class: kind }, plain(text)));
+
+const tableOf = (title: string, { heads, rows, folders }: Table): HTMLElement =>
+  table(
+    title,
+    heads.map((head) => ({ head: plain(head) })),
+    rows.map((row, at) => {
+      const [first = '', ...rest] = row.map(plain);
+      const link = folders && h('a', { href: below(`${folders[at]}/report.html`) }, first);
+      return { cells: [link ?? first, ...rest] };
+    }),
+  );
+
+function sectionOf(section: Section): HTMLElement {
+  const { findings, charts, caption, isDetail } = section;
+  const title = plain(section.title);
+  const content = [
+    ...paragraphs('finding', findings),
+    ...(charts.length === 0
+      ? []
+      : [
+          h('div', { class: 'curves' }, ...charts.map(figure)),
+          ...paragraphs('note', [caption ?? '']),
+        ]),
+    section.table === undefined ? null : tableOf(title, section.table),
+  ];
+  return isDetail
+    ? h('details', { class: 'more' }, h('summary', {}, title), ...content)
+    : h('section', {}, h('h2', {}, title), ...content);
+}
+
+function header({ valid, setup, headline, warnings, findings, notes }: Sheet): HTMLElement {
+  const tone = { true: 'compared', false: 'violation', unknown: 'unknown' }[`${valid}` as const];
+  const lines = [
+    ...paragraphs('alarm', warnings),
+    ...paragraphs('finding', findings),
+    ...paragraphs('note', [notes.join(' ')]),
+  ];
+  return h(
+    'header',
+    {},
+    h('p', { class: 'brand' }, h('b', {}, 'Dissent'), ` ${plain(setup)}`),
+    h('div', { class: `verdict ${tone}` }, h('div', {}, h('h1', {}, plain(headline)), ...lines)),
+  );
+}
+
+showPage(async (main) => {
+  const { sheet, csv } = await loadJson<SheetPage>();
+  main.replaceChildren(
+    header(sheet),
+    ...sheet.sections.map(sectionOf),
+    h('p', { class: 'note' }, download('Save the results as CSV', 'results.csv', 'text/csv', csv)),
+    ...(sheet.command === undefined
+      ? []
+      : [h('p', { class: 'note' }, 'Run it again: ', copyable(sheet.command))]),
+  );
+}, 'The same results are in results.json beside it.');

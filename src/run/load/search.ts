@@ -1,0 +1,98 @@
+/**
+ * The search for a system's capacity, as a coroutine that yields the next load step and receives its measurements.
+ *
+ *     warm-up   a few clients, until the cluster serves
+ *     probe     closed loops with twice the clients each, until throughput levels off
+ *     rise      open loops at fractions of that throughput, and beyond it until one is not sustained
+ *     refine    bisection between the highest sustained rate and the next
+ *
+ * The probes size the client pool: too few clients would limit a fast system, and too many would time out in the queue of a slow one.
+ */
+
+import {
+  bracketOf,
+  hasErrors,
+  hasPlateaued,
+  type LoadStep,
+  resolution,
+} from '#packages/core/metrics/capacity';
+import type { StepPlan } from './step.ts';
+
+export type Steps<Result = void> = Generator<StepPlan, Result, LoadStep>;
+
+export interface SearchOptions {
+  readonly stepMs: number;
+  readonly maxClients: number;
+  readonly opTimeoutMs: number;
+  readonly maxP99Ms?: number | undefined;
+  /** The warm-up lasts until this holds. */
+  readonly isReady: () => boolean;
+}
+
+const fractions = [0.1, 0.3, 0.5, 0.7, 0.85, 1, 1.15];
+
+const limits = { warmUps: 5, extraRises: 8, refinements: 5 } as const;
+
+export function* searchSteps(options: SearchOptions): Steps {
+  const { stepMs, maxP99Ms } = options;
+  const sizes = poolSizes(options.maxClients);
+  yield* warmUp(sizes[0] ?? 1, options);
+  const { clients, peak, serviceMs } = yield* probe(sizes, options);
+  // A slow or distant system needs longer steps for a backlog to show.
+  const neededMs = peak === 0 ? 0 : Math.max((100 * 1000) / peak, 10 * serviceMs);
+  const ms = Math.min(Math.max(stepMs, neededMs), 10 * stepMs);
+  if (peak === 0) {
+    yield { phase: 'rise', clients, ms, offered: (clients * 1000) / ms };
+    return;
+  }
+  const steps: LoadStep[] = [];
+  for (const fraction of fractions) {
+    steps.push(yield { phase: 'rise', clients, ms, offered: fraction * peak });
+  }
+  for (let i = 0; i < limits.extraRises; i += 1) {
+    const { sustained, failed } = bracketOf(steps, maxP99Ms);
+    if (failed !== undefined) break;
+    steps.push(yield { phase: 'rise', clients, ms, offered: 1.2 * (sustained?.offered ?? peak) });
+  }
+  for (let i = 0; i < limits.refinements; i += 1) {
+    const { sustained, failed } = bracketOf(steps, maxP99Ms);
+    const [low, high] = [sustained?.offered ?? 0, failed?.offered ?? 0];
+    const offered = (low + high) / 2;
+    // A handful of requests could meet an objective by chance.
+    if (high <= (1 + resolution) * low || offered * ms < 10 * 1000) break;
+    steps.push(yield { phase: 'refine', clients, ms, offered });
+  }
+}
+
+/** Ascending by factors of two, from about 8. A small maximum still gets three sizes. */
+function poolSizes(maxClients: number): number[] {
+  const sizes = [maxClients];
+  for (let size = maxClients >> 1; size >= (sizes.length < 3 ? 1 : 8); size >>= 1) {
+    sizes.unshift(size);
+  }
+  return sizes;
+}
+
+function* warmUp(clients: number, { stepMs: ms, isReady }: SearchOptions): Steps {
+  while (!isReady()) yield { phase: 'warm-up', clients, ms };
+  for (let i = 0; i < limits.warmUps; i += 1) {
+    if (!hasErrors(yield { phase: 'warm-up', clients, ms })) return;
+  }
+}
+
+function* probe(
+  sizes: readonly number[],
+  { stepMs, opTimeoutMs }: SearchOptions,
+): Steps<{ clients: number; peak: number; serviceMs: number }> {
+  const probes: LoadStep[] = [];
+  for (const clients of sizes) {
+    const step = yield { phase: 'probe', clients, ms: stepMs / 2 };
+    probes.push(step);
+    if (hasErrors(step) || hasPlateaued(probes) || step.serviceMs > opTimeoutMs / 4) break;
+  }
+  const peak = Math.max(...probes.map(({ throughput }) => throughput));
+  // Some systems lose throughput under too many clients.
+  const good = probes.filter(({ throughput }) => throughput >= 0.8 * peak);
+  const { clients = 1 } = good.findLast((step) => !hasErrors(step)) ?? good[0] ?? {};
+  return { clients, peak, serviceMs: Math.min(...probes.map(({ serviceMs }) => serviceMs)) };
+}

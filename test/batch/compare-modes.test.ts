@@ -1,0 +1,141 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { BadInput } from '#packages/core/errors';
+import { csvOf } from '#reports/curves/csv';
+import { planCapacity } from '#src/batch/compare/capacity/plan';
+import { compareAny, concludeAny, summaryOf } from '#src/batch/compare/modes';
+import { parseDimension } from '#src/batch/compare/vary/dimension';
+import { planAcross } from '#src/batch/compare/vary/vary';
+import { storeEntries } from '#src/store/entries';
+
+describe('compare --capacity and --vary', () => {
+  let store = '';
+  beforeEach(() => {
+    store = mkdtempSync(join(tmpdir(), 'dissent-modes-'));
+  });
+  afterEach(() => rmSync(store, { recursive: true }));
+
+  const both = { systems: ['raft', 'paxos'], rounds: 1, seed: 1 };
+  const sim = { network: { clientLatencyMs: { min: 20, mean: 20 } } };
+  const small = { ...both, world: 'sim', sim, capacity: true, nodes: 3, clients: 3, time: 0.1 };
+
+  /** Options that interrupt at the first progress line with this text. */
+  function stoppingAt(text) {
+    const stop = new AbortController();
+    return {
+      store,
+      signal: stop.signal,
+      words: { write: (line) => line.includes(text) && stop.abort() },
+    };
+  }
+
+  it('resumes a search, names no winner among lower bounds, and says what is simulated', async () => {
+    const { folder, exitCode, result: partial } = await compareAny(small, stoppingAt('run 1 of 2'));
+    assert.deepEqual(
+      [exitCode, partial.valid, Object.keys(partial.capacity)],
+      [2, 'unknown', ['raft']],
+    );
+    const { result } = await compareAny(small, { store, folder });
+    assert.equal(result.runs[0].folder, partial.runs[0].folder);
+    assert.deepEqual(result.verdicts, { raft: ['linearizable'], paxos: ['linearizable'] });
+    assert.match(
+      summaryOf(result),
+      /raft at least \d.*not ranked.*more --clients.*does not model CPU time/s,
+    );
+    assert.deepEqual((await concludeAny(folder, { checks: false })).result, result);
+    const [{ kind, verdict, system }] = storeEntries(store);
+    assert.deepEqual([kind, verdict, system], ['comparison', 'valid', 'raft, paxos']);
+  });
+
+  it('fails if the history of a search is invalid', async () => {
+    const { result, exitCode, folder } = await compareAny(
+      { ...small, systems: ['raft'], check: 'exit 1' },
+      { store },
+    );
+    assert.deepEqual([exitCode, result.valid], [1, false]);
+    assert.match(readFileSync(join(folder, 'junit.xml'), 'utf8'), /failures="1"/);
+  });
+
+  it('keeps clients away from a killed node, and measures the backlog of a failover', async () => {
+    const { result } = await compareAny(
+      { ...small, systems: ['raft'], nemesis: ['kill:leader'] },
+      { store },
+    );
+    const [{ title, capacity, backlog }] = result.faults;
+    assert.deepEqual([result.valid, title], [true, 'the leader is killed']);
+    assert.ok(capacity.raft.perSecond > 0.8 * result.capacity.raft.perSecond);
+    assert.equal(backlog.raft[0].outcome, 'cleared');
+    assert.ok(backlog.raft[0].peak > 10);
+  });
+
+  it('varies the nodes of one system, resumes, and writes CSV and charts', async () => {
+    const request = {
+      ...both,
+      systems: ['raft'],
+      world: 'sim',
+      time: 2,
+      rate: 20,
+      vary: parseDimension('nodes=3,5'),
+    };
+    const { folder, exitCode } = await compareAny(request, stoppingAt('nodes=5'));
+    assert.equal(exitCode, 2);
+    assert.equal((await concludeAny(folder, { checks: false })).result.points.length, 1);
+    assert.equal((await compareAny(request, { store, folder })).exitCode, 0);
+    const csv = readFileSync(join(folder, 'results.csv'), 'utf8');
+    const [three, five] = [...csv.matchAll(/^[35],raft,,messagesPerOp,count,([\d.]+)/gm)].map(
+      ([, value]) => Number(value),
+    );
+    assert.ok(five > 1.5 * three);
+    assert.ok(existsSync(join(folder, 'charts', 'messages-per-operation.svg')));
+  });
+
+  it('sets a workload option or a system option', () => {
+    const across = (text) =>
+      planAcross({ ...both, systems: ['raft:preVote=false', 'paxos'], vary: parseDimension(text) });
+    assert.deepEqual(across('readShare = 0, 0.9')[1].workloadOptions, { readShare: 0.9 });
+    assert.deepEqual(across('system.electionTimeoutMs=400,600')[1].systems, [
+      'raft:preVote=false,electionTimeoutMs=600',
+      'paxos:electionTimeoutMs=600',
+    ]);
+  });
+
+  it('bypasses the proxies unless a fault needs them', () => {
+    const bypasses = (nemesis) =>
+      planCapacity({ ...both, nemesis }).searches.get('raft').bypassProxies;
+    assert.deepEqual([[], ['kill'], ['kill', 'slow-link']].map(bypasses), [true, true, false]);
+  });
+
+  for (const [{ vary, ...more }, message] of [
+    [{ vary: 'nodes' }, /cannot be read/],
+    [{ vary: 'nodes=3,,5' }, /cannot be read/],
+    [{ vary: 'nodes=3,3' }, /each once/],
+    [{ vary: 'size=1,2' }, /unknown dimension.*readShare.*electionTimeoutMs/s],
+    [{ vary: 'nodes=3,99' }, /^--vary nodes=99: /],
+    [{ vary: 'readShare=0,2', capacity: true }, /^--vary readShare=2: /],
+    [{ vary: 'nodes=3,5', nodes: 3 }, /fixed value/],
+    [{ vary: 'rate=10,20', capacity: true }, /--rate does not apply/],
+    [{ capacity: true, nemesis: ['all'] }, /name them/],
+    [{ capacity: true, nemesis: ['kill:boss'] }, /target/],
+    [{ capacity: true, nemesis: ['membership'] }, /a fault that lasts/],
+    [{ capacity: true, maxP99Ms: 0 }, /--max-p99/],
+  ]) {
+    it(`refuses ${JSON.stringify({ vary, ...more })} before anything starts`, async () => {
+      const run = async () =>
+        compareAny({ ...both, ...more, ...(vary && { vary: parseDimension(vary) }) }, { store });
+      await assert.rejects(
+        run,
+        (error) => error instanceof BadInput && message.test(error.message),
+      );
+      assert.deepEqual(readdirSync(store), []);
+    });
+  }
+
+  it('writes CSV in which text cannot become a formula or another field', () => {
+    assert.equal(
+      csvOf([['=1+1', ' @a', 'a,"b"', 'a;=1', -1.5, null]]),
+      `'=1+1,' @a,"a,""b""","a;'=1",-1.5,\r\n`,
+    );
+  });
+});
