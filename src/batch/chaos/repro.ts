@@ -5,7 +5,13 @@ import { HarnessFailure } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
 import { readResults, readTest, writeWhole } from '../../run/folder/folder.ts';
 import type { CampaignRun } from '../formats/campaign.ts';
-import { type Repro, readRepro, serializeRepro, unshrunkRepro } from '../hunt/repro/repro.ts';
+import {
+  notRepeated,
+  type Repro,
+  readRepro,
+  serializeRepro,
+  unshrunkRepro,
+} from '../hunt/repro/repro.ts';
 import {
   outcomeIn,
   type RealOptions,
@@ -80,7 +86,7 @@ export async function shrunkRun(
         ...(repro.amplified && { amplified: true }),
       };
     }
-    if (isSmaller(repro, whole) || again === undefined || repro.origin.tried === 0) return run;
+    if (isSmaller(repro, whole) || again === undefined || again === notRepeated) return run;
     writeWhole(own, reproFile, serializeRepro({ ...whole, again }));
     return { ...run, again };
   } catch (error) {

@@ -88,6 +88,9 @@ export const originOf = (run: Run): Repro['origin'] => ({
   tried: 0,
 });
 
+/** The rate of a real failure that had only its original run. Summaries recognize this object, and claim no reproduction. */
+export const notRepeated = { runs: 1, failed: 1 };
+
 /** The repro of a failed run. */
 export function reproOf(run: Run, origin: Repro['origin']): Repro {
   const { spec, outcome } = run;
@@ -101,7 +104,7 @@ export function reproOf(run: Run, origin: Repro['origin']): Repro {
     kind: 'dissent-repro',
     spec,
     failure: { by, name, explanation, ...(signature !== undefined && { signature }) },
-    ...(traceHash === undefined ? { again: { runs: 1, failed: 1 } } : { traceHash }),
+    ...(traceHash === undefined ? { again: notRepeated } : { traceHash }),
     ...(build && { build }),
     ...(host && { host }),
     operations: operationsIn(run),

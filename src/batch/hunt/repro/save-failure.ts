@@ -6,7 +6,7 @@ import { HarnessFailure, Undecided } from '#packages/core/errors';
 import type { HuntFailure } from '../../formats/hunt-result.ts';
 import type { FailurePage } from './explain.ts';
 import { type Kept, keepRepro, replaceRepro } from './keep-repro.ts';
-import { type Repro, replayCommand } from './repro.ts';
+import { notRepeated, type Repro, replayCommand } from './repro.ts';
 import { pageOf } from './repro-page.ts';
 
 export interface SaveRequest {
@@ -72,7 +72,7 @@ async function finish(first: Kept, stem: string, source: FailureSource): Promise
     seed: original.origin.seed,
     ...explained,
     ...(isSmaller ? {} : { unshrunk: true }),
-    ...(repro.origin.tried > 0 && repro.again && { again: repro.again }),
+    ...(repro.again && repro.again !== notRepeated && { again: repro.again }),
     ...(repro.amplified && { amplified: true }),
     shrinkSeconds,
   };

@@ -10,7 +10,14 @@ import { Interrupted } from '#packages/core/errors';
 import { symptomsIn } from '../../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { showing } from '../known/match.ts';
-import { operationsIn, originOf, type Repro, reproOf, scripted } from '../repro/repro.ts';
+import {
+  notRepeated,
+  operationsIn,
+  originOf,
+  type Repro,
+  reproOf,
+  scripted,
+} from '../repro/repro.ts';
 import type { Rate } from '../repro/reproduction-rate.ts';
 import type { Outcome, Run, RunTest } from '../runner.ts';
 import { amplifications } from './amplify.ts';
@@ -63,6 +70,8 @@ class FailureShrinker<O extends Outcome> {
   readonly #deadlineMs: number;
   readonly #late = new AbortController();
   #smallest: Run<O>;
+  /** The runs of the smallest test as a candidate, which stand in if there is no time to repeat it. */
+  #candidateRate: Rate = notRepeated;
   #runs = 0;
   /** The durations of the latest run and of the smallest failing one. */
   #lastMs = 0;
@@ -143,6 +152,7 @@ class FailureShrinker<O extends Outcome> {
       runs += 1;
       this.#keepIf(run.isSame, run);
       if (!run.isSame) continue;
+      this.#candidateRate = { runs, failed: 1 };
       this.#isReliable = this.#isReliable !== false && runs === 1;
       return true;
     }
@@ -157,8 +167,7 @@ class FailureShrinker<O extends Outcome> {
       if (run.isSame) failed += 1;
       this.#keepIf(run.isSame && operationsIn(run) <= operationsIn(this.#smallest), run);
     }
-    // Without time for a repetition, the known failing run is the only sample.
-    return runs === 0 ? { runs: 1, failed: 1 } : { runs, failed };
+    return runs === 0 ? this.#candidateRate : { runs, failed };
   }
 
   async *#runsOf(spec: TestSpec, isOver: () => boolean) {
