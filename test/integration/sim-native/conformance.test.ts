@@ -10,8 +10,8 @@ const sources = globSync('programs/*.c', { cwd: import.meta.dirname }).sort();
 describe('system calls of a native program', function () {
   this.timeout(600_000);
   const files = [];
-  let directory;
-  let results;
+  let directory: ReturnType<typeof sharedDirectory>;
+  let results = [];
 
   before(async function () {
     needCompiler(this);

@@ -80,5 +80,8 @@ int main(void) {
   struct sockaddr_un abstract = {AF_UNIX, ""};
   sprintf(abstract.sun_path + 1, "conformance-%d", getpid());
   named(abstract);
+  int automatic = socket(AF_UNIX, SOCK_DGRAM, 0);
+  socklen_t size = sizeof abstract;
+  SHOW(bind(automatic, &abstract, 2) ?: getsockname(automatic, &abstract, &size) ?: size);
   passing();
 }

@@ -19,6 +19,7 @@ import type { File, Inode } from '../../fs/inodes.ts';
 import type { VirtualProcess } from '../../kernel/process.ts';
 import { outside } from '../../kernel/running.ts';
 import type { TaskIo } from '../descriptors/io.ts';
+import { dataRanges } from '../launcher.ts';
 import { pageBytes, pageCeil, pageFloor } from '../platform.ts';
 
 const chunkBytes = 64 * pageBytes;
@@ -112,7 +113,8 @@ export class Mirror {
   collect(from = 0, to = this.#size): boolean {
     if (!this.#isWritable) return false;
     const [first, last] = [pageFloor(from), Math.min(pageCeil(to), this.#size)];
-    const ranges = [[first, last] as const];
+    // Databases map gigabytes of holes.
+    const ranges = last - first > chunkBytes ? dataRanges(this.hostPath) : [[first, last] as const];
     let hasChanged = false;
     for (const [start, end] of ranges) {
       const stop = Math.min(end, last);

@@ -5,7 +5,7 @@ import type { Machine } from '../../kernel/machine.ts';
 import type { Call } from '../call.ts';
 import { S } from '../descriptors/flags.ts';
 import { stringIn } from '../descriptors/structs.ts';
-import { fail, unsupported } from '../errors.ts';
+import { fail } from '../errors.ts';
 import { newFile } from '../files/open-calls.ts';
 import { AT, existing, locate, permission, requirePermission } from '../files/paths.ts';
 import { AF } from './socket.ts';
@@ -31,7 +31,11 @@ function pathIn(address: Buffer): string {
 /** Returns the address as `getsockname` reports it. */
 export function bindName(call: Call, address: Buffer, socket: UnixSocket): Buffer {
   const [sockets, path] = [socketsOf(call), pathIn(address)];
-  if (address.length === unnamed.length) unsupported('an automatic name for a Unix socket');
+  if (address.length === unnamed.length) {
+    // Autobind: five hexadecimal digits in the abstract namespace.
+    const name = `\0${sockets.size.toString(16).padStart(5, '0')}`;
+    return bindName(call, Buffer.concat([unnamed, Buffer.from(name)]), socket);
+  }
   if (path === '') {
     if (sockets.get(address.toString('hex'))?.references) fail('EADDRINUSE');
     sockets.set(address.toString('hex'), socket);
