@@ -83,6 +83,11 @@ export const bankWorkload: WorkloadKind<Options> = {
   summary: 'transfers between accounts and reads of all balances; the total must be constant',
   options: optionsSchema,
   consistency: { scope: 'transactions', needs: 'snapshot-isolation' },
+  magnitudes: {
+    accounts: { min: 2, max: 200, scales: 'request' },
+    initial: { min: 10, max: 1_000_000 },
+    amountMax: { min: 1, max: 20 },
+  },
   create(options, { consistencyModels }): Workload {
     const names = Array.from({ length: options.accounts }, (_, i) => `a${i}`);
     const { initial, initFromFirstRead, negativeBalances } = options;

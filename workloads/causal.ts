@@ -9,11 +9,13 @@ import { durability, readOfKey } from './durability.ts';
 import { fractionOption, integerOption } from './key-options.ts';
 import { modelOptionSchemas, pickModelOptions } from './model-options.ts';
 import { registerCall, registerCompletion } from './register.ts';
+import { valueSizeOption } from './value-size.ts';
 import type { Workload, WorkloadKind } from './workload.ts';
 
 const optionsSchema = z.strictObject({
   registers: integerOption(5, 1, 1000, 'number of registers'),
   readShare: fractionOption(0.6, 'fraction of operations that are reads'),
+  ...valueSizeOption,
   ...modelOptionSchemas<CausalOptions>(causalKind.options),
 });
 type Options = z.infer<typeof optionsSchema>;
@@ -23,6 +25,7 @@ export const causalWorkload: WorkloadKind<Options> = {
   summary: 'reads and writes of registers; checks causal consistency',
   options: optionsSchema,
   consistency: { scope: 'objects', needs: 'causal' },
+  magnitudes: { registers: { min: 1, max: 300, scales: 'keys' } },
   create(options, { consistencyModels = ['causal'] }): Workload {
     const { registers, readShare, init } = options;
     const durable = durability(readOfKey, { kind: 'register', init, consistencyModels });

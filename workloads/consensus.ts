@@ -39,6 +39,10 @@ export const consensus: WorkloadKind<Options> = {
   name: 'consensus',
   summary: 'several clients propose a value for each key; all must learn the same proposed value',
   options: optionsSchema,
+  magnitudes: {
+    activeKeys: { min: 1, max: 300, scales: 'keys' },
+    proposalsPerKey: { min: 10, max: 1000, scales: 'lifetime' },
+  },
   create: (options): Workload => ({
     name: 'consensus',
     claim: 'All processes learn the same value for each key, and that value was proposed.',

@@ -73,6 +73,10 @@ export const counter: WorkloadKind<Options> = {
       [0, 1],
     ] as const),
   }),
+  magnitudes: {
+    activeKeys: { min: 1, max: 300, scales: 'keys' },
+    amountMax: { min: 1, max: 1_000_000 },
+  },
   create(chosen): Workload {
     const { mayBeStale = false, ...first } = pickModelOptions<CounterOptions>(
       'counter',

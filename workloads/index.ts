@@ -9,7 +9,7 @@ import type { WorkloadKind } from './workload.ts';
 /** The zod instance that validates workload options. */
 export { z } from 'zod';
 export * from './all.ts';
-export type { Workload, WorkloadKind, WorkloadSettings } from './workload.ts';
+export type { Magnitude, Workload, WorkloadKind, WorkloadSettings } from './workload.ts';
 
 /** Only the shipped workloads, by name. Hunts choose from these, so that a seed does not depend on what else is registered. */
 export const shippedWorkloads: ReadonlyMap<string, WorkloadKind> = byName(

@@ -6,6 +6,10 @@ import { keyDistribution } from './key-choice.ts';
 export const integerOption = (fallback: number, min: number, max: number, description: string) =>
   z.number().int().min(min).max(max).default(fallback).describe(description);
 
+/** For an option that stored tests may lack: the workload applies the default. */
+export const optionalInteger = (fallback: number, min: number, max: number, description: string) =>
+  z.int().min(min).max(max).optional().describe(`${description}; by default ${fallback}`);
+
 export const fractionOption = (fallback: number, description: string) =>
   z.number().min(0).max(1).default(fallback).describe(description);
 

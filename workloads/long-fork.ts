@@ -58,6 +58,11 @@ export const longForkWorkload: WorkloadKind<Options> = {
   summary: 'single-key writes and multi-key reads; detects long forks',
   options: optionsSchema,
   consistency: { scope: 'transactions', needs: 'prefix' },
+  magnitudes: {
+    groupSize: { min: 2, max: 50, scales: 'request' },
+    activeGroups: { min: 1, max: 30 },
+    readsPerKey: { min: 1, max: 30 },
+  },
   create(options, { consistencyModels = ['prefix'] }): Workload {
     const durable = durability((key) => ({ f: 'read', value: [['r', key, null]] }), {
       kind: 'register',

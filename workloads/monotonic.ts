@@ -53,6 +53,7 @@ export const monotonicWorkload: WorkloadKind<Options> = {
   summary: 'counter increments and reads of all counters; no counter may appear to decrease',
   options: optionsSchema,
   consistency: { scope: 'transactions', needs: 'strict-serializable' },
+  magnitudes: { counters: { min: 1, max: 200, scales: 'request' } },
   create(options): Workload {
     const { counters, readShare } = options;
     const names = Array.from({ length: counters }, (_, i) => `c${i}`);

@@ -17,6 +17,7 @@ import {
 } from './keyed.ts';
 import { modelOptionSchemas, pickModelOptions } from './model-options.ts';
 import { onlyReads } from './transactions.ts';
+import { valueSizeOption } from './value-size.ts';
 import type { Workload, WorkloadKind } from './workload.ts';
 
 interface RegistersOptions {
@@ -27,6 +28,7 @@ interface RegistersOptions {
 const model = linearizableModel('multi-register');
 
 const optionsSchema = keyedOptions(3, 60).extend({
+  ...valueSizeOption,
   ...modelOptionSchemas<RegistersOptions>(model.options),
   registers: integerOption(3, 1, 20, 'registers per group'),
   stepsMax: integerOption(3, 1, 20, 'maximum steps per transaction'),
@@ -87,6 +89,11 @@ export const multiRegisterWorkload: WorkloadKind<Options> = {
   summary: 'transactions on several registers; each group of registers is one linearizable object',
   options: optionsSchema,
   consistency: { scope: 'transactions', needs: 'strict-serializable' },
+  magnitudes: {
+    activeKeys: { min: 1, max: 300, scales: 'keys' },
+    registers: { min: 1, max: 20, scales: 'request' },
+    stepsMax: { min: 1, max: 20, scales: 'request' },
+  },
   create(options): Workload {
     return {
       name: 'multi-register',

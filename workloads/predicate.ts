@@ -13,6 +13,7 @@ import type { Generator, Next } from '#packages/core/generator/generator';
 import { emit, pending } from '#packages/core/generator/source';
 import type { Invocation, Operation } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
+import { optionalInteger } from './key-options.ts';
 import { completing } from './keyed.ts';
 import { transactionClaim } from './transactions.ts';
 import type { WorkloadKind } from './workload.ts';
@@ -20,7 +21,10 @@ import type { WorkloadKind } from './workload.ts';
 /** PostgreSQL would compress a wider row. */
 const paddingMax = 1900;
 
+const defaultStepsMax = 4;
+
 const options = z.strictObject({
+  stepsMax: optionalInteger(defaultStepsMax, 1, 100, 'maximum steps per transaction'),
   windowRows: z
     .int()
     .min(2)
@@ -76,7 +80,7 @@ function drawTransaction(
 ): readonly [Invocation, Window] {
   const steps: PredicateStep[] = [];
   let { unused, deletable } = window;
-  for (let left = 1 + random.below(4); left > 0; left -= 1) {
+  for (let left = 1 + random.below(chosen.stepsMax ?? defaultStepsMax); left > 0; left -= 1) {
     if (unused.length === 0 || random.below(2) === 0) {
       steps.push(...drawReads(random, window, chosen));
       continue;
@@ -134,6 +138,10 @@ export const predicateWorkload: WorkloadKind<Options, Invocation> = {
   consistency: { scope: 'transactions' },
   sharpness: 1,
   draw: drawOptions,
+  magnitudes: {
+    windowRows: { min: 4, max: rangeMax },
+    stepsMax: { min: 1, max: 30, scales: 'request' },
+  },
   create: (chosen, { consistencyModels }) => ({
     name: 'predicate',
     claim: transactionClaim(consistencyModels),

@@ -18,13 +18,15 @@ export const queuePlan = (prefix: string): ObjectPlan<number> => ({
       : { op: { f: 'enqueue', value: newest + 1 }, state: newest + 1 },
 });
 
-/** The same, but one operation in eight takes two or three elements. */
-export const batchedQueuePlan = (prefix: string): ObjectPlan<number> => ({
+/** The same, but some operations take several elements. Larger takes are rarer, so that a backlog builds up for them. */
+export const batchedQueuePlan = (prefix: string, takeMax: number): ObjectPlan<number> => ({
   prefix,
   fresh: 0,
   draw: (random, newest) => {
     const drawn = random.below(8);
-    if (drawn === 0) return { op: { f: 'take', value: 2 + random.below(2) }, state: newest };
+    if (drawn === 0 && (takeMax <= 3 || random.below(takeMax) < 3)) {
+      return { op: { f: 'take', value: 2 + random.below(takeMax - 1) }, state: newest };
+    }
     // Enqueues outnumber dequeues; otherwise a queue would rarely hold several elements.
     return drawn < 3
       ? { op: { f: 'dequeue', value: null }, state: newest }

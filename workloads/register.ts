@@ -224,6 +224,10 @@ export const register: WorkloadKind<Options> = {
   fixedMix: { dedicatedReaders: false },
   sharpness: 2,
   consistency: { scope: 'objects', needs: 'eventual' },
+  magnitudes: {
+    activeKeys: { min: 1, max: 300, scales: 'keys' },
+    operationsPerKey: { min: 60, max: 3000, scales: 'lifetime' },
+  },
   create(options, settings): Workload {
     const { concurrency, consistencyModels } = settings;
     const { claim, checkers } = guaranteeOf(options, consistencyModels);

@@ -7,6 +7,7 @@ import type { Call } from '#packages/core/client/connection';
 import type { Completion, Invocation } from '#packages/core/history/operation';
 import type { Random } from '#packages/core/random/random';
 import { readOfKey } from './durability.ts';
+import { optionalInteger } from './key-options.ts';
 import {
   completing,
   drawKeyed,
@@ -21,7 +22,13 @@ import { modelOptionSchemas, pickModelOptions } from './model-options.ts';
 import type { Workload, WorkloadKind } from './workload.ts';
 
 const model = linearizableModel('set');
-const options = keyedOptions(3, 100).extend(modelOptionSchemas<SetOptions>(model.options));
+
+/** Few, so that each is added and removed repeatedly. */
+const defaultElements = 8;
+
+const options = keyedOptions(3, 100)
+  .extend({ elements: optionalInteger(defaultElements, 1, 1_000_000, 'distinct elements') })
+  .extend(modelOptionSchemas<SetOptions>(model.options));
 type Options = z.infer<typeof options>;
 
 interface SetOptions {
@@ -29,11 +36,8 @@ interface SetOptions {
   readonly initFromFirstRead?: boolean;
 }
 
-/** Few distinct elements, so that each is added and removed repeatedly. */
-const elements = 8;
-
 /** Of eight operations, three are adds, two removes, two membership tests and one a full read. */
-function drawOperation(random: Random): Invocation {
+function drawOperation(random: Random, elements: number): Invocation {
   const at = random.below(8);
   if (at === 7) return { f: 'read', value: null };
   const value = random.below(elements);
@@ -41,11 +45,11 @@ function drawOperation(random: Random): Invocation {
   return { f: at < 5 ? 'remove' : 'contains', value };
 }
 
-const plan: ObjectPlan<null> = {
+const planOf = ({ elements = defaultElements }: Options): ObjectPlan<null> => ({
   prefix: 's',
   fresh: null,
-  draw: (random) => ({ op: drawOperation(random), state: null }),
-};
+  draw: (random) => ({ op: drawOperation(random, elements), state: null }),
+});
 
 function call({ f, key, value }: Invocation): Call {
   switch (f) {
@@ -79,11 +83,12 @@ export const set: WorkloadKind<Options> = {
   summary: 'adds, removes and membership tests; each set must be linearizable',
   options,
   draw: drawKeyed(20, 60, 120),
+  magnitudes: { activeKeys: { min: 1, max: 300, scales: 'keys' }, elements: { min: 1, max: 1000 } },
   create: (chosen): Workload => ({
     name: 'set',
     claim:
       'Each set holds exactly the elements that were added and not removed since: adds, removes and reads take effect atomically.',
-    generator: keyedGenerator(plan, chosen),
+    generator: keyedGenerator(planOf(chosen), chosen),
     probe: { f: 'read', key: 's0', value: null },
     finalOperations: (history) =>
       newestKeys(history, chosen.activeKeys).map((key) => ({ f: 'read', key, value: null })),

@@ -173,6 +173,7 @@ export const storeWorkload: WorkloadKind<Options> = {
   options,
   draw: drawKeyed(8, 20, 40),
   sharpness: 1,
+  magnitudes: { activeKeys: { min: 1, max: 300, scales: 'keys' } },
   create(chosen): Workload {
     return {
       name: 'store',

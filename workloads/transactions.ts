@@ -10,12 +10,13 @@ import type { Call } from '#packages/core/client/connection';
 import type { Context, Generator, Next } from '#packages/core/generator/generator';
 import { emit, pending } from '#packages/core/generator/source';
 import type { History, Invocation, Key } from '#packages/core/history/operation';
-import type { Random } from '#packages/core/random/random';
+import { fraction, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { durability } from './durability.ts';
 import { chooseKey } from './key-choice.ts';
 import { activeKeysOption, integerOption, keysOption, writesPerKeyOption } from './key-options.ts';
 import { completing, notAnAnswer } from './keyed.ts';
+import { valueSizeOption } from './value-size.ts';
 import type { WorkloadKind } from './workload.ts';
 
 export const transactionOptions = z.strictObject({
@@ -24,7 +25,17 @@ export const transactionOptions = z.strictObject({
   keys: keysOption,
   stepsMax: integerOption(4, 1, 100, 'maximum steps per transaction'),
 });
-export type TransactionOptions = z.infer<typeof transactionOptions>;
+
+const optionsSchema = transactionOptions.extend({
+  readShare: z
+    .number()
+    .min(0)
+    .max(1)
+    .optional()
+    .describe('fraction of steps that are reads; by default 0.5'),
+  ...valueSizeOption,
+});
+export type TransactionOptions = z.infer<typeof optionsSchema>;
 
 /** Few keys and long lists: an element lost or duplicated in the middle of one shows in every later read. */
 const drawTransactions = (random: Random): Partial<TransactionOptions> => ({
@@ -53,7 +64,7 @@ interface Slot {
   readonly writes: number;
 }
 
-/** Transactions with equally many reads and writes on average. A key is retired after `writesPerKey` writes. */
+/** Transactions of random reads and writes. A key is retired after `writesPerKey` writes. */
 class TransactionGenerator implements Generator {
   readonly #options: TransactionOptions;
   readonly #write: 'append' | 'w';
@@ -95,7 +106,9 @@ class TransactionGenerator implements Generator {
     const steps = Array.from({ length: count }, (): TxnStep => {
       const at = chooseKey(this.#options.keys)(random, slots.length);
       const slot = slots[at] as Slot;
-      if (random.below(2) === 0) return ['r', slot.key, null];
+      const { readShare } = this.#options;
+      const isRead = readShare === undefined ? random.below(2) === 0 : fraction(random) < readShare;
+      if (isRead) return ['r', slot.key, null];
       const writes = slot.writes + 1;
       const isWorn = writes >= this.#options.writesPerKey;
       slots[at] = isWorn ? { key: `k${keysUsed}`, writes: 0 } : { ...slot, writes };
@@ -168,9 +181,14 @@ const transactional = (
   checkerOf: (options?: TransactionsOptions) => Checker,
 ): Omit<WorkloadKind<TransactionOptions>, 'summary'> => ({
   name,
-  options: transactionOptions,
+  options: optionsSchema,
   draw: drawTransactions,
   consistency: { scope: 'transactions' },
+  magnitudes: {
+    activeKeys: { min: 1, max: 100, scales: 'keys' },
+    writesPerKey: { min: 20, max: 500, scales: 'lifetime' },
+    stepsMax: { min: 1, max: 100, scales: 'request' },
+  },
   create(options, { consistencyModels }) {
     const kind = write === 'append' ? 'collection' : 'register';
     const { finalReads, checker } = durability(transactionRead, { kind, consistencyModels });

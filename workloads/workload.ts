@@ -69,6 +69,17 @@ export interface Workload<Request = Call> {
   readonly checkers: readonly Checker[];
 }
 
+/** The range of an integer option, which hunts sample on a logarithmic scale. */
+export interface Magnitude {
+  readonly min: number;
+  readonly max: number;
+  /**
+   * What grows with it, so that hunts can bound the cost of a test: the `keys` that every client reads at the end, the size of each
+   * `request`, or the `lifetime` of a key. If omitted, nothing does.
+   */
+  readonly scales?: 'keys' | 'request' | 'lifetime';
+}
+
 export interface WorkloadKind<Options = unknown, Request = Call> {
   readonly name: string;
   /** One line for `dissent list`. */
@@ -91,6 +102,8 @@ export interface WorkloadKind<Options = unknown, Request = Call> {
   };
   /** Generates options for a random test of a system with these native clients. If omitted, the defaults are used. */
   draw?(random: Random, nativeClients?: readonly string[]): Readonly<Record<string, unknown>>;
+  /** The sizes, counts, offsets and lifetimes among its options, for hunts of external systems. */
+  readonly magnitudes?: Readonly<Record<string, Magnitude>>;
   /** Option overrides for a client that supports only some requests. If omitted, the client must support all that the workload sends. */
   fitted?(options: Options, serves: (call: Call) => boolean): Readonly<Record<string, unknown>>;
   /** Options under which the mix of operations does not depend on response times. A comparison uses them. */

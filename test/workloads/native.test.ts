@@ -119,6 +119,30 @@ describe('native workloads', () => {
       }
     });
 
+    it('pad some values of every workload that has the option, and notice their truncation', async () => {
+      // A transaction's response repeats its writes.
+      function truncated(_, one) {
+        return typeof one === 'string' && !['w', 'append'].includes(this[0])
+          ? one.slice(0, 200)
+          : one;
+      }
+      for (const [name, { options }] of shippedWorkloads) {
+        if (!options.safeParse({ valueSize: 32 }).success) continue;
+        const workload = withValueSize(named(name), 4000, 0.5);
+        assert.equal(await check(workload, memoryClient(workload)), undefined, name);
+        const client = memoryClient(workload);
+        const lossy = (op) => JSON.parse(JSON.stringify(client(op) ?? null), truncated);
+        assert.ok(await check(workload, lossy), name);
+      }
+    });
+
+    it('do not accept the start of one value with the rest of another', () => {
+      const mixed = withValueSize(named('queue'), 32, 1);
+      const [a, b] = [1, 2].map((one) => mixed.call({ f: 'enqueue', key: 'q', value: one }).value);
+      const result = a.slice(0, 16) + b.slice(16);
+      assert.match(mixed.completion({ f: 'dequeue' }, { kind: 'ok', result }).value, /^corrupted/);
+    });
+
     it('do not accept corrupted padding', () => {
       assert.match(dequeued(`${value.slice(0, -1)}!`), /^corrupted: 7:/);
     });

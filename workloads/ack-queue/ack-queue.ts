@@ -5,6 +5,7 @@ import { ackQueue, ackQueueKind } from '#checkers/ack-queue/ack-queue';
 import type { Invocation } from '#packages/core/history/operation';
 import { pick } from '#packages/core/random/random';
 import { completing } from '../keyed.ts';
+import { valueSizeOption } from '../value-size.ts';
 import type { WorkloadKind } from '../workload.ts';
 import { drain } from './drain.ts';
 import { type AckQueueOptions, ackQueueGenerator, queueName } from './generator.ts';
@@ -25,6 +26,7 @@ const options = z.strictObject({
     .max(600_000)
     .default(1000)
     .describe('the time after which the system delivers an unacknowledged message again'),
+  ...valueSizeOption,
   durableAcks: z.boolean().optional().describe(ackQueueKind.options.durableAcks.about),
 });
 
@@ -47,6 +49,12 @@ export const ackQueueWorkload: WorkloadKind<AckQueueOptions, Invocation> = {
     batchSize: pick(random, [3, 5, 20]),
     abandonShare: pick(random, [0.2, 0.5]),
   }),
+  // The quiet period must fit into the recovery timeout.
+  magnitudes: {
+    queues: { min: 1, max: 30 },
+    batchSize: { min: 1, max: 100 },
+    redeliveryMs: { min: 200, max: 2000 },
+  },
   create: (chosen) => ({
     name: 'ack-queue',
     claim:

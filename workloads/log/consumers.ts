@@ -15,6 +15,8 @@ import type { LogRequest } from '../operations.ts';
 export interface ConsumerOptions extends KeyedOptions {
   readonly consumers: 'assign' | 'subscribe';
   readonly transactions: boolean;
+  readonly stepsMax?: number | undefined;
+  readonly operationsPerAssignment?: number | undefined;
 }
 
 interface Slot {
@@ -29,9 +31,8 @@ interface State {
   readonly assignments: ReadonlyMap<Thread, readonly string[]>;
 }
 
-const reassignsOneIn = 64;
+export const consumerDefaults = { stepsMax: 4, operationsPerAssignment: 64 } as const;
 const abortsOneIn = 10;
-const stepsMax = 4;
 
 export class ConsumerGenerator implements Generator {
   readonly #options: ConsumerOptions;
@@ -52,8 +53,9 @@ export class ConsumerGenerator implements Generator {
     const { random, timeNs } = context;
     const logs = this.#state.assignments.get(thread) ?? [];
     const isActive = this.#state.slots.some(({ key }) => logs.includes(key));
+    const { operationsPerAssignment = consumerDefaults.operationsPerAssignment } = this.#options;
     const [op, then] =
-      isActive && random.below(reassignsOneIn) > 0
+      isActive && random.below(operationsPerAssignment) > 0
         ? this.#steps(random)
         : [this.#assignment(random), this];
     return emit({ kind: 'invoke', timeNs, thread, op }, then);
@@ -67,7 +69,12 @@ export class ConsumerGenerator implements Generator {
   }
 
   #steps(random: Random): readonly [Invocation, Generator] {
-    const { transactions, keys, operationsPerKey } = this.#options;
+    const {
+      transactions,
+      keys,
+      operationsPerKey,
+      stepsMax = consumerDefaults.stepsMax,
+    } = this.#options;
     const slots = [...this.#state.slots];
     let { keysUsed } = this.#state;
     const step = (): LogRequest => {

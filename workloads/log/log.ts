@@ -8,6 +8,7 @@ import type { Call } from '#packages/core/client/connection';
 import type { Thread } from '#packages/core/generator/generator';
 import type { Completion, Invocation, Operation } from '#packages/core/history/operation';
 import { pick, type Random } from '#packages/core/random/random';
+import { optionalInteger } from '../key-options.ts';
 import {
   completing,
   keyedGenerator,
@@ -20,7 +21,7 @@ import {
 import { modelOptionSchemas, pickModelOptions } from '../model-options.ts';
 import { valueSizeOption } from '../value-size.ts';
 import type { Workload, WorkloadKind } from '../workload.ts';
-import { ConsumerGenerator } from './consumers.ts';
+import { ConsumerGenerator, consumerDefaults } from './consumers.ts';
 
 /** The generator's state for one log. */
 interface Progress {
@@ -76,6 +77,13 @@ const optionsSchema = keyedOptions(3, 120)
       .boolean()
       .optional()
       .describe('sends and polls form transactions; consumers default to assign'),
+    stepsMax: optionalInteger(consumerDefaults.stepsMax, 1, 100, 'maximum steps per transaction'),
+    operationsPerAssignment: optionalInteger(
+      consumerDefaults.operationsPerAssignment,
+      2,
+      1_000_000,
+      'mean operations of a consumer before it changes its logs',
+    ),
   })
   .extend(valueSizeOption)
   .extend(modelOptionSchemas<LogModelOptions>(logModelOptions))
@@ -132,6 +140,13 @@ export const logWorkload: WorkloadKind<Options> = {
     nativeClients?.includes(consumerClient) !== true || random.below(5) === 0
       ? {}
       : { consumers: pick(random, ['assign', 'subscribe']), transactions: random.below(2) === 0 },
+  // A log may be a partition with files of its own.
+  magnitudes: {
+    activeKeys: { min: 1, max: 30, scales: 'keys' },
+    operationsPerKey: { min: 60, max: 1000, scales: 'lifetime' },
+    stepsMax: { min: 1, max: 30, scales: 'request' },
+    operationsPerAssignment: { min: 8, max: 1000 },
+  },
   create(options, { consistencyModels }): Workload {
     const model = pickModelOptions<LogModelOptions>('log', logModelOptions, options);
     const { mayBeStale = allowsStaleReads(consistencyModels) } = model;

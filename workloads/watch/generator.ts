@@ -18,6 +18,9 @@ export interface WatchOptions {
   readonly activeKeys: number;
   readonly keysPerWrite: number;
   readonly deleteShare: number;
+  readonly pastRevisions?: number | undefined;
+  readonly futureRevisions?: number | undefined;
+  readonly pollsPerStream?: number | undefined;
 }
 
 interface Slot {
@@ -38,9 +41,10 @@ interface State {
 
 type Drawn = readonly [Invocation, State];
 
-const revisionsKept = 128;
-/** The mean number of polls of one stream. A watcher's must outlast a long fault, also in a closed loop of 40 polls per second. */
-const pollsPerStream = { writer: 3, watcher: 4000 } as const;
+export const watchDefaults = { pastRevisions: 128, futureRevisions: 8, pollsPerStream: 3 } as const;
+
+/** The mean number of polls of a watcher's stream, which must outlast a long fault, also in a closed loop of 40 polls per second. */
+const pollsPerWatcher = 4000;
 
 /** A key is deleted at most once, so that the event names its write. It may then be created again, until a new key replaces it. */
 function drawWrite(random: Random, state: State, options: WatchOptions): Drawn {
@@ -68,18 +72,32 @@ function drawPosition(
   random: Random,
   { revisions }: State,
   previous: number | null,
+  { futureRevisions = watchDefaults.futureRevisions }: WatchOptions,
 ): number | null {
   const latest = revisions.at(-1);
   if (latest === undefined) return null;
   const past = pick(random, revisions);
-  return pick(random, [null, past, past + 1, latest + 1 + random.below(8), previous, previous]);
+  return pick(random, [
+    null,
+    past,
+    past + 1,
+    latest + 1 + random.below(futureRevisions),
+    previous,
+    previous,
+  ]);
 }
 
-function drawPoll(random: Random, state: State, thread: Thread, meanPolls: number): Drawn {
+function drawPoll(
+  random: Random,
+  state: State,
+  thread: Thread,
+  meanPolls: number,
+  options: WatchOptions,
+): Drawn {
   const open = state.subscriptions.get(thread);
   if (open !== undefined && random.below(meanPolls) > 0) return [{ f: 'poll', value: open }, state];
   const counter = state.counter + 1;
-  const value = { stream: counter, from: drawPosition(random, state, open?.from ?? null) };
+  const value = { stream: counter, from: drawPosition(random, state, open?.from ?? null, options) };
   const subscriptions = new Map(state.subscriptions).set(thread, value);
   return [
     { f: 'poll', value },
@@ -98,16 +116,22 @@ function draw(context: Context, thread: Thread, state: State, options: WatchOpti
     ];
   }
   if (Number(thread) >= concurrency / 2) {
-    return drawPoll(random, state, thread, pollsPerStream.watcher);
+    return drawPoll(random, state, thread, pollsPerWatcher, options);
   }
+  const { pollsPerStream = watchDefaults.pollsPerStream } = options;
   const choice = random.below(10);
   if (choice < 7) return drawWrite(random, state, options);
-  if (choice < 9) return drawPoll(random, state, thread, pollsPerStream.writer);
+  if (choice < 9) return drawPoll(random, state, thread, pollsPerStream, options);
   const value = Object.fromEntries(state.slots.map(({ key }) => [key, null]));
   return [{ f: 'read', value }, state];
 }
 
-function learn(state: State, { type, f, value }: Operation, thread: Thread): State {
+function learn(
+  state: State,
+  { type, f, value }: Operation,
+  thread: Thread,
+  { pastRevisions = watchDefaults.pastRevisions }: WatchOptions,
+): State {
   if (type !== 'ok') return state;
   const open = state.subscriptions.get(thread);
   if (f === 'poll' && open !== undefined) {
@@ -122,7 +146,7 @@ function learn(state: State, { type, f, value }: Operation, thread: Thread): Sta
   }
   const revision = f === 'commit' ? (value as WriteResult).revision : null;
   if (revision === null) return state;
-  return { ...state, revisions: [...state.revisions.slice(1 - revisionsKept), revision] };
+  return { ...state, revisions: [...state.revisions.slice(1 - pastRevisions), revision] };
 }
 
 const generatorOf = (state: State, options: WatchOptions): Generator => ({
@@ -132,7 +156,7 @@ const generatorOf = (state: State, options: WatchOptions): Generator => ({
     const [op, then] = draw(context, thread, state, options);
     return emit({ kind: 'invoke', timeNs: context.timeNs, thread, op }, generatorOf(then, options));
   },
-  update: (_, event, thread) => generatorOf(learn(state, event, thread), options),
+  update: (_, event, thread) => generatorOf(learn(state, event, thread, options), options),
 });
 
 export function watchGenerator(options: WatchOptions): Generator {

@@ -11,10 +11,11 @@ import { watch } from '#checkers/watch/watch';
 import type { History, Invocation, Operation, Process } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { pick } from '#packages/core/random/random';
-import { activeKeysOption } from '../key-options.ts';
+import { activeKeysOption, optionalInteger } from '../key-options.ts';
 import { completing } from '../keyed.ts';
+import { valueSizeOption } from '../value-size.ts';
 import type { FollowUp, WorkloadKind } from '../workload.ts';
-import { type WatchOptions, watchGenerator } from './generator.ts';
+import { type WatchOptions, watchDefaults, watchGenerator } from './generator.ts';
 
 const options = z.strictObject({
   activeKeys: activeKeysOption(6),
@@ -25,6 +26,25 @@ const options = z.strictObject({
     .max(1)
     .default(0.4)
     .describe('the probability that a change of an existing key deletes it'),
+  pastRevisions: optionalInteger(
+    watchDefaults.pastRevisions,
+    2,
+    10_000,
+    'how many writes ago a new stream may start',
+  ),
+  futureRevisions: optionalInteger(
+    watchDefaults.futureRevisions,
+    1,
+    100_000,
+    'how many revisions ahead a new stream may start',
+  ),
+  pollsPerStream: optionalInteger(
+    watchDefaults.pollsPerStream,
+    1,
+    10_000,
+    'mean polls before a writing client opens a new stream',
+  ),
+  ...valueSizeOption,
 });
 
 const probe: Invocation = { f: 'read', value: { w0: null } };
@@ -69,6 +89,13 @@ export const watchWorkload: WorkloadKind<WatchOptions, Invocation> = {
     keysPerWrite: pick(random, [1, 3]),
     deleteShare: pick(random, [0.2, 0.9]),
   }),
+  magnitudes: {
+    activeKeys: { min: 1, max: 100, scales: 'request' },
+    keysPerWrite: { min: 1, max: 100 },
+    pastRevisions: { min: 4, max: 5000 },
+    futureRevisions: { min: 1, max: 5000 },
+    pollsPerStream: { min: 1, max: 300 },
+  },
   create: (chosen) => ({
     name: 'watch',
     claim:

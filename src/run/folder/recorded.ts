@@ -78,9 +78,9 @@ export const nativeWorkloadOf = (spec: RecordedTest['spec']): NativeWorkload | u
 export function workloadOf({ spec }: Pick<RecordedTest, 'spec'>): Workload<unknown> {
   const native = nativeWorkloadOf(spec);
   const workload = native ?? created(spec);
-  const { valueSize } = spec.workloadOptions;
+  const { valueSize, paddedShare } = spec.workloadOptions;
   if (typeof valueSize === 'number' && shippedWorkloads.has(spec.workload)) {
-    return withValueSize(workload, valueSize);
+    return withValueSize(workload, valueSize, paddedShare as number | undefined);
   }
   // Native clients have typed keys and values.
   const isOdd = spec.oddValues === true && native === undefined;
@@ -91,9 +91,14 @@ export function workloadOf({ spec }: Pick<RecordedTest, 'spec'>): Workload<unkno
 export const workloadEndNs = (history: History): number =>
   phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
 
-/** Whether the clients are staggered at `rate`. A closed loop, load steps and scripted operations are not. */
-export const isPaced = ({ closedLoop, openLoop, operations }: RecordedTest['spec']): boolean =>
-  closedLoop !== true && openLoop === undefined && operations === undefined;
+/** Whether the clients are staggered at `rate`. A closed loop, load steps, bursts and scripted operations are not. */
+export const isPaced = ({
+  closedLoop,
+  openLoop,
+  operations,
+  bursts,
+}: RecordedTest['spec']): boolean =>
+  closedLoop !== true && openLoop === undefined && operations === undefined && bursts === undefined;
 
 /** The same run, to be measured with another outage threshold, if one is given. */
 export const withThreshold = (recorded: Recorded, outageThresholdMs?: number): Recorded =>

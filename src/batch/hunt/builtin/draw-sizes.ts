@@ -83,6 +83,9 @@ function drawLimits(
 /** Bytes that the clients of one test write at most. Checking invariants hashes each of them several times per node. */
 const writtenBytesMax = 2_000_000;
 
+/** The limits above assume one value per request. */
+const paddedWorkloads = ['register', 'set-full', 'log', 'queue', 'total-queue'];
+
 function withLargeValues(spec: TestSpec, random: Random): TestSpec {
   const valueSize = weighted(random, [
     [0, 40],
@@ -94,6 +97,7 @@ function withLargeValues(spec: TestSpec, random: Random): TestSpec {
   const fits =
     systems.get(spec.system)?.ownWorkloads === undefined &&
     spec.oddValues !== true &&
+    paddedWorkloads.includes(spec.workload) &&
     shippedWorkloads.get(spec.workload)?.options.safeParse(workloadOptions).success === true;
   if (!fits) return spec;
   const rate = Math.min(spec.rate, Math.ceil(writtenBytesMax / valueSize / spec.time));
