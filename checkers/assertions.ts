@@ -9,6 +9,8 @@
 // A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { History } from '#packages/core/history/operation';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { Anomaly, Checker, CheckResult } from './checker.ts';
 
 interface Assertion {
@@ -171,13 +173,35 @@ class AssertionTally {
   }
 }
 
+const aboutDiskError = /\b(?:read|write|flush|f?sync|disk|I\/O) (?:error|failed)\b/i;
+
+/** A program may assert that its disk never fails. That is no violation on a node once an error or corruption was injected there. */
+function excuses(history: History): (passed: PassedAssertion) => boolean {
+  const faults = faultWindowsOf(history).filter(
+    ({ kind, parameters, outcome }) =>
+      outcome.kind === 'installed' &&
+      (kind === 'damage' || (kind === 'disk' && Object(parameters).mode !== 'slow')),
+  );
+  return ({ assertion, node, atMs = Infinity }) =>
+    isBroken(assertion) &&
+    aboutDiskError.test(assertion.message) &&
+    faults.some(
+      ({ resolved, hit = resolved, startNs, begunNs = startNs }) =>
+        hit.includes(node) && begunNs / 1e6 <= atMs,
+    );
+}
+
 /** The verdict on all assertion lines of a run. */
-export function judgeAssertions(lines: Iterable<PassedAssertion>): CheckResult {
+export function judgeAssertions(
+  lines: Iterable<PassedAssertion>,
+  history: History = [],
+): CheckResult {
+  const isExcused = excuses(history);
   const all = new Map<string, AssertionTally>();
   for (const passed of lines) {
     const { id } = passed.assertion;
     const known = all.get(id) ?? new AssertionTally(passed);
-    known.take(passed);
+    if (!isExcused(passed)) known.take(passed);
     all.set(id, known);
   }
   const judged = [...all.values()];
@@ -217,8 +241,8 @@ export const assertions = (): Checker => ({
   name: 'assertions',
   summary: 'the assertions of the system under test hold on every node',
   judges: 'nodes',
-  check: ({ folder }) =>
+  check: ({ folder, history }) =>
     folder === undefined
       ? { valid: 'unknown', reason: 'there is no run folder' }
-      : judgeAssertions(passedIn(folder)),
+      : judgeAssertions(passedIn(folder), history),
 });

@@ -71,10 +71,12 @@ const goPackage = z
   .string()
   .refine((name) => localPackage.test(name) || remotePackage.test(name), goPackages);
 
+const buildTags = allowed(z.array(z.string().regex(/^[\w.]+$/)), 'a list of build tags');
 const goServer = fieldsOf(
   {
     package: allowed(goPackage, goPackages),
-    tags: allowed(z.array(z.string().regex(/^[\w.]+$/)), 'a list of build tags'),
+    tags: buildTags,
+    assertionTags: buildTags,
     shims: allowed(z.string().min(1), 'a directory'),
     env: allowed(scalars, 'names with a string, a number, true or false'),
   },
@@ -85,6 +87,8 @@ export const huntData = fieldsOf({
   faults: faultKinds,
   nodes: allowed(z.array(z.int().min(1).max(25)).min(1), 'a list of cluster sizes from 1 to 25'),
   options: allowed(z.record(z.string(), z.array(scalar).min(1)), 'options with a list of values'),
+  limits: allowed(z.record(z.string(), z.array(scalar).min(1)), 'limits with a list of values'),
+  files: names('glob patterns'),
   time: between(1, 3600),
 });
 
@@ -263,6 +267,12 @@ function conflicts(system: System): readonly string[] {
     ...Object.keys(hunt.options ?? {}).map(
       (name) =>
         known.includes(name) || `hunt.options.${name} is no option; allowed: ${optionNames}`,
+    ),
+    ...Object.keys(hunt.limits ?? {}).map(
+      (name) =>
+        known.includes(name) ||
+        known.includes('settings') ||
+        `hunt.limits.${name} is no option; allowed: ${optionNames}`,
     ),
     ...flags.map(
       ({ option }, i) =>

@@ -5,6 +5,7 @@ import type { ClientSide } from './client-api.ts';
 
 export * from './client-api.ts';
 export { connectResp, type Reply, type RespConnection, RespError, setIfEqual } from './resp.ts';
+export { settingList, settingsFlag, settingsOf, settingsProblems } from './settings.ts';
 export { type ChangeFeed, type WatchBatch, watchClient } from './watch-client.ts';
 export type { Address };
 
@@ -163,6 +164,8 @@ export interface GoServer {
   readonly package: string;
   /** Build tags. */
   readonly tags?: readonly string[];
+  /** Further build tags, if the system's option `assertions` is true. */
+  readonly assertionTags?: readonly string[];
   /** A directory with files to add to dependencies in simulation, each as `IMPORT/PATH/NAME.go`. */
   readonly shims?: string;
   /** Added to its environment in simulation. */
@@ -207,6 +210,13 @@ export interface HuntSpace {
   readonly nodes?: readonly number[];
   /** The values to choose from for some of `options`, such as snapshot thresholds. */
   readonly options?: Readonly<Record<string, readonly Options[string][]>>;
+  /**
+   * Tiny values for batch, buffer, cache, segment and retention sizes. A test lowers none, some or all of them. A name that is not one of
+   * `options` is a server setting, and is passed in the option `settings`.
+   */
+  readonly limits?: Readonly<Record<string, readonly Options[string][]>>;
+  /** For the fault `damage`: a glob pattern for each class of files whose corruption the server detects, such as `*.wal`. */
+  readonly files?: readonly string[];
   /** The duration of a test on a real cluster, in seconds; at least four times what the cluster needs to start and recover. Default: 15. A simulated test lasts a third, but at least 10 s. */
   readonly time?: number;
 }

@@ -31,7 +31,8 @@ export const hasVersions = ({ go }: System): boolean =>
 /** `file` is the adapter's; omitted for a system that ships. */
 export function goSourceOf({ go }: System, options: Options, file = '.'): GoSource | undefined {
   if (go === undefined) return undefined;
-  const { package: named, tags = [], shims } = fieldsOf(go);
+  const { package: named, tags: always = [], assertionTags = [], shims } = fieldsOf(go);
+  const tags = options['assertions'] === true ? [...always, ...assertionTags] : always;
   const cwd = dirname(resolve(file));
   const common = { tags, shims: shims === undefined ? undefined : resolve(cwd, shims) };
   if (localPackage.test(named)) {

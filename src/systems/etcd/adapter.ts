@@ -6,9 +6,18 @@
  *     acquire, release     a key that is attached to the client's lease
  */
 
-import type { Address, At, Client, Status, System } from '../../adapter/system.ts';
+import {
+  type Address,
+  type At,
+  type Client,
+  type Status,
+  type System,
+  settingsFlag,
+  settingsProblems,
+} from '../../adapter/system.ts';
 import { digest } from './digest.ts';
 import { ask, base64, getting, type Pair, pairsIn, putting, valueIn } from './gateway.ts';
+import { limits, settingsAt } from './limits.ts';
 import { listAppend } from './list-append.ts';
 import { maintenance } from './maintenance.ts';
 import { type Send, senderTo } from './transactions.ts';
@@ -230,8 +239,20 @@ function command(at: At): readonly string[] {
     'max-txn-ops': 10_000,
     logger: 'zap',
     'log-outputs': 'stderr',
+    ...settingsAt(at).flags,
   };
   return [at.server, ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)];
+}
+
+/** Settings of etcd must not come from the harness's own environment. */
+function env(at: At): Readonly<Record<string, string | undefined>> {
+  const inherited = Object.keys(process.env).filter((name) => name.startsWith('ETCD_'));
+  return {
+    ...Object.fromEntries(inherited.map((name) => [name, undefined])),
+    ...settingsAt(at).env,
+    // `all` also takes a stack trace at every lock of the backend, which is slow in WebAssembly.
+    ...(at.options['assertions'] === true && { ETCD_VERIFY: at.isSimulated ? 'assert' : 'all' }),
+  };
 }
 
 /** etcd refuses to start with a smaller ratio. */
@@ -257,8 +278,18 @@ export const adapter: System = {
     metrics: true,
     /** Each new watch requests a progress notification. Off by default, because older releases then fail every test of watches. */
     watchProgress: false,
+    /** Watches that share each stream. One is checked. */
+    watchesPerStream: 1,
+    /** Turns etcd's own assertions on. */
+    assertions: false,
+    /** Further flags. */
+    settings: '',
   },
-  checkOptions: ({ heartbeatMs, electionTimeoutMs, compactionMs }) => ({
+  checkOptions: ({ heartbeatMs, electionTimeoutMs, compactionMs, ...others }) => ({
+    ...settingsProblems(others),
+    ...(/^[1-9]\d{0,2}$/.test(String(others['watchesPerStream']))
+      ? {}
+      : { watchesPerStream: 'must be an integer from 1 to 999' }),
     ...(Number(compactionMs) >= 0 ? {} : { compactionMs: 'must not be negative' }),
     ...(Number(heartbeatMs) >= 1 && Number.isInteger(heartbeatMs)
       ? {}
@@ -276,6 +307,7 @@ export const adapter: System = {
       description: 'linearizable, or serializable: served from local state, and possibly stale',
     },
     { flag: '--etcd <file>', option: 'binary', description: 'the server (default: etcd on PATH)' },
+    settingsFlag,
   ],
   server: {
     program: 'etcd',
@@ -287,13 +319,7 @@ export const adapter: System = {
   upgrade: { snapshotCount: 100, preVote: false },
   addresses: 'http-proxy',
   command,
-  /** Settings of etcd must not come from the harness's own environment. */
-  env: () =>
-    Object.fromEntries(
-      Object.keys(process.env)
-        .filter((name) => name.startsWith('ETCD_'))
-        .map((name) => [name, undefined]),
-    ),
+  env,
   leads,
   add,
   remove,
@@ -306,7 +332,10 @@ export const adapter: System = {
   maintenance,
   digest,
   hunt: {
-    faults: ['power-loss', 'disk', 'clock', 'transfer'],
+    faults: ['power-loss', 'disk', 'clock', 'transfer', 'membership', 'damage'],
+    // The pages of the database have no checksums.
+    files: ['*.wal', '*.snap'],
+    limits,
     nodes: [1, 3, 5],
     // A lease must outlast the test, also on a fast clock: the lock workload knows no expiry.
     options: {
@@ -314,6 +343,8 @@ export const adapter: System = {
       compactionMs: [0, 200, 500, 2000],
       leaseSeconds: [3600],
       metrics: [false],
+      assertions: [true],
+      watchesPerStream: [1, 1, 4, 40],
     },
     time: 30,
   },

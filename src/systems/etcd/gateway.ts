@@ -1,7 +1,7 @@
 /** Requests to the JSON gateway of an etcd member. */
 
 import { Agent, request } from 'node:http';
-import { type Address, refused } from '../../adapter/system.ts';
+import { type Address, aborted, refused } from '../../adapter/system.ts';
 
 /** Errors that mean that nothing was proposed. After any other error, the request may still commit. */
 const definite: ReadonlySet<string> = new Set([
@@ -9,15 +9,19 @@ const definite: ReadonlySet<string> = new Set([
   'etcdserver: not capable',
   'etcdserver: rpc not supported for learner',
   'etcdserver: too many requests',
-  'etcdserver: request is too large',
   'etcdserver: too many operations in txn request',
   'etcdserver: duplicate key given in txn request',
   'etcdserver: key is not provided',
   'raft proposal dropped',
 ]);
 
-export const errorOf = (message: string): Error =>
-  definite.has(message) ? refused(message) : new Error(message);
+/** Every member would reject it. gRPC's limit is on the request that a server receives; the gateway's on responses is 2 GB. */
+const tooLarge = /^etcdserver: request is too large|^grpc: received message larger than max/;
+
+export function errorOf(message: string): Error {
+  if (tooLarge.test(message)) return aborted(message);
+  return definite.has(message) ? refused(message) : new Error(message);
+}
 
 /** 64-bit integers are strings, and fields that are 0 or empty are omitted. */
 export interface Pair {

@@ -27,7 +27,8 @@ export const listAppend: Connect<WorkloadClient<'list-append'>> = (address, at, 
       const isLocal = at.options['reads'] === 'serializable' && steps.every(([f]) => f === 'r');
       const success = steps.map(([f, key, element], step) => {
         const list = `${run.prefix}/${key}`;
-        if (f !== 'r') return putting(`${list}/${String(element)}`, [step, element]);
+        if (f !== 'r')
+          return putting(`${list}/${Number.parseInt(String(element), 10)}`, [step, element]);
         // `0` follows `/`.
         const range = { key: base64(`${list}/`), range_end: base64(`${list}0`) };
         return { request_range: { ...range, serializable: isLocal } };

@@ -3,6 +3,7 @@
 import {
   type Address,
   type Connect,
+  type Options,
   type WatchBatch,
   type WorkloadClient,
   watchClient,
@@ -14,6 +15,8 @@ interface Message {
   readonly error?: { readonly message?: string };
   readonly result?: {
     readonly header: { readonly revision: string };
+    /** Omitted for the first watch of a stream, and -1 for all. */
+    readonly watch_id?: string;
     readonly created?: boolean;
     readonly canceled?: boolean;
     readonly cancel_reason?: string;
@@ -35,20 +38,30 @@ async function* linesOf(body: AsyncIterable<Uint8Array>): AsyncGenerator<string>
   }
 }
 
+/** Watches that compete with the checked one for its stream. A few replay recent events, and the others stay silent. */
+const otherWatches = (count: number, range: object, from: number | null): readonly object[] =>
+  Array.from({ length: count }, (_, i) => ({
+    create_request: {
+      ...(i < 2 ? range : { key: base64('unused') }),
+      start_revision: from === null || i % 2 === 1 ? 0 : Math.max(1, from - 20 - i),
+    },
+  }));
+
 /** Without `hasleader`, so that a stream outlasts a partition of its member. */
 async function* stream(
   { host, port }: Address,
   prefix: string,
   from: number | null,
   signal: AbortSignal,
-  requestsProgress: boolean,
+  { watchProgress, watchesPerStream }: Options,
 ): AsyncGenerator<WatchBatch> {
   // `0` follows `/`, so this is the range of all keys with the prefix.
   const range = { key: base64(`${prefix}/`), range_end: base64(`${prefix}0`) };
   const body = [
     { create_request: { ...range, start_revision: from ?? 0 } },
+    ...otherWatches(Number(watchesPerStream) - 1, range, from),
     // The gateway is half-duplex, so a stream can request progress only when it is opened.
-    ...(requestsProgress ? [{ progress_request: {} }] : []),
+    ...(watchProgress === true ? [{ progress_request: {} }] : []),
   ]
     .map((request) => JSON.stringify(request))
     .join('\n');
@@ -57,6 +70,7 @@ async function* stream(
   for await (const line of linesOf(response.body)) {
     const { result, error } = JSON.parse(line) as Message;
     if (result === undefined) throw new Error(error?.message ?? line);
+    if (Number(result.watch_id) > 0) continue;
     const compacted = Number(result.compact_revision ?? 0);
     if (compacted === 0 && result.canceled === true) {
       throw new Error(`the watch was canceled: ${result.cancel_reason ?? 'no reason'}`);
@@ -102,8 +116,7 @@ export const watch: Connect<WorkloadClient<'watch'>> = (address, at, { prefix })
         values: Object.fromEntries(keys.map((key, i) => [key, valueAt(pairs[i])])),
       };
     },
-    watch: (from, stop) =>
-      stream(address, prefix, from, stop, at.options['watchProgress'] === true),
+    watch: (from, stop) => stream(address, prefix, from, stop, at.options),
     close: () => closing.abort(),
   });
 };

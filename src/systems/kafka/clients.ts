@@ -39,6 +39,7 @@ async function reach(cluster: Cluster, key: string): Promise<Leader> {
 /** `NOT_LEADER_OR_FOLLOWER` is indeterminate: a leader that is deposed while it waits for its followers responds with it too. */
 const send = (cluster: Cluster, leader: Leader, value: Element): Promise<number> =>
   produce(cluster, leader, value).catch((error: unknown) => {
+    if (hasCode(error, 'MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE')) throw aborted(error.message);
     if (!hasCode(error, 'NOT_ENOUGH_REPLICAS', 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
     cluster.forget();
     throw aborted(error.message);

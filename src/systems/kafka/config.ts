@@ -1,6 +1,6 @@
 /** The configuration of a node that is both a broker and a KRaft controller. */
 
-import type { Address, At } from '../../adapter/system.ts';
+import { type Address, type At, settingsOf } from '../../adapter/system.ts';
 import { majorityOf } from './cluster.ts';
 
 /** Kafka's defaults are 9 s, 2 s and 30 s, which would outlast most faults. */
@@ -60,6 +60,7 @@ export function serverProperties(at: At, all: readonly At[]): string {
     'initial.broker.registration.timeout.ms': 2 ** 31 - 1,
     ...timeouts,
     ...footprint,
+    ...settingsOf(options),
   });
 }
 

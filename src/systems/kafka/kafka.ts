@@ -4,10 +4,17 @@ import { realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { At, Status, System } from '../../adapter/system.ts';
+import {
+  type At,
+  type Status,
+  type System,
+  settingsFlag,
+  settingsProblems,
+} from '../../adapter/system.ts';
 import { clients } from './clients.ts';
 import { log4jProperties, serverProperties, timeouts, timestampFormat } from './config.ts';
 import { Connections, hasCode, loadDriver } from './connections.ts';
+import { limits } from './limits.ts';
 import { optionProblems, urlsOf } from './url.ts';
 
 const clusterId = 'ZGlzc2VudC1jbHVzdGVyMQ';
@@ -107,8 +114,10 @@ export const kafka: System = {
     fsync: false,
     /** Brokers of a running cluster, separated by commas. */
     url: '',
+    /** Further lines of `server.properties`. */
+    settings: '',
   },
-  checkOptions: optionProblems,
+  checkOptions: (options) => ({ ...optionProblems(options), ...settingsProblems(options) }),
   flags: [
     {
       flag: '--acks <who>',
@@ -122,6 +131,7 @@ export const kafka: System = {
     },
     { flag: '--fsync', option: 'fsync', description: 'brokers call fsync after every message' },
     { flag: '--url <url>', option: 'url', description: 'tests a cluster that is already running' },
+    settingsFlag,
   ],
   // Polls may be stale: a deposed leader serves its old high watermark.
   consistencyModel: 'sequential',
@@ -148,7 +158,12 @@ export const kafka: System = {
   groups: { node: { leads } },
   joined,
   // Without fsync, Kafka keeps a message only while an in-sync replica stays alive.
-  hunt: ({ fsync }) => ({ faults: fsync === true ? ['power-loss'] : [], nodes: [3], time: 90 }),
+  hunt: ({ fsync }) => ({
+    faults: fsync === true ? ['power-loss'] : [],
+    nodes: [3],
+    limits,
+    time: 90,
+  }),
   endpoints: urlsOf,
   clients,
 };

@@ -2,13 +2,12 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import type { At, Options, System } from '../../adapter/system.ts';
+import { type At, type Options, type System, settingList } from '../../adapter/system.ts';
 import { sqlClients } from '../sql/clients.ts';
 import { sqlMaintenance } from '../sql/maintenance.ts';
 import {
   endpoints,
   isolationOf,
-  settingsOf,
   sqlFlags,
   sqlOptionProblems,
   sqlOptions,
@@ -16,6 +15,7 @@ import {
 } from '../sql/options.ts';
 import { isAtLeast } from '../sql/version.ts';
 import { mariadbDialect as dialect } from './dialect.ts';
+import { limits } from './limits.ts';
 
 /** `--no-defaults` keeps the machine's own configuration out, and has to come first. */
 const storage = ({ dir }: At): readonly string[] => [
@@ -49,7 +49,7 @@ const installed = (): string | undefined =>
 function hasSnapshotIsolation(options: Options): boolean {
   if (options['snapshotIsolation'] === true) return true;
   if (urlOf(options) !== '') return false;
-  const setting = settingsOf(options).findLast((one) =>
+  const setting = settingList(options).findLast((one) =>
     /^(?:loose[-_])?innodb[-_]snapshot[-_]isolation=/i.test(one),
   );
   // With `loose`, a server that lacks the variable ignores it.
@@ -90,7 +90,7 @@ const optimize = sqlMaintenance(dialect, {
 /** Durability needs the synced binary log, and the defaults of these settings. */
 const isDurable = (options: Options): boolean =>
   options['binlog'] === true &&
-  !settingsOf(options).some((one) => /^[\w-]*(?:flush|sync|doublewrite|log[-_]bin)/i.test(one));
+  !settingList(options).some((one) => /^[\w-]*(?:flush|sync|doublewrite|log[-_]bin)/i.test(one));
 
 export const mariadb: System = {
   name: 'mariadb',
@@ -125,7 +125,7 @@ export const mariadb: System = {
     '--log-warnings=1',
     // Without two-phase commit, InnoDB shows a commit to readers before it is durable.
     ...(at.options['binlog'] === true ? ['--log-bin=binlog', '--sync-binlog=1'] : []),
-    ...settingsOf(at.options).map((setting) => `--${setting}`),
+    ...settingList(at.options).map((setting) => `--${setting}`),
   ],
   async ready(at) {
     (await dialect.open(at.listen.client, at)).close();
@@ -133,7 +133,12 @@ export const mariadb: System = {
   },
   leads: async () => true,
   maintenance: { optimize },
-  hunt: (options) => ({ faults: isDurable(options) ? ['power-loss'] : [], nodes: [1], time: 40 }),
+  hunt: (options) => ({
+    faults: isDurable(options) ? ['power-loss'] : [],
+    nodes: [1],
+    limits,
+    time: 40,
+  }),
   endpoints,
   clients: sqlClients(dialect, ({ options }) => isolationOf(options)),
 };

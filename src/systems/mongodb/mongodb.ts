@@ -2,8 +2,17 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Document, MongoClient } from 'mongodb';
-import type { At, Options, Status, System } from '../../adapter/system.ts';
+import {
+  type At,
+  type Options,
+  type Status,
+  type System,
+  settingsFlag,
+  settingsOf,
+  settingsProblems,
+} from '../../adapter/system.ts';
 import { clientSide, collectionIn, open } from './client.ts';
+import { limits } from './limits.ts';
 import { watch } from './watch.ts';
 
 const heartbeatMs = 500;
@@ -100,6 +109,16 @@ function consistencyModel({ writeConcern, readConcern }: Options): readonly stri
     : ['read-committed'];
 }
 
+const defaultSettings: Options = {
+  // The defaults take gigabytes of memory and disk for each node.
+  oplogSize: 64,
+  wiredTigerCacheSizeGB: 0.25,
+  wiredTigerEngineConfigString: 'log=(file_max=2MB)',
+  'setParameter.diagnosticDataCollectionEnabled': false,
+  // The transaction of a disconnected client holds its locks this long; by default 60 s.
+  'setParameter.transactionLifetimeLimitSeconds': 5,
+};
+
 export const mongodb: System = {
   name: 'mongodb',
   summary: 'a replica set of MongoDB 5 or newer, with a choice of write concern and read concern',
@@ -111,10 +130,12 @@ export const mongodb: System = {
     writeConcern: ['majority', 'w1'],
     readConcern: ['linearizable', 'majority', 'local'],
     electionTimeoutMs: 2000,
+    /** Further flags, and parameters as `setParameter.NAME`. */
+    settings: '',
   },
-  checkOptions: ({ electionTimeoutMs }) =>
+  checkOptions: ({ electionTimeoutMs, ...others }) =>
     Number.isInteger(electionTimeoutMs) && Number(electionTimeoutMs) > heartbeatMs
-      ? {}
+      ? settingsProblems(others)
       : {
           electionTimeoutMs: `must be a whole number above the heartbeat interval, ${heartbeatMs}`,
         },
@@ -129,13 +150,14 @@ export const mongodb: System = {
       option: 'readConcern',
       description: 'linearizable, majority or local; secondaries serve the last two as well',
     },
+    settingsFlag,
   ],
   consistencyModel,
   defaults: { nodes: 3, rate: 50, opTimeoutMs: 2000, recoveryTimeoutMs: 45_000 },
   settings: { heartbeatMs },
   startTimeoutMs: 120_000,
   network: 'namespaces',
-  command: ({ server, dir, listen: { client } }) => [
+  command: ({ server, dir, listen: { client }, options }) => [
     server,
     '--replSet=dissent',
     `--dbpath=${dir}`,
@@ -143,13 +165,10 @@ export const mongodb: System = {
     '--quiet',
     `--bind_ip=${client.host}`,
     `--port=${client.port}`,
-    // The defaults take gigabytes of memory and disk for each node.
-    '--oplogSize=64',
-    '--wiredTigerCacheSizeGB=0.25',
-    '--wiredTigerEngineConfigString=log=(file_max=2MB)',
-    '--setParameter=diagnosticDataCollectionEnabled=false',
-    // The transaction of a disconnected client holds its locks this long; by default 60 s.
-    '--setParameter=transactionLifetimeLimitSeconds=5',
+    ...Object.entries({ ...defaultSettings, ...settingsOf(options) }).map(
+      ([name, value]) =>
+        `--${name.replace(/^setParameter\./, 'setParameter=')}${value === '' ? '' : `=${value}`}`,
+    ),
   ],
   leads,
   form,
@@ -158,6 +177,7 @@ export const mongodb: System = {
   hunt: ({ writeConcern }) => ({
     // A majority write is acknowledged once a majority has journaled it.
     faults: writeConcern === 'majority' ? ['power-loss', 'transfer'] : [],
+    limits,
     time: 60,
   }),
   ...clientSide,

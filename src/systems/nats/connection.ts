@@ -2,7 +2,7 @@
 
 import type { JetStreamClient, JetStreamPublishOptions } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
-import { type Address, refused } from '../../adapter/system.ts';
+import { type Address, aborted, refused } from '../../adapter/system.ts';
 
 export const stream = 'dissent';
 
@@ -32,6 +32,8 @@ export const publisher =
     try {
       return (await jetstream.publish(subject, JSON.stringify(value ?? null), options)).seq;
     } catch (error) {
+      // The driver sends nothing then.
+      if (String(error).includes('max_payload size exceeded')) throw aborted(String(error));
       throw hadNoResponders(error) ? refused('the stream has no leader') : error;
     }
   };

@@ -1,12 +1,22 @@
 /** NATS with one replicated JetStream stream. Servers gossip their routes, so partitions need network namespaces. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Address, At, Status, System } from '../../adapter/system.ts';
+import {
+  type Address,
+  type At,
+  type Status,
+  type System,
+  settingsFlag,
+  settingsProblems,
+} from '../../adapter/system.ts';
 import { clientSide } from './client.ts';
 import { callApi, open, stream } from './connection.ts';
+import { limits, withSettings } from './limits.ts';
 
 /** The newest release that builds with Go 1.26, the oldest that the simulator supports. */
 const goPackage = 'github.com/nats-io/nats-server/v2@v2.14.10';
+
+const assertionTag = 'enable_antithesis_sdk';
 
 /** JetStream's own limit. */
 const replicasMax = 5;
@@ -23,7 +33,8 @@ function setup(at: At, all: readonly At[]): Promise<string> {
     jetstream: { store_dir: at.dir, sync_interval: at.options['syncInterval'] },
     cluster,
   };
-  return at.write('nats.conf', `${JSON.stringify(config, null, 2)}\n`);
+  const { stream: _, ...server } = withSettings(config, at);
+  return at.write('nats.conf', `${JSON.stringify(server, null, 2)}\n`);
 }
 
 /** The part of the monitoring endpoint `/jsz` that describes the stream's Raft group. */
@@ -74,9 +85,10 @@ async function form(all: readonly At[]): Promise<void> {
     num_replicas: Math.min(all.length, replicasMax),
     allow_direct: true,
   };
+  const request: object = Object(withSettings({ stream: config }, first)['stream']);
   for (const deadlineMs = performance.now() + 45_000; ; await delay(200)) {
     try {
-      return await manage(first, `STREAM.CREATE.${stream}`, config);
+      return await manage(first, `STREAM.CREATE.${stream}`, request);
     } catch (error) {
       if (performance.now() > deadlineMs) throw error;
     }
@@ -92,17 +104,20 @@ export const nats: System = {
     minimumVersion: '2.12',
     requiredVersion: '2.10',
   },
-  go: goPackage,
-  install: `go install ${goPackage}`,
+  go: { package: goPackage, assertionTags: [assertionTag] },
+  install: `go install -tags ${assertionTag} ${goPackage}`,
   drivers: ['@nats-io/transport-node', '@nats-io/jetstream'],
   options: {
     /** The server's own default is `2m`. */
     syncInterval: 'always',
     restartAfterDiskError: true,
+    /** Whether a server that Dissent builds has its assertions. */
+    assertions: false,
+    settings: '',
   },
-  checkOptions: ({ syncInterval }) =>
+  checkOptions: ({ syncInterval, ...others }) =>
     /^(?:always|\d+(?:ms|s|m|h))$/.test(String(syncInterval))
-      ? {}
+      ? settingsProblems(others)
       : { syncInterval: 'must be "always" or a duration such as 10s or 2m' },
   flags: [
     {
@@ -110,6 +125,7 @@ export const nats: System = {
       option: 'syncInterval',
       description: 'always, or how often JetStream calls fsync, such as its own default of 2m',
     },
+    settingsFlag,
   ],
   workloads: ['set-full', 'log', 'register', 'ack-queue'],
   defaults: { nodes: 3, rate: 50, opTimeoutMs: 2000, recoveryTimeoutMs: 45_000 },
@@ -128,7 +144,11 @@ export const nats: System = {
     manage(from, `STREAM.LEADER.STEPDOWN.${stream}`, { placement: { preferred: to.node } }),
   hunt: ({ syncInterval }) => ({
     // Otherwise the server acknowledges writes before it syncs them.
-    faults: ['transfer', ...(syncInterval === 'always' ? ['power-loss', 'disk'] : [])],
+    faults: ['transfer', 'damage', ...(syncInterval === 'always' ? ['power-loss', 'disk'] : [])],
+    // The stream's blocks and index, and the logs and snapshots of the Raft groups. All have checksums.
+    files: ['**/streams/*/msgs/*.blk', 'index.db', '**/_js_/*/msgs/*.blk', 'snap.*'],
+    options: { assertions: [true] },
+    limits,
     time: 60,
   }),
   ...clientSide,

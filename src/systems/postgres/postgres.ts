@@ -8,12 +8,12 @@ import {
   type Options,
   refused,
   type System,
+  settingList,
 } from '../../adapter/system.ts';
 import { type LevelAt, sqlClients } from '../sql/clients.ts';
 import {
   endpoints,
   isolationOf,
-  settingsOf,
   sqlFlags,
   sqlOptionProblems,
   sqlOptions,
@@ -21,6 +21,7 @@ import {
 } from '../sql/options.ts';
 import { isAtLeast } from '../sql/version.ts';
 import { postgresDialect as dialect } from './dialect.ts';
+import { limits } from './limits.ts';
 import { maintenance } from './maintenance.ts';
 
 const primary = 'n1';
@@ -90,13 +91,10 @@ function consistencyModel(options: Options): string {
 const nonDurable = /^(?:fsync|synchronous_commit|full_page_writes)=(?!on$)/i;
 
 const hunt = (options: Options): HuntSpace => ({
-  faults: settingsOf(options).some((one) => nonDurable.test(one)) ? [] : ['power-loss', 'disk'],
+  faults: settingList(options).some((one) => nonDurable.test(one)) ? [] : ['power-loss', 'disk'],
   // Replicas matter little unless they serve reads, or a setting involves them.
-  ...(options['reads'] === 'primary' && settingsOf(options).length === 0 && { nodes: [1, 1, 2] }),
-  options: {
-    // Frequent checkpoints, and other query plans, which take other predicate locks.
-    settings: ['', 'min_wal_size=2MB;max_wal_size=2MB', 'enable_indexscan=off'],
-  },
+  ...(options['reads'] === 'primary' && settingList(options).length === 0 && { nodes: [1, 1, 2] }),
+  limits,
   time: 30,
 });
 
@@ -156,7 +154,7 @@ export const postgres: System = {
     `--listen_addresses=${client.host}`,
     `--port=${client.port}`,
     ...Object.entries(settingsFor(server)).map(([name, value]) => `--${name}=${value}`),
-    ...settingsOf(options).map((setting) => `--${setting}`),
+    ...settingList(options).map((setting) => `--${setting}`),
   ],
   async ready(at) {
     (await dialect.open(at.listen.client, at)).close();

@@ -4,9 +4,18 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Address, At, System } from '../../adapter/system.ts';
-import { connectResp, type Reply } from '../../adapter/system.ts';
+import {
+  type Address,
+  type At,
+  connectResp,
+  type Reply,
+  type System,
+  settingList,
+  settingsFlag,
+  settingsProblems,
+} from '../../adapter/system.ts';
 import { clientSide, isPrimary, workloads } from './client.ts';
+import { limits } from './limits.ts';
 import { maintenance } from './maintenance.ts';
 import { rememberSentinels, service } from './sentinels.ts';
 import { urlProblems } from './urls.ts';
@@ -39,6 +48,7 @@ const configureServer = (at: At): Promise<string> =>
       'appendfsync always',
       'repl-diskless-sync-delay 0',
       ...(at.number > 1 ? [`replicaof ${at.host('n1')} ${at.port('n1', 'client')}`] : []),
+      ...settingList(at.options).map((setting) => setting.replace('=', ' ')),
     ]),
   );
 
@@ -122,10 +132,12 @@ export const redis: System = {
     sentinels: 0,
     /** The nodes of a running cluster, as `redis://` URLs separated by commas. */
     url: '',
+    /** Further lines of `redis.conf`. */
+    settings: '',
   },
   checkOptions: (options) =>
     Number.isInteger(options['sentinels']) && Number(options['sentinels']) >= 0
-      ? urlProblems(options)
+      ? { ...urlProblems(options), ...settingsProblems(options) }
       : { sentinels: 'must be a non-negative integer' },
   flags: [
     {
@@ -134,6 +146,7 @@ export const redis: System = {
       description: 'runs this many Sentinels as nodes of their own, in the group "sentinel"',
     },
     { flag: '--url <url>', option: 'url', description: 'tests a cluster that is already running' },
+    settingsFlag,
   ],
   server: { program: 'redis-server', requiredVersion: '7' },
   install: 'apt-get install redis-server',
@@ -166,6 +179,6 @@ export const redis: System = {
   leads: isPrimary,
   form,
   maintenance,
-  hunt: { faults: ['power-loss'], time: 30 },
+  hunt: { faults: ['power-loss'], limits, time: 30 },
   ...clientSide,
 };

@@ -5,6 +5,7 @@ import {
   aborted,
   type Clients,
   type Connect,
+  type Element,
   type Op,
   type OpResult,
   type Run,
@@ -53,8 +54,13 @@ export async function transaction<T>(
 const numberIn = (text: string | undefined): number | null =>
   text === undefined ? null : Number(text);
 
-const listIn = (text: string | undefined): number[] | null =>
-  text?.split(',').map((element) => Number.parseInt(element, 10)) ?? null;
+/** A padded value is returned whole, so that it is verified. */
+const elementOf = (text: string): Element => (/^-?\d+$/.test(text) ? Number(text) : text);
+
+const elementIn = (text: string | undefined) => (text === undefined ? null : elementOf(text));
+
+const listIn = (text: string | undefined): Element[] | null =>
+  text?.split(',').map(elementOf) ?? null;
 
 const steps =
   (parse: (text: string | undefined) => unknown) =>
@@ -93,7 +99,7 @@ const set = (transact: Transact, { f, key, value }: Op<'set-full'>) =>
   );
 
 function predicateResult(step: PredicateStep, text: string | undefined): PredicateStep {
-  if (step[0] === 'select') return ['select', step[1], listIn(text) ?? []];
+  if (step[0] === 'select') return ['select', step[1], listIn(text)?.map(Number) ?? []];
   if (step[0] === 'count') return ['count', step[1], Number(text)];
   if (step[0] === 'delete' && Number(text) !== 1) throw new Error('the row to delete is missing');
   return step;
@@ -155,7 +161,7 @@ export function sqlClients(dialect: Dialect, levelAt: LevelAt): Clients {
     };
   return {
     'list-append': client<'list-append'>(steps(listIn)),
-    'rw-register': client<'rw-register'>(steps(numberIn)),
+    'rw-register': client<'rw-register'>(steps(elementIn)),
     'long-fork': client<'long-fork'>(steps(numberIn)),
     bank: client<'bank'>(bank),
     'set-full': client<'set-full'>(set),

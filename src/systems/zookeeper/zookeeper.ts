@@ -5,8 +5,17 @@ import { connect as dial } from 'node:net';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { At, Digest, Status, System } from '../../adapter/system.ts';
+import {
+  type At,
+  type Digest,
+  type Status,
+  type System,
+  settingsFlag,
+  settingsOf,
+  settingsProblems,
+} from '../../adapter/system.ts';
 import { connect, hashOfKeys } from './client.ts';
+import { limits } from './limits.ts';
 
 /** ZooKeeper counts its timeouts in ticks. */
 const settings = { tickTime: 500, syncLimit: 4, initLimit: 20 };
@@ -33,6 +42,7 @@ async function setup(at: At, all: readonly At[]): Promise<void> {
     // In KiB. The default is 64 MiB for each log file.
     preAllocSize: 1024,
     'admin.enableServer': false,
+    ...settingsOf(at.options),
   };
   const lines = Object.entries(config).map(([name, value]) => `${name}=${value}\n`);
   await at.write('zoo.cfg', [...lines, ...servers].join(''));
@@ -85,13 +95,17 @@ export const zookeeper: System = {
     reads: ['linearizable', 'local'],
     /** Transactions between two snapshots, at most. */
     snapCount: 100_000,
+    /** Further lines of `zoo.cfg`. */
+    settings: '',
   },
+  checkOptions: settingsProblems,
   flags: [
     {
       flag: '--reads <how>',
       option: 'reads',
       description: 'linearizable: each follows a write; or local: plain reads, possibly stale',
     },
+    settingsFlag,
   ],
   consistencyModel: ({ reads }) => (reads === 'local' ? 'sequential' : 'linearizable'),
   workloads: [
@@ -114,7 +128,7 @@ export const zookeeper: System = {
   network: 'namespaces',
   ports: ['election'],
   setup,
-  command: ({ server, dir }) => [
+  command: ({ server, dir, options }) => [
     'java',
     // A small heap and the quick compiler let several servers share a laptop.
     '-Xmx256m',
@@ -123,6 +137,10 @@ export const zookeeper: System = {
     '-XX:-UsePerfData',
     '-Djava.net.preferIPv4Stack=true',
     '-Dzookeeper.jmx.log4j.disable=true',
+    // The server reads these only from system properties.
+    ...Object.entries(settingsOf(options)).flatMap(([name, value]) =>
+      name.startsWith('jute.') ? `-D${name}=${value}` : [],
+    ),
     '-cp',
     classPath(server),
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',
@@ -132,7 +150,10 @@ export const zookeeper: System = {
   form,
   digest,
   hunt: {
-    faults: ['power-loss', 'disk', 'clock'],
+    faults: ['power-loss', 'disk', 'clock', 'damage'],
+    // Both have checksums.
+    files: ['log.*', 'snapshot.*'],
+    limits,
     options: { snapCount: [100, 100_000] },
     time: 60,
   },
