@@ -71,6 +71,10 @@ export const specSchema = z.strictObject({
       z.strictObject({ kind: z.literal('steady'), waitMs: z.number().positive() }),
     ])
     .optional(),
+  /** Clients alternate between sending and being idle, from the start of the run. `rate` is the mean over both. */
+  bursts: z.strictObject({ activeMs: z.int().min(1), idleMs: z.int().min(0) }).optional(),
+  /** A client reconnects after this many operations. If omitted, only after an error. */
+  operationsPerConnection: z.int().min(1).optional(),
   /** Seconds of workload and faults, before the cluster is healed for the final operations. */
   time: z.number().positive().max(limits.timeSeconds),
   /** The timeout of one operation, in ms. */

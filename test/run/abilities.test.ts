@@ -44,7 +44,7 @@ describe('clients that only read and write', function () {
   });
 
   it('are detected by starting the system once, for hunts and comparisons', async () => {
-    const workloads = await servedBy('plain', {});
+    const { workloads } = await servedBy('plain', {});
     assert.deepEqual(workloads, ['register', 'causal']);
     assert.equal(await servedBy('raft', {}), undefined);
     const subject = {

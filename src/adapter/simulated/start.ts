@@ -130,7 +130,8 @@ export async function startAdapter(
     throw startFailure(error, file, cluster, context.seed);
   }
   const launcher = simulatedLauncher(simulation);
-  const session = await openSession(targetOf(system, file, cluster, context), launcher, context);
+  const target = targetOf(system, file, cluster, context);
+  const session = await openSession(target, launcher, context);
   const statuses: SimulatedSystem['statuses'] = async () =>
     [...(await cluster.views())].map(([node, { role, term, status }]) => {
       const { leader, committed: commitIndex, counters } = status;
@@ -139,6 +140,7 @@ export async function startAdapter(
   const withLog = (await statuses()).filter(({ commitIndex }) => commitIndex !== undefined);
   return {
     ...session,
+    session: (workload) => openSession(target, launcher, { ...context, workload }),
     world,
     statuses,
     hasLog: withLog.length === context.nodes.length,

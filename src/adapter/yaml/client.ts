@@ -3,6 +3,7 @@
  * compared with the responses for a probe key, whose value is known, until the ambiguity has been resolved once.
  */
 
+import { hasPadding } from '#workloads/value-size';
 import { Mistake, UnexplainedResponse } from '../mistakes.ts';
 import type { Address, At, Client } from '../system.ts';
 import { filters } from '../template.ts';
@@ -29,6 +30,14 @@ function ignoreTransient(error: unknown): 'failed' {
   if (error instanceof Mistake || error instanceof UnexplainedResponse) throw error;
   return 'failed';
 }
+
+/** A server may reject a large value in any words, so such a response shows no gap in the adapter's rules. */
+const indeterminateIfPadded =
+  (...values: readonly unknown[]) =>
+  (error: unknown): never => {
+    const isExcused = error instanceof UnexplainedResponse && hasPadding(JSON.stringify(values));
+    throw isExcused ? new Error(error.message.replace(/\nnext: .*/s, '')) : error;
+  };
 
 /** `ifMissing` inherits the rules of its cas. */
 const withRulesOf = (cas: Cas, request: ClientRequest): ClientRequest => ({
@@ -181,8 +190,11 @@ export function connectorOf(
     const connection = new DescribedConnection(described, exchange, seen);
     return {
       read: (key) => connection.read(key),
-      write: (key, value) => connection.write(key, value),
-      ...(cas && { cas: (key, from, to) => connection.cas(cas, key, from, to) }),
+      write: (key, value) => connection.write(key, value).catch(indeterminateIfPadded(value)),
+      ...(cas && {
+        cas: (key, from, to) =>
+          connection.cas(cas, key, from, to).catch(indeterminateIfPadded(from, to)),
+      }),
       lastResponse: () => connection.last && excerpt(connection.last),
       close: () => channel.close(),
     };

@@ -1,7 +1,8 @@
 /** Sends one request of a YAML client, and turns its response into a result or an error. */
 
+import { hasPadding } from '#workloads/value-size';
 import { Mistake } from '../mistakes.ts';
-import { type At, refused } from '../system.ts';
+import { type At, aborted, refused } from '../system.ts';
 import type { Values } from '../template.ts';
 import { classify, hintedLeader, type Kind } from './classify.ts';
 import { type Observations, type Operation, unexplained } from './observations.ts';
@@ -9,7 +10,13 @@ import { optionValues, valuesIn } from './placeholders.ts';
 import type { Channel } from './requests.ts';
 import { excerpt, fieldIn, parseJson, type Response } from './responses.ts';
 import type { ClientRequest, DescribedClient } from './schema.ts';
-import { errorCondition, saysMalformed, saysNotFound, saysNotLeader } from './suspicion.ts';
+import {
+  errorCondition,
+  saysMalformed,
+  saysNotFound,
+  saysNotLeader,
+  saysTooLarge,
+} from './suspicion.ts';
 
 interface Reply {
   readonly response: Response;
@@ -24,8 +31,12 @@ const json = (value: unknown): string => JSON.stringify(value ?? null);
 export const typeOf = (value: unknown): string =>
   value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
 
-/** `found`: the body, or its `field`. Undefined if it is not JSON. */
-function decoded(found: unknown, { decode, field, rpc }: DescribedClient['read']): unknown {
+/** `found`: the body, or its `field`. Undefined if it is neither JSON nor, with `mayBePadded`, the remains of a padded value. */
+function decoded(
+  found: unknown,
+  { decode, field, rpc }: DescribedClient['read'],
+  mayBePadded: boolean,
+): unknown {
   if (found === null) return null;
   if (typeof found !== 'string') {
     if (decode === undefined) return found;
@@ -36,7 +47,21 @@ function decoded(found: unknown, { decode, field, rpc }: DescribedClient['read']
   if (decode === undefined && field !== undefined && rpc === undefined) return found;
   const text =
     decode === undefined || decode === 'json' ? found : Buffer.from(found, decode).toString();
-  return text === '' ? null : parseJson(text);
+  const value = text === '' ? null : parseJson(text);
+  const isCorrupted =
+    value === undefined && mayBePadded && (hasPadding(text) || text.includes('\0'));
+  return isCorrupted ? text : value;
+}
+
+/** Content, URI or header too large. */
+const sizeStatuses: readonly unknown[] = [413, 414, 431];
+
+/** An adapter needs no rule for its server's size limit, whose error must pass for neither a success nor a failed comparison. */
+function throwIfTooLarge(response: Response, kind: Kind): void {
+  if (sizeStatuses.includes(response.code)) throw aborted(excerpt(response));
+  // A response that repeats the random padding may contain any word.
+  if (hasPadding(response.text ?? '') || !saysTooLarge(response)) return;
+  if (kind !== 'refused') throw new Error(excerpt(response));
 }
 
 export class Exchange {
@@ -127,7 +152,7 @@ export class Exchange {
       return { response, value: null, assumed: 'field' };
     }
     this.#seen.fields.add('read');
-    const value = decoded(found, read);
+    const value = decoded(found, read, this.#seen.hasSentPadding);
     if (value !== undefined) return { response, value };
     const next =
       'add client.read.missing if it means "no value", `decode` if the value is encoded, or else `refused` or `indeterminate`';
@@ -161,9 +186,13 @@ export class Exchange {
 
   /** Throws for a response that matches `refused` or `indeterminate`. */
   async #send(f: Operation, request: ClientRequest, values: Values) {
+    const isPadded =
+      f !== 'read' && ['value', 'from', 'to'].some((name) => hasPadding(values(name) ?? ''));
+    this.#seen.hasSentPadding ||= isPadded;
     const response = await this.#channel.send(request, values);
     const kind = classify(response, request, this.#client, values);
     if (kind === 'indeterminate') throw new Error(excerpt(response));
+    if (isPadded) throwIfTooLarge(response, kind);
     if (kind === 'error') this.#refusePersistent(f, response);
     else this.#seen.succeeded(`${f} at ${this.#at.node}`);
     if (kind === 'ok' || kind === 'negative') this.#seen.succeeded(f);

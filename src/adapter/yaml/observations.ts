@@ -25,6 +25,8 @@ export class Observations {
   readonly fields = new Set<Operation>();
   /** The JSON types of the values that were sent. */
   readonly writtenTypes = new Set<string>();
+  /** Whether a value of the workload option `valueSize` was sent. */
+  hasSentPadding = false;
   hasReadValue = false;
   hasReadMissing = false;
   /** Whether both a value and a missing key were decoded correctly. */

@@ -1,6 +1,6 @@
 /**
- * Heuristics for responses that no rule of the adapter covers. They never decide an operation's outcome: at most, they make the run
- * inconclusive until the adapter has a rule.
+ * Heuristics for responses that no rule of the adapter covers. They never decide that an operation succeeded or failed: at most, they
+ * make it indeterminate, or the run inconclusive until the adapter has a rule.
  */
 
 import { filters } from '../template.ts';
@@ -24,6 +24,11 @@ export const saysNotFound = (response: Response): boolean =>
 
 export const saysNotLeader = (response: Response): boolean =>
   response.code === 421 || /(not|wrong|forward).{0,5}leader/i.test(textOf(response));
+
+export const saysTooLarge = (response: Response): boolean =>
+  /too.?(large|long|big)|exceed|larger than|(size|length).?limit|max\w*.?(size|length)/i.test(
+    textOf(response),
+  );
 
 /** Whether the server rejected the request as such, whatever the state of the cluster. */
 export const saysMalformed = ({ code }: Response): boolean =>

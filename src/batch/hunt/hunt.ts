@@ -80,13 +80,13 @@ async function probe(
   strategy: Strategy,
   trial: Trial,
 ): Promise<Partial<HuntSubject>> {
-  const isOpen = subject.workload === undefined;
   if (strategy === programStrategy) {
-    const { isNative, workloads } = await simulatedTrial(strategy.generate(subject, 1));
-    return { ...(isNative && { isNative }), ...(isOpen && workloads && { workloads }) };
+    const { isNative, supported } = await simulatedTrial(strategy.generate(subject, 1));
+    return { ...(isNative && { isNative }), ...supported };
   }
-  const workloads = isOpen ? await strategy.workloads?.(subject, trial) : undefined;
-  return workloads ? { workloads } : {};
+  return subject.workloadFile === undefined
+    ? { ...(await strategy.workloads?.(subject, trial)) }
+    : {};
 }
 
 /** The subject as plain data for worker threads, with its files loaded and its fault kinds spelled out. */

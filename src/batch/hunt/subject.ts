@@ -48,6 +48,8 @@ export interface HuntSubject extends FixedParts {
   readonly workloads?: readonly string[] | undefined;
   /** Whether simulated nodes are native programs. A hunt detects that. */
   readonly isNative?: boolean | undefined;
+  /** The workloads in which a user's system stores strings, and so gets large values. A hunt finds them out itself. */
+  readonly stringWorkloads?: readonly string[] | undefined;
   /** The guarantee to check, which limits the choice of workloads. Default: what the system declares. */
   readonly consistencyModels?: readonly string[] | undefined;
   /** The fault kinds to choose from. Default: those that the system must tolerate, and those of `faultFiles`. */

@@ -18,7 +18,8 @@ import { stallRemark } from '../../system-kind/stall.ts';
 import { systems } from '../../systems/index.ts';
 import { unservedNodes } from '../analyze/findings.ts';
 import { recordServedWhileDown } from '../analyze/served-while-down.ts';
-import { processClient } from '../interpreter/client.ts';
+import { dutyCycle, inBursts } from '../interpreter/bursts.ts';
+import { processClient, reconnecting } from '../interpreter/client.ts';
 import { type Interpreted, interpret, type Progress } from '../interpreter/interpreter.ts';
 import { finalPhase, gate, lazily, once, pause, unless } from '../interpreter/phases.ts';
 import type { Recorder } from '../interpreter/recorder.ts';
@@ -139,12 +140,14 @@ function runClients(
     random: streamIn(spec)(spec.seed, 'workload'),
     timeline: stage.timeline,
     recorder,
-    open: (_process, thread) =>
-      processClient(
-        workload,
-        stage.system.connect(nodeOf(run, thread, hooks.avoided?.())),
-        spec.opTimeoutMs,
-      ),
+    open(_process, thread) {
+      const node = nodeOf(run, thread, hooks.avoided?.());
+      const connection = reconnecting(
+        () => stage.system.connect(node),
+        spec.operationsPerConnection,
+      );
+      return processClient(workload, connection, spec.opTimeoutMs);
+    },
     node: (_process, thread) => {
       hooks.beforeEach();
       return nodeOf(run, thread, hooks.avoided?.());
@@ -190,9 +193,13 @@ function wholeRun(
 
 function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Generator {
   const paced =
-    spec.closedLoop === true ? workload.generator : stagger(1000 / spec.rate, workload.generator);
+    spec.closedLoop === true
+      ? workload.generator
+      : stagger((1000 * dutyCycle(spec.bursts)) / spec.rate, workload.generator);
   const operations =
-    spec.operations === undefined ? paced : scripted(spec.operations, workload.rebinding?.());
+    spec.operations === undefined
+      ? inBursts(spec.bursts, paced)
+      : scripted(spec.operations, workload.rebinding?.());
   const whole = timeLimit(spec.time * 1000, clients(operations), nemesis.isOwing);
   const isPadded = stage.outlastsScript === true && spec.operations !== undefined;
   const timed = isPadded ? phases(whole, pause(spec.time * 1e9)) : whole;

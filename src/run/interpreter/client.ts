@@ -41,3 +41,24 @@ export function processClient<Request>(
   };
   return client;
 }
+
+/** Replaces the connection after every `callsMax` calls, if that is given. */
+export function reconnecting<Request>(
+  connect: () => Connection<Request>,
+  callsMax: number | undefined,
+): Connection<Request> {
+  let connection = connect();
+  if (callsMax === undefined) return connection;
+  let calls = 0;
+  return {
+    call(request, timeoutMs) {
+      if (calls > 0 && calls % callsMax === 0) {
+        connection.close();
+        connection = connect();
+      }
+      calls += 1;
+      return connection.call(request, timeoutMs);
+    },
+    close: () => connection.close(),
+  };
+}

@@ -10,6 +10,7 @@ import type { Removal } from '../../sim/runtime/fs/removals.ts';
 import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import type { SentError } from '../execute/sent-error.ts';
+import type { Supported } from '../spec/abilities.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
 export interface ProgramJob {
@@ -22,8 +23,10 @@ export interface ProgramJob {
   readonly findsFeatures?: boolean | undefined;
   /** A run folder for node logs, traces and samples. */
   readonly files?: { readonly folder: string } | undefined;
-  /** Only starts the cluster, and reports the workloads that its clients support. */
+  /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
+  /** With `isTrial`: also reports the supported workloads, after trying other values than integers or without. */
+  readonly values?: 'tried' | 'integers';
 }
 
 export interface ProgramRun {
@@ -54,8 +57,8 @@ export interface ProgramRun {
   readonly assertions: readonly PassedAssertion[];
   /** With `findsFeatures`: what the nodes reached during the workload. */
   readonly features?: readonly Feature[];
-  /** With `isTrial`, for an adapter. */
-  readonly workloads?: readonly string[];
+  /** With `values`. */
+  readonly supported?: Supported;
 }
 
 export type Request = { readonly job: ProgramJob } | 'abort' | 'heap';

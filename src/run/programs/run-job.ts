@@ -27,11 +27,12 @@ import { type Executed, execute } from '../execute/execute.ts';
 import { trafficRemark } from '../execute/link-traffic.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
-import { fittedTest, servesOf, workloadsFor } from '../spec/abilities.ts';
+import { fittedTest, supportedBy } from '../spec/abilities.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { loadParts } from '../spec/parts.ts';
+import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
-import type { TestSpec } from '../spec/spec.ts';
+import { valueTypesOf } from '../spec/value-types.ts';
 import { ProgramFeatures } from './features.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { programEvents } from './triggers.ts';
@@ -106,7 +107,7 @@ class ProgramTest {
       spares: spareNames(spec),
       seed: spec.seed,
       options: spec.systemOptions,
-      workload: nativeWorkloadOf(spec),
+      workload: this.#job.values === undefined ? nativeWorkloadOf(spec) : undefined,
       retryPauseMs: spec.sim?.clients.retryPauseMs,
       signal: this.#control.signal,
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
@@ -246,11 +247,14 @@ function summary(
 const logsOf = ({ nodes }: SimulatedSystem, textOf: (log: SimLog) => string) =>
   new Map(nodes.flatMap(({ id, machine, log }) => (machine.starts > 0 ? [[id, textOf(log)]] : [])));
 
-function supportedWorkloads({ system: name }: TestSpec, system: SimulatedSystem) {
-  const kind = systems.get(name);
-  if (kind?.file === undefined) return {};
-  const served = workloadsFor(servesOf(system), kind.nativeWorkloads);
-  return { workloads: served.filter((one) => kind.workloads?.includes(one) !== false) };
+async function supportedWorkloads({ spec, values }: ProgramJob, system: SimulatedSystem) {
+  const kind = systems.get(spec.system);
+  if (kind === undefined) return {};
+  const types =
+    values === 'tried'
+      ? await valueTypesOf(system, rolesOf(spec).servers, kind.nativeWorkloads)
+      : ({ keyValue: 'integers', native: [] } as const);
+  return { supported: supportedBy(kind, system, types) };
 }
 
 export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
@@ -270,11 +274,12 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     const executed: Executed = job.isTrial
       ? { spec: fittedTest(job.spec, system), history: [], faults: [], ended: 'exhausted' }
       : await test.execute(system);
+    const supported = job.values && (await supportedWorkloads(job, system));
     await system[Symbol.asyncDispose]();
     return {
       test,
       system,
-      run: { ...executed, ...summary(simulation, system, test, executed.history) },
+      run: { ...executed, ...supported, ...summary(simulation, system, test, executed.history) },
     };
   });
   const events = logged.map((event) => ({ ...event, timeNs: event.timeNs - test.originNs }));
@@ -301,6 +306,5 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     events,
     logs: logsOf(system, (log) => log.text()),
     ...(features && { features }),
-    ...(job.isTrial && supportedWorkloads(job.spec, system)),
   };
 }

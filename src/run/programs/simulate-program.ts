@@ -1,10 +1,12 @@
 /** `simulate` for users' programs. */
 
 import { judgeAssertions } from '#checkers/assertions';
+import { BadInput, Undecided } from '#packages/core/errors';
 import { simulatesBuild } from '../../adapter/go/server.ts';
 import type { Options } from '../../adapter/system.ts';
 import { adapterOf, systems } from '../../systems/index.ts';
 import type { Simulated, SimulateOptions } from '../execute/simulate.ts';
+import type { Supported } from '../spec/abilities.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 import { runProgram, runProgramTwice } from './run-program.ts';
@@ -18,14 +20,14 @@ export async function simulateProgram(
   const {
     counts,
     assertions,
-    workloads: _,
+    supported: _,
     isNative: _isNative,
     ...run
   } = await (isVerified ? runProgramTwice : runProgram)(job, options);
   return {
     ...run,
     counters: { ...counts, delivered: counts.messages, lost: 0, duplicated: 0 },
-    ...(assertions.length > 0 && { assertions: judgeAssertions(assertions) }),
+    ...(assertions.length > 0 && { assertions: judgeAssertions(assertions, run.history) }),
     behind: [],
     owing: [],
   };
@@ -34,17 +36,22 @@ export async function simulateProgram(
 /** What only a running system can tell. Starts the cluster of this test once, unless its adapter ships. */
 export async function simulatedTrial(
   spec: TestSpec,
-): Promise<Pick<ProgramRun, 'workloads' | 'isNative'>> {
+): Promise<Pick<ProgramRun, 'supported' | 'isNative'>> {
   const adapter = adapterOf(spec.system);
   if (adapter !== undefined && systems.get(spec.system)?.file === undefined) {
     return { isNative: !simulatesBuild(adapter, spec.systemOptions as Options) };
   }
-  const { workloads, isNative } = await runProgram({ spec, stopsAtCrash: true, isTrial: true });
-  return { isNative, ...(workloads && { workloads }) };
+  const job = { spec, stopsAtCrash: true, isTrial: true };
+  if (adapter === undefined || spec.workloadFile !== undefined) return runProgram(job);
+  return runProgram({ ...job, values: 'tried' }).catch((error: unknown) => {
+    // A client that cannot send a string ends the simulation. Any other cause will recur.
+    if (!(error instanceof BadInput || error instanceof Undecided)) throw error;
+    return runProgram({ ...job, values: 'integers' });
+  });
 }
 
 /** The workloads that the clients of a user's adapter support; undefined for other systems, which declare them. Starts the cluster of this test once. */
-export async function simulatedWorkloads(spec: TestSpec): Promise<readonly string[] | undefined> {
+export async function simulatedWorkloads(spec: TestSpec): Promise<Supported | undefined> {
   if (systems.get(spec.system)?.file === undefined) return undefined;
-  return (await runProgram({ spec, stopsAtCrash: true, isTrial: true })).workloads;
+  return (await simulatedTrial(spec)).supported;
 }

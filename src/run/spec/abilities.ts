@@ -21,6 +21,7 @@ import { concealed, revealed } from './credentials.ts';
 import { known, workloadsOf } from './known.ts';
 import { networkFor } from './network-of.ts';
 import type { TestSpec } from './spec.ts';
+import { storesStructure, type ValueTypes, valueTypesOf } from './value-types.ts';
 import { worldKindOf } from './worlds.ts';
 
 /** Whether the clients support this call. */
@@ -71,17 +72,21 @@ export async function startAlone(
   return { system, broken: broken.signal };
 }
 
-/** Undefined if every call is supported. Rejects for a system that does not start, whose logs are then kept. */
-async function abilitiesOf(name: string, trial: Trial): Promise<Serves | undefined> {
+/** Undefined unless the system has a user's adapter. Rejects for a system that does not start, whose logs are then kept. */
+async function inspected<T>(
+  name: string,
+  trial: Trial,
+  inspect: (system: RunningSystem, kind: SystemKind) => Promise<T>,
+): Promise<T | undefined> {
   const kind = known(systems, 'system', name);
   if (kind.file === undefined || kind.algorithm !== undefined) return undefined;
   const folder = mkdtempSync(join(tmpdir(), 'dissent-trial-'));
   try {
     const started = { ...trial, folder, onNodeExit: () => undefined };
     const { system } = await startAlone(kind, started);
-    await system[Symbol.asyncDispose]();
+    const found = await inspect(system, kind).finally(() => system[Symbol.asyncDispose]());
     rmSync(folder, { recursive: true, force: true });
-    return servesOf(system);
+    return found;
   } catch (error) {
     if (error instanceof HarnessFailure || error instanceof BadInput) {
       error.message += `\nThe logs of the nodes are in ${join(folder, 'nodes')}`;
@@ -131,7 +136,7 @@ export async function fittedToAll<
         .workloadOptions;
       continue;
     }
-    const serves = await abilitiesOf(name, trial);
+    const serves = await inspected(name, trial, async (running) => servesOf(running));
     if (serves !== undefined) abilities.push(serves);
   }
   const options = fitted(kind, simulated, (call) => abilities.every((serves) => serves(call)));
@@ -160,8 +165,36 @@ export const workloadsFor = (serves: Serves, native: readonly string[] = []): re
     )
     .map(({ name }) => name);
 
-/** The workloads that a user's adapter supports; undefined for other systems, which declare them. */
-export async function servedBy(name: string, trial: Trial): Promise<readonly string[] | undefined> {
-  const serves = await abilitiesOf(name, trial);
-  return serves && workloadsFor(serves, systems.get(name)?.nativeWorkloads);
+/** What the clients of a user's adapter support. */
+export interface Supported {
+  readonly workloads: readonly string[];
+  /** Those in which values may be strings. */
+  readonly stringWorkloads: readonly string[];
 }
+
+export function supportedBy(
+  { nativeWorkloads = [], workloads: declared }: SystemKind,
+  system: Pick<RunningSystem, 'serves' | 'emulation'>,
+  { keyValue, native }: ValueTypes,
+): Supported {
+  const serves: Serves = (call) =>
+    servesOf(system)(call) && !(keyValue === 'integers' && storesStructure(call, system));
+  const workloads = workloadsFor(serves, nativeWorkloads).filter(
+    (one) => declared?.includes(one) !== false,
+  );
+  const stringWorkloads = workloads.filter((one) =>
+    nativeWorkloads.includes(one) ? native.includes(one) : keyValue === 'strings',
+  );
+  return { workloads, stringWorkloads };
+}
+
+/** Undefined for other systems than a user's adapter, which declare what they support. */
+export const servedBy = (name: string, trial: Trial): Promise<Supported | undefined> =>
+  inspected(name, trial, async (system, kind) => {
+    // A cluster that was already running must not be put at risk.
+    if (system.external) return supportedBy(kind, system, { keyValue: 'unknown', native: [] });
+    const { nodes } = system.world;
+    const servers =
+      kind.roles?.(nodes, kind.options.parse(trial.systemOptions ?? {})).servers ?? nodes;
+    return supportedBy(kind, system, await valueTypesOf(system, servers, kind.nativeWorkloads));
+  });

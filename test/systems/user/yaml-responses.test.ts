@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { describedSystem } from '#src/adapter/described';
+import { isAborted } from '#src/adapter/system';
 import { atOf, testServers } from './yaml-support.ts';
 
 const adapter = ({ read, write, ...more }) =>
@@ -30,6 +31,15 @@ const result = {
 describe('the responses to a YAML client', () => {
   const { http } = testServers();
   afterEach(() => mock.restoreAll());
+
+  it('never take the rejection of a large value for a failed comparison', async () => {
+    const responses = [[200, { swapped: false, why: 'value too long' }], [413]];
+    const system = adapter({ cas: { POST: '/{key}', body: '[{from},{to}]', field: 'swapped' } });
+    const client = await system.connect(await http(() => responses.shift()), atOf('n1'));
+    const cas = () => client.cas('k', 1, `2:${'x'.repeat(100)}`);
+    await assert.rejects(cas, indeterminate);
+    await assert.rejects(cas, isAborted);
+  });
 
   /** A correct store with the given formats. `next` replaces its next response. */
   async function store(

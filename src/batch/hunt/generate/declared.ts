@@ -1,7 +1,7 @@
 /** What a hunt may do to a system with an adapter, according to that adapter and this machine. */
 
 import { faults, isOffered, maintenance, shippedKinds } from '#nemesis/index';
-import { pick, type Random } from '#packages/core/random/random';
+import { independentStream, pick, type Random } from '#packages/core/random/random';
 import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
@@ -49,6 +49,9 @@ function whyOmitted(
   if (needsPeers(kind) && (subject.nodes ?? Math.max(...(space.nodes ?? [3]))) === 1) {
     return 'there is only one node';
   }
+  if (kind === 'damage' && space.faults?.includes(kind) && (subject.nodes ?? 3) < 3) {
+    return 'the cluster cannot spare a node';
+  }
   // To declare a maintenance operation is to say that it is safe.
   if (![...usualKinds, maintenance.kind, ...(space.faults ?? [])].includes(kind)) {
     return 'the adapter does not declare that this configuration tolerates it';
@@ -78,7 +81,29 @@ export function omittedKinds(
   );
 }
 
-/** The user's options, and a value for each other option that may vary. With `prefersDefaults`, that is its default if it is listed. */
+const isOption = ({ system }: HuntSubject, name: string): boolean =>
+  Object.hasOwn(adapterOf(system)?.options ?? {}, name);
+
+/** The declared limits that the user has not fixed. The option `settings` fixes all that are server settings. */
+export const freeLimits = (subject: HuntSubject, { limits = {} }: HuntSpace) =>
+  Object.entries(limits).filter(
+    ([name]) => subject.systemOptions?.[isOption(subject, name) ? name : 'settings'] === undefined,
+  );
+
+/** One limit can keep a test from reaching another, so a test lowers none, some or all. */
+function drawLimits(subject: HuntSubject, space: HuntSpace, random: Random): Options {
+  const quarters = pick(random, [0, 2, 2, 3, 4]);
+  const drawn = freeLimits(subject, space)
+    .filter(() => random.below(4) < quarters)
+    .map(([name, values]) => [name, pick(random, values)] as const);
+  const settings = drawn.filter(([name]) => !isOption(subject, name)).map((one) => one.join('='));
+  return {
+    ...Object.fromEntries(drawn.filter(([name]) => isOption(subject, name))),
+    ...(settings.length > 0 && { settings: settings.join(';') }),
+  };
+}
+
+/** The user's options, and a value for each other option that may vary. With `prefersDefaults`, that is its default if it is listed, and no limit is lowered. */
 export function variedOptions(
   subject: HuntSubject,
   space: HuntSpace,
@@ -91,5 +116,23 @@ export function variedOptions(
     name,
     values.find((value) => value === defaults[name]) ?? pick(random, values),
   ]);
-  return { ...Object.fromEntries(varied), ...subject.systemOptions };
+  const limits = prefersDefaults ? {} : drawLimits(subject, space, random);
+  return { ...Object.fromEntries(varied), ...limits, ...subject.systemOptions };
+}
+
+/** Corrupts the declared classes of files in turn. A damaged node may never return, so no other may stop after a disk error. */
+export function withDamagedFiles(
+  schedule: TestSpec['schedule'],
+  { files = [] }: HuntSpace,
+  seed: number,
+): TestSpec['schedule'] {
+  if (!schedule.some(({ fault }) => fault.kind === 'damage')) return schedule;
+  let turn = independentStream(seed, 'damaged files').below(Math.max(1, files.length));
+  return schedule
+    .filter(({ fault }) => fault.kind !== 'disk' || fault['mode'] === 'slow')
+    .map((entry) => {
+      if (entry.fault.kind !== 'damage' || files.length === 0) return entry;
+      turn += 1;
+      return { ...entry, fault: { ...entry.fault, files: files[turn % files.length] } };
+    });
 }

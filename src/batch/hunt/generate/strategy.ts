@@ -2,7 +2,7 @@
 
 import type { Trigger } from '#nemesis/schedule/trigger';
 import type { Random } from '#packages/core/random/random';
-import type { Trial } from '../../../run/spec/abilities.ts';
+import type { Supported, Trial } from '../../../run/spec/abilities.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { HuntSubject } from '../subject.ts';
 import type { FaultSpace } from './space.ts';
@@ -17,7 +17,7 @@ export interface Strategy {
   /** What may be added to the schedule of a generated test. */
   faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace;
   /** The supported workloads, if only a running system can tell. Starts one cluster. */
-  workloads?(subject: HuntSubject, trial: Trial): Promise<readonly string[] | undefined>;
+  workloads?(subject: HuntSubject, trial: Trial): Promise<Supported | undefined>;
 }
 
 export interface SimulatedStrategy extends Strategy {

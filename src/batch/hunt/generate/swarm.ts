@@ -9,8 +9,9 @@ import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
-import { toleratedKinds, variedOptions } from './declared.ts';
+import { toleratedKinds, variedOptions, withDamagedFiles } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
+import { withMagnitudes } from './magnitudes.ts';
 import { between, logUniform } from './sequence.ts';
 import { diskTriggers, type FaultSpace, faultSpaceOf } from './space.ts';
 import { consecutive } from './swarm-schedule.ts';
@@ -153,5 +154,9 @@ export function generateAdapterTest(
     );
   }
   // With `nemesis`, the workload would continue until every kind has taken effect.
-  return { ...spec, nemesis: [], schedule };
+  return {
+    ...withMagnitudes(spec, subject),
+    nemesis: [],
+    schedule: withDamagedFiles(schedule, space, seed),
+  };
 }

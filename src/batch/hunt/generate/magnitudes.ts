@@ -1,0 +1,152 @@
+/** Varies the sizes, counts and timing of a test of an external system over orders of magnitude, at a bounded total cost. */
+
+import { allowsStaleReads } from '#checkers/consistency';
+import { fraction, independentStream, pick, type Random } from '#packages/core/random/random';
+import { type Magnitude, shippedWorkloads, workloads } from '#workloads/index';
+import { meanLength } from '#workloads/value-size';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { adapterOf, systems } from '../../../systems/index.ts';
+import type { HuntSubject } from '../subject.ts';
+
+/** `bytes`: of padded values in one test. `rate`: small requests per second, for which a slower test may have larger ones. */
+const budgets = {
+  real: { bytes: 24e6, rate: 1500 },
+  sim: { bytes: 4e6, rate: 200 },
+} as const;
+
+const closedLoopRate = 1000;
+const finalReadsMax = 3000;
+const clientsMax = 60;
+const connectionsPerSecondMax = 20;
+
+/** A test pads at least about this many values, so that some are read. */
+const paddedMin = 6;
+
+/** These store or read all values of a key in one request. */
+const collections = ['set-full', 'log', 'queue', 'total-queue', 'list-append'];
+
+/** In these, a connection may hold a lock, a position or a delivery. */
+const statefulWorkloads = ['lock', 'log', 'watch', 'ack-queue'];
+
+/** Returns the changed fields. */
+type Variation = (spec: TestSpec, random: Random, subject: HuntSubject) => Partial<TestSpec>;
+
+const logUniform = (random: Random, min: number, max: number): number =>
+  Math.round(min * Math.max(1, max / min) ** fraction(random));
+
+const rateOf = ({ closedLoop, rate }: TestSpec): number => (closedLoop ? closedLoopRate : rate);
+const operationsOf = (spec: TestSpec): number => rateOf(spec) * spec.time;
+const finalReadsOf = (spec: TestSpec): number => Math.min(finalReadsMax, operationsOf(spec));
+
+function affordable({ max, scales }: Magnitude, spec: TestSpec): number {
+  if (scales === 'keys') return Math.min(max, finalReadsOf(spec) / spec.clients);
+  // An ordinary request has up to four steps.
+  return scales === 'request' ? Math.min(max, (4 * budgets[spec.world].rate) / rateOf(spec)) : max;
+}
+
+const declaredMagnitudes: Variation = (spec, random, subject) => {
+  const drawn = Object.entries(workloads.get(spec.workload)?.magnitudes ?? {})
+    // Keys that were made short-lived to reveal lost writes stay so.
+    .filter(
+      ([name, { min, scales }]) =>
+        scales !== 'lifetime' || Number(spec.workloadOptions[name]) >= min,
+    )
+    .filter(() => random.below(3) > 0)
+    .map(([name, one]) => [name, logUniform(random, one.min, affordable(one, spec))]);
+  const declared = systems.get(spec.system)?.defaults?.workloadOptions?.[spec.workload];
+  return {
+    workloadOptions: {
+      ...spec.workloadOptions,
+      ...Object.fromEntries(drawn),
+      ...declared,
+      ...subject.workloadOptions,
+    },
+  };
+};
+
+/** Otherwise a client is a process, which is costly and keeps its connections. */
+export const hasLightClients = ({ system }: HuntSubject): boolean =>
+  adapterOf(system)?.clientProgram === undefined;
+
+/** The keys grow with the clients, because the concurrency on one key decides the cost of checking. */
+const manyClients: Variation = (spec, random, subject) => {
+  const { clients, workloadOptions: options } = spec;
+  const isFixed = (subject.clients ?? subject.workloadOptions?.['activeKeys']) !== undefined;
+  if (
+    isFixed ||
+    !hasLightClients(subject) ||
+    options['keys'] !== 'uniform' ||
+    spec.workload === 'log'
+  )
+    return {};
+  const keys = Number(options['activeKeys']);
+  const most = Math.min(clientsMax / clients, Math.sqrt(finalReadsOf(spec) / clients / keys));
+  if (!(most >= 2)) return {};
+  const factor = logUniform(random, 2, Math.floor(most));
+  return { clients: factor * clients, workloadOptions: { ...options, activeKeys: factor * keys } };
+};
+
+const takesStrings = ({ system, stringWorkloads }: HuntSubject, workload: string): boolean =>
+  stringWorkloads?.includes(workload) ?? systems.get(system)?.file === undefined;
+
+/** About how many requests and responses carry each value. */
+function copiesOf({ workload, workloadOptions: options, clients }: TestSpec): number {
+  if (workload === 'watch') return clients / 2;
+  if (!collections.includes(workload)) return 1;
+  return (clients + Number(options['operationsPerKey'] ?? 2 * Number(options['writesPerKey']))) / 4;
+}
+
+/** At least half of the values stay small, so that a server that refuses the others is still tested. */
+const largeValues: Variation = (spec, random, subject) => {
+  const { workload, workloadOptions: options } = spec;
+  if (subject.oddValues === true || 'valueSize' in options || !takesStrings(subject, workload))
+    return {};
+  const steps = Number(options['stepsMax'] ?? options['keysPerWrite'] ?? 1);
+  const writes = (operationsOf(spec) * (1 + steps)) / 4;
+  const bytes = budgets[spec.world].bytes / copiesOf(spec) / meanLength;
+  const most = Math.min(8e6, bytes / paddedMin);
+  // A large value also exceeds every smaller limit.
+  const valueSize = Math.max(logUniform(random, 256, most), logUniform(random, 256, most));
+  const paddedShare = Number(Math.min(0.5, bytes / valueSize / writes).toPrecision(2));
+  const workloadOptions = { valueSize, paddedShare, ...options };
+  const fits = shippedWorkloads.get(workload)?.options.safeParse(workloadOptions).success;
+  return fits === true ? { workloadOptions, oddValues: false } : {};
+};
+
+const bursts: Variation = ({ time }, random, { rate, closedLoop }) => {
+  if ((rate ?? closedLoop) !== undefined) return {};
+  const periodMs = logUniform(random, 500, time * 500);
+  const activeMs = Math.ceil(periodMs * pick(random, [0.05, 0.2, 0.5]));
+  return { bursts: { activeMs, idleMs: periodMs - activeMs } };
+};
+
+/** A guarantee that allows stale reads may hold only within one connection. */
+const shortConnections: Variation = (spec, random, subject) => {
+  const isStateless =
+    shippedWorkloads.has(spec.workload) &&
+    !statefulWorkloads.includes(spec.workload) &&
+    !allowsStaleReads(spec.consistencyModels);
+  if (!isStateless || !hasLightClients(subject)) return {};
+  const least = Math.ceil(rateOf(spec) / connectionsPerSecondMax);
+  return { operationsPerConnection: logUniform(random, least, 10 * least) };
+};
+
+/** Each applies to one test in so many. Later ones adapt to the cost of earlier ones. */
+const variations: Readonly<Record<string, readonly [oneIn: number, Variation]>> = {
+  options: [2, declaredMagnitudes],
+  clients: [8, manyClients],
+  values: [2, largeValues],
+  bursts: [5, bursts],
+  connections: [8, shortConnections],
+};
+
+/** Keeps whatever the user has fixed. */
+export function withMagnitudes(test: TestSpec, subject: HuntSubject): TestSpec {
+  const lacksStrings = subject.stringWorkloads?.includes(test.workload) === false;
+  let spec = lacksStrings ? { ...test, oddValues: subject.oddValues === true } : test;
+  for (const [name, [oneIn, vary]] of Object.entries(variations)) {
+    const random = independentStream(test.seed, `magnitudes/${name}`);
+    if (random.below(oneIn) === 0) spec = { ...spec, ...vary(spec, random, subject) } as TestSpec;
+  }
+  return spec;
+}

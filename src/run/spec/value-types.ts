@@ -1,0 +1,82 @@
+/**
+ * Finds out which values a user's system stores besides integers. It may crash on the others or turn them into 0, which is no bug, so
+ * this needs a cluster that is discarded afterwards.
+ */
+
+import type { Call } from '#packages/core/client/connection';
+import { shippedWorkloads } from '#workloads/index';
+import { type Marker, nativeWorkload } from '#workloads/native';
+import { lockAsValue } from '#workloads/store';
+import type { RunningSystem, Session } from '../../system-kind/system.ts';
+
+export type Clients = Session & Pick<RunningSystem, 'session' | 'world'>;
+
+/** Like the shortest value of the workload option `valueSize`. */
+const text = '7:1:PaddedValuesAreStringsLikeIt';
+const timeoutMs = 3000;
+
+/** A read may be stale, or meet an election. */
+const retries = { count: 5, pauseMs: 200 };
+
+async function roundTrips(session: Session, node: string, value: unknown): Promise<boolean> {
+  const marker: Marker<unknown> | undefined = session.marker;
+  if (marker === undefined) return false;
+  const connection = session.connect(node);
+  try {
+    for (let attempt = 0; attempt < retries.count; attempt += 1) {
+      await connection.call(marker.write(value as number), timeoutMs);
+      const read = await connection.call(marker.read, timeoutMs);
+      if (read.kind === 'ok' && JSON.stringify([read.result]).includes(JSON.stringify(value)))
+        return true;
+      await new Promise((resolve) => setTimeout(resolve, retries.pauseMs));
+    }
+    return false;
+  } finally {
+    connection.close();
+  }
+}
+
+async function nativeTakesStrings(system: Clients, node: string, name: string): Promise<boolean> {
+  const kind = shippedWorkloads.get(name);
+  const options = kind?.options.safeParse({ valueSize: text.length });
+  if (kind === undefined || options?.success !== true) return false;
+  const workload = kind.create(options.data, { concurrency: 1, nodes: system.world.nodes });
+  await using session = await system.session?.(nativeWorkload(workload, Object(options.data)));
+  return session !== undefined && (await roundTrips(session, node, text));
+}
+
+export interface ValueTypes {
+  /** What the key-value client stores; `unknown` if it did not even return an integer. */
+  readonly keyValue: 'strings' | 'lists' | 'integers' | 'unknown';
+  /** The native clients that store strings. */
+  readonly native: readonly string[];
+}
+
+async function keyValueTypes(system: Session, node: string): Promise<ValueTypes['keyValue']> {
+  if (!(await roundTrips(system, node, 7351))) return 'unknown';
+  if (await roundTrips(system, node, text)) return 'strings';
+  return (await roundTrips(system, node, [73, 51])) ? 'lists' : 'integers';
+}
+
+/** `servers` are the nodes that serve clients. */
+export async function valueTypesOf(
+  system: Clients,
+  servers: readonly string[],
+  nativeClients: readonly string[] = [],
+): Promise<ValueTypes> {
+  const leaders = await system.world.leaders();
+  const node = servers.find((one) => leaders.includes(one)) ?? servers[0] ?? '';
+  const keyValue = await keyValueTypes(system, node);
+  const native: string[] = [];
+  for (const name of nativeClients) {
+    if (await nativeTakesStrings(system, node, name).catch(() => false)) native.push(name);
+  }
+  return { keyValue, native };
+}
+
+/** Whether the command stores a list or an object, as an emulated one for a collection or a lock does. */
+export function storesStructure(call: Call, session: Pick<Session, 'emulation'>): boolean {
+  const commands = call.f === 'txn' ? call.steps.map(([f]) => f) : [call.f];
+  const isStructured = commands.some((f) => ['append', 'insert', 'acquire'].includes(f));
+  return lockAsValue in call || (isStructured && session.emulation?.(call) !== undefined);
+}
