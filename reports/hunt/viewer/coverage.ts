@@ -20,7 +20,7 @@ const list = (texts: readonly string[], tone = ''): Child =>
     : h('ul', { class: `values ${tone}` }, ...texts.map((text) => h('li', {}, text)));
 
 const counted = (all: readonly (readonly [string, number])[]): Child =>
-  list(all.map(([value, count]) => `${value} ×${grouped(count)}`));
+  list(all.map(([value, count]) => `${value} (${grouped(count)})`));
 
 /** Crash points and coverage points are too many for a cell, and have tables of their own. */
 function dimensionTable(data: HuntReportData): HTMLElement {

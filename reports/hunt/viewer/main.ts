@@ -27,8 +27,8 @@ function header(data: HuntReportData): HTMLElement {
     valid === 'unknown'
       ? ['unknown', 'Inconclusive']
       : valid
-        ? ['valid', 'Passed']
-        : ['violation', 'Failed'];
+        ? ['valid', 'Valid']
+        : ['violation', 'Failure found'];
   const heading = h('h1', {}, h('span', { class: 'word' }, word), ' ', huntHeadline(data));
   const notes = huntNotes(data).map((line) => h('li', {}, line));
   const figures = dimensionsOf(data).map((one) =>
@@ -56,7 +56,7 @@ function failureBox(failure: FailureRow): HTMLElement {
     'div',
     { class: 'failure violation' },
     headline === undefined ? null : h('h3', {}, headline),
-    h('b', {}, `Seed ${seed}: ${title}`),
+    h('p', {}, `Seed ${seed}: ${title}`),
     h('ul', {}, ...lines.map((line) => h('li', {}, line))),
     failure.repro === '' ? null : h('p', {}, `Repro (${size}): `, copyable(replayLine(failure))),
     page === undefined ? null : h('a', { href: runLink(page) }, 'Report of this failure'),

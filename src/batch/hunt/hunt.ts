@@ -32,9 +32,10 @@ export const huntDefaults = {
 const worlds = {
   sim: {
     open: openSimulated,
+    workers: availableParallelism(),
     shrinkSeconds: (of: HuntSubject) => (isGo(of) || of.isNative ? 180 : 60),
   },
-  real: { open: openReal, shrinkSeconds: () => 300 },
+  real: { open: openReal, workers: 1, shrinkSeconds: () => 300 },
 };
 
 /** A simulated hunt. It needs `runs`, `timeBudgetSeconds` or both. */
@@ -51,7 +52,7 @@ export interface RealHuntOptions extends HuntSubject, Partial<HuntLimits>, Parti
  */
 export const hunt = (options: HuntOptions): Promise<HuntResult> => huntIn('sim', options);
 
-/** Like `hunt`, on one real cluster at a time. The folders of failed runs are kept in `runs` below `out`. */
+/** Like `hunt`, on real clusters. One run folder for each signature is kept in `runs` below `out`. */
 export const huntReal = (options: RealHuntOptions): Promise<HuntResult> => huntIn('real', options);
 
 export async function huntIn(
@@ -61,8 +62,8 @@ export async function huntIn(
   if (request.runs === undefined && request.timeBudgetSeconds === undefined) {
     throw new BadInput('a hunt needs a limit: specify --runs, --time-budget, or both');
   }
-  const { open, shrinkSeconds } = worlds[world];
-  const defaults = { ...huntDefaults, workers: availableParallelism() };
+  const { open, workers, shrinkSeconds } = worlds[world];
+  const defaults = { ...huntDefaults, workers };
   const given = { ...defaults, ...withoutUndefined(request) };
   const strategy = strategyOf(request.system, world);
   const subject = await subjectOf(request, strategy);

@@ -1,6 +1,7 @@
 /** A campaign in the index of a store. */
 
-import { join } from 'node:path';
+import { globSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { plainLines, plural } from '#reports/kit/text';
 import { campaignFile } from '../../batch/file-names.ts';
@@ -14,7 +15,7 @@ import type { EntryFields, Tested } from '../indexed.ts';
 import type { KindActions } from '../kinds.ts';
 import { startedOf } from '../start-time.ts';
 import type { StoreReader } from '../store-reader.ts';
-import { huntTested } from './hunt.ts';
+import { hunt, huntTested } from './hunt.ts';
 import { readRun, reportOf, shortened, testInWords, unique } from './run.ts';
 
 /** A run of a campaign. Its own folder has more detail about a failure. */
@@ -66,7 +67,12 @@ async function readCampaign(reader: StoreReader, folder: string): Promise<EntryF
 
 export const campaign: KindActions = {
   read: readCampaign,
-  render: (folder) => renderCampaign(folder, storedCampaign(folder).campaign),
+  async render(folder) {
+    for (const file of globSync('sim/*/*/results.json', { cwd: folder })) {
+      await hunt.render(join(folder, dirname(file)));
+    }
+    return renderCampaign(folder, storedCampaign(folder).campaign);
+  },
   async analyze(folder, { stream, outageThresholdMs }) {
     if (outageThresholdMs !== undefined) {
       throw new BadInput(

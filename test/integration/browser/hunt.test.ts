@@ -43,7 +43,7 @@ describe('reports: hunt', function () {
     const page = await open(renderHunt(result, (path) => `../../${path}`));
     const texts = (selector) => page.locator(selector).allTextContents();
     await page.locator('#seeds').waitFor();
-    assert.match(await page.locator('h1').innerText(), /^Failed.*1 new failure$/s);
+    assert.match(await page.locator('h1').innerText(), /^Failure found.*1 new failure$/s);
     assert.deepEqual(await texts('.figure b'), ['1 of 2', '1 of 3', '1 of 2']);
     assert.deepEqual(await texts('.never li'), ['partition', 'bank', 'lock', 'disk']);
     assert.deepEqual(await texts('#failures td:nth-child(2)'), ['new', 'known: known.txt:3']);

@@ -42,7 +42,7 @@ describe('dissent report', () => {
     const pages = globSync('store/**/*.html', { cwd }).filter(
       (page) => !/latest|\/runs\//.test(page),
     );
-    assert.equal(pages.length, 8, pages.join('\n'));
+    assert.equal(pages.length, 10, pages.join('\n'));
     for (const page of pages) writeFileSync(join(cwd, page), 'stale');
 
     const { exitCode, stderr } = await dissent('report store');
@@ -53,7 +53,7 @@ describe('dissent report', () => {
     writeFileSync(join(table, 'isolation.json'), '{');
     const damaged = await dissent('report store --json');
     const { reports, failed } = JSON.parse(damaged.stdout);
-    assert.deepEqual([damaged.exitCode, reports.length, failed.length], [254, 8, 1]);
+    assert.deepEqual([damaged.exitCode, reports.length, failed.length], [254, 9, 1]);
     assert.match(failed[0].reason, /isolation\.json/);
   });
 });
