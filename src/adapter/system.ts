@@ -4,6 +4,7 @@ import type { Address } from '#packages/core/address';
 import type { ClientSide } from './client-api.ts';
 
 export * from './client-api.ts';
+export { connectGrpc, type GrpcConnection, type GrpcResponse } from './grpc/connection.ts';
 export { connectResp, type Reply, type RespConnection, RespError, setIfEqual } from './resp.ts';
 export { settingList, settingsFlag, settingsOf, settingsProblems } from './settings.ts';
 export { type ChangeFeed, type WatchBatch, watchClient } from './watch-client.ts';

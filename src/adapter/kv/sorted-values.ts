@@ -11,4 +11,7 @@ function sorted(value: unknown): unknown {
 }
 
 /** The spread keeps the symbols that mark a call. */
-export const withSortedValues = (call: Call): Call => ({ ...call, ...(sorted(call) as Call) });
+export const withSortedValues = (call: Call): Call =>
+  Object.values(call).some((value) => typeof value === 'object')
+    ? { ...call, ...(sorted(call) as Call) }
+    : call;

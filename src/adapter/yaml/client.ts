@@ -185,7 +185,7 @@ export function connectorOf(
   const seen = new Observations();
   const { cas } = described;
   return async (address, at) => {
-    const channel = await dial(address, described.read);
+    const channel = await dial(address, described.read, !at.isSimulated);
     const exchange = new Exchange(described, channel, at, seen);
     const connection = new DescribedConnection(described, exchange, seen);
     return {

@@ -1,10 +1,12 @@
 /** Sends a YAML adapter's requests over HTTP, gRPC or the Redis protocol. */
 
+import { connectGrpc } from '../grpc/connection.ts';
 import { Mistake } from '../mistakes.ts';
 import { connectResp, RespError } from '../resp.ts';
 import type { Address } from '../system.ts';
 import { filled, type Values } from '../template.ts';
-import { GrpcConnection } from './grpc.ts';
+import { responseOf } from './grpc.ts';
+import { fetchClient, type HttpClient, keepAliveClient } from './http.ts';
 import type { Methods } from './proto.ts';
 import { conditionsOf, parseJson, type Response } from './responses.ts';
 import { type DescribedClient, methods, type Request, type Rules, type Texts } from './schema.ts';
@@ -15,8 +17,8 @@ export interface Channel {
   close(): void;
 }
 
-/** Opens a channel in the protocol of this request. */
-export type Dial = (address: Address, request: Request) => Promise<Channel>;
+/** Opens a channel in the protocol of this request. `isForLoad`: it will carry a real cluster's workload. */
+export type Dial = (address: Address, request: Request, isForLoad?: boolean) => Promise<Channel>;
 
 type Common = Pick<DescribedClient, 'headers' | 'refused'>;
 
@@ -43,30 +45,26 @@ const refusesRedirects = (...rules: readonly Rules[]): boolean =>
     [status].flat().some((code) => /^30\d$/.test(`${code}`)),
   );
 
-function httpChannel({ host, port }: Address, common: Common): Channel {
-  const closing = new AbortController();
+function httpChannel({ host, port }: Address, common: Common, client: HttpClient): Channel {
   return {
-    close: () => closing.abort(),
-    async send(request, values) {
+    close: () => client.close(),
+    send(request, values) {
       const method = methods.find((name) => request[name] !== undefined) ?? 'GET';
       const url = `http://${host}:${port}${filled(request[method] ?? '', values, true)}`;
       const body = filledBody(request.body, values);
       const implied: Texts = typeof body === 'object' ? { 'content-type': 'application/json' } : {};
-      const response = await fetch(url, {
+      return client.send(url, {
         method,
         headers: headersOf(values, implied, common.headers, request.headers),
         ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
         ...(refusesRedirects(common, request) && { redirect: 'manual' }),
-        signal: closing.signal,
       });
-      const header = (name: string) => response.headers.get(name);
-      return { code: response.status, text: await response.text(), isError: !response.ok, header };
     },
   };
 }
 
 function grpcChannel(address: Address, common: Common, methodNamed: Methods): Channel {
-  const connection = new GrpcConnection(address);
+  const connection = connectGrpc(address);
   return {
     close: () => connection.close(),
     async send({ rpc = '', body = {}, headers }, values) {
@@ -74,7 +72,12 @@ function grpcChannel(address: Address, common: Common, methodNamed: Methods): Ch
       const message = typeof given === 'string' ? parseJson(given) : given;
       if (message === undefined)
         throw new Mistake(`the body of ${rpc} is not JSON: ${given as string}`);
-      return connection.call(methodNamed(rpc), message, headersOf(values, common.headers, headers));
+      const method = methodNamed(rpc);
+      const metadata = Object.fromEntries(headersOf(values, common.headers, headers));
+      return responseOf(
+        method,
+        await connection.call(method.path, method.encode(message), metadata),
+      );
     },
   };
 }
@@ -99,7 +102,8 @@ async function respChannel(address: Address): Promise<Channel> {
 /** `grpc`: the methods of the adapter's `proto`. */
 export const dialOf =
   (common: Common, grpc: Methods | undefined): Dial =>
-  async (address, { send, rpc }) => {
+  async (address, { send, rpc }, isForLoad) => {
     if (send !== undefined) return respChannel(address);
-    return rpc && grpc ? grpcChannel(address, common, grpc) : httpChannel(address, common);
+    if (rpc && grpc) return grpcChannel(address, common, grpc);
+    return httpChannel(address, common, isForLoad ? keepAliveClient() : fetchClient());
   };

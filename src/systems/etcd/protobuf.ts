@@ -45,6 +45,7 @@ export const txnResponse: Message = {
 const wireTypes = { varint: 0, delimited: 2 } as const;
 
 function pushVarint(bytes: number[], value: number | bigint): void {
+  if (value >= 0 && value < 128) return void bytes.push(Number(value));
   let rest = BigInt(value);
   for (; rest > 127n; rest >>= 7n) bytes.push(Number(rest & 127n) | 128);
   bytes.push(Number(rest));
@@ -77,26 +78,38 @@ export function encode(message: Message, object: object): readonly number[] {
   return bytes;
 }
 
+const fieldsByNumber = new Map<Message, ReturnType<typeof numbered>>();
+
+const numbered = (message: Message) =>
+  new Map(
+    Object.entries(message).map(([name, [number, type, isRepeated]]) => [
+      number,
+      { name, type, isRepeated },
+    ]),
+  );
+
 /** Skips the fields that the message lacks. Integers are exact up to 2^53, which revisions never reach. */
 export function decode(message: Message, bytes: Buffer): object {
   const object: Record<string, unknown> = {};
   let at = 0;
   const varint = (): number => {
-    for (let [value, scale] = [0, 1]; ; scale *= 128) {
+    for (let value = 0, scale = 1; ; scale *= 128) {
       const byte = bytes.readUInt8(at++);
       value += (byte & 127) * scale;
       if (byte < 128) return value;
     }
   };
-  const fields = Object.entries(message);
+  const fields = fieldsByNumber.get(message) ?? numbered(message);
+  fieldsByNumber.set(message, fields);
   while (at < bytes.length) {
     const tag = varint();
     // etcd's responses have no fields of a fixed width.
     const number = varint();
     const start = at;
     if (tag % 8 === wireTypes.delimited) at += number;
-    const [name, [, type, isRepeated] = []] = fields.find(([, [id]]) => id === tag >> 3) ?? [];
-    if (name === undefined || type === undefined) continue;
+    const field = fields.get(tag >> 3);
+    if (field === undefined) continue;
+    const { name, type, isRepeated } = field;
     let value: unknown = type === 'bool' ? number !== 0 : String(number);
     if (type === 'bytes') value = bytes.toString('base64', start, at);
     else if (typeof type === 'object' && !isEnum(type))

@@ -34,8 +34,15 @@ export function uint32(value: number): Buffer {
   return bytes;
 }
 
-export const encodeFrame = ({ type, bits, id, payload }: Frame): Buffer =>
-  Buffer.concat([uint32(payload.length).subarray(1), Buffer.of(type, bits), uint32(id), payload]);
+export function encodeFrame({ type, bits, id, payload }: Frame): Buffer {
+  const bytes = Buffer.allocUnsafe(headerBytes + payload.length);
+  bytes.writeUIntBE(payload.length, 0, 3);
+  bytes[3] = type;
+  bytes[4] = bits;
+  bytes.writeUInt32BE(id, 5);
+  bytes.set(payload, headerBytes);
+  return bytes;
+}
 
 /** The payload of DATA or HEADERS, without padding and priority. */
 export function contentOf({ type, bits, payload }: Frame): Buffer {

@@ -1,0 +1,113 @@
+/** The gRPC and HTTP clients that carry a workload, against Node's servers and against `fetch`. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { createServer as createHttp2Server } from 'node:http2';
+import { buffer, text } from 'node:stream/consumers';
+import { connectGrpc } from '#src/adapter/system';
+import { fetchClient, keepAliveClient } from '#src/adapter/yaml/http';
+
+describe('client transports', () => {
+  let owned: DisposableStack;
+  beforeEach(() => {
+    owned = new DisposableStack();
+  });
+  afterEach(() => owned.dispose());
+  const closing = (resource) => owned.adopt(resource, () => resource.close());
+
+  async function listening(server) {
+    await once(closing(server).listen(0, '127.0.0.1'), 'listening');
+    return { host: '127.0.0.1', port: server.address().port };
+  }
+
+  const grpcTo = async (onStream, settings = {}) =>
+    closing(connectGrpc(await listening(createHttp2Server({ settings }).on('stream', onStream))));
+
+  function echo(stream, { token = '' }) {
+    stream.respond({ token }, { waitForTrailers: true });
+    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' })).pipe(stream);
+  }
+
+  it("gRPC: keeps to the server's limits on streams, windows and header tables", async () => {
+    const grpc = await grpcTo(echo, {
+      maxConcurrentStreams: 2,
+      initialWindowSize: 20_000,
+      headerTableSize: 0,
+    });
+    const messages = [0, 1, 16_379, 16_380, 70_000, 1_500_000].map((size, i) =>
+      Buffer.alloc(size, `${i}abcdef`),
+    );
+    const responses = await Promise.all(messages.map((message) => grpc.call('/s/m', message)));
+    assert.ok(responses.every(({ message }, i) => message.equals(messages[i])));
+  });
+
+  it('gRPC: sends and receives metadata that spans frames', async () => {
+    const token = '~'.repeat(20_000);
+    const { metadata } = await (await grpcTo(echo)).call('/s/m', [], { Token: token });
+    assert.equal(metadata.get('token'), token);
+  });
+
+  it('gRPC: completes a call after GOAWAY, and reconnects for the next', async () => {
+    const sessions = new Set();
+    const grpc = await grpcTo((stream, headers) => {
+      sessions.add(stream.session);
+      stream.session.close();
+      echo(stream, headers);
+    });
+    for (const byte of [1, 2])
+      assert.deepEqual([...(await grpc.call('/s/m', [byte])).message], [byte]);
+    assert.equal(sessions.size, 2);
+  });
+
+  it('gRPC: rejects a reset stream, a missing status and another protocol', async () => {
+    const reset = await grpcTo((stream) =>
+      stream.on('error', () => {}).destroy(new Error('broken')),
+    );
+    await assert.rejects(reset.call('/s/m', []), /reset/);
+    const silent = await grpcTo((stream) => stream.resume().end(Buffer.alloc(5)));
+    await assert.rejects(silent.call('/s/m', []), /without a gRPC status/);
+    const http = closing(connectGrpc(await listening(createServer())));
+    await assert.rejects(http.call('/s/m', []), /HTTP\/2/);
+  });
+
+  it('HTTP: sends bodies and follows redirects as fetch does', async () => {
+    const urlOf = async (serve) =>
+      `http://127.0.0.1:${(await listening(createServer(serve))).port}`;
+    const location = await urlOf(async (request, response) => {
+      const { method, headers } = request;
+      response.end(
+        JSON.stringify([
+          method,
+          headers['content-type'],
+          headers.authorization,
+          await text(request),
+        ]),
+      );
+    });
+    const redirecting = await urlOf(async (request, response) => {
+      await buffer(request);
+      response.writeHead(Number(request.url.slice(1)), { location }).end('moved');
+    });
+    const clients = [keepAliveClient(), fetchClient()].map(closing);
+    const urls = [
+      location,
+      ...[301, 302, 303, 307, 308, 503].map((code) => `${redirecting}/${code}`),
+    ];
+    for (const url of urls) {
+      for (const how of [
+        { method: 'POST' },
+        { method: 'DELETE' },
+        { method: 'PUT', redirect: 'manual' },
+      ]) {
+        const request = { ...how, headers: new Headers({ authorization: 'x' }), body: 'größe' };
+        const responses = await Promise.all(clients.map((client) => client.send(url, request)));
+        const [actual, expected] = responses.map((one) => ({
+          ...one,
+          header: one.header('Location') ?? null,
+        }));
+        assert.deepEqual(actual, expected);
+      }
+    }
+  });
+});
