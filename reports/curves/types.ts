@@ -1,7 +1,6 @@
 /** The results of `compare --capacity` and `compare --vary`, as `--json` prints them. */
 
 import type { Valid } from '#checkers/checker';
-import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import type { Clearing } from '#packages/core/metrics/backlog';
 import type { Capacity, CapacityDifference } from '#packages/core/metrics/capacity-rounds';
 import type { OpenLoopFigures } from '#packages/core/metrics/open-loop';
@@ -41,8 +40,12 @@ export interface Capacities {
 export interface FaultCapacities extends Capacities {
   /** `a follower is killed` */
   readonly title: string;
-  /** The brief injection. */
-  readonly entry: ScheduleEntry;
+  /** The schedule entry of the brief injection. */
+  readonly entry: {
+    readonly fault: { readonly kind: string };
+    readonly target: string;
+    readonly for: number;
+  };
   /** The load around it, as a fraction of each system's fault-free capacity. */
   readonly load: number;
   /** By system, one per round. */

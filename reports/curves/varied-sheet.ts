@@ -1,8 +1,8 @@
 /** The report of `compare --vary`: one chart per metric. */
 
-import { capital, consistencyInWords, intervalNote } from '../compare/text.ts';
+import { capital, consistencyInWords, intervalNote, otherDifferences } from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
-import { findingsOf, hostNote } from './capacity-text.ts';
+import { findingsOf, hostNote, rateInWords } from './capacity-text.ts';
 import type { Chart } from './chart.ts';
 import { type Metric, metricsOf, unitNames } from './metrics.ts';
 import { type Sheet, type Table, warningsOf } from './sheet.ts';
@@ -69,10 +69,22 @@ const tableOf = (
 });
 
 const findingsAt = ({ result }: VariedPoint): string[] =>
-  'table' in result ? [result.unequalMix ?? []].flat() : findingsOf(result);
+  'table' in result
+    ? otherDifferences(result.table).concat(result.unequalMix ?? [])
+    : findingsOf(result);
 
 const notesAt = ({ result }: VariedPoint): readonly string[] =>
   'table' in result ? [`${capital(result.network)}.`] : result.environment;
+
+function loadNote(points: readonly VariedPoint[]): string[] {
+  const rates = new Set(
+    points.flatMap(({ result }) => ('table' in result ? (result.offered ?? []) : [])),
+  );
+  if (rates.size === 0) return [];
+  return [
+    `Throughput is limited by the offered load of ${listed([...rates].map(rateInWords))}; --capacity finds its maximum.`,
+  ];
+}
 
 export function variedSheet(varied: VariedComparison): Sheet {
   const { vary, systems, points } = varied;
@@ -123,7 +135,8 @@ export function variedSheet(varied: VariedComparison): Sheet {
       },
     ],
     notes: [
-      `${intervalNote}${systems.length > 1 ? ' * Significantly better; each value is tested by itself.' : ''}`,
+      `${intervalNote}${systems.length > 1 ? ' * Significantly better; each value is tested by itself, and some metrics need 5 rounds.' : ''}`,
+      ...loadNote(points),
       ...new Set(points.flatMap(notesAt)),
       ...(searches[0]
         ? hostNote({ ...searches[0], runs: searches.flatMap(({ runs }) => runs) })

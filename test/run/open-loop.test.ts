@@ -88,6 +88,14 @@ describe('a capacity search', () => {
     });
   }
 
+  it('adds clients for a server that becomes faster after the probes', () => {
+    const [cold, warm] = [queue(20, { roundTripMs: 100 }), queue(4, { roundTripMs: 150 })];
+    const found = capacityOf(
+      search((nowMs, random) => (nowMs < 15_000 ? cold : warm)(nowMs, random)),
+    );
+    assertNear(found.perSecond, 250);
+  });
+
   it('counts the wait for a client as latency', () => {
     const steps = function* () {
       yield { phase: 'rise', clients: 1, offered: 125, ms: 2000 };

@@ -33,8 +33,8 @@ export interface Clearing {
   readonly errors: number;
 }
 
-/** How long the backlog must stay at its baseline. */
-const holdMs = 1000;
+/** How long the backlog must stay at its baseline. A node that rejoins often causes a second one. */
+const holdMs = 2000;
 
 const medianBacklog = (samples: readonly BacklogSample[]): number =>
   samples.length === 0 ? 0 : quantiles(Float64Array.from(samples, (one) => one.backlog)).p50;
@@ -45,10 +45,15 @@ function isServing(samples: readonly BacklogSample[]): boolean {
   return !hasErrors({ errors: added('errors'), responses: added('responses') });
 }
 
-/** The change from the first half of these samples to the second. */
-const trendOf = (samples: readonly BacklogSample[]): number =>
-  medianBacklog(samples.slice(samples.length >> 1)) -
-  medianBacklog(samples.slice(0, samples.length >> 1));
+const halfMedians = (samples: readonly BacklogSample[]): [number, number] => [
+  medianBacklog(samples.slice(0, samples.length >> 1)),
+  medianBacklog(samples.slice(samples.length >> 1)),
+];
+
+function trendOf(samples: readonly BacklogSample[]): number {
+  const [first, second] = halfMedians(samples);
+  return second - first;
+}
 
 export function clearingOf({ offered, faultMs, healedMs, samples }: BacklogTrace): Clearing {
   const before = samples.filter(({ ms }) => ms < faultMs);
@@ -66,7 +71,7 @@ export function clearingOf({ offered, faultMs, healedMs, samples }: BacklogTrace
     while ((after[end]?.ms ?? Infinity) <= ms + holdMs) end += 1;
     const held = after.slice(at, end);
     // Requests that fail at once leave no backlog either.
-    return medianBacklog(held) <= baseline && isServing(held);
+    return Math.max(...halfMedians(held)) <= baseline && isServing(held);
   });
   if (cleared !== undefined) return { outcome: 'cleared', ...whole, ms: cleared.ms - healedMs };
   const late = after.slice(after.length >> 1);

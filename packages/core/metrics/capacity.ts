@@ -117,7 +117,7 @@ export interface RunCapacity {
 export function capacityOf(steps: readonly LoadStep[], maxP99Ms?: number): RunCapacity | undefined {
   const { lightest, sustained, failed } = bracketOf(steps, maxP99Ms);
   if (lightest === undefined) return undefined;
-  const found = { perSecond: sustained?.throughput ?? 0, clients: lightest.clients };
+  const found = { perSecond: sustained?.throughput ?? 0, clients: (sustained ?? lightest).clients };
   if (failed === undefined) return { ...found, bottleneck: 'search' };
   const byCpu = failed.harness && cpuBottleneck(failed.harness);
   if (byCpu !== undefined) return { ...found, bottleneck: byCpu };

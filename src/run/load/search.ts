@@ -31,15 +31,16 @@ export interface SearchOptions {
 
 const fractions = [0.1, 0.3, 0.5, 0.7, 0.85, 1, 1.15];
 
-const limits = { warmUps: 5, extraRises: 8, refinements: 5 } as const;
+const limits = { warmUps: 5, extraRises: 12, refinements: 5 } as const;
 
 export function* searchSteps(options: SearchOptions): Steps {
   const { stepMs, maxP99Ms } = options;
   const sizes = poolSizes(options.maxClients);
   yield* warmUp(sizes[0] ?? 1, options);
-  const { clients, peak, serviceMs } = yield* probe(sizes, options);
-  // A slow or distant system needs longer steps for a backlog to show.
-  const neededMs = peak === 0 ? 0 : Math.max((100 * 1000) / peak, 10 * serviceMs);
+  const { clients, peak, idleMs, loadedMs } = yield* probe(sizes, options);
+  // A slow or distant system needs longer steps for a backlog to show, and one that batches for its queue to settle.
+  const settleMs = Math.min(10 * loadedMs, 2 * stepMs);
+  const neededMs = peak === 0 ? 0 : Math.max((100 * 1000) / peak, 10 * idleMs, settleMs);
   const ms = Math.min(Math.max(stepMs, neededMs), 10 * stepMs);
   if (peak === 0) {
     yield { phase: 'rise', clients, ms, offered: (clients * 1000) / ms };
@@ -49,10 +50,15 @@ export function* searchSteps(options: SearchOptions): Steps {
   for (const fraction of fractions) {
     steps.push(yield { phase: 'rise', clients, ms, offered: fraction * peak });
   }
+  let pool = clients;
   for (let i = 0; i < limits.extraRises; i += 1) {
     const { sustained, failed } = bracketOf(steps, maxP99Ms);
     if (failed !== undefined) break;
-    steps.push(yield { phase: 'rise', clients, ms, offered: 1.2 * (sustained?.offered ?? peak) });
+    // The system has become faster since the probes, as after JIT compilation, so their pool may be too small.
+    pool = Math.min(2 * pool, 4 * clients, options.maxClients);
+    steps.push(
+      yield { phase: 'rise', clients: pool, ms, offered: 1.2 * (sustained?.offered ?? peak) },
+    );
   }
   for (let i = 0; i < limits.refinements; i += 1) {
     const { sustained, failed } = bracketOf(steps, maxP99Ms);
@@ -60,7 +66,7 @@ export function* searchSteps(options: SearchOptions): Steps {
     const offered = (low + high) / 2;
     // A handful of requests could meet an objective by chance.
     if (high <= (1 + resolution) * low || offered * ms < 10 * 1000) break;
-    steps.push(yield { phase: 'refine', clients, ms, offered });
+    steps.push(yield { phase: 'refine', clients: pool, ms, offered });
   }
 }
 
@@ -83,7 +89,7 @@ function* warmUp(clients: number, { stepMs: ms, isReady }: SearchOptions): Steps
 function* probe(
   sizes: readonly number[],
   { stepMs, opTimeoutMs }: SearchOptions,
-): Steps<{ clients: number; peak: number; serviceMs: number }> {
+): Steps<{ clients: number; peak: number; idleMs: number; loadedMs: number }> {
   const probes: LoadStep[] = [];
   for (const clients of sizes) {
     const step = yield { phase: 'probe', clients, ms: stepMs / 2 };
@@ -93,6 +99,7 @@ function* probe(
   const peak = Math.max(...probes.map(({ throughput }) => throughput));
   // Some systems lose throughput under too many clients.
   const good = probes.filter(({ throughput }) => throughput >= 0.8 * peak);
-  const { clients = 1 } = good.findLast((step) => !hasErrors(step)) ?? good[0] ?? {};
-  return { clients, peak, serviceMs: Math.min(...probes.map(({ serviceMs }) => serviceMs)) };
+  const { clients = 1, serviceMs: loadedMs = 0 } =
+    good.findLast((step) => !hasErrors(step)) ?? good[0] ?? {};
+  return { clients, peak, loadedMs, idleMs: Math.min(...probes.map(({ serviceMs }) => serviceMs)) };
 }
