@@ -1,6 +1,7 @@
 /** The library: a test suite can call `runTest`, `compare`, `chaos`, `failover` or `sweep` and assert on the result. */
 
 export { BadInput, exitCodes, HarnessFailure } from '#packages/core/errors';
+export type { Regions } from '#packages/core/regions';
 export type { BatchResult } from './batch/batch-folder.ts';
 export { type ChaosInput, chaos } from './batch/chaos/api.ts';
 export { type CapacityInput, compareCapacity } from './batch/compare/capacity/capacity.ts';

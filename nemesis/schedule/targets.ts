@@ -132,7 +132,11 @@ export function resolveTarget(
   if (group !== undefined) {
     const own = nodes.filter((node) => roles.groups?.[group]?.includes(node));
     if (own.length === 0) return skipped(`the group ${group} has no nodes`);
-    return resolveTarget(role, { ...members, nodes: own, roles: uniformRoles(own) }, random);
+    const inGroup = { ...members, nodes: own, roles: uniformRoles(own) };
+    // If the leader is elsewhere, as in another region, every node of the group is a follower.
+    const isLedElsewhere = primariesOf(inGroup).length === 0 && primariesOf(members).length > 0;
+    const equivalent = isLedElsewhere ? { follower: 'one', followers: 'all' }[role] : undefined;
+    return resolveTarget(equivalent ?? role, inGroup, random);
   }
   const primaries = primariesOf(members);
   const leader = primaries.length > 1 ? pick(random, primaries) : primaries[0];

@@ -5,6 +5,7 @@ import { aligned } from '../kit/aligned.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { plain, plural } from '../kit/text.ts';
+import { regionHead, regionRows } from './regions.ts';
 import { sparklines } from './sparklines.ts';
 import {
   accessInWords,
@@ -60,6 +61,9 @@ const faultTable = ({ systems, table }: Overview): string[][] => [
   }),
 ];
 
+const regionTable = ({ systems, latencyByRegion }: Overview): string[][] =>
+  latencyByRegion ? [[regionHead, ...systems], ...regionRows(systems, latencyByRegion)] : [];
+
 function costTable(overview: Overview): string[][] {
   const { systems, table } = overview;
   const rows = costRows(table);
@@ -80,9 +84,12 @@ export function compareSummary(comparison: CompareSummary): string {
     overall(comparison),
     ...otherDifferences(table),
     ...(comparison.unequalMix === undefined ? [] : [comparison.unequalMix]),
-    ...[sparklines(comparison), faultTable(comparison), costTable(comparison)].flatMap((rows) =>
-      rows.length === 0 ? [] : ['', ...aligned(rows)],
-    ),
+    ...[
+      sparklines(comparison),
+      faultTable(comparison),
+      regionTable(comparison),
+      costTable(comparison),
+    ].flatMap((rows) => (rows.length === 0 ? [] : ['', ...aligned(rows)])),
     '',
     ...notCompared(table),
     ...unmeasuredNote(table),

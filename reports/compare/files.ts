@@ -4,6 +4,7 @@ import { thresholdNote } from '../kit/availability-text.ts';
 import { timeoutsInWords } from '../kit/setup-text.ts';
 import { type Case, junitSuite } from '../run/junit.ts';
 import { fenced, md, table } from '../run/markdown.ts';
+import { regionHead, regionRows } from './regions.ts';
 import {
   accessInWords,
   capital,
@@ -101,6 +102,14 @@ export function compareMarkdown(data: CompareReportData): string {
       ]),
     ),
     ...unmeasuredNote(data.table),
+    ...(data.latencyByRegion
+      ? [
+          table(
+            [[regionHead, 'left'], ...right],
+            regionRows(systems, data.latencyByRegion).map((row) => row.map(md)),
+          ),
+        ]
+      : []),
     `${intervalNote} ${errorNote} ${md(capital(data.network))}.`,
     ...thresholdNote(data.outageThreshold).map(md),
     ...timeoutsInWords(data.timeouts).map(md),

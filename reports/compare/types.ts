@@ -8,6 +8,7 @@ import type { Throughput } from '#packages/core/metrics/throughput';
 import type { Timeline } from '#packages/core/metrics/timeline';
 import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
 import type { FaultStyles, FaultWords } from '../run/types.ts';
+import type { RegionLatency } from './regions.ts';
 
 /** Describes a table row or a fault injection: `the leader is killed`. */
 export interface Titled {
@@ -30,6 +31,8 @@ export interface Overview {
   /** A warning, if the systems got different fractions of reads. */
   readonly unequalMix?: string;
   readonly table: readonly TitledMetric[];
+  /** Omitted without regions. */
+  readonly latencyByRegion?: readonly RegionLatency[];
   /** By system, the verdict of each run by name: `linearizable`, `not linearizable`, `inconclusive`. */
   readonly verdicts: Readonly<Record<string, readonly string[]>>;
   /** What carried the traffic: the Toxiproxy server, or the simulator. */

@@ -11,9 +11,10 @@ import {
 } from '../kit/availability-text.ts';
 import { recoveryOf } from '../kit/fault-name.ts';
 import { firingInWords } from '../kit/fault-sentence.ts';
-import { latencyTable } from '../kit/latency-table.ts';
+import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
 import { outcomesInWords } from '../kit/outcomes.ts';
+import { regionLatencyTable } from '../kit/region-text.ts';
 import { duration, grouped, plain, plural, printableLines, shorten } from '../kit/text.ts';
 import { stepText } from '../verdict/steps.ts';
 import { caveats, verdictOf } from '../verdict/verdict.ts';
@@ -97,9 +98,8 @@ function errorsTable({ clientErrors }: Results, paint: Paint): string[] {
   return rows.length === 0 ? [] : ['', ...grid([errorHeads, ...rows], [0], paint)];
 }
 
-function latencies(results: Results, paint: Paint): string[] {
-  const { heads, rows } = latencyTable(results);
-  return rows.length === 0 ? [] : ['', ...grid([['latency', ...heads], ...rows], [0], paint)];
+function latencies(title: string, { heads, rows }: LatencyTable, paint: Paint): string[] {
+  return rows.length === 0 ? [] : ['', ...grid([[title, ...heads], ...rows], [0], paint)];
 }
 
 const resourcesTable = ({ resources, harness }: Results, paint: Paint): string[] => [
@@ -156,7 +156,8 @@ export function consoleSummary(results: Results, options: ConsoleOptions = {}): 
     ...(results.client === undefined ? [] : [`  client: ${clientInWords(results.client)}`]),
     ...faultsTable(results, paint),
     ...errorsTable(results, paint),
-    ...latencies(results, paint),
+    ...latencies('latency', latencyTable(results), paint),
+    ...latencies('latency by region', regionLatencyTable(results), paint),
     ...resourcesTable(results, paint),
     ...ownFigures(options, paint),
     '',

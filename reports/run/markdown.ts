@@ -9,9 +9,10 @@ import {
   uptimeInWords,
 } from '../kit/availability-text.ts';
 import { hitOf, recoveryOf } from '../kit/fault-name.ts';
-import { latencyTable } from '../kit/latency-table.ts';
+import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
 import { outcomesInWords } from '../kit/outcomes.ts';
+import { regionLatencyTable } from '../kit/region-text.ts';
 import {
   duration,
   grouped,
@@ -201,12 +202,11 @@ function errors({ results }: ReportData): string[] {
   return rows.length === 0 ? [] : ['## Most frequent client errors', table(heads, rows)];
 }
 
-function latency({ results }: ReportData): string[] {
-  const { heads, rows } = latencyTable(results);
+function latency(title: string, { heads, rows }: LatencyTable): string[] {
   if (rows.length === 0) return [];
   const right = heads.map((name) => [name, 'right'] as const);
   const cells = rows.map(([f, ...figures]) => [md(f), ...figures]);
-  return ['## Latency', table([['operation', 'left'], ...right], cells)];
+  return [`## ${title}`, table([['operation', 'left'], ...right], cells)];
 }
 
 function resourceUsage({ results: { resources, harness } }: ReportData): string[] {
@@ -258,7 +258,8 @@ export function markdownSummary(data: ReportData): string {
     ...(anomalies.length === 0 ? [] : ['## Anomalies', ...anomalies.slice(0, 3).flatMap(anomaly)]),
     ...faults(data),
     ...errors(data),
-    ...latency(data),
+    ...latency('Latency', latencyTable(data.results)),
+    ...latency('Latency by region', regionLatencyTable(data.results)),
     ...resourceUsage(data),
     ...checkers(data),
     '',

@@ -167,6 +167,8 @@ export interface Results {
   readonly latency: Readonly<Record<string, Quantiles>>;
   /** Corrected for coordinated omission. Omitted if the clients had no target rate. */
   readonly latencyCorrected?: Readonly<Record<string, Quantiles>>;
+  /** By the region of the client, then by `f`. Omitted without regions. */
+  readonly latencyByRegion?: Readonly<Record<string, Readonly<Record<string, Quantiles>>>>;
   readonly availability: Availability;
   /** Omitted in results of older versions. */
   readonly load?: Load;
@@ -183,7 +185,7 @@ export interface Results {
   /** What the nodes used during the workload. Omitted for a running cluster, and in results of older versions. */
   readonly resources?: Resources;
   /** The load on Dissent itself during the workload. Only for real clusters. */
-  readonly harness?: HarnessLoad & { readonly bypassedProxies: boolean };
+  readonly harness?: HarnessLoad & { readonly bypassedProxies?: boolean };
   readonly traceHash?: string;
   /** The version of the installed server that was tested. */
   readonly systemVersion?: string;

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import type { Call } from '#packages/core/client/connection';
+import { attemptTimeoutAcross } from '#packages/core/client/retries';
 import { BadInput } from '#packages/core/errors';
 import { storeRequests } from '#packages/core/kv/probes';
 import { uniformRoles } from '#packages/core/roles';
@@ -334,13 +335,16 @@ async function start(
     world: cluster,
     usage: cluster.usage,
     connect(node) {
-      const machine = own && { queries: own.machine.queries };
+      const client = {
+        attemptTimeoutMs: attemptTimeoutAcross(context.regions),
+        ...(own && { queries: own.machine.queries }),
+      };
       const ofClients = keys?.get(clientsKey);
       if (agreeing === undefined || ofClients === undefined) {
-        return connect({ ...addressOf(node), ...machine });
+        return connect({ ...addressOf(node), ...client });
       }
       const addresses = context.nodes.map(addressOf);
-      return connectToAll({ addresses, agreeing, keys: ofClients, ...machine });
+      return connectToAll({ addresses, agreeing, keys: ofClients, ...client });
     },
     linkTraffic: () => bytesCarried(cluster.evidence),
     statuses: async () => [...(await cluster.statuses()).values()],

@@ -17,6 +17,7 @@ import {
   diskProfileOption,
   outageThresholdOption,
   type RunFlags,
+  regionsOption,
   resumeOption,
   resumeOptions,
   runOptions,
@@ -41,6 +42,7 @@ async function run(shell: Shell, systems: readonly string[], flags: Flags): Prom
     'workload',
     'world',
     'diskProfile',
+    'regions',
   ]);
   const { result, folder, exitCode } = await failover(
     {
@@ -105,6 +107,7 @@ export const failoverCommand = (): Command =>
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
     .option('--op-timeout <ms>', 'request timeout', number, usual.opTimeoutMs)
     .addOption(outageThresholdOption())
+    .addOption(regionsOption())
     .addOption(diskProfileOption())
     .addOption(seedOption('the order and timing of faults'))
     .addOption(resumeOption())

@@ -6,7 +6,12 @@ import { exampleFile } from '../batch/example-file.ts';
 import { huntDefaults } from '../batch/hunt/hunt.ts';
 import { consistencyModelOption, jsonObject, machineOption, number } from './options.ts';
 import { type ChosenShard, chooseShard } from './scheduler-shard.ts';
-import { diskProfileOption, resumeOption, systemOptionsOption } from './shared-options.ts';
+import {
+  diskProfileOption,
+  regionsOption,
+  resumeOption,
+  systemOptionsOption,
+} from './shared-options.ts';
 import type { Shell } from './shell.ts';
 import { type TestFlags, withOwnParts } from './test-options.ts';
 
@@ -20,6 +25,7 @@ export interface SearchFlags
     | 'check'
     | 'recoveryTimeout'
     | 'diskProfile'
+    | 'regions'
   > {
   readonly machine?: string;
   readonly systemOptions?: Record<string, unknown>;
@@ -40,6 +46,7 @@ export const withSearchOptions = (command: Command): Command =>
     .option(...consistencyModelOption)
     .option(...machineOption)
     .addOption(systemOptionsOption())
+    .addOption(regionsOption())
     .addOption(diskProfileOption())
     .option('--bin <file>', 'maelstrom: the program that every node runs')
     .option('--server-version <version>', 'a Go server: build this version, such as 3.5.0')
@@ -77,7 +84,7 @@ export function searchOptions(flags: SearchFlags) {
     serverVersion: flags.serverVersion,
   });
   return withoutUndefined({
-    ...pickFields(flags, ['workload', 'workloadOptions', 'check', 'diskProfile']),
+    ...pickFields(flags, ['workload', 'workloadOptions', 'check', 'diskProfile', 'regions']),
     ...pickFields(flags, ['seed', 'workers', 'guided', 'corpus', 'known']),
     systemOptions: Object.keys(named).length === 0 ? systemOptions : { ...systemOptions, ...named },
     consistencyModels: flags.consistencyModel,

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { BadInput, exitCodes } from '#packages/core/errors';
+import { type Regions, timeoutAcross } from '#packages/core/regions';
 import { shortPath } from '#packages/core/short-path';
 import { readUserText } from '#packages/core/user-files/text';
 import { exampleFile } from '../batch/example-file.ts';
@@ -29,6 +30,7 @@ export interface Flags {
   readonly nemesisInterval: number;
   readonly testCount: number;
   readonly seed?: number;
+  readonly regions?: Regions;
   readonly world: string;
   readonly logStderr: boolean;
   readonly logNetSend: boolean;
@@ -105,7 +107,8 @@ function requestOf(flags: Flags, args: readonly string[]): TestRequest {
     ...nodes,
     clients: clientsOf(flags.concurrency, nodes.nodes),
     time: flags.timeLimit,
-    opTimeoutMs: patience(flags),
+    opTimeoutMs: timeoutAcross(flags.regions, patience(flags)),
+    ...(flags.regions && { regions: flags.regions }),
     ...(flags.nemesis === undefined ? {} : { nemesis: flags.nemesis }),
     interval: flags.nemesisInterval,
     world: flags.world,

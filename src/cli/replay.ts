@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
+import type { Regions } from '#packages/core/regions';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
@@ -36,11 +37,18 @@ import { folderKind } from '../store/places.ts';
 import { algorithmOf } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { number } from './options.ts';
-import { diskProfileOption, type RunFlags, runOptions, withRunOptions } from './shared-options.ts';
+import {
+  diskProfileOption,
+  type RunFlags,
+  regionsOption,
+  runOptions,
+  withRunOptions,
+} from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
 interface Flags extends RunFlags {
   readonly world?: TestSpec['world'];
+  readonly regions?: Regions;
   readonly diskProfile?: DiskProfile;
   readonly inspect?: number | true;
   readonly attempts?: number;
@@ -70,7 +78,10 @@ async function run(shell: Shell, path: string, flags: Flags): Promise<Outcome> {
   }
   if (!found.isFile()) return replayFolder(shell, path, flags);
   const stored = await withCustomParts(readRepro(path), path);
-  const repro = { ...stored, spec: { ...stored.spec, ...pickFields(flags, ['diskProfile']) } };
+  const repro = {
+    ...stored,
+    spec: { ...stored.spec, ...pickFields(flags, ['diskProfile', 'regions']) },
+  };
   const world = flags.world ?? repro.spec.world;
   const inspectPort = inspectPortOf({ ...repro.spec, world }, flags);
   return worlds[world].replay(shell, repro, { ...flags, path, inspectPort });
@@ -207,7 +218,7 @@ async function replayComparison(shell: Shell, folder: string, flags: Flags): Pro
         `next: \`${storedCommand(recorded, folder)}\` compares them again, and replay takes each of them`,
     );
   }
-  const request = { ...recorded, ...pickFields(flags, ['world', 'diskProfile']) };
+  const request = { ...recorded, ...pickFields(flags, ['world', 'diskProfile', 'regions']) };
   for (const systemFile of request.systemFiles ?? []) await loadParts({ systemFile });
   await loadParts(request);
   const { result, exitCode } = await compareAny(request, runOptions(flags, shell));
@@ -219,7 +230,7 @@ async function replayRun(shell: Shell, folder: string, flags: Flags): Promise<Ou
   const { spec: stored, circumstances } = readTest(folder);
   await loadParts(stored);
   const recorded = withDefaults(stored, join(folder, runFiles.spec));
-  const spec = { ...recorded, ...pickFields(flags, ['world', 'diskProfile']) };
+  const spec = { ...recorded, ...pickFields(flags, ['world', 'diskProfile', 'regions']) };
   const before = readResults(folder);
   const { results } = await runTest(spec, {
     ...runOptions(flags, shell),
@@ -253,6 +264,7 @@ export const replayCommand = (): Command =>
   )
     .argument('<path>', 'a run folder, such as store/latest, or a repro file')
     .option('--world <world>', 'real or sim (default: where it was recorded)')
+    .addOption(regionsOption())
     .addOption(diskProfileOption('as recorded'))
     .option(
       '--attempts <k>',

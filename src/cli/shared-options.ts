@@ -5,8 +5,10 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { maskText } from '#packages/core/credentials';
 import { pickFields } from '#packages/core/fields';
 import { diskProfiles } from '#packages/faulty-folder/model/profile';
+import { exampleFile } from '../batch/example-file.ts';
 import { type NetworkKind, networkKinds } from '../cluster/network/network.ts';
 import type { RunOptions } from '../run/run-test.ts';
+import { readRegions } from '../run/spec/region-file.ts';
 import { jsonObject, number, portRange } from './options.ts';
 import type { Shell } from './shell.ts';
 
@@ -41,6 +43,12 @@ export const diskProfileOption = (byDefault = 'ext4'): Option =>
     '--disk-profile <name>',
     `what a power loss keeps of an external system's files; see docs/disks.md (default: ${byDefault})`,
   ).choices(diskProfiles);
+
+export const regionsOption = (): Option =>
+  new Option(
+    '--regions <file>',
+    'place nodes and clients in regions, with round-trip times; see docs/regions.md',
+  ).argParser((given) => readRegions(exampleFile(given)));
 
 export const networkOption = (): Option =>
   new Option(

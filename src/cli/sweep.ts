@@ -12,6 +12,7 @@ import {
   diskProfileOption,
   outageThresholdOption,
   type RunFlags,
+  regionsOption,
   resumeOption,
   resumeOptions,
   runOptions,
@@ -34,6 +35,7 @@ async function run(shell: Shell, system: string, flags: Flags): Promise<Outcome>
     'rate',
     'world',
     'diskProfile',
+    'regions',
   ]);
   const status = statusLine(shell.stream);
   let done = 0;
@@ -73,6 +75,7 @@ export const sweepCommand = (): Command =>
     .option('--nodes <n>', 'cluster size', number, usual.nodes)
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
     .addOption(outageThresholdOption())
+    .addOption(regionsOption())
     .addOption(diskProfileOption())
     .addOption(seedOption('the first run'))
     .addOption(resumeOption())

@@ -19,6 +19,7 @@ import {
   diskProfileOption,
   outageThresholdOption,
   type RunFlags,
+  regionsOption,
   seedOption,
   withRunOptions,
 } from './shared-options.ts';
@@ -38,6 +39,7 @@ const passedOn = [
   'closedLoop',
   'oddValues',
   'diskProfile',
+  'regions',
   'time',
   'world',
   'name',
@@ -117,6 +119,7 @@ export const withTestOptions = (command: Command): Command =>
       'request timeout; the operation is then indeterminate (default: 1000)',
       number,
     )
+    .addOption(regionsOption())
     .addOption(diskProfileOption())
     .option(
       '--recovery-timeout <ms>',

@@ -6,6 +6,7 @@ import { modelList } from '#packages/core/format-fields';
 import { scriptedOperationSchema } from '#packages/core/generator/script';
 import { cellPattern, hitRoles } from '#packages/core/metrics/coverage';
 import { independentStream, stream } from '#packages/core/random/random';
+import { regionsSchema } from '#packages/core/regions';
 import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';
@@ -96,6 +97,8 @@ export const specSchema = z.strictObject({
   network: z.enum(networkKinds).optional(),
   /** Whether a real run bypasses the proxies if it does not need them. If omitted, a closed loop does. */
   bypassProxies: z.boolean().optional(),
+  /** Where nodes and clients are. If omitted, in one place. */
+  regions: regionsSchema.optional(),
   /** What a power loss keeps of an external system's files. If omitted, `ext4`. */
   diskProfile: z.enum(diskProfiles).optional(),
   /** The simulator's options. Ignored on real processes. */

@@ -10,6 +10,7 @@ import type { History } from '#packages/core/history/operation';
 import type { ClusterUsage } from '#packages/core/metrics/usage';
 import type { NodeStatus } from '#packages/core/node-status';
 import type { OptionFlag } from '#packages/core/option-flag';
+import type { Regions } from '#packages/core/regions';
 import type { Roles } from '#packages/core/roles';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { Results } from '#reports/run/results';
@@ -38,6 +39,8 @@ export interface StartContext<Options>
   /** For each node, its host as ssh knows it. By default all run on this machine. */
   readonly hosts?: readonly string[];
   readonly signal: AbortSignal;
+  /** For the timeouts of clients. The harness applies the delays. */
+  readonly regions?: Regions | undefined;
   /** The crash model's profile. Default: `ext4`. */
   readonly diskProfile?: DiskProfile | undefined;
   /** Whether the schedule may have disk faults. If not, the system can skip the costly machinery for them. */

@@ -1,5 +1,6 @@
 /** Latency: the time from invocation to completion of successful operations, in ms. */
 
+import type { Operation } from '../history/operation.ts';
 import type { Attempts } from './attempts.ts';
 import { firstAtLeast } from './gaps.ts';
 import { outcomeCodes } from './outcome-codes.ts';
@@ -90,12 +91,13 @@ function byF(
   attempts: Attempts,
   fromNs: number,
   { countOf, add }: Measure,
+  isChosen?: (at: number) => boolean,
 ): Record<string, Quantiles> {
   const { f, fNames, outcome } = attempts;
   const counts = fNames.map(() => 0);
   const eachSuccess = (visit: (at: number, kind: number) => void): void => {
     for (let at = firstAtLeast(attempts.invokeNs, fromNs); at < attempts.length; at += 1) {
-      if (outcome[at] === outcomeCodes.ok) visit(at, f[at] as number);
+      if (outcome[at] === outcomeCodes.ok && isChosen?.(at) !== false) visit(at, f[at] as number);
     }
   };
   eachSuccess((at, kind) => {
@@ -116,11 +118,34 @@ function byF(
 }
 
 /** Quantiles per `f`, of successful operations only: the duration of a failure says more about timeouts than about the system. */
-export const latencyByF = (attempts: Attempts, fromNs = 0): Record<string, Quantiles> =>
-  byF(attempts, fromNs, {
-    countOf: () => 1,
-    add(at, values, from) {
-      values[from] = latencyMs(attempts, at);
-      return from + 1;
+export const latencyByF = (
+  attempts: Attempts,
+  fromNs = 0,
+  isChosen?: (at: number) => boolean,
+): Record<string, Quantiles> =>
+  byF(
+    attempts,
+    fromNs,
+    {
+      countOf: () => 1,
+      add(at, values, from) {
+        values[from] = latencyMs(attempts, at);
+        return from + 1;
+      },
     },
-  });
+    isChosen,
+  );
+
+/** The same for the clients of each region. */
+export function latencyByRegion(
+  attempts: Attempts,
+  fromNs: number,
+  regionOf: (invocation: Operation) => string,
+): Record<string, Record<string, Quantiles>> {
+  const regions = Array.from(attempts, ({ invoke }) => regionOf(invoke));
+  return Object.fromEntries(
+    [...new Set(regions)]
+      .sort()
+      .map((name) => [name, latencyByF(attempts, fromNs, (at) => regions[at] === name)]),
+  );
+}

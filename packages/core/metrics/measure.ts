@@ -1,13 +1,13 @@
 /** Computes all metrics of a run. */
 
 import { withoutUndefined } from '../fields.ts';
-import type { History } from '../history/operation.ts';
+import type { History, Operation } from '../history/operation.ts';
 import { countOutcomes } from './attempts.ts';
 import { availability } from './availability.ts';
 import { type Cost, type CounterSample, costPerOp } from './cost.ts';
 import { type FaultWindow, faultFigures } from './faults.ts';
 import { type CommitSample, impactsOf } from './impact.ts';
-import { correctedLatencyByF, latencyByF, type Pace } from './latency.ts';
+import { correctedLatencyByF, latencyByF, latencyByRegion, type Pace } from './latency.ts';
 import { campaignsOf, leaderFigures, type RoleEvent } from './leaderships.ts';
 import { openLoopIn } from './open-loop.ts';
 import { measuredAttempts } from './outage-threshold.ts';
@@ -30,6 +30,8 @@ export interface Measured {
   readonly latency: Readonly<Record<string, Quantiles>>;
   /** Corrected for coordinated omission. Omitted without a target rate. */
   readonly latencyCorrected?: Readonly<Record<string, Quantiles>>;
+  /** By the region of the client, then by `f`. Omitted without regions. */
+  readonly latencyByRegion?: Readonly<Record<string, Readonly<Record<string, Quantiles>>>>;
   readonly availability: Availability;
   readonly load: Load;
   readonly faults: readonly FaultFigures[];
@@ -47,6 +49,8 @@ export interface Evidence extends Workload {
   readonly roleEvents?: Iterable<RoleEvent>;
   readonly samples?: Iterable<CounterSample & Partial<CommitSample>>;
   readonly usage?: readonly UsageSample[];
+  /** The region of an operation's client, if the test has regions. */
+  readonly regionOf?: (invocation: Operation) => string;
   /** Omitted if clients ran in a closed loop, without a target rate. */
   readonly pace?: Pace;
 }
@@ -92,6 +96,9 @@ export function measure(evidence: Evidence): Measured {
     ...(evidence.pace === undefined
       ? {}
       : { latencyCorrected: correctedLatencyByF(attempts, evidence.pace, span.fromNs) }),
+    ...(evidence.regionOf && {
+      latencyByRegion: latencyByRegion(attempts, span.fromNs, evidence.regionOf),
+    }),
     availability: availability(attempts, evidence),
     load: {
       throughput: throughputIn(attempts, span) ?? 0,

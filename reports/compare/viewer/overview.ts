@@ -5,6 +5,7 @@ import { wholeRun } from '#packages/core/metrics/episodes';
 import { thresholdNote } from '../../kit/availability-text.ts';
 import { type Child, h, table } from '../../kit/viewer/dom.ts';
 import { systemName } from '../../kit/viewer/system-mark.ts';
+import { regionHead, regionRows } from '../regions.ts';
 import {
   accessInWords,
   capital,
@@ -87,6 +88,20 @@ export function faultTable({ systems, table: all }: CompareReportData): HTMLElem
     ...notCompared(all).map((text) => h('p', { class: 'note' }, text)),
   );
 }
+
+export const regionTable = ({ systems, latencyByRegion }: CompareReportData): HTMLElement =>
+  h(
+    'section',
+    { id: 'regions' },
+    table(
+      regionHead,
+      [
+        { head: 'region of the client, and operation' },
+        ...systems.map((system) => ({ head: systemName(systems, system), number: true })),
+      ],
+      regionRows(systems, latencyByRegion).map((cells) => ({ cells })),
+    ),
+  );
 
 export function costTable(data: CompareReportData): HTMLElement {
   const { systems, table: all } = data;

@@ -20,6 +20,7 @@ import {
   costSection,
   faultsSection,
   latencySection,
+  regionsSection,
 } from './tables.ts';
 
 function page(data: ReportData): readonly HTMLElement[] {
@@ -34,6 +35,7 @@ function page(data: ReportData): readonly HTMLElement[] {
     faultsSection(data, faults, view),
     clientsSection(data),
     h('div', { class: 'columns' }, latencySection(data), costSection(data)),
+    regionsSection(data),
     resourcesSection(data),
     checkersSection(data),
     assertionsSection(data),

@@ -5,6 +5,7 @@ import { downtimeText, readsAndWrites } from '../../kit/availability-text.ts';
 import { parametersOf, recoveryOf } from '../../kit/fault-name.ts';
 import { latencyTable } from '../../kit/latency-table.ts';
 import { hasLeaders } from '../../kit/leaders.ts';
+import { regionLatencyTable } from '../../kit/region-text.ts';
 import { duration, grouped, plural, significant } from '../../kit/text.ts';
 import { type Child, h, type TableColumn, table } from '../../kit/viewer/dom.ts';
 import type { NumberedFault } from '../../kit/viewer/fault-words.ts';
@@ -211,6 +212,21 @@ export function latencySection({ results }: ReportData): HTMLElement {
           [{ head: 'operation' }, ...heads.map((head) => ({ head, number: true }))],
           rows,
         ),
+  );
+}
+
+export function regionsSection({ results }: ReportData): HTMLElement | null {
+  const { heads, rows } = regionLatencyTable(results);
+  if (rows.length === 0) return null;
+  return h(
+    'section',
+    { id: 'regions' },
+    h('h2', {}, 'Latency by region'),
+    table(
+      'Successful operations, by the region of their client',
+      [{ head: 'region and operation' }, ...heads.map((head) => ({ head, number: true }))],
+      rows.map(([name, ...figures]) => ({ cells: [h('b', {}, name), ...figures] })),
+    ),
   );
 }
 

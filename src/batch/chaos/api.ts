@@ -81,6 +81,7 @@ function commandOf(request: ChaosInput, { network }: RunOptions): string {
     'system-options': JSON.stringify(request.systemOptions && maskOptions(request.systemOptions)),
     'consistency-model': request.consistencyModels?.join(','),
     'outage-threshold': request.outageThresholdMs,
+    regions: JSON.stringify(request.regions),
     'disk-profile': request.diskProfile,
     'recovery-timeout': request.recoveryTimeoutMs,
     check,

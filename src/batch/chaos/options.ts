@@ -35,6 +35,7 @@ const testFields = [
   'check',
   'recoveryTimeoutMs',
   'diskProfile',
+  'regions',
   'outageThresholdMs',
 ] as const;
 

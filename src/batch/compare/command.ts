@@ -63,6 +63,7 @@ export function compareCommand(request: CompareRequest, spec: TestSpec, folder: 
     'check-timeout': request.checkTimeoutMs,
     world: worldKindOf(spec).hasHosts ? undefined : spec.world,
     network: spec.network,
+    regions: json(spec.regions),
     'disk-profile': spec.diskProfile,
     'sim-options': json(request.sim),
     rounds: isAlone ? undefined : request.rounds,

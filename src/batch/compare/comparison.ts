@@ -25,6 +25,7 @@ import type {
 } from '#reports/compare/types';
 import { comparisonCsv } from '#reports/curves/csv';
 import { firingInWords, titled } from '#reports/kit/fault-sentence';
+import { roundTripsText } from '#reports/kit/region-text';
 import type { Results } from '#reports/run/results';
 import type { Analyzed } from '../../run/analyze/analyze.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
@@ -51,6 +52,7 @@ import type { BatchResult } from '../batch-folder.ts';
 import { timeoutsOf } from '../timeouts.ts';
 import { compareCommand } from './command.ts';
 import { csvFile, exitCodeAmong } from './folder.ts';
+import { regionLatencies } from './region-latency.ts';
 import { mixWarning } from './same-mix.ts';
 
 export interface CompareRequest extends Omit<TestRequest, 'system' | 'systemOptions'> {
@@ -154,8 +156,9 @@ export async function runOf(
 }
 
 function networkOf({ spec, circumstances: { proxy } }: Recorded): string {
-  if (!worldKindOf(spec).hasHosts) return 'deterministic simulation';
-  return proxy === undefined ? 'real processes' : `Toxiproxy server: ${proxy}`;
+  const real = proxy === undefined ? 'real processes' : `Toxiproxy server: ${proxy}`;
+  const network = worldKindOf(spec).hasHosts ? real : 'deterministic simulation';
+  return spec.regions ? `${network}, with round trips of ${roundTripsText(spec.regions)}` : network;
 }
 
 /** Measures those runs again whose own outage threshold is not the comparison's. */
@@ -176,6 +179,7 @@ function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished)
   const rounds = episodesByRound(runs);
   const time = runs[0]?.spec.time ?? 0;
   const offered = runs[0]?.results.load?.offered;
+  const latencyByRegion = regionLatencies(runs);
   const widthMs = timelineBinMs(time);
   const bySystem = <Value>(of: (own: readonly Run[]) => Value): Record<string, Value> =>
     Object.fromEntries(
@@ -192,6 +196,7 @@ function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished)
       ms: commonThresholdMs(runs),
       ...(outageThresholdMs !== undefined && { isSet: true }),
     },
+    ...(latencyByRegion.length > 0 && { latencyByRegion }),
     ...(invalid.length > 0 && { invalid }),
     ...(unequalMix !== undefined && { unequalMix }),
     table: titled(compareEpisodes(rounds, { invalid, isMixUnequal: unequalMix !== undefined })),

@@ -81,6 +81,7 @@ const sharedFields = [
   'world',
   'network',
   'diskProfile',
+  'regions',
   'trace',
   'checkTimeoutMs',
   'outageThresholdMs',

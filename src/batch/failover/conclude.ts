@@ -111,6 +111,7 @@ function commandOf({ request, expectations, network }: Finished): string {
   const flags = { ways: ways.join(','), ...numbers, 'op-timeout': opTimeoutMs, workload, network };
   return commandFor('failover', systems, {
     ...flags,
+    regions: JSON.stringify(request.regions),
     'disk-profile': diskProfile,
     'outage-threshold': outageThresholdMs,
     expect: expectations.map(({ text }) => text),

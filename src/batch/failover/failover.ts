@@ -13,6 +13,7 @@ import type { Schedule } from '#nemesis/schedule/schedule';
 import { BadInput } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { shuffle, stream } from '#packages/core/random/random';
+import type { Regions } from '#packages/core/regions';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { FailoverResult } from '#reports/failover/types';
 import type { Setup } from '#reports/kit/setup-text';
@@ -52,6 +53,8 @@ export interface FailoverRequest extends Setup {
   readonly outageThresholdMs?: number | undefined;
   /** By default that of the system. */
   readonly workload?: string;
+  /** Where nodes and clients are; see docs/regions.md. */
+  readonly regions?: Regions;
   /** What a power loss keeps of an external system's files; see docs/disks.md. Default: `ext4`. */
   readonly diskProfile?: DiskProfile;
 }
@@ -240,6 +243,7 @@ class Subject implements MeasuredSystem {
     const spec = buildSpec(
       {
         ...this.#asked,
+        ...(this.#request.regions && { regions: this.#request.regions }),
         ...(this.#request.diskProfile && { diskProfile: this.#request.diskProfile }),
         world,
         nodes,

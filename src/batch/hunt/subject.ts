@@ -19,6 +19,7 @@ export const loadFields = [
   'opTimeoutMs',
   'recoveryTimeoutMs',
   'sim',
+  'regions',
 ] as const;
 
 const fixedFields = [

@@ -1,5 +1,6 @@
 /** Simulates Raft under the conditions of published election measurements. */
 
+import { delayLinks } from '#nemesis/world/regions';
 import {
   SimCluster,
   type SimClusterOptions,
@@ -26,9 +27,9 @@ export interface ElectionSetup {
 
 const steady = (ms: number) => ({ min: ms * fineness, mean: ms * fineness });
 
-const optionsOf = ({ oneWayMs, fsyncMs }: ElectionSetup): SimOptions =>
+const optionsOf = ({ fsyncMs }: ElectionSetup): SimOptions =>
   simOptionsSchema.parse({
-    network: { transport: 'datagram', latencyMs: steady(oneWayMs[0]), clientLatencyMs: steady(0) },
+    network: { transport: 'datagram', latencyMs: steady(0), clientLatencyMs: steady(0) },
     disk: { fsyncMs: steady(fsyncMs) },
     startMs: steady(0),
   });
@@ -44,12 +45,14 @@ function programOf({ heartbeatMs, electionTimeoutMs, spreadMs }: ElectionSetup):
   return { ...program, timing };
 }
 
-export async function spreadLatency(cluster: SimCluster, { nodes, oneWayMs }: ElectionSetup) {
-  const [from, to] = oneWayMs;
-  if (from === to) return;
-  const names = nodeNames(nodes);
-  const links = names.flatMap((a) => names.filter((b) => b !== a).map((b) => ({ from: a, to: b })));
-  await cluster.world.links.degrade('setup', links, { jitterMs: (to - from) * fineness });
+/** All nodes are equally far apart, as in one wide region. */
+export function placeNodes({ world }: SimCluster, { oneWayMs: [from, to] }: ElectionSetup) {
+  const regions = {
+    nodes: ['wan'],
+    rttMs: { wan: { wan: 2 * from * fineness } },
+    jitterMs: (to - from) * fineness,
+  };
+  return delayLinks(world.links, regions, world.nodes);
 }
 
 export interface Watched {

@@ -1,7 +1,7 @@
 /** How long a cluster without a leader takes to elect one. */
 
 import { nodeNames } from '../../run/spec/build-spec.ts';
-import { clusterOf, type ElectionSetup, fineness, spreadLatency } from './election-world.ts';
+import { clusterOf, type ElectionSetup, fineness, placeNodes } from './election-world.ts';
 
 export interface FirstElection {
   /** From when all followers began to wait until a leader was elected. */
@@ -27,6 +27,6 @@ export async function firstElection(
   for (const node of nodeNames(setup.nodes).slice(0, down)) {
     await cluster.world.processes.kill('setup', node);
   }
-  await spreadLatency(cluster, setup);
+  await placeNodes(cluster, setup);
   return cluster.timeline.until(led.promise);
 }

@@ -3,7 +3,7 @@
 import type { Node } from '#nemesis/world/world';
 import { fraction, pick, type Random, shuffle, stream } from '#packages/core/random/random';
 import type { SimCluster } from '../../builtin/sim/index.ts';
-import { clusterOf, type ElectionSetup, fineness, spreadLatency } from './election-world.ts';
+import { clusterOf, type ElectionSetup, fineness, placeNodes } from './election-world.ts';
 
 /** An election that has not ended by then is given up, ms. */
 export const givenUpMs = 10_000;
@@ -42,7 +42,7 @@ class Trial {
 
   async #play(behind: number, kills: number): Promise<number[]> {
     const lost: number[] = [];
-    await spreadLatency(this.#cluster, this.#setup);
+    await placeNodes(this.#cluster, this.#setup);
     while (lost.length < kills) lost.push(await this.#killOnce(behind));
     return lost;
   }

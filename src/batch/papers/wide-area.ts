@@ -1,22 +1,22 @@
 /** How long clients wait in a cluster that spans continents. */
 
+import { delayLinks } from '#nemesis/world/regions';
 import type { Node } from '#nemesis/world/world';
 import type { Call } from '#packages/core/client/connection';
+import type { Regions } from '#packages/core/regions';
 import { SimCluster, simOptionsSchema } from '../../builtin/sim/index.ts';
+import { nodeNames } from '../../run/spec/build-spec.ts';
 import { simulatedProgram } from './program.ts';
-
-/** Round-trip times between nodes, ms. */
-export type RoundTrips = readonly (readonly [Node, Node, number])[];
 
 const none = { min: 0, mean: 0 };
 
 /** The mean latency of a read followed by a write, for one client per node with its own key, ms. */
 export function readThenWrite(
   system: string,
-  trips: RoundTrips,
+  regions: Regions,
   { leader, times }: { readonly leader?: Node; readonly times: number },
 ): Promise<ReadonlyMap<Node, number>> {
-  const nodes = [...new Set([...trips.map(([a]) => a), ...trips.map(([, b]) => b)])].toSorted();
+  const nodes = nodeNames(regions.nodes.length);
   const cluster = new SimCluster({
     nodes,
     spares: [],
@@ -28,24 +28,18 @@ export function readThenWrite(
       clients: { attemptTimeoutMs: 10_000 },
     }),
   });
-  return cluster.timeline.until(measure(cluster, { trips, leader, times }));
+  return cluster.timeline.until(measure(cluster, { regions, leader, times }));
 }
 
 interface Wanted {
-  readonly trips: RoundTrips;
+  readonly regions: Regions;
   readonly leader: Node | undefined;
   readonly times: number;
 }
 
-async function measure(cluster: SimCluster, { trips, leader, times }: Wanted) {
+async function measure(cluster: SimCluster, { regions, leader, times }: Wanted) {
   const { links, nodes, operator } = cluster.world;
-  for (const [a, b, ms] of trips) {
-    const both = [
-      { from: a, to: b },
-      { from: b, to: a },
-    ];
-    await links.degrade(`${a}-${b}`, both, { latencyMs: ms / 2 });
-  }
+  await delayLinks(links, regions, nodes);
   const signal = new AbortController().signal;
   await cluster.timeline.sleepUntil(20e9, signal);
   if (leader !== undefined) {

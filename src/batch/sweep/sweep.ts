@@ -10,6 +10,7 @@ import { BadInput, exitCodes } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { findThreshold } from '#packages/core/metrics/threshold';
+import type { Regions } from '#packages/core/regions';
 import { shortPath } from '#packages/core/short-path';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { readAmount, suffixesOf } from '#reports/kit/amount';
@@ -46,6 +47,8 @@ export interface SweepRequest extends Setup {
   readonly to: string;
   readonly target: string;
   readonly runs: number;
+  /** Where nodes and clients are; see docs/regions.md. */
+  readonly regions?: Regions;
   /** What a power loss keeps of an external system's files; see docs/disks.md. Default: `ext4`. */
   readonly diskProfile?: DiskProfile;
   /** By default derived from the fault-free latency. */
@@ -185,7 +188,7 @@ function specOf(request: SweepRequest, amount: number, number: number): TestSpec
   const spec = buildSpec(
     {
       ...subjectOf(system),
-      ...pickFields(request, ['diskProfile']),
+      ...pickFields(request, ['diskProfile', 'regions']),
       world,
       nodes,
       rate,
@@ -235,6 +238,7 @@ function commandOf(request: SweepRequest, { network }: RunOptions): string {
     request;
   return commandFor('sweep', [system], {
     ...rest,
+    regions: JSON.stringify(request.regions),
     'disk-profile': diskProfile,
     target,
     world,

@@ -1,5 +1,6 @@
 /** The simulator of the built-in algorithms, as the harness sees it. */
 
+import { attemptTimeoutAcross } from '#packages/core/client/retries';
 import type { Operation } from '#packages/core/history/operation';
 import type { NodeEnd } from '../../sim/process.ts';
 import { defaultSimOptions } from '../../sim/test-options.ts';
@@ -37,13 +38,15 @@ function create(
   const { spec, nodes, spares, control } = context;
   const { observers, watchEvents } = simulatedEvents(spec, options);
   const programOf = (systemOptions: unknown) => kind.simulated?.(systemOptions) as SimProgram;
+  const { sim = defaultSimOptions, regions } = spec;
+  const attemptTimeoutMs = attemptTimeoutAcross(regions, sim.clients.attemptTimeoutMs);
   const cluster = new SimCluster({
     nodes,
     ...(spares && { spares }),
     program: programOf(spec.systemOptions),
     upgraded: (change) => programOf(kind.upgraded?.(spec.systemOptions, change)),
     seed: spec.seed,
-    options: spec.sim ?? defaultSimOptions,
+    options: { ...sim, clients: { ...sim.clients, attemptTimeoutMs } },
     onEnd(end) {
       options.onEnd?.(end);
       recordEnd(control, end);

@@ -3,6 +3,7 @@
  * link fault fails if its links have carried no traffic, if that cannot be established, or if nodes are seen to bypass the proxies.
  */
 
+import { regionsOwner } from '#nemesis/world/regions';
 import type { Link, Node, World } from '#nemesis/world/world';
 import type { DirectConnection } from './direct-connections.ts';
 import { linkName } from './links.ts';
@@ -97,7 +98,10 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
   };
   return {
     cut: (owner, on, style) => proven(owner, on, () => links.cut(owner, on, style)),
-    degrade: (owner, on, quality) => proven(owner, on, () => links.degrade(owner, on, quality)),
+    degrade: (owner, on, quality) =>
+      owner === regionsOwner
+        ? links.degrade(owner, on, quality)
+        : proven(owner, on, () => links.degrade(owner, on, quality)),
     reset: (on) => links.reset(on),
     async heal(owner) {
       const watch = watches.get(owner);

@@ -112,7 +112,10 @@ function resultsOf(
     ...clientsIn(recorded),
     checkers,
     latency: measured.latency,
-    ...withoutUndefined({ latencyCorrected: measured.latencyCorrected }),
+    ...withoutUndefined({
+      latencyCorrected: measured.latencyCorrected,
+      latencyByRegion: measured.latencyByRegion,
+    }),
     availability: measured.availability,
     load: measured.load,
     faults: measured.faults,

@@ -15,6 +15,7 @@ import { systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import { nodesOf } from '../spec/build-spec.ts';
+import { nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { FinishedRun } from './check.ts';
 import { withClockCaveat } from './clock-caveats.ts';
@@ -196,7 +197,11 @@ export function unservedNodes({ history, spec }: Pick<FinishedRun, 'history' | '
   const known = new Set(membersAt(history, nodesOf(spec), finalNs));
   const members = membersAt(history, nodesOf(spec));
   const roles = rolesOf(spec, members);
-  const clientNodes = roles.servers.slice(0, spec.clients);
+  // With regions of their own, the clients that an open loop has used may not cover their nodes.
+  const used = spec.regions?.clients && new Set(homes.values());
+  const clientNodes = [...new Set(nodesOfClients(spec, roles.servers))].filter(
+    (node) => used?.has(node) ?? true,
+  );
   const ended = new Set(endsFromOutside({ history }).map(({ node }) => node));
   const left = members.filter((node) => !ended.has(node));
   if (!canMakeProgress(left, roles)) return [];

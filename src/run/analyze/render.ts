@@ -6,6 +6,7 @@ import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { renderHtml } from '#reports/kit/html';
+import { roundTripsText } from '#reports/kit/region-text';
 import { plural } from '#reports/kit/text';
 import { reportData } from '#reports/run/data';
 import { junitXml } from '#reports/run/junit';
@@ -24,6 +25,7 @@ import {
 import { runFiles } from '../folder/run-files.ts';
 import { workloadsOf } from '../spec/known.ts';
 import { loadPartsIfPresent } from '../spec/parts.ts';
+import { nodesByRegion } from '../spec/placement.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { type Explained, explainRun } from './evidence.ts';
 import { narrowedTo } from './signature.ts';
@@ -125,6 +127,13 @@ function factsOf(recorded: Recorded) {
       ),
       ...(circumstances.proxy === undefined ? {} : { Toxiproxy: circumstances.proxy }),
       ...(spec.closedLoop === true && spec.operations === undefined && { load: 'closed loop' }),
+      ...Object.fromEntries(
+        Object.entries(nodesByRegion(spec, nodesIn(recorded))).map(([name, nodes]) => [
+          `region ${name}`,
+          nodes.join(', ') || 'empty',
+        ]),
+      ),
+      ...(spec.regions && { 'round trips': roundTripsText(spec.regions) }),
       faults: faultsInWords(spec),
       ...(spec.diskProfile && { 'disk profile': spec.diskProfile }),
       'operation timeout': `${spec.opTimeoutMs} ms`,

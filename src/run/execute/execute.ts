@@ -4,6 +4,7 @@
  *     fit the workload to the clients -> set up -> open the stage -> perform -> close
  */
 
+import { delayLinks } from '#nemesis/world/regions';
 import type { History } from '#packages/core/history/operation';
 import type { Workload } from '#workloads/workload';
 import type { Stage } from '../../system-kind/stage.ts';
@@ -11,6 +12,7 @@ import type { RunningSystem } from '../../system-kind/system.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import { fileRecorder, memoryRecorder } from '../interpreter/recorder.ts';
 import { fittedTest } from '../spec/abilities.ts';
+import { allNodes } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { RunControl } from './control.ts';
 import { type Observers, type Performed, perform } from './perform.ts';
@@ -47,6 +49,8 @@ export async function execute(
   const plain = workloadOf({ spec });
   const workload = environment.watch?.(plain) ?? plain;
   await setUp(plain, spec, system, control.signal);
+  if (spec.regions)
+    await delayLinks(system.world.links, spec.regions, allNodes(spec), spec.firstNode);
   const recorder = historyFile === undefined ? memoryRecorder() : fileRecorder(historyFile);
   const history = recorder.operations;
   let performed: Performed;

@@ -12,6 +12,7 @@ import { playInTurn } from '#nemesis/schedule/turns';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import { systems } from '../../systems/index.ts';
 import { known } from '../spec/known.ts';
+import { nodesByRegion, nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn } from '../spec/spec.ts';
 import type { Performance } from './perform.ts';
@@ -102,14 +103,21 @@ function playSchedule(
     watchEvents: stage.watchEvents,
     seed: spec.seed,
     stream: streamIn(spec),
-    rolesOf: (nodes) => rolesOf(spec, nodes),
+    rolesOf(nodes) {
+      const roles = rolesOf(spec, nodes);
+      return spec.regions
+        ? { ...roles, groups: { ...roles.groups, ...nodesByRegion(spec, nodes) } }
+        : roles;
+    },
     leaderWaitMs: Math.max(leastLeaderWaitMs, electionsWaited * electionMs),
     signal,
     report,
   };
   const isOwing = () => false;
   if (spec.inTurn === true) {
-    const clients = { rate: spec.rate, nodes: rolesOf(spec, world.nodes).servers };
+    const { servers } = rolesOf(spec, world.nodes);
+    const nodes = spec.regions?.clients ? nodesOfClients(spec, servers) : servers;
+    const clients = { rate: spec.rate, nodes };
     return {
       over: playInTurn(options, watchService(recorder.operations, stage.clock, clients)),
       isOwing,

@@ -28,9 +28,11 @@ import { type ClientPool, onPool } from '../load/client-pool.ts';
 import { openLoopOf } from '../load/open-loop.ts';
 import type { SteppedLoad } from '../load/stepped-load.ts';
 import { known } from '../spec/known.ts';
+import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
 import type { RunControl } from './control.ts';
+import { connectClient } from './distant-client.ts';
 import { type TrafficMeter, trafficMeter } from './link-traffic.ts';
 import { memberMarks } from './member-marks.ts';
 import { type Nemesis, startNemesis } from './nemesis.ts';
@@ -143,7 +145,7 @@ function runClients(
     open(_process, thread) {
       const node = nodeOf(run, thread, hooks.avoided?.());
       const connection = reconnecting(
-        () => stage.system.connect(node),
+        () => connectClient(spec, stage, thread, node),
         spec.operationsPerConnection,
       );
       return processClient(workload, connection, spec.opTimeoutMs);
@@ -160,10 +162,10 @@ function runClients(
   });
 }
 
-/** Client thread i talks to server i modulo the number of servers. The clients of an avoided server are spread over the others. */
+/** The clients of an avoided server are spread over the others. */
 function nodeOf({ spec, stage }: Performance, thread: number, avoided?: readonly string[]): string {
   const { servers } = rolesOf(spec, stage.system.world.nodes);
-  const home = servers[thread % servers.length] as string;
+  const home = nodeOfClient(spec, servers, thread);
   if (!avoided?.includes(home)) return home;
   const others = servers.filter((node) => !avoided.includes(node));
   return others[Math.floor(thread / servers.length) % others.length] ?? home;

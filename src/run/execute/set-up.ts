@@ -3,6 +3,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { Workload } from '#workloads/workload';
 import type { RunningSystem } from '../../systems/index.ts';
+import { nodesOfClients } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
@@ -16,10 +17,7 @@ export async function setUp(
   signal: AbortSignal,
 ): Promise<void> {
   const { servers } = rolesOf(spec, system.world.nodes);
-  const nodes = Array.from(
-    { length: spec.clients },
-    (_, at) => servers[at % servers.length] as string,
-  );
+  const nodes = nodesOfClients(spec, servers);
   if (system.startClients !== undefined) await system.startClients(nodes);
   if (setup.length === 0) return;
   const thread = async (node: string): Promise<void> => {

@@ -8,7 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import { paceOfStagger } from '#packages/core/generator/index';
 import { forEachLine, readHistory, validateHistory } from '#packages/core/history/index';
-import type { History } from '#packages/core/history/operation';
+import type { History, Operation } from '#packages/core/history/operation';
 import type { EpisodeEvidence, TimedCounters } from '#packages/core/metrics/episodes';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { campaignsOf } from '#packages/core/metrics/leaderships';
@@ -22,6 +22,7 @@ import { systems } from '../../systems/index.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { workloadsOf } from '../spec/known.ts';
+import { regionOfClient } from '../spec/placement.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { parseSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
@@ -109,6 +110,7 @@ export const withThreshold = (recorded: Recorded, outageThresholdMs?: number): R
 /** The evidence for the metrics, on the clock of the history. */
 async function observed(recorded: Recorded) {
   const { folder, spec, circumstances, history } = recorded;
+  const { regions } = spec;
   const traced = await readRoleEvents(folder, nodesIn(recorded));
   return {
     history,
@@ -121,6 +123,10 @@ async function observed(recorded: Recorded) {
       ...event,
       timeNs: event.timeNs - circumstances.originNs,
     })),
+    ...(regions && {
+      regionOf: ({ process, node = '' }: Operation) =>
+        regionOfClient(regions, spec, Number(process) % spec.clients, node),
+    }),
     samples: await readSamples(folder),
     usage: await readLines(join(folder, runFiles.usage), usageSchema, (sample) => sample),
     ...(isPaced(spec) && { pace: paceOfStagger(1000 / spec.rate) }),

@@ -8,6 +8,7 @@ import { splitTarget } from '#nemesis/schedule/targets';
 import { validateSchedule } from '#nemesis/schedule/validate';
 import type { CutStyle } from '#nemesis/world/world';
 import { BadInput } from '#packages/core/errors';
+import { type Regions, regionsSchema, timeoutAcross } from '#packages/core/regions';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { WorkloadKind } from '#workloads/workload';
 import { offeredByAll, type SystemKind, systems } from '../../systems/index.ts';
@@ -17,6 +18,7 @@ import { faultInTest } from './fault-files.ts';
 import { accepts, modelsToCheck } from './guarantee.ts';
 import { workloadsOf } from './known.ts';
 import { networkAmong, withNetwork } from './network-of.ts';
+import { refuseUnfitRegions } from './placement.ts';
 import {
   isExcluded,
   isKeptHere,
@@ -74,6 +76,8 @@ export interface TestRequest {
   readonly network?: string;
   /** Whether a real run without network faults bypasses the proxies. By default, a closed loop does. */
   readonly bypassProxies?: boolean;
+  /** Where nodes and clients are; see docs/regions.md. */
+  readonly regions?: Regions;
   /** What a power loss keeps of an external system's files; see docs/disks.md. Default: `ext4`. */
   readonly diskProfile?: DiskProfile;
   /** The simulator's options; see `simOptionsSchema`. */
@@ -198,6 +202,8 @@ export function buildSpec(asked: TestRequest, seed: number): TestSpec {
   // Different systems under comparison get the same load.
   const isAlone = (asked.alike ?? []).every((name) => name === system.name);
   const { workloadOptions: byWorkload, ...defaults } = (isAlone && system.defaults) || {};
+  if (asked.regions !== undefined) checkedOptions('regions', regionsSchema, asked.regions);
+  defaults.opTimeoutMs &&= timeoutAcross(asked.regions, defaults.opTimeoutMs);
   const request = { ...defaults, ...asked };
   const workload = workloadKindOf(request, system);
   const size = sizeOf(request, system, systemOptions);
@@ -280,7 +286,7 @@ const sizeOf = (request: TestRequest, system: SystemKind, options: unknown) => (
 });
 
 const timeoutsOf = (request: TestRequest) => ({
-  opTimeoutMs: request.opTimeoutMs ?? 1000,
+  opTimeoutMs: request.opTimeoutMs ?? timeoutAcross(request.regions, 1000),
   recoveryTimeoutMs: request.recoveryTimeoutMs ?? 15_000,
   checkTimeoutMs:
     request.checkTimeoutMs ??
@@ -312,6 +318,7 @@ const extrasOf = ({
   closedLoop = false,
   oddValues = false,
   bypassProxies,
+  regions,
   firstNode = 1,
   outageThresholdMs,
 }: TestRequest) => ({
@@ -320,6 +327,7 @@ const extrasOf = ({
   ...(require.length > 0 ? { require } : {}),
   ...(closedLoop ? { closedLoop } : {}),
   ...(bypassProxies === undefined ? {} : { bypassProxies }),
+  ...(regions === undefined ? {} : { regions }),
   ...(oddValues ? { oddValues } : {}),
   ...(outageThresholdMs === undefined ? {} : { outageThresholdMs }),
   ...(firstNode === 1 ? {} : { firstNode }),
@@ -376,13 +384,16 @@ function refuseMisfits(spec: TestSpec, system: SystemKind): void {
   throw new BadInput(`${misfit}.\nnext: give other --nodes, or other --system-options`);
 }
 
-function refuseUnknownGroups(spec: TestSpec, system: SystemKind): void {
+/** Throws BadInput for regions that do not fit the system, and for targets in an unknown group or region. */
+export function refuseUnknownGroups(spec: TestSpec, system: SystemKind): void {
   const groups = Object.keys(system.roles?.(nodesOf(spec), spec.systemOptions).groups ?? {});
+  refuseUnfitRegions(spec, system, groups);
+  groups.push(...new Set(spec.regions?.nodes));
   for (const [index, { target }] of spec.schedule.entries()) {
     const { group } = splitTarget(target);
     if (group === undefined || groups.includes(group)) continue;
     throw new BadInput(
-      `[${index}].target of the schedule: ${system.name} has no group "${group}"; allowed: ${groups.join(', ') || 'none'}`,
+      `[${index}].target of the schedule: ${system.name} has no group${spec.regions ? ' or region' : ''} "${group}"; allowed: ${groups.join(', ') || 'none'}`,
     );
   }
 }

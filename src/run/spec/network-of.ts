@@ -48,15 +48,17 @@ export function networkAmong(alike: readonly string[], kind: SystemKind): Networ
   return isRequired ? kind.networks?.find((one) => one === 'namespaces') : undefined;
 }
 
-/** Whether a fault may delay, throttle or reset links. What a custom fault does is unknown. */
-export const mayShapeLinks = ({ schedule }: TestSpec): boolean =>
+/** Whether regions or a fault may delay, throttle or reset links. What a custom fault does is unknown. */
+export const mayShapeLinks = ({ schedule, regions }: TestSpec): boolean =>
+  regions !== undefined ||
   schedule.some(
     ({ fault: { kind } }) =>
       (faults.get(kind)?.group === 'links' && kind !== 'loss') || !shippedKinds.includes(kind),
   );
 
 /** Whether the test may need its links, or the proxies of its clients. */
-export const mayTouchLinks = ({ schedule }: TestSpec): boolean =>
+export const mayTouchLinks = ({ schedule, regions }: TestSpec): boolean =>
+  regions !== undefined ||
   schedule.some(({ fault: { kind } }) => {
     const group = faults.get(kind)?.group;
     return group === 'cuts' || group === 'links' || !shippedKinds.includes(kind);

@@ -6,6 +6,7 @@
 import { changesClocks, drawnKinds, faultsOf, isOffered } from '#nemesis/index';
 import { independentStream, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import { longestRttMs } from '#packages/core/regions';
 import { traceKindOf } from '../../../builtin/consensus/algorithm-kind.ts';
 import { defaultMaxSessions } from '../../../builtin/consensus/state-machine/sessions.ts';
 import { eventNames } from '../../../builtin/consensus/words.ts';
@@ -35,9 +36,16 @@ import { withSizes } from './draw-sizes.ts';
 export const hasRandomOptions = (subject: HuntSubject): boolean =>
   subject.systemOptions === undefined && loadFields.every((name) => subject[name] === undefined);
 
+/** Regions add this to the election timeout, so that a round trip stays a small part of it. */
+const wideAreaMs = ({ regions }: HuntSubject): number => Math.ceil(8 * longestRttMs(regions));
+
 export function drawBuiltinTest(subject: HuntSubject, seed: number): TestSpec {
   if (hasRandomOptions(subject)) return withFinalChecks(withSizes(drawUnsizedTest(subject, seed)));
-  return drawUnsizedTest({ ...subject, systemOptions: subject.systemOptions ?? {} }, seed);
+  const electionTimeoutMs = 300 + wideAreaMs(subject);
+  const timing = subject.regions
+    ? { electionTimeoutMs, heartbeatMs: Math.round(electionTimeoutMs / 6) }
+    : {};
+  return drawUnsizedTest({ ...subject, systemOptions: subject.systemOptions ?? timing }, seed);
 }
 
 export const defaultKinds = ({ system }: HuntSubject): readonly string[] =>
@@ -69,12 +77,14 @@ function allowedFaults(subject: HuntSubject, { systemOptions: options }: TestSpe
 export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
   const random = (name: string): Random => independentStream(seed, `swarm/${name}`);
   const nodes = fittingNodes(subject, drawNodes(subject, random('nodes')));
-  const t = weighted(random('timing'), [
-    [100, 3],
-    [150, 3],
-    [300, 2],
-    [60, 1],
-  ] as const);
+  const t =
+    wideAreaMs(subject) +
+    weighted(random('timing'), [
+      [100, 3],
+      [150, 3],
+      [300, 2],
+      [60, 1],
+    ] as const);
   const sizes = random('sizes');
   const sim = drawConditions(random('conditions'), t);
   const workload = drawWorkload(subject, random('workload'));

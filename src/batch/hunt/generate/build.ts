@@ -1,5 +1,6 @@
 /** Combines what a seed generates with what the user has fixed. */
 
+import { timeoutAcross } from '#packages/core/regions';
 import { buildSpec, misfitIn, nodeNames, type TestRequest } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
@@ -14,6 +15,9 @@ export function buildTest(
   const { system, workloadOptions, sim } = subject;
   const request = {
     ...generated,
+    ...(generated.opTimeoutMs !== undefined && {
+      opTimeoutMs: timeoutAcross(subject.regions, generated.opTimeoutMs),
+    }),
     ...fixedPartsOf(subject),
     system,
     workloadOptions: { ...generated.workloadOptions, ...workloadOptions },

@@ -1,14 +1,14 @@
 /** What a leader costs clients who are far away from it. */
 
+import type { Regions } from '#packages/core/regions';
 import type { Experiment, Finding } from '../experiment.ts';
 import { compared } from '../numbers.ts';
-import { type RoundTrips, readThenWrite } from '../wide-area.ts';
+import { readThenWrite } from '../wide-area.ts';
 
-const trips: RoundTrips = [
-  ['n1', 'n2', 21.8],
-  ['n1', 'n3', 169],
-  ['n2', 'n3', 189.2],
-];
+const regions: Regions = {
+  nodes: ['first', 'second', 'third'],
+  rttMs: { first: { second: 21.8, third: 169 }, second: { third: 189.2 } },
+};
 
 const systems = [
   { system: 'raft', leader: 'n3', title: 'with a leader in the third', published: [679, 718, 339] },
@@ -25,7 +25,7 @@ export const caspaxosWan: Experiment = {
     const findings: Finding[] = [];
     for (const { system, title, published, ...options } of systems) {
       onStep(title);
-      const measured = await readThenWrite(system, trips, { ...options, times: 20 });
+      const measured = await readThenWrite(system, regions, { ...options, times: 20 });
       const values = [...measured.values()];
       findings.push({
         what: `read and write in the three regions, ${title}`,

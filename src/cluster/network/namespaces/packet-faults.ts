@@ -1,6 +1,7 @@
 /** Link faults between namespaces. Partitions and loss are rules in the router; delay, bandwidth, slicing and resets are toxics. */
 
 import { Claims } from '#nemesis/world/claims';
+import { regionsOwner } from '#nemesis/world/regions';
 import { all, serial } from '#nemesis/world/serial';
 import { type Link, type LinkQuality, Unavailable, type World } from '#nemesis/world/world';
 import { type LinkFault, lossOf } from '../line-state.ts';
@@ -42,6 +43,10 @@ export class PacketFaults {
 
   async degrade(owner: string, links: readonly Link[], quality: LinkQuality): Promise<unknown> {
     assertPossibleOverTcp(quality);
+    if (owner === regionsOwner) {
+      const everyLink = this.#parts.routes.map(({ name }) => name);
+      return (await this.#proxied(everyLink, Unavailable)).degrade(owner, links, quality);
+    }
     const names = this.#namesOf(links);
     const { loss = 0, ...rest } = quality;
     const needsProxy = Object.values(rest).some((value) => value > 0);
@@ -121,14 +126,17 @@ export class PacketFaults {
   }
 
   /** Throws if toxics would have no effect on these links. */
-  async #proxied(names: readonly string[]): Promise<World['links']> {
+  async #proxied(
+    names: readonly string[],
+    Failure: new (message: string) => Error = Error,
+  ): Promise<World['links']> {
     const { proxied, tcpTraffic } = this.#parts;
     if (proxied === undefined) {
       throw new Unavailable('this cluster was started without proxies between its namespaces');
     }
     const traffic = await tcpTraffic?.();
     if (traffic === undefined || names.some((name) => traffic.get(name) !== 0)) return proxied;
-    throw new Error(
+    throw new Failure(
       'these links have carried no TCP, and only partitions and loss affect other protocols',
     );
   }

@@ -1,0 +1,28 @@
+/** A comparison's table of latency by region. */
+
+import { duration } from '../kit/text.ts';
+
+export interface RegionLatency {
+  /** Of the clients. */
+  readonly region: string;
+  readonly f: string;
+  /** By system: the mean of the rounds, and half its 95 % confidence interval. */
+  readonly p50Ms: Readonly<
+    Record<string, { readonly mean: number; readonly margin?: number | undefined }>
+  >;
+}
+
+export const regionHead = 'p50 latency by region';
+
+/** A label and a cell per system. */
+export const regionRows = (
+  systems: readonly string[],
+  rows: readonly RegionLatency[] = [],
+): string[][] =>
+  rows.map(({ region, f, p50Ms }) => [
+    `${region}: ${f}`,
+    ...systems.map((system) => {
+      const { mean = null, margin } = p50Ms[system] ?? {};
+      return margin === undefined ? duration(mean) : `${duration(mean)} ± ${duration(margin)}`;
+    }),
+  ]);
