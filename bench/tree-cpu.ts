@@ -10,8 +10,15 @@ const sampleMs = 200;
 /** Records the ticks of a process and its descendants. A process loses at most its last `sampleMs`. */
 function sample(pid: number, ticks: Map<number, number>): void {
   try {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-    ticks.set(pid, Number(fields[11]) + Number(fields[12]));
+    const [name = '', rest = ''] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ');
+    // Simulated programs are too short-lived for sampling, but their launcher waits for them.
+    const isLauncher = name.endsWith('(dissent-shim');
+    const times = rest.split(' ').slice(11, isLauncher ? 15 : 13);
+    ticks.set(
+      pid,
+      times.reduce((sum, one) => sum + Number(one), 0),
+    );
+    if (isLauncher) return;
     for (const task of readdirSync(`/proc/${pid}/task`)) {
       const children = readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8');
       for (const child of children.split(' ').filter(Boolean)) sample(Number(child), ticks);
