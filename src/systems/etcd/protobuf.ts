@@ -44,38 +44,37 @@ export const txnResponse: Message = {
 
 const wireTypes = { varint: 0, delimited: 2 } as const;
 
-function pushVarint(bytes: number[], value: number | bigint): void {
-  if (value >= 0 && value < 128) return void bytes.push(Number(value));
+/** A field's tag, and its integer or length. */
+function headOf(number: number, wireType: number, value: number | bigint): Buffer {
+  const bytes = [8 * number + wireType];
   let rest = BigInt(value);
   for (; rest > 127n; rest >>= 7n) bytes.push(Number(rest & 127n) | 128);
-  bytes.push(Number(rest));
+  return Buffer.from([...bytes, Number(rest)]);
 }
 
 const isEnum = (type: Type): type is readonly string[] => Array.isArray(type);
 
-function pushField(bytes: number[], number: number, type: Type, value: unknown): void {
+function pushField(bytes: Buffer[], number: number, type: Type, value: unknown): void {
   if (type === 'int' || type === 'bool' || isEnum(type)) {
-    bytes.push(8 * number + wireTypes.varint);
-    pushVarint(bytes, isEnum(type) ? type.indexOf(String(value)) : BigInt(value as string));
+    const integer = isEnum(type) ? type.indexOf(String(value)) : BigInt(value as string);
+    bytes.push(headOf(number, wireTypes.varint, integer));
     return;
   }
   const inner =
     type === 'bytes' ? Buffer.from(String(value), 'base64') : encode(type, value as object);
-  bytes.push(8 * number + wireTypes.delimited);
-  pushVarint(bytes, inner.length);
-  for (const byte of inner) bytes.push(byte);
+  bytes.push(headOf(number, wireTypes.delimited, inner.length), inner);
 }
 
 /** Throws RangeError for a field that the message lacks. */
-export function encode(message: Message, object: object): readonly number[] {
-  const bytes: number[] = [];
+export function encode(message: Message, object: object): Buffer {
+  const bytes: Buffer[] = [];
   for (const [name, value] of Object.entries(object)) {
     const field = message[name];
     if (field === undefined) throw new RangeError(`no such field: ${name}`);
     const [number, type, isRepeated] = field;
     for (const one of isRepeated ? value : [value]) pushField(bytes, number, type, one);
   }
-  return bytes;
+  return Buffer.concat(bytes);
 }
 
 const fieldsByNumber = new Map<Message, ReturnType<typeof numbered>>();

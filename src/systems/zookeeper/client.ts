@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { callbackify } from 'node:util';
 import type { Stat } from 'node-zookeeper-client';
-import type { Address, At, Client } from '../../adapter/system.ts';
+import { type Address, type At, aborted, type Client } from '../../adapter/system.ts';
 
 type Done<T> = (error: unknown, result: T) => void;
 
@@ -57,6 +57,15 @@ const pathOf = (key: string): string => `/key-${encodeURIComponent(key)}`;
 const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value ?? null));
 const anyVersion = -1;
 
+/** The driver sends no more than this. */
+const dataBytesMax = 1 << 20;
+
+function dataOf(value: unknown): Buffer {
+  const data = encode(value);
+  if (data.length > dataBytesMax) throw aborted('the value is too large for a znode');
+  return data;
+}
+
 /** A hash of the names, versions and data of all keys in this server's own replica. */
 export async function hashOfKeys(address: Address): Promise<string> {
   const { zk, request, close } = await openSession(address);
@@ -83,9 +92,9 @@ export async function hashOfKeys(address: Address): Promise<string> {
 export async function connect(address: Address, { options }: At): Promise<Client> {
   const { zk, request, close } = await openSession(address);
   const set = (path: string, value: unknown, version: number) =>
-    request<Stat>((done) => zk.setData(path, encode(value), version, done));
+    request<Stat>((done) => zk.setData(path, dataOf(value), version, done));
   const create = (path: string, value: unknown) =>
-    request<string>((done) => zk.create(path, encode(value), done)).catch(unless('NODE_EXISTS'));
+    request<string>((done) => zk.create(path, dataOf(value), done)).catch(unless('NODE_EXISTS'));
   async function get(path: string) {
     // A server responds to a write only after it has applied all earlier ones. `sync` does not guarantee that.
     if (options['reads'] === 'linearizable') await set('/', null, anyVersion);

@@ -36,10 +36,10 @@ export class Broker {
 
   invoke({ f, key, value }: Invocation): unknown {
     if (f === 'receive') return this.#receive(this.#queue(key), Number(value));
-    if (f === 'enqueue') this.#enqueue(key, Number(value));
+    if (f === 'enqueue') this.#enqueue(key, value as number);
     else
       for (const [, receipt] of value as Delivery[])
-        this.#reply(f, this.#queue(key), Number(this.#receipts.get(receipt)));
+        this.#reply(f, this.#queue(key), this.#receipts.get(receipt) as number);
     return undefined;
   }
 
