@@ -26,7 +26,7 @@ export const hasCode = (error: unknown, ...codes: readonly string[]): error is K
   error instanceof KafkaError && codes.includes(error.code);
 
 /** Errors that only the user can fix. */
-const forbidden = /AUTHENTICATION|AUTHORIZATION|SASL|POLICY_VIOLATION|TOO_LARGE/;
+const forbidden = /AUTHENTICATION|AUTHORIZATION|SASL|POLICY_VIOLATION/;
 
 interface DriverError extends Error {
   readonly code?: string;
