@@ -17,7 +17,13 @@ import { type ActiveFault, type Harm, hasQuorum } from './harm.ts';
 import type { ScheduleEntry, Target } from './schedule.ts';
 import { type Strike, StrikeLog } from './strikes.ts';
 import { needsLeader, primariesOf, resolveTarget } from './targets.ts';
-import { awaitTrigger, type Occurrence, triggerTarget, type WatchEvents } from './trigger.ts';
+import {
+  awaitTrigger,
+  type Occurrence,
+  type Trigger,
+  triggerTarget,
+  type WatchEvents,
+} from './trigger.ts';
 import type { PlannedFault } from './validate.ts';
 
 export type FaultOutcome =
@@ -183,8 +189,16 @@ function resolveAndReserve(
   const reason = quorumMismatch(entry.target, members, before, harms);
   if (reason !== undefined) return { ...leader, kind: 'skipped', reason };
   active.set(index, { index, kind: fault.kind, harms });
-  return { ...leader, kind: 'aimed', targets, others };
+  const isAtOnce = !entry.on?.delay && (entry.on?.before ?? entry.on?.log) !== undefined;
+  const running = isAtOnce && harms.some(({ kind }) => kind === 'down') ? triggeredAt : undefined;
+  return { ...leader, kind: 'aimed', targets, others: others.map((one) => sparing(one, running)) };
 }
+
+/** A fault counts its node as down until it is ready again, but an event of that node shows that it can be crashed during its recovery. */
+const sparing = (fault: ActiveFault, running: Node | undefined): ActiveFault => ({
+  ...fault,
+  harms: fault.harms.filter((harm) => harm.kind !== 'down' || harm.node !== running),
+});
 
 /** Resolves the target, waiting a limited time for a leader if it needs one. */
 async function resolveWithLeader(
@@ -387,9 +401,9 @@ const neverFired = (reason: string): Awaited<ReturnType<typeof fire>> => ({
   fired: { resolved: [], outcome: { kind: 'skipped', reason } },
 });
 
-function triggerOf(on: NonNullable<ScheduleEntry['on']>, { watchEvents, clock, signal }: Play) {
+function triggerOf(on: Trigger, entry: ScheduleEntry, { watchEvents, clock, signal }: Play) {
   if (watchEvents === undefined) return { reason: 'no events are observable in this run' };
-  return awaitTrigger(on, watchEvents, clock, signal);
+  return awaitTrigger(on, (_, listener) => watchEvents(on, listener, entry), clock, signal);
 }
 
 /** Waits until it is time to heal an entry that took effect at `startNs`. */
@@ -410,7 +424,7 @@ async function playOne(planned: PlannedFault, index: number, options: Play): Pro
     const outcome = { kind: 'skipped', reason: 'the run ended before the fault was due' } as const;
     return { index, entry, resolved: [], startNs: nowNs, endNs: nowNs, outcome };
   }
-  const awaited = entry.on && (await triggerOf(entry.on, options));
+  const awaited = entry.on && (await triggerOf(entry.on, entry, options));
   const trigger = awaited !== undefined && 'node' in awaited ? awaited : undefined;
   const value = { index, target: entry.target, parameters, ...(trigger && { trigger }) };
   report({ type: 'invoke', f: fault.kind, timeNs: clock.nowNs(), value });

@@ -1,13 +1,14 @@
 /** Triggers: a schedule entry with `on` starts at the n-th occurrence of an event instead of at a fixed time, and one with `until` ends at it. */
 
 import { z } from 'zod';
+import { callOperations, processStart } from '#packages/faulty-folder/model/calls';
 import type { Node } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 
 /** The target that means the node where the event occurred. */
 export const triggerTarget = 'trigger';
 
-const sources = ['event', 'disk', 'log', 'assertion'] as const;
+const sources = ['event', 'disk', 'log', 'assertion', 'before'] as const;
 export type TriggerSource = (typeof sources)[number];
 
 function checkPattern(pattern: string, context: z.RefinementCtx): void {
@@ -17,6 +18,9 @@ function checkPattern(pattern: string, context: z.RefinementCtx): void {
     context.addIssue({ code: 'custom', message: (error as Error).message });
   }
 }
+
+const callPattern = `(${callOperations.join('|')}) .+`;
+const callExample = `an operation (${callOperations.join(', ')}) and a file, such as "fsync wal/*.log"`;
 
 export const triggerSchema = z
   .strictObject({
@@ -29,11 +33,37 @@ export const triggerSchema = z
       .optional()
       .describe('a regular expression that a log line matches'),
     assertion: z.string().min(1).optional().describe('the message of an assertion'),
+    before: z
+      .string()
+      .regex(new RegExp(`^${callPattern}$`, 's'), callExample)
+      .optional()
+      .describe('a disk call that is about to be made, such as "rename snapshot"'),
+    after: z
+      .string()
+      .regex(
+        new RegExp(`^(${processStart}|${callPattern})$`, 's'),
+        `"${processStart}", or ${callExample}`,
+      )
+      .optional()
+      .describe("with `before`: the node's previous disk call"),
+    node: z
+      .string()
+      .regex(/^n\d+$/, 'a node name such as n2')
+      .optional()
+      .describe('the only node whose events count'),
     count: z.int().min(1).optional().describe('the occurrence that fires it; 1 by default'),
     delay: z.number().min(0).optional().describe('ms from that occurrence until it fires'),
   })
   .refine((on) => sources.filter((source) => on[source] !== undefined).length === 1, {
     message: `a trigger has exactly one of ${sources.join(', ')}`,
+  })
+  .refine((on) => on.after === undefined || on.before !== undefined, {
+    path: ['after'],
+    message: 'only with "before"',
+  })
+  .refine((on) => on.count === undefined || on.before === undefined, {
+    path: ['count'],
+    message: '"before" fires at the first matching call; use "at" to skip earlier ones',
   });
 export type Trigger = z.infer<typeof triggerSchema>;
 
@@ -45,7 +75,8 @@ export function triggerText(on: Trigger): string {
   const source = sourceOf(on);
   const { count = 1, delay = 0 } = on;
   const nth = count > 1 ? ` #${count}` : '';
-  return `${source} ${JSON.stringify(on[source])}${nth}${delay > 0 ? ` + ${delay} ms` : ''}`;
+  const where = `${on.after ? ` after ${JSON.stringify(on.after)}` : ''}${on.node ? ` on ${on.node}` : ''}`;
+  return `${source} ${JSON.stringify(on[source])}${where}${nth}${delay > 0 ? ` + ${delay} ms` : ''}`;
 }
 
 /** The triggers that start and end a schedule entry. */
@@ -60,8 +91,17 @@ export interface Occurrence {
   readonly text: string;
 }
 
-/** Reports every later occurrence of the trigger's event on any node, until the returned function is called. */
-export type WatchEvents = (on: Trigger, listener: (occurrence: Occurrence) => void) => () => void;
+export interface TriggeredFault {
+  readonly fault: Readonly<Record<string, unknown>>;
+  readonly target: string;
+}
+
+/** Reports every later occurrence of the trigger's event on any node, until the returned function is called. `starts`: the entry that the trigger starts. */
+export type WatchEvents = (
+  on: Trigger,
+  listener: (occurrence: Occurrence) => void,
+  starts?: TriggeredFault,
+) => () => void;
 
 /** Occurrences are stored in the history, and a log line can have any length. */
 const maxTextLength = 300;
@@ -82,6 +122,7 @@ export async function awaitTrigger(
   let seen = 0;
   let found: Occurrence | undefined;
   const stop = watch(on, ({ node, text }) => {
+    if (node !== (on.node ?? node)) return;
     seen += 1;
     if (seen !== count) return;
     found = { node, text: text.slice(0, maxTextLength) };

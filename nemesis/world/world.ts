@@ -1,5 +1,7 @@
 /** The interface that faults act on. Real clusters and the simulator both implement it, and a fault cannot tell them apart. */
 
+import type { CallGap } from '#packages/faulty-folder/model/calls';
+
 export type Node = string;
 
 /** The parts of a node besides its links and processes. `disk` is its I/O while it runs; `files` is its stored data while it is down. */
@@ -142,6 +144,12 @@ export interface World {
   readonly disks: {
     /** On real nodes: reports each later operation of this kind, until the returned function is called. */
     watch?(operation: 'write' | 'fsync' | 'rename', listener: (node: Node) => void): () => void;
+    /** On real nodes: reports each later disk call before it is executed, and stalls the disk at `stop`. Undefined if calls are not visible. */
+    watchCalls?(
+      node: Node,
+      listener: (gap: CallGap) => void,
+      stop?: CallGap,
+    ): (() => void) | undefined;
     trouble(owner: string, node: Node, trouble: DiskTrouble): Promise<unknown>;
     /** Why this node cannot be corrupted, at all or with `damage`; undefined if no reason is known. Call it before killing the node. */
     refusal(node: Node, damage?: DiskDamage): string | undefined;

@@ -1,6 +1,7 @@
 /** The control protocol between the harness and the server process: JSON lines over stdin and stdout. Both ends have the same version. */
 
 import type { Effects, FolderFault } from './faults.ts';
+import type { CallGap } from './model/calls.ts';
 import type { Loss } from './model/loss.ts';
 import type { DiskProfile } from './model/profile.ts';
 
@@ -21,6 +22,8 @@ export type DiskOperation = 'write' | 'fsync' | 'rename';
 export type Command =
   /** Replaces the operations that are reported. */
   | { readonly kind: 'watch'; readonly operations: readonly DiskOperation[] }
+  /** Replaces the calls before which the disk stalls, and says whether calls are reported. */
+  | { readonly kind: 'breakpoints'; readonly stops: readonly CallGap[]; readonly reports: boolean }
   | { readonly kind: 'status' }
   | { readonly kind: 'faults'; readonly faults: readonly FolderFault[] }
   | { readonly kind: 'power-off' }
@@ -50,6 +53,7 @@ export type ServerMessage =
   | { readonly kind: 'mounted' }
   | { readonly kind: 'unavailable'; readonly reason: string }
   | { readonly kind: 'seen'; readonly operation: DiskOperation }
+  | { readonly kind: 'call'; readonly gap: CallGap }
   | { readonly kind: 'done'; readonly id: number; readonly status: FolderStatus }
   | { readonly kind: 'failed'; readonly id: number; readonly reason: string };
 

@@ -16,6 +16,7 @@ import type {
 } from './commands.ts';
 import type { FolderFault } from './faults.ts';
 import { limits } from './limits.ts';
+import type { CallGap } from './model/calls.ts';
 import type { Loss } from './model/loss.ts';
 import { type DiskProfile, defaultDiskProfile } from './model/profile.ts';
 import { isMounted, unmount, whyNoMounts } from './mount.ts';
@@ -49,6 +50,8 @@ export interface FaultyFolder extends AsyncDisposable {
   setFaults(faults: readonly FolderFault[]): Promise<FolderStatus>;
   /** Reports each later operation of this kind, until the returned function is called. */
   watch(operation: DiskOperation, listener: () => void): () => void;
+  /** Reports each later call that changes the disk, before it is executed. At `stop`, the disk stalls until a fault arrives, for up to a second. */
+  watchCalls(listener: (gap: CallGap) => void, stop?: CallGap): () => void;
   /** Blocks every further call, without executing it, until its process is killed. */
   powerOff(): Promise<void>;
   /** Discards or tears what is not durable. Call it after `powerOff`, once no process has a file open. */
@@ -114,6 +117,7 @@ class MountedFolder implements FaultyFolder {
     readonly operation: DiskOperation;
     readonly listener: () => void;
   }>();
+  readonly #callWatches = new Map<(gap: CallGap) => void, CallGap | undefined>();
   #count = 0;
   #isStopping = false;
   #isGone = false;
@@ -135,7 +139,9 @@ class MountedFolder implements FaultyFolder {
       const response = JSON.parse(line) as ServerMessage;
       if (response.kind === 'done' || response.kind === 'failed') this.#onResponse(response);
       else if (response.kind === 'seen') this.#seen(response.operation);
-      else resolveFirst(response);
+      else if (response.kind === 'call') {
+        for (const listener of this.#callWatches.keys()) listener(response.gap);
+      } else resolveFirst(response);
     });
     child.stdin.on('error', () => undefined);
     this.#ended = new Promise((resolve) => {
@@ -190,6 +196,19 @@ class MountedFolder implements FaultyFolder {
     update();
     return () => {
       if (this.#watches.delete(watch)) update();
+    };
+  }
+
+  watchCalls(listener: (gap: CallGap) => void, stop?: CallGap): () => void {
+    const watches = this.#callWatches;
+    const update = (): void => {
+      const stops = [...watches.values()].filter((one) => one !== undefined);
+      this.#send({ kind: 'breakpoints', stops, reports: watches.size > 0 }).catch(() => undefined);
+    };
+    watches.set(listener, stop);
+    update();
+    return () => {
+      if (watches.delete(listener)) update();
     };
   }
 

@@ -58,7 +58,7 @@ export class FileSystem {
     this.#files = paths.files;
     this.#model = new CrashModel<number>(profile, {
       nowMs: () => performance.now(),
-      pathOf: (inode) => this.#names.relativePath(inode) ?? 'a removed file',
+      pathOf: (inode) => this.pathOf(inode),
       apply: (inode, step) => this.#contents.apply(inode, step),
       onClean: (inode) => this.#contents.closeIfIdle(inode),
     });
@@ -87,6 +87,11 @@ export class FileSystem {
     const handler = this.#handlers.get(header.opcode);
     if (handler === undefined) throw new ErrnoError('ENOSYS');
     return handler(header, body);
+  }
+
+  /** Relative to the mount point. */
+  pathOf(inode: number): string {
+    return this.#names.relativePath(inode) ?? 'a removed file';
   }
 
   forget(inode: number, lookups: number): void {

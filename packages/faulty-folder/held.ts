@@ -39,6 +39,17 @@ export class HeldRequests {
     this.#timer ??= setInterval(() => this.#poll(), limits.heldPoll);
   }
 
+  get isEmpty(): boolean {
+    return this.#held.size === 0;
+  }
+
+  /** Lets all requests proceed now, in their order. */
+  releaseAll(): void {
+    const all = [...this.#held];
+    this.#held.clear();
+    for (const held of all) held.proceed();
+  }
+
   #poll(): void {
     const nowMs = performance.now();
     for (const held of this.#held) {

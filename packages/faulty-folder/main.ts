@@ -63,6 +63,13 @@ function execute(command: Command): FolderStatus {
   switch (command.kind) {
     case 'faults':
       faults.set(command.faults);
+      server.breakpoints.resume();
+      break;
+    case 'breakpoints':
+      server.breakpoints.set(
+        command.stops,
+        command.reports ? (gap) => send({ kind: 'call', gap }) : undefined,
+      );
       break;
     case 'watch':
       server.onOperation = (operation) => {

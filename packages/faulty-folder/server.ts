@@ -4,6 +4,7 @@ import { read, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../seeded-random/random.ts';
+import { Breakpoints } from './breakpoints.ts';
 import type { DiskOperation } from './commands.ts';
 import type { Faults } from './faults.ts';
 import type { FileSystem } from './file-system.ts';
@@ -43,6 +44,7 @@ const operations: ReadonlyMap<number, DiskOperation> = new Map([
 export class Server {
   /** Called when an operation has succeeded. */
   onOperation: (operation: DiskOperation) => void = () => undefined;
+  readonly breakpoints: Breakpoints = new Breakpoints((inode) => this.#files.pathOf(inode));
   readonly #fuse: number;
   readonly #files: FileSystem;
   readonly #faults: Faults;
@@ -60,6 +62,7 @@ export class Server {
   /** Further requests are not executed, and get a response only when their caller is killed. */
   powerOff(): void {
     this.#isOff = true;
+    this.breakpoints.resume();
     this.#offSinceMs = performance.now();
   }
 
@@ -70,6 +73,7 @@ export class Server {
 
   powerOn(): void {
     this.#isOff = false;
+    this.breakpoints.reset();
   }
 
   /** Serves until the unmount. Rejects if /dev/fuse cannot be read. */
@@ -97,12 +101,21 @@ export class Server {
         }
         return;
       default:
-        if (this.#isOff && !servedWhileOff.has(header.opcode)) this.#holdUntilKilled(header);
-        else if (header.opcode === opcodes.fsyncdir) this.#sync(header, 'directory');
-        else if (header.opcode === opcodes.fsync) {
-          this.#sync(header, body.readUInt32LE(8) & 1 ? 'fdatasync' : 'fsync');
-        } else this.#execute(header, body);
+        this.breakpoints.pass(
+          header,
+          body,
+          (kept) => this.#serve(header, kept),
+          () => this.#send(finish(response(0), header.unique, EINTR)),
+        );
     }
+  }
+
+  #serve(header: Header, body: Buffer): void {
+    if (this.#isOff && !servedWhileOff.has(header.opcode)) this.#holdUntilKilled(header);
+    else if (header.opcode === opcodes.fsyncdir) this.#sync(header, 'directory');
+    else if (header.opcode === opcodes.fsync) {
+      this.#sync(header, body.readUInt32LE(8) & 1 ? 'fdatasync' : 'fsync');
+    } else this.#execute(header, body);
   }
 
   #execute(header: Header, body: Buffer): void {

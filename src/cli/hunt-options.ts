@@ -62,7 +62,7 @@ export const withSearchOptions = (command: Command): Command =>
     )
     .option(
       '--corpus <dir>',
-      'keep the tests of a guided search here, and continue from those of earlier hunts (implies --guided)',
+      'keep crash points and guided tests here, and continue from those of earlier hunts (in simulation, implies --guided)',
     )
     .option(
       '--known <file>',

@@ -14,6 +14,7 @@ import {
 } from '#nemesis/world/world';
 import { type Random, stream } from '#packages/core/random/random';
 import type { DiskOperation } from '#packages/faulty-folder/commands';
+import type { CallGap } from '#packages/faulty-folder/model/calls';
 import type { ExpectedExit } from './node-process.ts';
 import type { PowerOff } from './owned-processes.ts';
 
@@ -38,6 +39,7 @@ export interface NodeDisk {
   effects(): Promise<DiskEffects | undefined>;
   /** See `World['disks']`. */
   watch?(operation: DiskOperation, listener: () => void): () => void;
+  watchCalls?(listener: (gap: CallGap) => void, stop?: CallGap): (() => void) | undefined;
   /** Why `damage` would find nothing to corrupt, as far as that is known while the node runs. */
   refusal?(damage: DiskDamage): string | undefined;
   /** The node must be down. Resolves with a description of the corruption. */
@@ -98,6 +100,7 @@ export function disksOf(
           for (const stop of stops) stop?.();
         };
       },
+      watchCalls: (name, listener, stop) => nodes.get(name)?.disk.watchCalls?.(listener, stop),
       choosesFiles: [...nodes.values()].every(({ disk }) => disk.choosesFiles === true),
       settle: () => all([...nodes.values()].map(async ({ disk }) => disk.settle?.())),
       refusal: (name, damage) =>

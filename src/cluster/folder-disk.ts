@@ -6,6 +6,7 @@ import { type DiskDamage, type DiskEffects, Unavailable } from '#nemesis/world/w
 import type { Random } from '#packages/core/random/random';
 import type { DiskOperation } from '#packages/faulty-folder/commands';
 import type { FaultyFolder } from '#packages/faulty-folder/faulty-folder';
+import type { CallGap } from '#packages/faulty-folder/model/calls';
 import type { DiscardUnsynced, NodeDisk, NumberedDiskFault } from './disks.ts';
 import { damageFiles, whyNoDamage } from './file-damage.ts';
 import { emptyFolder } from './folders.ts';
@@ -60,6 +61,10 @@ export class FolderDisk implements NodeDisk {
 
   watch(operation: DiskOperation, listener: () => void): () => void {
     return this.#folder().watch(operation, listener);
+  }
+
+  watchCalls(listener: (gap: CallGap) => void, stop?: CallGap): (() => void) | undefined {
+    return typeof this.#mounted === 'string' ? undefined : this.#mounted.watchCalls(listener, stop);
   }
 
   async effects(): Promise<DiskEffects | undefined> {

@@ -104,6 +104,7 @@ const signalTimeoutMs = ({ signalSeenMs = limits.signalSeen }: RunningProcess): 
   signalSeenMs;
 
 export class NodeProcess implements ProcessControl {
+  stopWaiting: () => void = () => undefined;
   readonly #options: NodeProcessOptions;
   #state: State = { kind: 'never-started' };
   #closing = false;
@@ -151,7 +152,9 @@ export class NodeProcess implements ProcessControl {
   /** Starts the node if necessary and waits until it is ready. Throws NodeNotReady. */
   async start(): Promise<void> {
     if (this.#state.kind !== 'running') await this.#spawn();
-    await this.#untilReady();
+    const abandoned = Promise.withResolvers<void>();
+    this.stopWaiting = abandoned.resolve;
+    await Promise.race([this.#untilReady(), abandoned.promise]);
   }
 
   /** A node that a fault crashed stays down; healing that fault restarts it. */
@@ -295,7 +298,7 @@ export class NodeProcess implements ProcessControl {
         () => true,
         () => false,
       );
-      if (this.#isCurrent(child)) this.#state = { ...this.#state, ready: isReady };
+      if (isReady && this.#isCurrent(child)) this.#state = { ...this.#state, ready: true };
       if (!isReady) await Promise.race([delay(limits.readyPoll), child.ended]);
     }
     if (this.#state.kind === 'running' || (await this.expectedExit()) !== undefined) return;

@@ -22,6 +22,8 @@ export interface ProcessControl {
    * time.
    */
   ensureUp(): Promise<void>;
+  /** Makes a pending `ensureUp` resolve now, so that the process can be killed during its recovery. */
+  stopWaiting?(): void;
 }
 
 /**
@@ -72,6 +74,7 @@ export function ownedProcesses(
   };
   return {
     async kill(owner, node, unsynced = 'kept') {
+      controls.get(node)?.stopWaiting?.();
       if (unsynced !== 'kept') return losePower(owner, node, unsynced);
       const pid = pidOf(node);
       await claim(owner, node, 'kill');

@@ -31,6 +31,7 @@ import { onHosts } from './spec/on-hosts.ts';
 import { loadParts } from './spec/parts.ts';
 import { refuseUnsupportedHere } from './spec/possible-faults.ts';
 import type { TestSpec } from './spec/spec.ts';
+import type { Sighting } from './triggers/observer.ts';
 
 export interface RunOptions {
   /** The results directory, in which the run folder is created. */
@@ -50,6 +51,8 @@ export interface RunOptions {
   readonly signal?: AbortSignal;
   /** The output stream for progress and the summary. If omitted, nothing is printed. */
   readonly words?: NodeJS.WriteStream;
+  /** Real clusters: receives the crash points that the nodes reached. */
+  readonly onSightings?: ((sightings: readonly Sighting[]) => void) | undefined;
   /** Whether to print the summary; true by default. */
   readonly summary?: boolean;
 }

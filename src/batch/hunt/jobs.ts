@@ -2,6 +2,7 @@
 
 import type { Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import type { Sighting } from '../../run/triggers/observer.ts';
 import type { Feature } from '../../sim/feature.ts';
 import type { KnownFailure } from './known/match.ts';
 import type { FailurePage } from './repro/explain.ts';
@@ -12,12 +13,13 @@ import type { TestFacts } from './tested.ts';
 export interface WorkerData {
   readonly subject: HuntSubject;
   readonly knownFailures: readonly KnownFailure[];
+  readonly findsPoints: boolean;
 }
 
 export type HuntJob =
   /** Fails unless the test of this seed can be simulated, and repeats exactly. */
   | { readonly kind: 'verify'; readonly seed: number }
-  | { readonly kind: 'attempt'; readonly seeds: readonly number[] }
+  | { readonly kind: 'attempt'; readonly tests: readonly Origin[] }
   | { readonly kind: 'guided'; readonly tests: readonly GuidedTest[] }
   | ({ readonly kind: 'shrink'; readonly signature: string; readonly budgetMs: number } & Origin)
   | { readonly kind: 'explain'; readonly repro: Repro; readonly command: string };
@@ -52,6 +54,9 @@ export interface Attempt {
   readonly facts: TestFacts;
   /** Of a new simulated failure: its repro before shrinking and verification. */
   readonly unshrunk?: Repro | undefined;
+  /** With `findsPoints`: the test, and the crash points that it reached. */
+  readonly spec?: TestSpec;
+  readonly sightings?: readonly Sighting[] | undefined;
   /** Only for guided tests. */
   readonly features?: readonly Feature[] | undefined;
 }

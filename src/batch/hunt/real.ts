@@ -8,6 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import type { NetworkKind } from '../../cluster/network/network.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
+import { crashPointSearchOf } from './crash-points/search.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { readKnown } from './known/file.ts';
@@ -33,6 +34,8 @@ export interface RealSettings {
   readonly toxiproxy: string;
   /** Default: the network that the system prefers. */
   readonly network?: NetworkKind | undefined;
+  /** The folder in which the hunt finds the crash points of earlier hunts, and stores its own. */
+  readonly corpus?: string | undefined;
 }
 
 type Options = HuntLimits & RealSettings;
@@ -97,7 +100,18 @@ export async function openReal(
   if (shared)
     throw new BadInput(`--workers ${workers}: the tests would share ${shared}; allowed: 1`);
   const store = join(out, 'runs');
-  const running = { store, toxiproxy, knownFailures: readKnown(options.known) };
+  const points = crashPointSearchOf(subject, 'real', options);
+  if (points === undefined && options.corpus !== undefined) {
+    throw new BadInput(
+      '--corpus with --world real keeps crash points, so it needs an adapter and the fault kill or power-loss',
+    );
+  }
+  const running = {
+    findsPoints: points !== undefined,
+    store,
+    toxiproxy,
+    knownFailures: readKnown(options.known),
+  };
   const run = workers > 1 ? runRealInProcess : runReal;
   const runTest = retryingStart(
     (spec, until = signal) => run(spec, { ...running, signal: until }),
@@ -106,16 +120,22 @@ export async function openReal(
   const space = searchSpace(subject, realStrategy);
 
   /** An interrupted run has no verdict, unless it had failed by then. */
-  async function test(seed: number): Promise<readonly TestedSeed[]> {
-    const spec = { ...realStrategy.generate(subject, seed), ...(network && { network }) };
+  async function test(seed: number, derived?: TestSpec): Promise<TestedSeed | undefined> {
+    const spec = {
+      ...(derived ?? realStrategy.generate(subject, seed)),
+      seed,
+      ...(network && { network }),
+    };
     const outcome = await runTest(spec);
-    if (outcome === undefined) return [];
+    if (outcome === undefined) return undefined;
     const { verdict } = outcome;
     if (verdict.kind !== 'failed') {
       discard(outcome);
-      if (signal?.aborted === true) return [];
+      if (signal?.aborted === true) return undefined;
     }
-    const tested: TestedSeed = {
+    return {
+      spec,
+      sightings: outcome.sightings,
       seed,
       verdict,
       virtualSeconds: 0,
@@ -124,7 +144,6 @@ export async function openReal(
       save: (request) => saveRun({ spec, outcome }, request, runTest, options),
       discard: () => discard(outcome),
     };
-    return [tested];
   }
 
   return {
@@ -134,8 +153,13 @@ export async function openReal(
     space,
     omittedFaults: omittedKinds(subject),
     seedsPerJob: () => 1,
-    attempt: async ([seed]) => (seed === undefined ? [] : test(seed)),
+    crashPoints: () => points?.coverage() ?? [],
+    async attempt([seed = 0]) {
+      const tested = await (points?.attempt(seed, (spec) => test(seed, spec)) ?? test(seed));
+      return tested ? [tested] : [];
+    },
     async [Symbol.asyncDispose]() {
+      await points?.[Symbol.asyncDispose]();
       // The link may point to a discarded run.
       const latest = join(store, 'latest');
       if (!existsSync(latest)) rmSync(latest, { force: true });

@@ -12,6 +12,7 @@ import { failedChecker, verdictOf } from '../../run/analyze/verdict.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
 import { type RunOptions, runTest } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import type { Sighting } from '../../run/triggers/observer.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
 import type { Evidence, Outcome, RunTest } from './runner.ts';
 import type { Candidates } from './shrink/shrink-failure.ts';
@@ -25,6 +26,8 @@ export interface RealOutcome extends Outcome {
 export interface RealOptions extends Pick<RunOptions, 'store' | 'network' | 'ports' | 'words'> {
   /** URL of a running Toxiproxy, or which kind to start. */
   readonly toxiproxy: string;
+  /** Whether to observe crash points. */
+  readonly findsPoints?: boolean;
   /** The failures to mark as known in the verdict. */
   readonly knownFailures?: readonly KnownFailure[] | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -36,13 +39,25 @@ export interface RealOptions extends Pick<RunOptions, 'store' | 'network' | 'por
  */
 export async function runReal(
   spec: TestSpec,
-  { store, toxiproxy, network, signal, ports, words, knownFailures }: RealOptions,
+  { store, toxiproxy, network, signal, ports, words, knownFailures, findsPoints }: RealOptions,
 ): Promise<RealOutcome | undefined> {
   if (signal?.aborted === true) return undefined;
   try {
-    const running = withoutUndefined({ store, toxiproxy, network, signal, ports, words });
+    const sightings: Sighting[] = [];
+    const onSightings = findsPoints
+      ? (all: readonly Sighting[]) => void sightings.push(...all)
+      : undefined;
+    const running = withoutUndefined({
+      onSightings,
+      store,
+      toxiproxy,
+      network,
+      signal,
+      ports,
+      words,
+    });
     const { results, folder } = await runTest(spec, running);
-    return await outcomeIn(folder, results, knownFailures);
+    return { ...(await outcomeIn(folder, results, knownFailures)), sightings };
   } catch (error) {
     if (error instanceof Interrupted) return undefined;
     throw error;

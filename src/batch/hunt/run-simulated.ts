@@ -29,6 +29,8 @@ export interface SimulatedOptions {
   readonly hash?: boolean;
   /** Whether to collect the feedback for a guided search. */
   readonly features?: boolean;
+  /** Programs: whether to observe crash points. */
+  readonly findsPoints?: boolean;
   /** Programs: runs the test again in a fresh process, and rejects with Undecided if the runs differ. */
   readonly isVerified?: boolean;
   /** Built-in algorithms: called with every message, disk operation and process change. */
@@ -75,6 +77,7 @@ export async function runSimulated(
       });
     },
     features: options.features,
+    findsPoints: options.findsPoints,
     hash: options.hash === true,
     isVerified: options.isVerified === true,
     // Even if liveness is not checked, so that the run stays the same.
@@ -91,6 +94,7 @@ export async function runSimulated(
     coverage,
     ...(traceHash && { traceHash }),
     ...(build && { build }),
+    ...(run.sightings && { sightings: run.sightings }),
     ...(host && { host }),
     ...(features && { features }),
   };

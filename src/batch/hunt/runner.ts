@@ -3,6 +3,7 @@
 import type { History } from '#packages/core/history/operation';
 import { type FoundBy, isSameFailure, type Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import type { Sighting } from '../../run/triggers/observer.ts';
 import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system.ts';
 
 /** What every world reports of a checked run. */
@@ -15,6 +16,8 @@ export interface Outcome {
   readonly build?: ModuleBuild;
   readonly host?: HostInputs;
   readonly evidence?: Evidence;
+  /** The crash points that the nodes reached, if the run observed them. */
+  readonly sightings?: readonly Sighting[] | undefined;
 }
 
 /** Where in a run its failure shows. */

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { Pool } from '../pool.ts';
+import { crashPointSearchOf } from './crash-points/search.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { isGo } from './generate/program.ts';
 import { CorpusFolder } from './guided/corpus-folder.ts';
@@ -20,7 +21,7 @@ export interface SimulatedSettings {
   readonly workers: number;
   /** Whether to mutate the tests that reach something new, instead of generating every test from its seed. */
   readonly guided?: boolean | undefined;
-  /** The folder in which a guided hunt finds the tests of earlier hunts, and stores its own. Implies `guided`. */
+  /** The folder in which a hunt finds the tests and crash points of earlier hunts, and stores its own. Implies `guided`. */
   readonly corpus?: string | undefined;
 }
 
@@ -41,7 +42,12 @@ export async function openSimulated(
   options: HuntLimits & SimulatedSettings,
 ): Promise<HuntWorld & AsyncDisposable> {
   const { workers, seed, signal } = options;
-  const data: WorkerData = { subject, knownFailures: readKnown(options.known) };
+  const points = crashPointSearchOf(subject, 'sim', options);
+  const data: WorkerData = {
+    subject,
+    findsPoints: points !== undefined,
+    knownFailures: readKnown(options.known),
+  };
   await using resources = new AsyncDisposableStack();
   const program = new URL(import.meta.resolve('#src/batch/hunt/worker'));
   const pool = resources.use(new Pool<HuntJob, unknown>(program, workers, data));
@@ -51,6 +57,22 @@ export async function openSimulated(
   await unlessAborted(request({ kind: 'verify', seed }), signal);
   const usualSize = guide === undefined ? seedsPerJob : guidedSeedsPerJob;
   const space = searchSpace(subject, strategyOf(subject.system, 'sim'));
+  const generated = (seeds: readonly number[]) =>
+    guide?.attempt(seeds) ??
+    request({ kind: 'attempt', tests: seeds.map((one) => ({ seed: one })) });
+  const searched = (seeds: readonly number[]) =>
+    points &&
+    Promise.all(
+      seeds.map((one) =>
+        points.attempt(one, async (spec) => {
+          const [attempt] = await (spec
+            ? request({ kind: 'attempt', tests: [{ seed: one, spec }] })
+            : generated([one]));
+          return attempt as Attempt;
+        }),
+      ),
+    );
+  resources.use(points);
   const opened = resources.move();
   return {
     world: 'sim',
@@ -59,10 +81,11 @@ export async function openSimulated(
     space,
     omittedFaults: omittedKinds(subject, 'sim'),
     // A test of a Go or native server takes seconds, which the rest of a job would add to the time budget and to a failure's report.
-    seedsPerJob: isGo(subject) || subject.isNative ? () => 1 : usualSize,
+    seedsPerJob: points || isGo(subject) || subject.isNative ? () => 1 : usualSize,
     guide,
+    crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
-      const attempts = await (guide?.attempt(seeds) ?? request({ kind: 'attempt', seeds }));
+      const attempts = await (searched(seeds) ?? generated(seeds));
       return attempts.map((one) => ({
         ...one,
         save: (wanted) => save(one, wanted, request, options),

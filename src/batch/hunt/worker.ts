@@ -17,7 +17,7 @@ import { factsOf } from './tested.ts';
 
 type Response = HuntResponses[HuntJob['kind']];
 
-const { subject, knownFailures } = workerData as WorkerData;
+const { subject, knownFailures, findsPoints } = workerData as WorkerData;
 const loaded = loadParts(subject);
 
 /** Nothing stops a native program from using an instruction that is not deterministic, perhaps only after some faults. */
@@ -32,16 +32,26 @@ async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> 
   return reproOf(run, { ...originOf(run), seed });
 }
 
-async function attempt(origin: Origin): Promise<Attempt> {
+async function attempt(origin: Origin, isGuided: boolean): Promise<Attempt> {
   const [{ seed }, spec] = [origin, testOf(origin)];
   const isVerified = subject.isNative === true && seed % verifiedEvery === 0;
-  const options = { features: origin.spec !== undefined, isVerified, knownFailures };
+  const options = { features: isGuided, findsPoints, isVerified, knownFailures };
   const outcome = await runSimulated(spec, options);
   const { verdict, endNs, coverage, features } = outcome;
   const run = { spec, outcome };
   const facts = factsOf(run, subject);
   const unshrunk = newSymptoms(verdict).length > 0 ? await unshrunkOf(run, seed) : undefined;
-  return { seed, verdict, virtualSeconds: endNs / 1e9, coverage, features, facts, unshrunk };
+  const observed = findsPoints && { spec, sightings: outcome.sightings };
+  return {
+    ...observed,
+    seed,
+    verdict,
+    virtualSeconds: endNs / 1e9,
+    coverage,
+    features,
+    facts,
+    unshrunk,
+  };
 }
 
 async function respond(job: HuntJob): Promise<Response> {
@@ -56,8 +66,7 @@ async function respond(job: HuntJob): Promise<Response> {
     return undefined;
   }
   const attempts: Attempt[] = [];
-  const origins = job.kind === 'guided' ? job.tests : job.seeds.map((seed) => ({ seed }));
-  for (const origin of origins) attempts.push(await attempt(origin));
+  for (const origin of job.tests) attempts.push(await attempt(origin, job.kind === 'guided'));
   return attempts;
 }
 

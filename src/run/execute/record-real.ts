@@ -31,8 +31,9 @@ import { bypassesProxies, mayShapeLinks, mayTouchLinks } from '../spec/network-o
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import { refuseUnobservable } from '../triggers/observable.ts';
-import { realEvents, watchesDisks } from '../triggers/real-events.ts';
+import { canObserve, refuseUnobservable } from '../triggers/observable.ts';
+import { PointObserver } from '../triggers/observer.ts';
+import { observePoints, realEvents, watchesDisks } from '../triggers/real-events.ts';
 import { watchAssertions } from './assertion-times.ts';
 import { clientUse } from './client-use.ts';
 import { RunControl } from './control.ts';
@@ -61,13 +62,15 @@ export async function recordReal(run: RunInFolder): Promise<void> {
   isUp = true;
   if (system.client !== undefined) control.throwIfFailed();
   const recordRemoved = await watchDirectories(folder, system.world.nodes);
-  await execute(spec, environmentOf(kind, system, folder, control), {
+  const points = run.onSightings && new PointObserver(spec);
+  const executed = await execute(spec, environmentOf(kind, system, folder, control, points), {
     log,
     onSamples: appendTo(runFiles.samples),
     onUsage: appendTo(runFiles.usage),
     onProgress: progressOn(run),
     onPhase: (phase) => status.phase(phase),
   });
+  if (points) run.onSightings?.(points.sightings(executed.faults));
   await recordRemoved();
   status.phase(system.external ? 'disconnecting' : 'stopping the nodes');
 }
@@ -114,6 +117,7 @@ function environmentOf(
   system: RunningSystem,
   folder: string,
   control: RunControl,
+  points: PointObserver | undefined,
 ): Environment {
   const clients = clientUse(system);
   const opened = new DisposableStack();
@@ -136,6 +140,8 @@ function environmentOf(
       if (kind.protocol === undefined) {
         opened.defer(watchAssertions(folder, nowNs, appender(folder, control)(growthFile)));
       }
+      const watchEvents = realEvents(system.world, folder, control.guard);
+      if (points) opened.use(observePoints(points, system.world, watchEvents, nowNs));
       return {
         system,
         timeline,
@@ -143,7 +149,7 @@ function environmentOf(
         isWaitingCostly: true,
         harnessUsage,
         chooseCore: () => notEnded(history, system.world.nodes),
-        watchEvents: realEvents(system.world, folder, control.guard),
+        watchEvents,
       };
     },
     async close(spec) {
@@ -162,7 +168,9 @@ function circumstancesOf(spec: TestSpec, system: RunningSystem, timeline: RealTi
   return { startedAt: new Date().toISOString(), originNs, proxy, version, groups };
 }
 
-function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts }: RunInFolder) {
+function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts, onSightings }: RunInFolder) {
+  // Only the fault-injecting file system sees disk calls, and it would slow a closed loop down.
+  const observesDisks = onSightings !== undefined && !spec.closedLoop && canObserve('disk', spec);
   const workload = nativeWorkloadOf(spec);
   const spares = spareNames(spec);
   return {
@@ -178,7 +186,7 @@ function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts }: RunInFold
     ...(workload === undefined ? {} : { workload }),
     onWarning: (message: string) => process.emitWarning(message),
     diskProfile: spec.diskProfile,
-    faultyDisks: mayInclude(spec, diskKinds) || watchesDisks(spec),
+    faultyDisks: mayInclude(spec, diskKinds) || watchesDisks(spec) || observesDisks,
     faultyClocks: mayInclude(spec, [clock.kind]),
     faultyLinks: mayTouchLinks(spec),
     network: spec.network,

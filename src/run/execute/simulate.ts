@@ -14,6 +14,7 @@ import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { simulateProgram } from '../programs/simulate-program.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
+import type { Sighting } from '../triggers/observer.ts';
 import type { OnProgress } from './perform.ts';
 import { simulateInProcess } from './simulate-in-process.ts';
 
@@ -35,6 +36,8 @@ export interface SimulateOptions extends InProcessOptions, BuiltinObservers {
   readonly isVerified?: boolean;
   /** Programs: collects `features`. Has no effect on the run. */
   readonly features?: boolean | undefined;
+  /** Programs: collects `sightings`. Has no effect on the run. */
+  readonly findsPoints?: boolean | undefined;
   /** Programs: waits for a debugger on this port. */
   readonly inspectPort?: number | undefined;
 }
@@ -72,6 +75,8 @@ export interface Simulated extends ClusterSummary {
   readonly events?: readonly LoggedEvent[];
   /** Programs, with `features`: what the nodes reached during the workload, in order of time. */
   readonly features?: readonly Feature[];
+  /** Programs, with `findsPoints`: the crash points that the nodes reached. */
+  readonly sightings?: readonly Sighting[];
   /** Programs that make assertions: the result of checking them. */
   readonly assertions?: CheckResult;
 }

@@ -4,6 +4,7 @@ import type { Trigger } from '#nemesis/schedule/trigger';
 import type { Feature } from '../../sim/feature.ts';
 import { mixName } from '../../sim/mix.ts';
 import type { NodeEvent } from '../../sim/runtime/kernel/simulation.ts';
+import { templateOf } from '../triggers/log-template.ts';
 
 /** A program may log text that no mask covers, such as random words. */
 const maxLabels = 300;
@@ -11,25 +12,6 @@ const maxFeatures = 3000;
 
 /** Counts of blocks are told apart by powers of 4, up to this many. */
 const maxMagnitude = 4;
-
-/** The start of a line tells its kind. */
-const keptCharacters = 100;
-
-const word = /[\w-]+/g;
-const masked = '#';
-
-/** The start of a line, with every word masked that has a digit: numbers, ids and the names of nodes. */
-function shapeOf(line: string): string {
-  const start = line.slice(0, 4 * keptCharacters).replaceAll(masked, '\0');
-  return start.replace(word, (one) => (/\d/.test(one) ? masked : one)).slice(0, keptCharacters);
-}
-
-function triggerOf({ source, text }: NodeEvent, shape: string): Trigger {
-  if (source !== 'log') return { [source]: text };
-  const literal = (part: string): string =>
-    part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll('\0', masked);
-  return { log: `^${shape.split(masked).map(literal).join(word.source)}` };
-}
 
 export class ProgramFeatures {
   readonly found: Feature[] = [];
@@ -43,10 +25,9 @@ export class ProgramFeatures {
   /** Each event is a feature as such, and another together with the event before it on its node. */
   add(event: NodeEvent, ms: number, cost: number): void {
     const { node, source, text } = event;
-    // The frames of a stack trace say nothing that its first line has not.
-    if (source === 'log' && /^\s+at /.test(text)) return;
-    const shape = source === 'log' ? shapeOf(text) : text;
-    const label = `${source} ${shape.replaceAll('\0', masked)}`;
+    const template = source === 'log' ? templateOf(text) : undefined;
+    if (source === 'log' && template === undefined) return;
+    const label = `${source} ${template?.text ?? text}`;
     let seen = this.#seen.get(label);
     if (seen === undefined) {
       if (source === 'log' && this.#seen.size >= maxLabels) return;
@@ -57,7 +38,8 @@ export class ProgramFeatures {
       if (seen.contexts.has(context) || (context !== 0 && this.found.length >= maxFeatures))
         continue;
       seen.contexts.add(context);
-      this.found.push({ label, context, ms, cost, node, on: triggerOf(event, shape) });
+      const on: Trigger = { [source]: template?.pattern() ?? text };
+      this.found.push({ label, context, ms, cost, node, on });
     }
     this.#previous.set(node, seen.hash);
   }

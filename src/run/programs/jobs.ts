@@ -12,6 +12,7 @@ import type { OnProgress } from '../execute/perform.ts';
 import type { SentError } from '../execute/sent-error.ts';
 import type { Supported } from '../spec/abilities.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import type { Sighting } from '../triggers/observer.ts';
 
 export interface ProgramJob {
   readonly spec: TestSpec;
@@ -21,10 +22,14 @@ export interface ProgramJob {
   readonly logsEvents?: boolean;
   /** Collects `features`. Has no effect on the run. */
   readonly findsFeatures?: boolean | undefined;
+  /** Collects `sightings`. Has no effect on the run. */
+  readonly findsPoints?: boolean | undefined;
   /** A run folder for node logs, traces and samples. */
   readonly files?: { readonly folder: string } | undefined;
   /** Only starts the cluster, and fits the test to its clients. */
   readonly isTrial?: boolean;
+  /** With `findsPoints`: the crash points that the nodes reached. */
+  readonly sightings?: readonly Sighting[];
   /** With `isTrial`: also reports the supported workloads, after trying other values than integers or without. */
   readonly values?: 'tried' | 'integers';
 }

@@ -2,7 +2,7 @@
 
 import { sparesSetUp } from '#nemesis/power-loss';
 import type { Clock } from '#nemesis/schedule/clock';
-import { triggersOf } from '#nemesis/schedule/trigger';
+import { triggersOf, type WatchEvents } from '#nemesis/schedule/trigger';
 import type { World } from '#nemesis/world/world';
 import { BadInput } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
@@ -33,6 +33,8 @@ import { loadParts } from '../spec/parts.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
+import { PointObserver } from '../triggers/observer.ts';
+import { DiskCalls } from './disk-calls.ts';
 import { ProgramFeatures } from './features.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { programEvents } from './triggers.ts';
@@ -67,6 +69,7 @@ class ProgramTest {
   readonly usage: string[] = [];
   readonly log: string[] = [];
   readonly features: ProgramFeatures | undefined;
+  readonly points: PointObserver | undefined;
   /** Time 0 of the history on the simulation's timeline. */
   originNs = 0;
   readonly #job: ProgramJob;
@@ -84,7 +87,8 @@ class ProgramTest {
     // Stalls are faults: the cluster forms without them, and must recover once they have ended.
     simulation.stallsUntilNs = 0;
     this.features = job.findsFeatures ? new ProgramFeatures() : undefined;
-    if (job.findsFeatures || job.spec.schedule.flatMap(triggersOf).length > 0) {
+    this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
+    if (job.findsFeatures || job.findsPoints || job.spec.schedule.flatMap(triggersOf).length > 0) {
       simulation.onNodeEvent = (event) => this.#onNodeEvent(event);
     }
   }
@@ -145,11 +149,22 @@ class ProgramTest {
       timeline,
       clock: timeline,
       chooseCore: () => world.nodes.filter((node) => !isGone(node)),
-      watchEvents: this.#triggers.watchEvents,
+      watchEvents: this.#watchEvents(system, timeline),
       outlastsScript: true,
       isWaitingCostly: true,
       sampleEveryMs: sim?.statusMs,
     };
+  }
+
+  #watchEvents({ nodes }: SimulatedSystem, clock: Clock): WatchEvents {
+    const { points } = this;
+    const { schedule, time } = this.#job.spec;
+    const calls = new DiskCalls();
+    calls.onCall = points && ((node, gap) => points.call(node, gap, clock.nowNs() / 1e6));
+    if (points || schedule.flatMap(triggersOf).some(({ before }) => before)) {
+      for (const { machine } of nodes) calls.attach(machine, this.originNs + time * 1e9);
+    }
+    return (on, ...rest) => (on.before ? calls.watch : this.#triggers.watchEvents)(on, ...rest);
   }
 
   #onNodeEvent(event: NodeEvent): void {
@@ -157,6 +172,7 @@ class ProgramTest {
     const { timeline } = this.#simulation;
     const ms = (timeline.nowNs() - this.originNs) / 1e6;
     if (ms < this.#job.spec.time * 1000) this.features?.add(event, ms, timeline.events);
+    if (event.source === 'log') this.points?.line(event.node, event.text, ms);
     this.#triggers.emit(event);
   }
 
@@ -306,5 +322,6 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     events,
     logs: logsOf(system, (log) => log.text()),
     ...(features && { features }),
+    ...(test.points && { sightings: test.points.sightings(run.faults) }),
   };
 }

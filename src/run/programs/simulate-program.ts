@@ -15,8 +15,8 @@ export async function simulateProgram(
   spec: TestSpec,
   options: SimulateOptions,
 ): Promise<Omit<Simulated, 'brokenNodes'>> {
-  const { core, files, isVerified, features } = options;
-  const job = { spec, stopsAtCrash: core === 'some', files, findsFeatures: features };
+  const { core, files, isVerified, features, findsPoints } = options;
+  const job = { spec, stopsAtCrash: core === 'some', files, findsFeatures: features, findsPoints };
   const {
     counts,
     assertions,

@@ -28,6 +28,10 @@ function whyUnobservable(
   isOnHosts: boolean,
 ): string | undefined {
   const system = known(systems, 'system', spec.system);
+  if (source === 'before') {
+    if (system.protocol === undefined) return whyUnobservable('disk', spec, isOnHosts);
+    return `"before" is for the files of external programs, and ${system.name} is built in`;
+  }
   const simulator = worldKindOf(spec).simulatorOf(system);
   if (simulator) return whyUnobservableInSimulation(source, system.name, simulator.triggers);
   const isBuiltIn = system.protocol !== undefined;
@@ -55,6 +59,9 @@ function whyUnknown({ event }: Trigger, { system }: TestSpec): string | undefine
   if (names === undefined || names.includes(event)) return undefined;
   return `${system} has no protocol event ${JSON.stringify(event)}; allowed: ${names.join(', ')}`;
 }
+
+export const canObserve = (source: TriggerSource, spec: TestSpec): boolean =>
+  whyUnobservable(source, spec, false) === undefined;
 
 /** Throws BadInput for a trigger that could never fire. */
 export function refuseUnobservable(spec: TestSpec, isOnHosts = false): void {

@@ -2,21 +2,62 @@
 
 import { triggersOf, type WatchEvents } from '#nemesis/schedule/trigger';
 import type { World } from '#nemesis/world/world';
+import { type CallGap, gapMatcher } from '#packages/faulty-folder/model/calls';
 import type { TestSpec } from '../spec/spec.ts';
 import { fileEvents } from './file-events.ts';
+import type { PointObserver } from './observer.ts';
 
 export const watchesDisks = ({ schedule }: TestSpec): boolean =>
-  schedule.flatMap(triggersOf).some(({ disk }) => disk !== undefined);
+  schedule.flatMap(triggersOf).some(({ disk, before }) => (disk ?? before) !== undefined);
+
+type OnCall = (node: string, gap: CallGap) => void;
+
+function watchCalls(
+  { disks }: World,
+  nodes: readonly string[],
+  onCall: OnCall,
+  stop?: CallGap,
+): () => void {
+  const ends = nodes.map((node) => disks.watchCalls?.(node, (gap) => onCall(node, gap), stop));
+  return () => {
+    for (const end of ends) end?.();
+  };
+}
+
+/** Feeds the observer until the result is disposed. */
+export function observePoints(
+  observer: PointObserver,
+  world: World,
+  watch: WatchEvents,
+  nowNs: () => number,
+): Disposable {
+  const watches = new DisposableStack();
+  watches.defer(watch({ log: '.' }, ({ node, text }) => observer.line(node, text, nowNs() / 1e6)));
+  watches.defer(
+    watchCalls(world, world.nodes, (node, gap) => observer.call(node, gap, nowNs() / 1e6)),
+  );
+  return watches;
+}
 
 export function realEvents(
-  { disks }: World,
+  world: World,
   folder: string,
   guard: (poll: () => void) => void,
 ): WatchEvents {
   const inFiles = fileEvents(folder, guard);
   return (on, listener) => {
-    const { disk: text } = on;
+    const { disk: text, before, after } = on;
+    if (before !== undefined) {
+      const matches = gapMatcher({ before, after });
+      const onCall: OnCall = (node, gap) => matches(gap) && listener({ node, text: gap.before });
+      return watchCalls(
+        world,
+        on.node ? [on.node] : world.nodes,
+        onCall,
+        on.delay ? undefined : { before, after },
+      );
+    }
     if (text === undefined) return inFiles(on, listener);
-    return disks.watch?.(text, (node) => listener({ node, text })) ?? (() => undefined);
+    return world.disks.watch?.(text, (node) => listener({ node, text })) ?? (() => undefined);
   };
 }

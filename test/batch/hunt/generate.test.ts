@@ -26,7 +26,7 @@ describe('the tests of a hunt', () => {
       assert.deepEqual(kinds, new Set(['kill', 'partition']));
       // A regular schedule never restarts a node within milliseconds, and has only a few faults.
       assert.ok(timed.flat().some((entry) => entry.fault.kind === 'kill' && entry.for < 50));
-      assert.ok(timed.some(({ length }) => length >= 10));
+      assert.ok(timed.some(({ length }) => length >= (world === 'sim' ? 5 : 10)));
       // Swarm tests generate their single faults themselves, without a regular schedule.
       assert.equal(
         tests.some(({ nemesis }) => nemesis.length > 0),

@@ -68,7 +68,7 @@ describe('Go servers', () => {
       );
     }
     assert.ok(entries.some(({ on }) => on?.disk !== undefined));
-    assert.ok(tests.every((one) => one.world === 'sim' && !one.closedLoop && one.rate <= 80));
+    assert.ok(tests.every((one) => one.world === 'sim' && !one.closedLoop && one.rate <= 200));
     const unsafe = { system: 'nats', systemOptions: { syncInterval: '2m' } };
     const kinds = tests.flatMap(({ seed }) => drawTest(unsafe, seed).schedule);
     assert.ok(kinds.every(({ fault }) => fault.kind !== 'power-loss'));

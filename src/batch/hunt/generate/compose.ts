@@ -6,7 +6,7 @@ import { entriesOf, validateSchedule } from '#nemesis/schedule/validate';
 import { independentStream, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { withoutRoles } from '../../../run/spec/build-spec.ts';
-import { type Anchor, crashKinds, type Slot, type Window } from './sequence.ts';
+import { type Anchor, crashKinds, type Placement, type Slot, type Window } from './sequence.ts';
 import { type SequenceName, sequences } from './sequences.ts';
 import { allowedOf, allows, type FaultSpace } from './space.ts';
 
@@ -15,7 +15,7 @@ export function place(
   name: SequenceName,
   random: Random,
   space: FaultSpace,
-  window: Window,
+  window: Window & Pick<Placement, 'fault'>,
   anchor: Anchor = { at: window.fromMs, target: 'leader' },
 ): readonly Slot[] {
   const slots = sequences[name].generate(random, { ...space, ...window, anchor });

@@ -98,8 +98,44 @@ const foci: Readonly<Record<string, Focus>> = {
   },
 };
 
-export function focusOf(seed: number, kinds: readonly string[], largestSize: number): Focus {
-  const fitting = Object.values(foci).filter(
+const exposing = { size: 'replicated', pace: 'steady', hasShortKeys: true } as const;
+const ofReplicas = { ...exposing, needs: [['partition']], needsReplicas: true } as const;
+
+/** A simulated hunt runs enough tests for more foci. Real clusters get these sequences under `anything`. */
+const simulatedFoci: Readonly<Record<string, Focus>> = {
+  ...foci,
+  installedState: { ...ofReplicas, sequences: ['catch-up-and-lead'], workload: 'default' },
+  restoredState: {
+    ...exposing,
+    needs: [crash],
+    sequences: ['full-restarts'],
+    workload: 'default',
+    disks: 'faulty',
+  },
+  quorums: {
+    ...ofReplicas,
+    sequences: ['bare-quorum', 'truncate-and-restart'],
+    workload: 'default',
+    disks: 'faulty',
+  },
+  // Entries that are applied twice, and deletions that are undone, need other operations than writes.
+  otherState: { ...exposing, needs: [crash], sequences: ['catch-up-and-lead', 'full-restarts'] },
+  membership: {
+    ...exposing,
+    needs: [['membership']],
+    needsReplicas: true,
+    sequences: ['reconfigure-and-restart'],
+  },
+  anythingSmall: { size: 'replicated' },
+};
+
+export function focusOf(
+  seed: number,
+  kinds: readonly string[],
+  largestSize: number,
+  isSimulated: boolean,
+): Focus {
+  const fitting = Object.values(isSimulated ? simulatedFoci : foci).filter(
     ({ needs = [], needsReplicas }) =>
       needs.every((anyOf) => anyOf.some((kind) => kinds.includes(kind))) &&
       (!needsReplicas || largestSize > 2),

@@ -4,7 +4,6 @@
  */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
-import type { HuntSpace } from '../../../adapter/system.ts';
 import { simulatedWorkloads } from '../../../run/programs/simulate-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
@@ -12,9 +11,9 @@ import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes } from './build.ts';
 import { declaredSpace, toleratedKinds } from './declared.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
-import { diskTriggers, type FaultSpace, faultSpaceOf } from './space.ts';
+import { type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
-import { adapterFaultSpace, generateAdapterTest, testSeconds } from './swarm.ts';
+import { adapterFaultSpace, generateAdapterTest } from './swarm.ts';
 import { drawWorkload } from './workload.ts';
 
 /** Generous, because waiting is cheap and a false alarm is not. */
@@ -23,7 +22,7 @@ const recoveryTimeoutMs = 60_000;
 /** The time scale of the faults of Maelstrom nodes, which declare none. */
 const electionTimeoutMs = 500;
 
-const minSeconds = 10;
+const maelstromSeconds = 10;
 
 const defaultKinds = (subject: HuntSubject): readonly string[] => toleratedKinds(subject, 'sim');
 
@@ -31,7 +30,7 @@ function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   // Only a swarm schedule keeps disk errors within what the cluster can spare.
   const kinds = subject.nemesis ?? defaultKinds(subject).filter((kind) => kind !== 'disk');
   if (adapterOf(spec.system) !== undefined) {
-    return { ...adapterFaultSpace(spec, kinds), triggers: diskTriggers };
+    return adapterFaultSpace(spec, kinds, subject.time);
   }
   // Maelstrom nodes are not expected to have files.
   return faultSpaceOf(spec, kinds, electionTimeoutMs, []);
@@ -78,21 +77,12 @@ function drawSimulation(subject: HuntSubject, random: Streams) {
     checkTimeoutMs: 120_000,
     sim: {
       ...drawEnvironment(random('environment')),
-      ...(hasThreads(subject) && { goroutines: drawGoroutines(random('goroutines')), ...goPolling }),
+      ...(hasThreads(subject) && {
+        goroutines: drawGoroutines(random('goroutines')),
+        ...goPolling,
+      }),
     },
   };
-}
-
-function adapterTest(subject: HuntSubject, space: HuntSpace, seed: number, random: Streams) {
-  // The declared duration makes up for the slow start of a real cluster. A shorter test is quicker to shrink.
-  const time = Math.max(minSeconds, Math.round(testSeconds(space) / 3));
-  const request = { ...drawSimulation(subject, random), time, oddValues: false };
-  const hasStalls = hasThreads(subject);
-  const open = pick(random('load'), hasStalls ? [20, 20, 40] : [20, 40, 40, 80]);
-  // A stall matters only while other requests are in progress.
-  const rateMax = { open, closed: hasStalls ? 80 : open };
-  const world = { name: 'sim', rateMax, request } as const;
-  return generateAdapterTest(subject, space, seed, world);
 }
 
 /** Maelstrom's router has a latency of its own, which is 0 by default. */
@@ -105,7 +95,12 @@ function drawOptions({ system, systemOptions = {} }: HuntSubject, random: Random
 function generate(subject: HuntSubject, seed: number): TestSpec {
   const random: Streams = (name) => independentStream(seed, `program/${name}`);
   const declared = declaredSpace(subject);
-  if (declared !== undefined) return adapterTest(subject, declared, seed, random);
+  if (declared !== undefined) {
+    return generateAdapterTest(subject, declared, seed, {
+      ...drawSimulation(subject, random),
+      oddValues: false,
+    });
+  }
   const sizes = random('sizes');
   const nodes = fittingNodes(subject, pick(sizes, [3, 3, 5]));
   const spec = buildTest(subject, seed, {
@@ -120,7 +115,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
     opTimeoutMs:
       systems.get(subject.system)?.defaults?.opTimeoutMs ?? pick(sizes, [500, 1500, 3000]),
     ...drawSimulation(subject, random),
-    time: minSeconds,
+    time: maelstromSeconds,
     world: 'sim',
   });
   return withScheduleStyle(spec, faultSpace(subject, spec));

@@ -138,9 +138,9 @@ export const isolation = relative((random, { t }) => {
 });
 
 /** The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and its clients stay connected. */
-export const longOutage = relative((random, { nodes, endMs }) => {
+export const longOutage = relative((random, { t, nodes, endMs }) => {
   const target = pick(random, nodes);
-  const outageMs = between(random, endMs / 2, 0.7 * endMs);
+  const outageMs = Math.max(4 * t, between(random, endMs / 2, 0.7 * endMs));
   // A restarted node has only the log since its last snapshot, however much it retained in memory.
   const at = Math.round(0.8 * outageMs);
   return [

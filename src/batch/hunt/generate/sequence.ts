@@ -23,6 +23,8 @@ export interface Window {
 /** Where in a test a sequence is placed. */
 export interface Placement extends FaultSpace, Window {
   readonly anchor: Anchor;
+  /** For an exposure: the crash at its anchor. Default: any. */
+  readonly fault?: FaultSpec;
 }
 
 /** It may use any fault: the composer replaces or drops those that are not allowed. */
@@ -30,7 +32,7 @@ export type Generate = (random: Random, placement: Placement) => readonly Slot[]
 
 export interface FaultSequence {
   /** `protocol` and `timing` sequences fill their window; the others start at their anchor and have a length of their own. */
-  readonly family: 'protocol' | 'timing' | 'reaction' | 'recovery';
+  readonly family: 'protocol' | 'timing' | 'reaction' | 'recovery' | 'exposure';
   readonly generate: Generate;
   /** Without these, it would lose its purpose. */
   readonly needs?: readonly ((space: FaultSpace) => boolean)[];

@@ -2,6 +2,7 @@
 
 import type { Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
+import * as exposure from './exposures.ts';
 import * as protocol from './protocol-sequences.ts';
 import * as reaction from './reactions.ts';
 import * as recovery from './recovery-sequences.ts';
@@ -53,6 +54,12 @@ const table = {
   'full-restarts': { family: 'recovery', generate: recovery.fullRestarts, needs: [canCrash] },
   'reconfigure-and-restart': { family: 'recovery', generate: recovery.reconfigureAndRestart, needs: [has('membership'), hasReplicas] },
   'disk-errors': { family: 'recovery', generate: recovery.diskErrors, needs: [has('disk')], weight: 0 },
+
+  'read-first': { family: 'exposure', generate: exposure.readFirst, weight: 2 },
+  'every-replica': { family: 'exposure', generate: exposure.everyReplica, needs: [hasReplicas], weight: 4 },
+  'victim-leads': { family: 'exposure', generate: exposure.victimLeads, needs: [canIsolate], weight: 3 },
+  'quorum-returns': { family: 'exposure', generate: exposure.quorumReturns, needs: [canIsolate] },
+  'second-restart': { family: 'exposure', generate: exposure.secondRestart, weight: 2 },
 } satisfies Record<string, FaultSequence>;
 
 export type SequenceName = keyof typeof table;

@@ -50,10 +50,10 @@ function stepsOf(random: Random, space: FaultSpace, focus: Focus, endMs: number)
           ...halfOf(space.nodes.length > 2 ? [protocol, protocol, protocol] : []),
         ]
       : named([...focus.sequences, ...focus.sequences, ...focus.sequences]);
-  return main.length > 0 ? [...main, ...others] : [timed];
+  return main.length > 0 ? [...shuffle(random, main), ...others] : [timed];
 }
 
-/** `gap`: the longest pause between two steps, in election timeouts. */
+/** Begins with the first step, because a small test has no other. `gap`: the longest pause between two steps, in election timeouts. */
 function concatenate(
   random: Random,
   steps: readonly Step[],
@@ -62,7 +62,7 @@ function concatenate(
   untilMs: number,
 ): readonly Slot[] {
   const slots: Slot[] = [];
-  let deck: Step[] = [];
+  let deck = steps.slice(0, 1);
   for (
     let at = between(random, t / 2, 2 * t);
     at < untilMs;
@@ -76,7 +76,7 @@ function concatenate(
   return slots;
 }
 
-export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
+const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
 /** A quarter of the tests leave the disks alone, and so run without the slower fault-injecting file system. */

@@ -1,4 +1,4 @@
-/** Swarm tests of a system with an adapter, in either world. Starting such a cluster takes long, so a test is long and has many faults. */
+/** Swarm tests of a system with an adapter, in either world. A real cluster starts slowly, so its test is long and has many faults. A simulated test is limited by its cost. */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { HuntSpace } from '../../../adapter/system.ts';
@@ -6,27 +6,18 @@ import type { TestRequest } from '../../../run/spec/build-spec.ts';
 import { known } from '../../../run/spec/known.ts';
 import { needsPeers } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
+import { affordableRate, scaleOf } from './cost.ts';
 import { toleratedKinds, variedOptions, withDamagedFiles } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
 import { withMagnitudes } from './magnitudes.ts';
-import { between, logUniform } from './sequence.ts';
+import { between, endOf, logUniform } from './sequence.ts';
 import { diskTriggers, type FaultSpace, faultSpaceOf } from './space.ts';
 import { consecutive } from './swarm-schedule.ts';
 import { drawWorkload } from './workload.ts';
-
-/** What a world contributes to its swarm tests. */
-export interface AdapterTestWorld {
-  readonly name: TestSpec['world'];
-  /** Operations per second, which also take the place of a closed loop. `closed` applies if the test's focus asks for one. */
-  readonly rateMax?: { readonly open: number; readonly closed: number };
-  /** Replaces or adds to what a real cluster would get. */
-  readonly request: Partial<TestRequest>;
-}
-
-const realCluster: AdapterTestWorld = { name: 'real', request: {} };
 
 export const testSeconds = ({ time = 15 }: HuntSpace): number => time;
 
@@ -40,16 +31,26 @@ const minTimeScaleMs = 500;
 /** A long election timeout is scaled down until this many fit into the test. */
 const timeoutsPerTest = 24;
 
-export function adapterFaultSpace(spec: TestSpec, kinds: readonly string[]): FaultSpace {
+/** In simulation, a test lasts as long as its sequences need, unless the timeout is longer than this. */
+const maxTimeScaleMs = 1500;
+
+/** `time`: the duration in seconds that the faults must fit into, if there is one. */
+export function adapterFaultSpace(
+  spec: TestSpec,
+  kinds: readonly string[],
+  time: number | undefined,
+): FaultSpace {
   const declaredMs = known(systems, 'system', spec.system).electionTimeoutMs(spec.systemOptions);
-  const t = Math.min(Math.max(declaredMs, minTimeScaleMs), (spec.time * 1000) / timeoutsPerTest);
+  const isReal = worldKindOf(spec).hasHosts;
+  const maxMs =
+    isReal || time !== undefined ? (spec.time * 1000) / timeoutsPerTest : maxTimeScaleMs;
+  const t = Math.min(Math.max(declaredMs, minTimeScaleMs), maxMs);
   const usable = kinds.filter((kind) => spec.nodes > 1 || !needsPeers(kind));
   // Kinds that cannot take effect stay if there are no others, so that the hunt reports them as never reached.
   const allowed = usable.length > 0 ? usable : kinds;
   // On real servers, only the fault-injecting file system sees disk operations.
-  const triggers = allowed.some((kind) => ['disk', 'power-loss'].includes(kind))
-    ? diskTriggers
-    : [];
+  const triggers =
+    !isReal || allowed.some((kind) => ['disk', 'power-loss'].includes(kind)) ? diskTriggers : [];
   return faultSpaceOf(spec, allowed, Math.max(40, Math.ceil(t)), triggers);
 }
 
@@ -68,16 +69,8 @@ function generateNodes(sizes: readonly number[], { size }: Focus, random: Random
 }
 
 /** At a low rate, a node that was away catches up from its peers' logs instead of a snapshot. A closed loop maximizes races. */
-function generateLoad(
-  subject: HuntSubject,
-  nodes: number,
-  focus: Focus,
-  random: Random,
-  world: AdapterTestWorld,
-) {
-  const rateMax = world.rateMax?.[focus.pace === 'closed' ? 'closed' : 'open'];
-  const { rate: usual = defaultRate, opTimeoutMs = 1000 } =
-    systems.get(subject.system)?.defaults ?? {};
+function generateLoad(subject: HuntSubject, nodes: number, focus: Focus, random: Random) {
+  const { rate: usual = defaultRate } = systems.get(subject.system)?.defaults ?? {};
   const paces = {
     low: { rate: logUniform(random, 3, 12) },
     steady: { rate: logUniform(random, usual / 2, 3 * usual) },
@@ -85,10 +78,9 @@ function generateLoad(
   };
   const pace = paces[focus.pace ?? pick(random, ['low', 'steady', 'closed'] as const)];
   // In a closed loop the clients are the load, and servers batch only concurrent requests.
-  const counts = 'closedLoop' in pace && rateMax === undefined ? [10, 15, 20] : [5, 10, 15];
+  const counts = 'closedLoop' in pace ? [10, 15, 20] : [5, 10, 15];
   const clients = nodes * Math.ceil(pick(random, counts) / nodes);
-  if (rateMax === undefined) return { ...pace, clients, opTimeoutMs };
-  return { rate: Math.min(rateMax, 'rate' in pace ? pace.rate : rateMax), clients, opTimeoutMs };
+  return { ...pace, clients };
 }
 
 /** The final reads visit every key on every node. This many for each second of the workload take a tenth of its time. */
@@ -115,48 +107,92 @@ function withKeyLifetime(
   };
 }
 
+/** A subset of features may leave no fault at all. */
+function nonEmpty(generate: () => TestSpec['schedule']): TestSpec['schedule'] {
+  for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    const schedule = generate();
+    if (schedule.length > 0) return schedule;
+  }
+  return [];
+}
+
+/** The schedule, duration and rate of a simulated test. The smallest has one sequence; a larger one has more, or slower ones. */
+function withinCost(
+  spec: TestSpec,
+  subject: HuntSubject,
+  usual: FaultSpace,
+  focus: Focus,
+  random: Random,
+) {
+  const scale = scaleOf(spec.seed);
+  const isRacing = focus.pace === 'closed';
+  // Slower sequences let a node fall further behind, and let periodic tasks run.
+  const stretch = subject.time === undefined && random.below(2) === 0 ? Math.sqrt(scale) : 1;
+  const t = Math.ceil(usual.t * stretch * (isRacing ? 0.5 : 1));
+  const fixedMs = subject.time && Math.floor(subject.time * 1000);
+  const untilMs = fixedMs ?? Math.ceil((3 * t * scale ** 0.75) / stretch);
+  const endMs = fixedMs ?? untilMs + (isRacing ? 4 : 14) * t;
+  const schedule = nonEmpty(() => consecutive(random, { ...usual, t }, focus, untilMs, endMs));
+  // Some tests end with their last fault, so that the final reads come before any further write.
+  const time =
+    subject.time ?? Math.ceil(Math.max(untilMs, endOf(schedule) + pick(random, [1, t]))) / 1000;
+  // Races need concurrent requests.
+  const rate = subject.rate ?? affordableRate(isRacing ? scale + 0.5 : scale, spec.nodes, time);
+  return { schedule, time, rate };
+}
+
+/** `simulation`: the settings of a simulated test. Without them, the test is for a real cluster. */
 export function generateAdapterTest(
   subject: HuntSubject,
   space: HuntSpace,
   seed: number,
-  world = realCluster,
+  simulation?: Partial<TestRequest>,
 ): TestSpec {
   const random = (name: string): Random => independentStream(seed, `real-swarm/${name}`);
-  const kinds = subject.nemesis ?? toleratedKinds(subject, world.name);
+  const world = simulation ? 'sim' : 'real';
+  const kinds = subject.nemesis ?? toleratedKinds(subject, world);
   const sizes = clusterSizes(subject, space);
-  const focus = focusOf(seed, kinds, Math.max(...sizes));
+  const focus = focusOf(seed, kinds, Math.max(...sizes), simulation !== undefined);
   const nodes = fittingNodes(subject, generateNodes(sizes, focus, random('nodes')));
   const workload = drawWorkload(subject, random('workload'), focus.workload);
-  const load = { nodes, ...generateLoad(subject, nodes, focus, random('load'), world) };
-  const spec = buildTest(subject, seed, {
+  const load = simulation
+    ? {
+        rate: 1,
+        clients:
+          nodes *
+          Math.ceil(pick(random('load'), focus.pace === 'closed' ? [5, 9] : [3, 5]) / nodes),
+      }
+    : generateLoad(subject, nodes, focus, random('load'));
+  // Few simulated tests could cross a default threshold.
+  const hasDefaults = focus.hasDefaultOptions && !(simulation && focus.pace === 'closed');
+  const draft = buildTest(subject, seed, {
     name: `hunt-${subject.system}`,
-    systemOptions: variedOptions(subject, space, random('options'), focus.hasDefaultOptions),
+    systemOptions: variedOptions(subject, space, random('options'), hasDefaults),
     ...workload,
-    workloadOptions: withKeyLifetime(workload.workloadOptions, random('keys'), focus, load),
+    workloadOptions: withKeyLifetime(workload.workloadOptions, random('keys'), focus, {
+      nodes,
+      ...load,
+    }),
     oddValues: takesOddValues(subject) && random('values').below(4) === 0,
     // Refuses kinds that the system cannot have.
     nemesis: kinds,
     schedule: [],
+    nodes,
     ...load,
+    opTimeoutMs: systems.get(subject.system)?.defaults?.opTimeoutMs ?? 1000,
     time: testSeconds(space),
-    world: world.name,
-    ...world.request,
+    world,
+    ...simulation,
   });
-  const scheduling = random('schedule');
-  let schedule: TestSpec['schedule'] = [];
-  // A subset of features may leave no fault at all.
-  for (let attempt = 0; attempt < attemptsMax && schedule.length === 0; attempt += 1) {
-    schedule = consecutive(
-      scheduling,
-      adapterFaultSpace(spec, kinds),
-      focus,
-      Math.floor(spec.time * 1000),
-    );
-  }
+  const [faults, scheduling] = [adapterFaultSpace(draft, kinds, subject.time), random('schedule')];
+  const { schedule, ...size } = simulation
+    ? withinCost(draft, subject, faults, focus, scheduling)
+    : {
+        schedule: nonEmpty(() =>
+          consecutive(scheduling, faults, focus, Math.floor(draft.time * 1000)),
+        ),
+      };
+  const spec = withMagnitudes({ ...draft, ...size }, subject);
   // With `nemesis`, the workload would continue until every kind has taken effect.
-  return {
-    ...withMagnitudes(spec, subject),
-    nemesis: [],
-    schedule: withDamagedFiles(schedule, space, seed),
-  };
+  return { ...spec, nemesis: [], schedule: withDamagedFiles(schedule, space, seed) };
 }

@@ -29,6 +29,20 @@ const fileSchema = z.strictObject({ ...formatFields, kind: z.literal(kind), spec
 const hashOf = (value: unknown, length: number): string =>
   hash('sha256', JSON.stringify(value)).slice(0, length);
 
+/** Tests suit only the options that they were drawn for, so each set of options has a folder below `root`. Creates it, or throws BadInput. */
+export function corpusPathOf(root: string, subject: HuntSubject): string {
+  const path = join(
+    root,
+    `${subject.system}-${hashOf(askedOf(subject, fixedPartsOf(subject)), 8)}`,
+  );
+  try {
+    mkdirSync(path, { recursive: true });
+  } catch (error) {
+    throw new BadInput(`--corpus ${root}: cannot make a folder there: ${String(error)}`);
+  }
+  return path;
+}
+
 export class CorpusFolder {
   readonly #path: string;
   readonly #subject: HuntSubject;
@@ -36,19 +50,10 @@ export class CorpusFolder {
   /** The files that this hunt has read or written. It deletes no others. */
   readonly #files = new Map<TestSpec, string>();
 
-  /** Tests suit only the options that they were drawn for, so each set of options has a folder below `root`. Throws BadInput. */
   constructor(root: string, subject: HuntSubject, onTrouble: (message: string) => void) {
-    this.#path = join(
-      root,
-      `${subject.system}-${hashOf(askedOf(subject, fixedPartsOf(subject)), 8)}`,
-    );
+    this.#path = corpusPathOf(root, subject);
     this.#subject = subject;
     this.#onTrouble = onTrouble;
-    try {
-      mkdirSync(this.#path, { recursive: true });
-    } catch (error) {
-      throw new BadInput(`--corpus ${root}: cannot make a folder there: ${String(error)}`);
-    }
   }
 
   /** A file that cannot be used is reported and left in place. `systemFile`: where the adapter is on this machine. */

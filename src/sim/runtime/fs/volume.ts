@@ -5,8 +5,9 @@ import { whyNoCorruption } from '#nemesis/world/corruption';
 import { describeLoss, nothingDiscarded } from '#nemesis/world/discarded';
 import type { DiskDamage, DiskTrouble, Unsynced } from '#nemesis/world/world';
 import { independentStream } from '#packages/core/random/random';
+import type { CallOperation } from '#packages/faulty-folder/model/calls';
 import { CrashModel } from '#packages/faulty-folder/model/crash-model';
-import { type Call, fails } from '#packages/faulty-folder/model/errors';
+import { type Call, type DiskError, fails } from '#packages/faulty-folder/model/errors';
 import { describeOperation } from '#packages/faulty-folder/model/loss';
 import { type DiskProfile, defaultDiskProfile } from '#packages/faulty-folder/model/profile';
 import type { ProcessDisk } from '../../process.ts';
@@ -22,6 +23,9 @@ export interface Sync {
   /** Decides the outcome: the injected error, if any, and a function that applies the outcome to the disk. */
   end(): { readonly error: Error | undefined; readonly commit: () => void };
 }
+
+const dataName = 'the data directory';
+const operations = { creation: 'create', removal: 'remove', rename: 'rename' } as const;
 
 export class Volume implements ProcessDisk {
   readonly effects = { failed: 0, delayed: 0 };
@@ -41,7 +45,9 @@ export class Volume implements ProcessDisk {
   record: ((kind: 'disk' | 'discarded', text: string) => void) | undefined;
   /** Receives each path that is removed or renamed, relative to the data directory if it is inside. */
   onRemove: ((path: string) => void) | undefined;
-  /** Only while recording: the latest name of everything that the program has named. */
+  /** Called before each call that changes the disk. It may return the error of a fault that is about to be injected. */
+  onCall: ((operation: CallOperation, path: string) => DiskError | undefined) | undefined;
+  /** The latest name of everything that the program has named. */
   readonly #paths = new WeakMap<Inode, string>();
   #dataPath = '';
   readonly #key: number;
@@ -49,6 +55,8 @@ export class Volume implements ProcessDisk {
   readonly #numbers = new Map<Inode, number>();
   readonly #spent = new WeakSet<DiskTrouble>();
   #troubles: readonly DiskTrouble[] = [];
+  /** A call has failed for a fault that `setTroubles` has yet to receive. */
+  #hasFailedEarly = false;
 
   constructor(key: number, profile: DiskProfile = defaultDiskProfile) {
     this.#key = key;
@@ -97,7 +105,8 @@ export class Volume implements ProcessDisk {
     });
     const target = entries.at(-1);
     const kind = entries.length > 1 ? 'rename' : target?.inode ? 'creation' : 'removal';
-    if (kind === 'creation' && syscall !== 'link') this.#throwInjected('space', syscall);
+    const early = this.#announce(operations[kind], this.#relative(target?.path ?? ''));
+    if (kind === 'creation' && syscall !== 'link') this.#throwInjected('space', syscall, early);
     const paths = entries.map(({ path }) => this.#relative(path));
     this.record?.('disk', describeOperation(kind, paths));
     this.#beforeChange();
@@ -119,7 +128,7 @@ export class Volume implements ProcessDisk {
   }
 
   write(file: File, offset: number, bytes: Uint8Array): void {
-    this.#throwInjected('write', 'write');
+    this.#throwInjected('write', 'write', this.#announce('write', this.#nameOf(file)));
     this.writtenBytes += bytes.length;
     this.store(file, offset, bytes);
   }
@@ -137,13 +146,15 @@ export class Volume implements ProcessDisk {
   }
 
   truncate(file: File, size: number): void {
-    if (size > file.contents.size) this.#throwInjected('space', 'ftruncate');
+    const early = this.#announce('truncate', this.#nameOf(file));
+    if (size > file.contents.size) this.#throwInjected('space', 'ftruncate', early);
     this.record?.('disk', `truncation of ${this.#nameOf(file)}`);
     this.#beforeChange(file);
     this.#model.recordChange(file, file.contents.truncate(size));
   }
 
   beginSync(inode: Inode, call: SyncCall): Sync {
+    const early = this.#failEarly('sync', call, this.#announce('fsync', this.#nameOf(inode)));
     this.record?.('disk', `${call} of ${this.#nameOf(inode)}`);
     const sync = this.#model.beginSync(inode, inode instanceof File ? call : 'directory');
     const delays = this.#troubles.map((one) => (one.kind === 'slow' ? one.fsyncMs : 0));
@@ -154,7 +165,7 @@ export class Volume implements ProcessDisk {
       sync.succeed();
     };
     const end: Sync['end'] = () => {
-      const error = this.#inject('sync', call);
+      const error = early ?? this.#inject('sync', call);
       return { error, commit: error === undefined ? succeed : () => sync.fail() };
     };
     return { slowMs, end };
@@ -167,6 +178,7 @@ export class Volume implements ProcessDisk {
   }
 
   crash(unsynced: Unsynced): void {
+    this.#hasFailedEarly = false;
     if (unsynced === 'kept') return;
     this.powerLosses += 1;
     const random = independentStream(this.#key, `torn/${this.powerLosses}`);
@@ -184,6 +196,11 @@ export class Volume implements ProcessDisk {
 
   setTroubles(troubles: readonly DiskTrouble[]): void {
     this.#troubles = troubles;
+    const fault = this.#errors.at(-1);
+    if (!this.#hasFailedEarly || fault === undefined) return;
+    this.#hasFailedEarly = false;
+    if (fault.once) this.#spent.add(fault);
+    this.effects.failed += 1;
   }
 
   /** Why `damage` would find nothing to corrupt. */
@@ -201,7 +218,7 @@ export class Volume implements ProcessDisk {
 
   /** Call when a file or directory is opened, so that the event log can name it. */
   opened(path: string, inode: Inode): void {
-    if (this.record !== undefined) this.#paths.set(inode, this.#relative(path));
+    this.#paths.set(inode, this.#relative(path));
   }
 
   closed(inode: Inode): void {
@@ -216,7 +233,7 @@ export class Volume implements ProcessDisk {
 
   #relative(path: string): string {
     return `${path}/`.startsWith(this.#dataPath)
-      ? path.slice(this.#dataPath.length) || 'the data directory'
+      ? path.slice(this.#dataPath.length) || dataName
       : path;
   }
 
@@ -239,8 +256,18 @@ export class Volume implements ProcessDisk {
     return fileError(fault.code, syscall);
   }
 
-  #throwInjected(call: Call, syscall: string): void {
-    const error = this.#inject(call, syscall);
+  #announce(operation: CallOperation, name: string): DiskError | undefined {
+    return this.onCall?.(operation, name === dataName ? '' : name);
+  }
+
+  #failEarly(call: Call, syscall: string, fault: DiskError | undefined): Error | undefined {
+    if (fault === undefined || !fails(fault, call)) return undefined;
+    this.#hasFailedEarly = true;
+    return fileError(fault.code, syscall);
+  }
+
+  #throwInjected(call: Call, syscall: string, early?: DiskError): void {
+    const error = this.#failEarly(call, syscall, early) ?? this.#inject(call, syscall);
     if (error !== undefined) throw error;
   }
 }

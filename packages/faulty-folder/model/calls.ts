@@ -1,0 +1,35 @@
+/** Names for the calls that change a disk, such as `fsync wal/*.log`. They are the same in every run, and on real and simulated disks. */
+
+export const callOperations = ['create', 'write', 'truncate', 'fsync', 'rename', 'remove'] as const;
+export type CallOperation = (typeof callOperations)[number];
+
+/** Stands for the predecessor of a process's first call. */
+export const processStart = 'start';
+
+/** The moment between two consecutive calls of a node. */
+export interface CallGap {
+  readonly before: string;
+  /** In a pattern, any call if omitted. */
+  readonly after?: string | undefined;
+}
+
+const isGenerated = (word: string): boolean =>
+  /^[\da-f]{8,}$/i.test(word) ||
+  (/\d/.test(word) && (/^[\da-f]+$/i.test(word) || (/[a-z]/.test(word) && /.[A-Z]/.test(word))));
+
+/** Replaces numbers, hashes and the random parts of temporary names by `*`. */
+export const maskNames = (text: string): string =>
+  text
+    .replace(/tmp\w{6,}/g, 'tmp*')
+    .replace(/[\da-z]+/gi, (word) => (isGenerated(word) ? '*' : word.replace(/\d+/g, '*')))
+    .replace(/\*(?:[-_]?\*)+/g, '*');
+
+/** `path` is relative to the data directory; for a rename, it is the new one. */
+export const callName = (operation: CallOperation, path: string): string =>
+  `${operation} ${maskNames(path) || '.'}`;
+
+/** The pattern may contain literal file names. */
+export function gapMatcher(pattern: CallGap): (gap: CallGap) => boolean {
+  const [before, after] = [maskNames(pattern.before), pattern.after && maskNames(pattern.after)];
+  return (gap) => gap.before === before && (after === undefined || gap.after === after);
+}

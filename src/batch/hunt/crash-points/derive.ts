@@ -1,0 +1,98 @@
+/** Derives the test of a crash point from a test that reached it. In simulation, the two runs are identical up to the point. */
+
+import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { pick, type Random, shuffle } from '#packages/core/random/random';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { worldKindOf } from '../../../run/spec/worlds.ts';
+import { compose, place } from '../generate/compose.ts';
+import { crashAt } from '../generate/exposures.ts';
+import {
+  type Anchor,
+  afterwards,
+  between,
+  endOf,
+  powerLoss,
+  type Slot,
+} from '../generate/sequence.ts';
+import { chooseSequence, fits } from '../generate/sequences.ts';
+import type { FaultSpace } from '../generate/space.ts';
+import type { Aim, Route } from './catalog.ts';
+
+export interface Derivation {
+  readonly aim: Aim;
+  readonly route: Route;
+  /** Further crashes, which the test injects if it happens to reach their points. */
+  readonly others: readonly Aim[];
+  readonly space: FaultSpace;
+  /** The duration in seconds, if the user has set it. */
+  readonly time: number | undefined;
+}
+
+/** The trigger is armed this long after the previous occurrence of its event, ms. */
+const armingMs = 1e-5;
+
+const crashOf = (random: Random, { kind }: Aim): FaultSpec =>
+  kind === 'kill' ? { kind } : powerLoss(random);
+
+/** Only this one call fails. The node runs on with whatever it makes of that, and then has to recover from its disk. */
+function failedCall(random: Random, anchor: Anchor, space: FaultSpace): readonly Slot[] {
+  const [operation] = anchor.on?.before?.split(' ') ?? [];
+  const code = operation === 'create' ? 'ENOSPC' : pick(random, ['EIO', 'ENOSPC']);
+  const error = operation === 'fsync' ? { code: 'EIO', only: 'fsync' } : { code };
+  const fault = { kind: 'disk', mode: 'error', once: true, ...error };
+  const durationMs = between(random, space.t / 10, space.t);
+  const name = fits('victim-leads', space) && random.below(3) > 0 ? 'victim-leads' : 'read-first';
+  const restart = afterwards(anchor, durationMs + 1);
+  return [
+    { ...anchor, for: durationMs, fault, sequence: 'failed-call' },
+    ...place(name, random, space, unbounded, restart),
+  ];
+}
+
+const unbounded = { fromMs: 0, untilMs: Infinity, endMs: Infinity };
+
+function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly Slot[] {
+  const anchor = { at: route.sinceMs + armingMs, on: aim.point.on, target: triggerTarget };
+  if (aim.kind === 'disk') return failedCall(random, anchor, space);
+  const name = chooseSequence(random, 'exposure', space);
+  return place(name, random, space, { ...unbounded, fault: crashOf(random, aim) }, anchor);
+}
+
+/** Earlier entries keep their indices, on which their random choices depend. Their faults end soon after the point. */
+const prefixOf = ({ spec, ms }: Route, t: number): readonly ScheduleEntry[] =>
+  spec.schedule
+    .filter(({ at }) => at <= ms)
+    .map((entry) => ({ ...entry, for: Math.min(entry.for, Math.ceil(ms + t / 2 - entry.at)) }));
+
+export function deriveTest(random: Random, derivation: Derivation): TestSpec {
+  const { route, space, others, time } = derivation;
+  const { t } = space;
+  const slots = aimedSlots(random, derivation);
+  const last = slots.at(-1)?.sequence;
+  // The other replicas need time to reach the point.
+  const exposedMs =
+    route.ms + endOf(slots) - route.sinceMs + (last === 'every-replica' ? 3 * t : 0);
+  // A real cluster reaches the point at another time, and starts too slowly to be used for only one.
+  const isReal = worldKindOf(route.spec).hasHosts;
+  const endMs =
+    time === undefined
+      ? Math.ceil(Math.max(exposedMs, isReal ? route.spec.time * 1000 : 0))
+      : time * 1000;
+  const times = isReal
+    ? Array.from({ length: (endMs - exposedMs) / (3 * t) }, (_, i) => exposedMs + (3 * i + 1) * t)
+    : last === 'second-restart'
+      ? [route.ms + 1, route.ms + 1]
+      : [];
+  const further = shuffle(random, others.slice(0, 4 * times.length))
+    .slice(0, times.length)
+    .map((aim, i) => ({
+      ...crashAt(
+        { at: Math.ceil(times[i] ?? 0), on: aim.point.on, target: triggerTarget },
+        crashOf(random, aim),
+      ),
+      sequence: 'crash-point',
+    }));
+  const schedule = [...prefixOf(route, t), ...compose([...slots, ...further], space, { endMs })];
+  return { ...route.spec, time: endMs / 1000, schedule };
+}

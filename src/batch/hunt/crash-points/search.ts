@@ -1,0 +1,159 @@
+/**
+ * Crash point enumeration, after ALICE and PACE (OSDI 2014, 2016): every test reports the crash points that it reached, and half of the
+ * seeds inject a fault at one of them instead of generating a test of their own.
+ */
+
+import { serial } from '#nemesis/world/serial';
+import { independentStream, shuffle } from '#packages/core/random/random';
+import type { Verdict } from '../../../run/analyze/verdict.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { isHarmful, type Sighting } from '../../../run/triggers/observer.ts';
+import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
+import { declaredSpace, toleratedKinds } from '../generate/declared.ts';
+import { adapterFaultSpace } from '../generate/swarm.ts';
+import type { HuntSubject } from '../subject.ts';
+import { Catalog, cheapest } from './catalog.ts';
+import { deriveTest } from './derive.ts';
+import { PointStore } from './store.ts';
+
+/** What the search needs to know of a finished test. */
+export interface Observed {
+  readonly spec?: TestSpec | undefined;
+  readonly verdict: Verdict;
+  readonly sightings?: readonly Sighting[] | undefined;
+}
+
+interface Started {
+  readonly isDerived: boolean;
+  readonly result: Promise<Observed | undefined>;
+}
+
+/** Tests that only observe, unless points are stored. */
+const warmUp = 6;
+const saveEveryMs = 60_000;
+/** A test with more entries at crash points has too much of a history to extend. */
+const maxAimedEntries = 8;
+
+/** Multiples of the golden ratio spread evenly over every arithmetic progression of seeds, such as a shard or a focus. */
+const isAimed = (seed: number): boolean => ((seed % 2 ** 32) * 0.618_033_988_75) % 1 < 0.5;
+
+/** How many of the latest results a test does without. It does not depend on the number of workers, so neither does the test. */
+const lagAt = (tests: number): number => Math.min(128, 2 + Math.floor(tests / 8));
+
+export class CrashPointSearch {
+  readonly #subject: HuntSubject;
+  readonly #kinds: readonly string[];
+  readonly #catalog: Catalog;
+  /** Has every result as soon as it arrives, and so must not influence a test. */
+  readonly #reported: Catalog;
+  readonly #store: PointStore | undefined;
+  readonly #inOrder = serial();
+  /** Oldest first. */
+  readonly #unseen: Started[] = [];
+  #tests: number;
+  #savedMs = performance.now();
+
+  constructor(subject: HuntSubject, kinds: readonly string[], store?: PointStore) {
+    this.#subject = subject;
+    this.#kinds = kinds;
+    this.#store = store;
+    const stored = store?.load(kinds);
+    this.#catalog = new Catalog(kinds, stored);
+    this.#reported = new Catalog(kinds, stored);
+    this.#tests = this.#catalog.points.size > 0 ? warmUp : 0;
+  }
+
+  /** Runs the test of the next seed. `run` receives the test of a crash point, or undefined if the seed generates its own. */
+  async attempt<T extends Observed | undefined>(
+    seed: number,
+    run: (spec: TestSpec | undefined) => Promise<T>,
+  ): Promise<T> {
+    const started = await this.#inOrder('', async () => {
+      const isDue = this.#tests >= warmUp && isAimed(seed);
+      if (isDue) await this.#learnAllBut(lagAt(this.#tests));
+      const spec = isDue ? this.#derive(seed) : undefined;
+      const one = { isDerived: spec !== undefined, result: run(spec) };
+      this.#tests += 1;
+      this.#unseen.push(one);
+      return one;
+    });
+    const observed = await started.result;
+    for (const sighting of observed?.sightings ?? []) this.#reported.add(sighting, undefined);
+    return observed;
+  }
+
+  /** Stores the points. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#store === undefined) return;
+    await this.#learnAllBut(0);
+    this.#store.save([...this.#catalog.points.values()]);
+  }
+
+  /** Includes the earlier hunts of the corpus. */
+  coverage(): readonly CrashPointCoverage[] {
+    return [...this.#reported.points.values()]
+      .map((point) => {
+        const faults = [...this.#catalog.kindsAt(point)];
+        const covered = faults.filter((kind) => point.covered.includes(kind));
+        return { name: point.name, seen: point.seen, faults, covered };
+      })
+      .filter(({ faults }) => faults.length > 0);
+  }
+
+  #derive(seed: number): TestSpec | undefined {
+    const random = independentStream(seed, 'crash-point');
+    const aim = this.#catalog.take(random);
+    if (aim === undefined) return undefined;
+    const route = cheapest(shuffle(random, aim.point.routes).slice(0, 3));
+    const space = adapterFaultSpace(route.spec, this.#kinds, this.#subject.time);
+    const others = this.#catalog
+      .along(route.spec, random)
+      .filter(({ point }) => point !== aim.point);
+    return deriveTest(random, { aim, route, others, space, time: this.#subject.time });
+  }
+
+  async #learnAllBut(count: number): Promise<void> {
+    for (const { isDerived, result } of this.#unseen.splice(0, this.#unseen.length - count)) {
+      // The caller of `attempt` gets the error.
+      const observed = await result.catch(() => undefined);
+      if (observed !== undefined) this.#learn(observed, isDerived);
+    }
+    if (performance.now() < this.#savedMs + saveEveryMs) return;
+    this.#savedMs = performance.now();
+    this.#store?.save([...this.#catalog.points.values()]);
+  }
+
+  #learn({ spec, verdict, sightings = [] }: Observed, isDerived: boolean): void {
+    const schedule = spec?.schedule ?? [];
+    // A test that is derived from a failure would find it again.
+    const isUsable =
+      verdict.kind === 'passed' &&
+      schedule.filter(({ on }) => on?.before ?? on?.log).length <= maxAimedEntries;
+    for (const sighting of sightings) {
+      const isNeeded = !isDerived || !this.#catalog.points.get(sighting.name)?.routes.length;
+      const isRoute =
+        isUsable && isNeeded && !schedule.some((one) => isHarmful(one) && one.at <= sighting.ms);
+      this.#catalog.add(sighting, isRoute ? spec : undefined);
+    }
+  }
+}
+
+/** Undefined unless the system has an adapter, and the hunt may crash its nodes. Throws BadInput for an unusable corpus. */
+export function crashPointSearchOf(
+  subject: HuntSubject,
+  world: TestSpec['world'],
+  {
+    corpus,
+    onTrouble = () => undefined,
+  }: {
+    readonly corpus?: string | undefined;
+    readonly onTrouble?: ((message: string) => void) | undefined;
+  },
+): CrashPointSearch | undefined {
+  if (declaredSpace(subject) === undefined) return undefined;
+  const kinds = subject.nemesis ?? toleratedKinds(subject, world);
+  if (!kinds.includes('kill') && !kinds.includes('power-loss')) return undefined;
+  const store =
+    corpus === undefined ? undefined : new PointStore(corpus, subject, world, onTrouble);
+  return new CrashPointSearch(subject, kinds, store);
+}

@@ -1,0 +1,43 @@
+/**
+ * The cost of a simulated test of a program, computed from its spec so that it is the same on every machine. The unit is one operation on
+ * one node. Requests cost CPU time and idle time hardly does, so a test gets the time that its faults need and the requests that it can afford.
+ */
+
+import type { TestSpec } from '../../../run/spec/spec.ts';
+
+/** Heartbeats and status requests, per node. */
+const perSecond = 3;
+
+export const costOf = ({ nodes, time, rate }: TestSpec): number =>
+  nodes * time * (rate + perSecond);
+
+/** What a test of scale 1 may cost. */
+const baseCost = 180;
+
+/**
+ * Most bugs show in a small test, but some thresholds are crossed only in a large one. So each scale is about as much rarer than the
+ * previous one as it is larger, as in the restart strategy of Luby et al. (1993).
+ */
+const scales = [
+  { scale: 1, below: 0.7 },
+  { scale: 2.5, below: 0.92 },
+  { scale: 7, below: 0.98 },
+  { scale: 20, below: 0.997 },
+  { scale: 80, below: 1 },
+] as const;
+
+/** Multiples of an irrational number give any range of seeds its share of each scale. The default seeds begin with small ones. */
+export function scaleOf(seed: number): number {
+  const position = ((seed % 2 ** 32) * Math.SQRT2) % 1;
+  return scales.find(({ below }) => position < below)?.scale ?? 1;
+}
+
+/** Fewer would leave the faults nothing to lose, and more could overload a correct server. */
+const rates = { min: 3, max: 200 } as const;
+
+/** The operations per second at which a test has the cost of this scale. */
+export function affordableRate(scale: number, nodes: number, seconds: number): number {
+  // Clients cost the same however few nodes there are.
+  const rate = (baseCost * scale) / Math.max(2, nodes) / seconds - perSecond;
+  return Math.round(Math.min(rates.max, Math.max(rates.min, rate)));
+}

@@ -1,0 +1,83 @@
+/** The disk calls of simulated programs, and the triggers that fire just before one. */
+
+import { type TriggeredFault, triggerTarget, type WatchEvents } from '#nemesis/schedule/trigger';
+import {
+  type CallGap,
+  callName,
+  gapMatcher,
+  processStart,
+} from '#packages/faulty-folder/model/calls';
+import type { DiskError } from '#packages/faulty-folder/model/errors';
+import type { Machine } from '../../sim/runtime/kernel/machine.ts';
+import type { VirtualProcess } from '../../sim/runtime/kernel/process.ts';
+import { running } from '../../sim/runtime/kernel/running.ts';
+
+interface Breakpoint {
+  readonly matches: (node: string, gap: CallGap) => boolean;
+  readonly fire: (node: string, gap: CallGap) => void;
+  readonly error: DiskError | undefined;
+  /** A process that runs ahead of the timeline has reached it. */
+  isReached: boolean;
+}
+
+/** A call cannot wait for the fault. It is postponed by this much instead, so that a kill undoes it and all that follows. */
+const postponedNs = 1000;
+
+/** The error that an entry is about to inject into the node of its trigger. */
+function errorOf({ fault, target }: TriggeredFault): DiskError | undefined {
+  const isError = fault['kind'] === 'disk' && fault['mode'] === 'error';
+  return isError && target === triggerTarget ? { code: 'EIO', ...fault } : undefined;
+}
+
+export class DiskCalls {
+  /** Called when the timeline reaches a call. */
+  onCall: ((node: string, gap: CallGap) => void) | undefined;
+  readonly #breakpoints = new Set<Breakpoint>();
+
+  /** No fault starts after `untilNs`. */
+  attach(machine: Machine, untilNs: number): void {
+    let { starts } = machine;
+    let previous: string | undefined;
+    machine.volume.onCall = (operation, path) => {
+      const { process } = running;
+      if (process?.machine !== machine || process.nowNs() >= untilNs || path.startsWith('/dev/'))
+        return undefined;
+      const gap = {
+        before: callName(operation, path),
+        after: machine.starts === starts ? previous : processStart,
+      };
+      [previous, starts] = [gap.before, machine.starts];
+      if (this.onCall && gap.after)
+        process.effect({ commit: () => this.onCall?.(machine.name, gap) });
+      return this.#stopAt(gap, process);
+    };
+  }
+
+  readonly watch: WatchEvents = ({ before = '', after, delay, node: only }, listener, entry) => {
+    const matches = gapMatcher({ before, after });
+    const breakpoint: Breakpoint = {
+      matches: (node, gap) => node === (only ?? node) && matches(gap),
+      fire: (node, gap) => listener({ node, text: gap.before }),
+      error: entry && !delay ? errorOf(entry) : undefined,
+      isReached: false,
+    };
+    this.#breakpoints.add(breakpoint);
+    return () => this.#breakpoints.delete(breakpoint);
+  };
+
+  #stopAt(gap: CallGap, process: VirtualProcess): DiskError | undefined {
+    const { machine, simulation } = process;
+    const reached = [...this.#breakpoints].filter(
+      (one) => !one.isReached && one.matches(machine.name, gap),
+    );
+    for (const one of reached) {
+      one.isReached = true;
+      process.effect({
+        commit: () => simulation.harness.at(0, () => one.fire(machine.name, gap)),
+        undo: () => (one.isReached = false),
+      });
+    }
+    if (reached.length > 0) process.block(postponedNs);
+    return reached.find(({ error }) => error !== undefined)?.error;
+  }
+}

@@ -1,0 +1,136 @@
+/** Observes the crash points of a run, in either world: the gaps between a node's disk calls, and the templates of its log lines. */
+
+import { faults } from '#nemesis/index';
+import type { FaultRecord } from '#nemesis/schedule/player';
+import type { Trigger } from '#nemesis/schedule/trigger';
+import { independentStream } from '#packages/core/random/random';
+import type { CallGap } from '#packages/faulty-folder/model/calls';
+import { systems } from '../../systems/index.ts';
+import { known } from '../spec/known.ts';
+import type { TestSpec } from '../spec/spec.ts';
+import { templateOf } from './log-template.ts';
+
+/** A crash point that a run reached, with one of its occurrences. Times are in ms after the start of the workload. */
+export interface Sighting {
+  /** The event, and whether the node was recovering or catching up. */
+  readonly name: string;
+  readonly on: Trigger;
+  readonly count: number;
+  readonly node: string;
+  readonly ms: number;
+  /** The previous occurrence of the event on any node; 0 if there was none. */
+  readonly sinceMs: number;
+  /** The kinds of fault that were injected at this point. */
+  readonly faults: readonly string[];
+}
+
+type Occurrence = Pick<Sighting, 'node' | 'ms' | 'sinceMs'>;
+
+interface Event {
+  readonly on: Trigger;
+  readonly occurrences: Occurrence[];
+}
+
+/** Of each source, because names and lines may contain random text that no mask covers. */
+const maxEvents = 300;
+const maxOccurrences = 50_000;
+
+/** A node counts as recovering or catching up for this many election timeouts after a heal. */
+const settling = 1.5;
+
+/** Such a fault may cost the cluster all the nodes that it can spare, and what follows it is often a stack trace. */
+export const isHarmful = ({ fault }: FaultRecord['entry']): boolean =>
+  fault.kind === 'damage' || (fault.kind === 'disk' && fault['mode'] === 'error');
+
+export class PointObserver {
+  readonly #spec: TestSpec;
+  readonly #calls = new Map<string, Event>();
+  readonly #lines = new Map<string, Event>();
+
+  constructor(spec: TestSpec) {
+    this.#spec = spec;
+  }
+
+  call(node: string, gap: CallGap, ms: number): void {
+    this.#add(this.#calls, `between ${gap.after} and ${gap.before}`, () => gap, node, ms);
+  }
+
+  line(node: string, line: string, ms: number): void {
+    // An indented line continues the previous one.
+    const template = /^\S/.test(line) ? templateOf(line) : undefined;
+    if (template === undefined) return;
+    this.#add(this.#lines, `log ${template.text}`, () => ({ log: template.pattern() }), node, ms);
+  }
+
+  sightings(records: readonly FaultRecord[]): readonly Sighting[] {
+    const { system, systemOptions, seed } = this.#spec;
+    const t = known(systems, 'system', system).electionTimeoutMs(systemOptions);
+    const random = independentStream(seed + records.length, 'sightings');
+    const installed = records.filter(({ outcome }) => outcome.kind === 'installed');
+    const phaseOf = phasesIn(installed, settling * t);
+    const untilMs = Math.min(
+      ...installed.filter(({ entry }) => isHarmful(entry)).map(({ startNs }) => startNs / 1e6),
+    );
+    return [...this.#calls, ...this.#lines].flatMap(([event, { on, occurrences }]) => {
+      const hits = installed
+        .filter((record) => isAimedAt(record, on))
+        .map(({ entry, resolved, startNs }) => ({
+          kind: entry.fault.kind,
+          at: occurrences.findLast(
+            ({ node, ms }) => ms <= startNs / 1e6 && resolved.includes(node),
+          ),
+        }));
+      return [
+        ...Map.groupBy(
+          occurrences.filter(({ ms }) => ms <= untilMs),
+          phaseOf,
+        ),
+      ].map(([phase, all]) => ({
+        name: `${event}${phase}`,
+        on,
+        count: all.length,
+        ...(all[random.below(all.length)] as Occurrence),
+        faults: hits.filter(({ at }) => at && phaseOf(at) === phase).map(({ kind }) => kind),
+      }));
+    });
+  }
+
+  #add(
+    events: Map<string, Event>,
+    name: string,
+    on: () => Trigger,
+    node: string,
+    ms: number,
+  ): void {
+    if (ms >= this.#spec.time * 1000) return;
+    if (!events.has(name) && events.size < maxEvents)
+      events.set(name, { on: on(), occurrences: [] });
+    const occurrences = events.get(name)?.occurrences;
+    if (occurrences === undefined || occurrences.length >= maxOccurrences) return;
+    const sinceMs = occurrences.at(-1)?.ms ?? 0;
+    // A trigger cannot tell simultaneous occurrences apart.
+    if (ms > sinceMs) occurrences.push({ node, ms, sinceMs });
+  }
+}
+
+const isAimedAt = ({ entry: { on, fault } }: FaultRecord, event: Trigger): boolean =>
+  on !== undefined &&
+  !on.delay &&
+  (faults.get(fault.kind)?.stopsNodes === true || fault['mode'] === 'error') &&
+  (['before', 'after', 'log'] as const).every((field) => on[field] === event[field]);
+
+/** The same call runs other code, on other data, in a node that has just returned. */
+function phasesIn(records: readonly FaultRecord[], settlingMs: number) {
+  const spans = records.flatMap(
+    ({ entry: { fault }, resolved, hit = resolved, startNs, endNs }) => {
+      const span = { nodes: hit, untilMs: endNs / 1e6 + settlingMs };
+      if (['kill', 'power-loss'].includes(fault.kind))
+        return [{ ...span, fromMs: startNs / 1e6, phase: ', in recovery' }];
+      const wasAway = fault.kind === 'pause' || fault['shape'] === 'isolate';
+      return wasAway ? [{ ...span, fromMs: endNs / 1e6, phase: ', in catch-up' }] : [];
+    },
+  );
+  return ({ node, ms }: Occurrence): string =>
+    spans.find(({ nodes, fromMs, untilMs }) => ms > fromMs && ms < untilMs && nodes.includes(node))
+      ?.phase ?? '';
+}

@@ -1,0 +1,102 @@
+/** Faults between two disk calls, and the hunts that enumerate such points, on a store whose bugs need one exact point. */
+
+import assert from 'node:assert/strict';
+import { runReal } from '#src/batch/hunt/run-real';
+import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { buildSpec, loadSystemFile } from '#src/index';
+import { hunt, readRepro, replayRepro } from '#src/sim-api';
+import { temporaryFolder } from '../../safety/support/counting-cluster.ts';
+import { needsMounts } from '../../safety/support/disk-user.ts';
+
+const subjectWith = (bug) => ({
+  system: 'compacting',
+  systemOptions: { bug },
+  workload: 'register',
+});
+const at = (on, fault, more) => ({ at: 0, on, for: 10, fault, target: 'trigger', ...more });
+const window = { after: 'remove snapshot', before: 'rename snapshot' };
+const emptied = { before: 'fsync log', after: 'truncate log' };
+
+function testOf(bug, schedule, world = 'sim') {
+  const load = {
+    rate: 30,
+    time: world === 'sim' ? 2 : 8,
+    workloadOptions: { operationsPerKey: 3, readShare: 0 },
+  };
+  return buildSpec({ ...subjectWith(bug), ...load, nodes: 1, clients: 2, schedule, world }, 1);
+}
+
+const hitsIn = ({ sightings }) =>
+  sightings.filter(({ faults }) => faults.length > 0).map(({ name }) => name);
+
+describe('crash points', function () {
+  this.timeout(300_000);
+  before(() => loadSystemFile(`${import.meta.dirname}/fixtures/compacting.yaml`));
+
+  const first = at(emptied, { kind: 'kill' });
+  const inRecovery = [first, at(window, { kind: 'kill' })];
+  const recoveryPoint = 'between remove snapshot and rename snapshot, in recovery';
+
+  it('a kill falls exactly between two calls', async () => {
+    const verdictAt = async (before) =>
+      (await runSimulated(testOf('window', [at({ before }, { kind: 'kill' }, { at: 1000 })])))
+        .verdict.kind;
+    assert.equal(await verdictAt('remove snapshot'), 'passed');
+    assert.equal(await verdictAt('rename snapshot'), 'failed');
+    assert.equal(await verdictAt('fsync .'), 'passed');
+  });
+
+  it('a kill interrupts a recovery, and observing changes nothing', async () => {
+    const spec = testOf('recovery', inRecovery);
+    const outcome = await runSimulated(spec, { findsPoints: true });
+    assert.equal(outcome.verdict.by, 'checker');
+    assert.ok(hitsIn(outcome).includes(recoveryPoint));
+    assert.equal((await runSimulated(spec)).traceHash, outcome.traceHash);
+  });
+
+  it('one fsync fails, and a node that exits because of it is restarted', async () => {
+    const on = { before: 'fsync snapshot-15.tmp' };
+    const schedule = [
+      at(on, { kind: 'disk', only: 'fsync', once: true }, { for: 100 }),
+      at({ ...on, delay: 200 }, { kind: 'power-loss' }),
+    ];
+    const ignored = await runSimulated(testOf('fsync', schedule));
+    assert.equal(ignored.verdict.kind, 'failed');
+    assert.match(JSON.stringify(ignored.history), /"failed":1,/);
+    assert.equal((await runSimulated(testOf('none', schedule))).verdict.kind, 'passed');
+  });
+
+  it('a hunt finds the window, with a repro that names the point', async () => {
+    await using out = await temporaryFolder();
+    const limits = { runs: 100, workers: 1, shrinkBudgetMs: 0, out: out.path };
+    const { failures } = await hunt({ ...subjectWith('window'), nemesis: ['kill'], ...limits });
+    const repro = readRepro(failures[0].repro);
+    assert.ok(
+      repro.spec.schedule.some(({ on, sequence }) => on?.after === window.after && sequence),
+    );
+    assert.equal((await replayRepro(repro)).kind, 'same');
+  });
+
+  it('a hunt passes the fix', async () => {
+    await using out = await temporaryFolder();
+    const { valid, crashPoints } = await hunt({
+      ...subjectWith('none'),
+      runs: 28,
+      workers: 1,
+      out: out.path,
+    });
+    assert.equal(valid, true);
+    assert.ok(crashPoints.filter(({ covered }) => covered.length > 0).length >= 5);
+  });
+
+  describe('on real processes', () => {
+    it('a kill falls between two calls of a recovery', async function () {
+      needsMounts(this);
+      await using store = await temporaryFolder();
+      const options = { store: store.path, toxiproxy: 'embedded', findsPoints: true };
+      const outcome = await runReal(testOf('recovery', inRecovery, 'real'), options);
+      assert.ok(hitsIn(outcome).includes(recoveryPoint));
+      assert.equal(outcome.verdict.by, 'checker');
+    });
+  });
+});
