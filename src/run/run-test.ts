@@ -23,7 +23,7 @@ import type { SimulateOptions } from './execute/simulate.ts';
 import { createRunFolder, writeWhole } from './folder/folder.ts';
 import { dropLargeData } from './folder/node-data.ts';
 import { runFiles } from './folder/run-files.ts';
-import { nodesOf } from './spec/build-spec.ts';
+import { nodesOf, refuseUnknownGroups } from './spec/build-spec.ts';
 import { concealed, revealed } from './spec/credentials.ts';
 import { known, workloadsOf } from './spec/known.ts';
 import { withNetwork } from './spec/network-of.ts';
@@ -80,6 +80,7 @@ async function prepare(given: TestSpec, { hosts, network }: RunOptions): Promise
   const spec = hosts === undefined ? chosen : onHosts(chosen, hosts);
   known(workloadsOf(spec.system), 'workload', spec.workload);
   validateSchedule(spec.schedule, { nodes: nodesOf(spec) });
+  if (spec.regions) refuseUnknownGroups(spec, known(systems, 'system', spec.system));
   refuseUnsupportedHere(spec);
   // Throws for a missing credential.
   revealed(spec);

@@ -191,6 +191,7 @@ function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts, onSightings
     faultyLinks: mayTouchLinks(spec),
     network: spec.network,
     bypassProxies: bypassesProxies(spec),
+    regions: spec.regions,
     shapedLinks: mayShapeLinks(spec),
   };
 }
