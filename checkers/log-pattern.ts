@@ -39,6 +39,7 @@ export const troublePattern =
 
 /** Begins the line that the simulator adds to a Go server's log where a goroutine stalls. Its function names are not the server's output. */
 export const stallMarker = 'dissent: a goroutine stalls at';
+export const threadStallMarker = 'dissent: a thread stalls at';
 
 /**
  * The history events for a node exit that a fault caused. Their `error` is the line that the node logged. For an external program that
@@ -113,7 +114,9 @@ async function search(context: CheckContext, pattern: RegExp): Promise<LogPatter
   for (const [node, log] of logs) {
     try {
       const isExcused = (text: string, number: number): boolean =>
-        text.startsWith(stallMarker) || isExpected(node, text, number);
+        text.startsWith(stallMarker) ||
+        text.startsWith(threadStallMarker) ||
+        isExpected(node, text, number);
       const tested = { log, file: join('nodes', node, 'log'), pattern, isExcused };
       await searchFile(tested, deadline, found);
     } catch (error) {

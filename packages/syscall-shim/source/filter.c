@@ -22,7 +22,7 @@ static struct sock_filter rules[] = {
     ALLOW(rt_sigreturn), ALLOW(arch_prctl), ALLOW(setitimer),
     /* Processes. */
     ALLOW(clone), ALLOW(prctl), ALLOW(getpid), ALLOW(getppid), ALLOW(wait4), ALLOW(exit_group), ALLOW(restart_syscall),
-    ALLOW(getrusage), ALLOW(getcpu), ALLOW(sched_getaffinity), ALLOW(sched_setaffinity),
+    ALLOW(getcpu), ALLOW(sched_getaffinity), ALLOW(sched_setaffinity),
     RETURN(KILL_PROCESS),
 };
 

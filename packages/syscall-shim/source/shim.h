@@ -11,6 +11,7 @@
 #pragma GCC visibility push(hidden)
 
 #define PAGE 4096L
+#define RED_ZONE 128
 #define COUNT(array) ((long)(sizeof(array) / sizeof *(array)))
 #define MIN(a, b) ((a) < (b) ? (a) : (b))
 #define SIGNAL_BIT(signal) (1UL << ((signal) - 1))

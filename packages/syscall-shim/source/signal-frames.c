@@ -1,7 +1,6 @@
 /* Enters and leaves the program's signal handlers, with the stack frames that Linux would build. */
 #include "shim.h"
 
-#define RED_ZONE 128
 /* The flags that a handler may change in its context. */
 #define USER_FLAGS 0xcd5L
 

@@ -50,10 +50,14 @@ static u64 hash_bytes(u64 hash, const void *bytes, long size) {
   return hash;
 }
 
-static u64 hash_registers(const mcontext_t *machine) {
+/* The registers, and in the lower bits the top of the stack, where unoptimized code keeps its variables. */
+static u64 hash_state(const mcontext_t *machine) {
+  u64 stack[48] = {0};
+  LOAD(stack, machine->gregs[REG_RSP] - RED_ZONE);
   u64 hash = hash_bytes(0, machine->gregs, 8 * REG_EFL);
   hash = hash_word(hash, machine->gregs[REG_EFL] & ~RESUME_FLAG);
-  return hash_bytes(hash, machine->fpregs->_xmm, sizeof machine->fpregs->_xmm);
+  hash = hash_bytes(hash, machine->fpregs->_xmm, sizeof machine->fpregs->_xmm);
+  return hash << 24 | hash_bytes(0, stack, sizeof stack) >> 40;
 }
 
 /* A page that the loop writes to is resident. */
@@ -105,9 +109,11 @@ bool has_proved_spin(ucontext_t *context) {
     machine->gregs[REG_EFL] &= ~TRAP_FLAG;
     return false;
   }
-  u64 state = hash_registers(machine);
+  u64 state = hash_state(machine);
   if (search.phase == FINDING_CYCLE) find_cycle(state);
-  else if (state == search.lowest && search.phase == REACHING_LOWEST) {
+  else if (state < search.lowest || (state == search.lowest && search.phase == REACHING_LOWEST)) {
+    /* A lower state shows that the true cycle is longer than the one that was found. */
+    search.lowest = state;
     search.phase = COMPARING_MEMORY;
     search.memory = hash_memory(machine);
   } else if (state == search.lowest) {

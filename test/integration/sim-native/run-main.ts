@@ -1,6 +1,7 @@
 /** Runs each case of a JSON argument on a new simulated node, and prints the results as JSON. See `simulate` in `support.ts`. */
 
 import { environmentSchema } from '#src/sim/options';
+import { rescheduleTimers } from '#src/sim/runtime/globals/timers';
 import { installRuntime } from '#src/sim/runtime/install';
 import { startNative } from '#src/sim/runtime/native/start';
 
@@ -10,9 +11,24 @@ const run = installRuntime((error) => {
   host.exit(1);
 });
 
-function execute(simulation, machine, args, cwd, result) {
+/** One second into the run. */
+function inject({ jumpMs = 0, rate = 1, pauseMs }, program) {
+  setTimeout(() => {
+    program.machine.setClock(program.nowNs(), (clock, ns) => {
+      clock.jump(ns, jumpMs);
+      clock.setRate(ns, rate);
+    });
+    rescheduleTimers(program);
+    if (pauseMs === undefined) return;
+    program.pause();
+    setTimeout(() => program.resume(), pauseMs);
+  }, 1000);
+}
+
+function execute(simulation, machine, args, cwd, result, fault) {
   const program = simulation.spawn(machine);
   program.cwd = cwd;
+  if (fault) inject(fault, program);
   program.onOutput = (stream, text) => {
     result[stream] += text;
   };
@@ -30,6 +46,7 @@ for (const one of JSON.parse(host.argv[2])) {
     seed = 1,
     cwd = '/scratch',
     troubles = [],
+    fault,
     beside,
     afterPowerLoss,
     ...environment
@@ -42,7 +59,8 @@ for (const one of JSON.parse(host.argv[2])) {
     machine.volume.setTroubles(troubles);
     simulation.onNodeEvent = ({ text }) => result.diskEvents.push(text);
     if (beside) void execute(simulation, machine, beside, cwd, result);
-    result.code = await execute(simulation, machine, words, cwd, result);
+    result.code = await execute(simulation, machine, words, cwd, result, fault);
+    result.endMs = simulation.timeline.nowNs() / 1e6;
     if (afterPowerLoss) {
       machine.volume.crash('lost');
       await execute(simulation, machine, afterPowerLoss, cwd, result);

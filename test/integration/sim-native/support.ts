@@ -43,10 +43,10 @@ export async function runOnLinux([file, ...args]: readonly string[]) {
 }
 
 /**
- * A case has `words`, and optionally `seed`, `cwd`, disk `troubles`, further commands (`beside`, `afterPowerLoss`) and fields of the
- * environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `hash` and `hostFiles`, or a `refusal`.
+ * A case has `words`, and optionally `seed`, `cwd`, disk `troubles`, a `fault`, further commands (`beside`, `afterPowerLoss`) and fields of the
+ * environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `endMs`, `hash` and `hostFiles`, or a `refusal`.
  */
-export async function simulate(cases: readonly object[]) {
+export async function simulate(cases: readonly object[], env = {}) {
   const args = ['--no-warnings', join(import.meta.dirname, 'run-main.ts'), JSON.stringify(cases)];
-  return JSON.parse((await execa(process.execPath, args)).stdout);
+  return JSON.parse((await execa(process.execPath, args, { env })).stdout);
 }

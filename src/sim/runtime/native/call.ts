@@ -102,14 +102,4 @@ export type Handler<Caller = Call> = (
 
 export type CallTable<Caller = Call> = { readonly [Name in CallName]?: Handler<Caller> };
 
-/** Bits that say what a call on a descriptor would do now, so that the shim needs no round trip. */
-export const hint = {
-  /** `read` and `recvfrom` fail with EAGAIN. */
-  noInput: 1,
-  /** One `write`, `writev` or `send` of up to 64 KiB succeeds in full, and invalidates no other hint. */
-  takesOutput: 2,
-  /** It is an epoll instance without events. */
-  noEvents: 4,
-  /** With `takesOutput`: so does any number of them, up to 64 KiB in total. */
-  takesMoreOutput: 8,
-} as const;
+export { hint } from '#packages/syscall-shim/protocol';

@@ -1,12 +1,28 @@
 /** The requests of a shim that are not system calls. */
 
 import { command, event } from '#packages/syscall-shim/protocol';
+import { perProcess } from '../kernel/running.ts';
 import { busySeconds } from '../kernel/turns.ts';
 import { cpuid } from './cpu.ts';
 import { cannotSimulateThread, logCrash, logStallSite } from './diagnostics/reports.ts';
 import { exit } from './processes/lifecycle.ts';
 import { crashSignals, signalName, stopSignals } from './processes/signals.ts';
 import type { Thread } from './thread.ts';
+
+/** The shim needs tens of milliseconds to prove a spin, so a program that keeps spinning would take hours. */
+const spinsMax = 300;
+const spinsOf = perProcess(() => ({ count: 0 }));
+
+function countSpin(thread: Thread, isEndless: boolean): void {
+  const spins = spinsOf(thread.process);
+  spins.count += 1;
+  if (!isEndless && spins.count <= spinsMax) return;
+  const extent = isEndless ? 'for 10 virtual seconds' : `${spinsMax} times`;
+  throw cannotSimulateThread(
+    thread,
+    `is in a busy loop: it has spun on unchanged memory ${extent}`,
+  );
+}
 
 function takeDefaultAction(thread: Thread, signal: number, address: number): void {
   if (stopSignals.has(signal)) {
@@ -31,11 +47,7 @@ export function handleEvent(thread: Thread, kind: number, a: number, b: number):
     case event.stall:
       return logStallSite(thread, a);
     case event.spin:
-      if (a === 0) return;
-      throw cannotSimulateThread(
-        thread,
-        'is in a busy loop: a thread has spun on unchanged memory for 10 virtual seconds',
-      );
+      return countSpin(thread, a !== 0);
     case event.busyLoop:
       throw cannotSimulateThread(
         thread,

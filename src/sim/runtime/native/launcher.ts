@@ -10,9 +10,8 @@ import { shim } from '#packages/syscall-shim/built';
 import { command, firstChannel } from '#packages/syscall-shim/protocol';
 import { outside } from '../kernel/running.ts';
 import { Channel } from './shim/channel.ts';
-import { getWord } from './words.ts';
 
-const [WNOHANG, RUSAGE_CHILDREN, SEEK_DATA, SEEK_HOLE] = [1, -1, 3, 4];
+const [WNOHANG, SEEK_DATA, SEEK_HOLE] = [1, 3, 4];
 const OSXSAVE = 1 << 27;
 
 let started: Channel | undefined;
@@ -76,14 +75,6 @@ export function nativeProblem(): string | undefined {
 /** Collects ended processes. With `isLast` it waits for all, so every channel must be closed. */
 export function reap(isLast: boolean): void {
   while (launcher().realCall('wait4', [-1, 0, isLast ? 0 : WNOHANG]) > 0);
-}
-
-/** The CPU time of this worker's ended programs, which `process.cpuUsage` omits. */
-export function nativeCpuSeconds(): number {
-  if (started === undefined) return 0;
-  started.realCall('getrusage', [RUSAGE_CHILDREN, Buffer.alloc(144)]);
-  const { data } = started;
-  return getWord(data, 0) + getWord(data, 16) + (getWord(data, 8) + getWord(data, 24)) / 1e6;
 }
 
 /** The parts of a sparse file that are not holes. */

@@ -1,6 +1,6 @@
 /** Describes crashes, deadlocks, stalls and refusals, with the thread and its functions. */
 
-import { stallMarker } from '#checkers/log-pattern';
+import { threadStallMarker } from '#checkers/log-pattern';
 import { Undecided } from '#packages/core/errors';
 import { command } from '#packages/syscall-shim/protocol';
 import { useRealWorld } from '../../kernel/escapes.ts';
@@ -96,5 +96,5 @@ export function logStallSite(thread: Thread, site: number): void {
   const frames = framesOf(thread).map(
     ({ name = '?', place }) => `${name.replaceAll(' ', '_')} ${place}`,
   );
-  thread.process.write('stderr', `${stallMarker} ${frames.join(' ')}\n`);
+  thread.process.write('stderr', `${threadStallMarker} ${frames.join(' ')}\n`);
 }

@@ -1,6 +1,7 @@
 /** The synchronous channel to one shim. Commands are queued, and sent with the next one that has a response. */
 
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import host from 'node:process';
 import { getSystemErrorName } from 'node:util';
 import { HarnessFailure } from '#packages/core/errors';
 import { command, limit } from '#packages/syscall-shim/protocol';
@@ -55,6 +56,8 @@ export class Channel {
       this.#down = openSync(`/proc/${realPid}/fd/${down}`, 'w');
       this.#up = openSync(`/proc/${realPid}/fd/${up}`, 'r');
     } catch (error) {
+      // Otherwise it would wait for ever, and so would the launcher for it.
+      host.kill(realPid, 'SIGKILL');
       throw lost(error);
     }
     // While the shim has them too, it would not notice that ours are closed.

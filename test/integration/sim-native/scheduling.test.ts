@@ -1,0 +1,201 @@
+/** Threads, clocks and failures of a simulated native program, and the real processes behind it. */
+
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { execa } from 'execa';
+import { build, compilerHere } from '#packages/syscall-shim/build';
+import { shim } from '#packages/syscall-shim/built';
+import { stallSitesIn } from '#src/batch/hunt/repro/stall-sites';
+import { logsInMemory } from '#src/run/folder/node-logs';
+import { skip } from '#test/support/skip';
+import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
+
+const childrenOf = (pid) =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
+
+/** R, S, or Z once it has ended. */
+function stateOf(pid) {
+  try {
+    return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1][0];
+  } catch {
+    return 'Z';
+  }
+}
+
+describe('a simulated native program', function () {
+  this.timeout(300_000);
+  const scenarios = [];
+  let directory;
+  let file;
+  let results;
+
+  /** All cases share one process. `check` receives the results of its own. */
+  function scenario(title, cases, check) {
+    const from = scenarios.length;
+    scenarios.push(...cases.map((one) => (typeof one === 'string' ? { name: one } : one)));
+    it(title, function () {
+      return check.apply(this, results.slice(from, from + cases.length));
+    });
+  }
+
+  const hostFile = () => join(directory.path, 'host-file');
+
+  before(async function () {
+    needCompiler(this);
+    directory = sharedDirectory();
+    writeFileSync(hostFile(), 'intact');
+    file = await compile(
+      'fixtures/scheduling.c',
+      directory.path,
+      '-rdynamic',
+      '-fomit-frame-pointer',
+    );
+    const cases = scenarios.map(({ name, ...rest }) => ({
+      words: [file, name, hostFile()],
+      ...rest,
+    }));
+    results = await simulate(cases, { DISSENT_SIM_BUSY_SECONDS: '0.5' });
+  });
+
+  after(() => directory?.remove());
+
+  const yielding = (seed) => ({ name: 'interleave', seed, goroutines: { yields: 0.5 } });
+  scenario('interleaves its threads by the seed', [1, 1, 2].map(yielding), (one, again, other) => {
+    assert.equal(again.stdout, one.stdout);
+    assert.notEqual(other.stdout, one.stdout);
+    // Of 90.
+    assert.ok(new Set(one.stdout.split('\n')).size >= 30);
+  });
+
+  const entropy = [1, 1, 2].map((seed) => ({ name: 'entropy', seed }));
+  scenario('gets randomness from the seed, and fixed addresses', entropy, (one, again, other) => {
+    assert.equal(again.stdout, one.stdout);
+    const [ours, theirs] = [one, other].map(({ stdout }) => stdout.trim().split(/\s/));
+    assert.deepEqual(
+      ours.map((word, i) => word === theirs[i]),
+      [false, false, false, false, true, true, true],
+    );
+  });
+
+  scenario('does not see RDRAND', ['has_rdrand'], function ({ stdout }) {
+    if (!/\bcpuid_fault\b/.test(readFileSync('/proc/cpuinfo', 'utf8'))) this.skip();
+    assert.equal(stdout, '0');
+  });
+
+  const stalling = Array.from({ length: 256 }, (_, i) => ({
+    name: 'race',
+    goroutines: {
+      stalls: 1,
+      stallMs: { min: 20, mean: 20 },
+      sites: { from: i / 256, to: (i + 1) / 256 },
+    },
+  }));
+  scenario('loses an update by stalls at one site, which is named', stalling, async (...runs) => {
+    const failed = runs.filter(({ stdout }) => stdout !== '2');
+    assert.deepEqual(
+      failed.map(({ stdout }) => stdout),
+      ['1'],
+    );
+    const sites = await stallSitesIn(logsInMemory(new Map([['n1', failed[0].stderr]])).values());
+    assert.match(sites.join(), /read_then_write \(scheduling\+0x\w+\) ← increment_after/);
+  });
+
+  scenario(
+    'leaves a spin on memory at the same point in every run',
+    Array(4).fill('spin'),
+    (...runs) => {
+      assert.match(runs[0].stdout, /^\d \d+$/);
+      assert.equal(new Set(runs.map(({ stdout }) => stdout)).size, 1);
+    },
+  );
+
+  scenario(
+    'is inconclusive in an endless loop',
+    ['spin_for_ever', 'count_for_ever'],
+    (spins, counts) => {
+      assert.match(
+        spins.refusal,
+        /^Undecided: n1 is in a busy loop.*\n.*"scheduling".*\n +at spin_for_ever/,
+      );
+      assert.match(counts.refusal, /^Undecided: .* 0.5 s of CPU time\n.*\n +at count_for_ever/);
+    },
+  );
+
+  scenario('skips time while it polls the clock', ['poll_clock'], ({ stdout, endMs }) => {
+    assert.ok(Number(stdout) < 500_000, stdout);
+    assert.ok(endMs >= 30_000 && endMs < 30_100, String(endMs));
+  });
+
+  scenario('has a crash reported with its thread and function', ['crash'], ({ code, stderr }) => {
+    assert.equal(code, 139);
+    assert.match(stderr, /SIGSEGV in thread "applier" at dereference .*\n +fault address 0x10\n/);
+  });
+
+  scenario('has a deadlock reported with its threads and functions', ['deadlock'], ({ stderr }) => {
+    assert.match(stderr, /deadlock: .*"scheduling" at deadlock .*"backwards" at lock_backwards/);
+  });
+
+  const unknown = ['unknown_call', 'unknown_flag', 'legacy_call', 'probe'];
+  scenario(
+    'is inconclusive after an unknown call, except a probe',
+    unknown,
+    (call, flag, legacy, probe) => {
+      assert.match(call.refusal, /^Undecided: n1 uses the system call msgget,.*at unknown_call/s);
+      assert.match(flag.refusal, /^Undecided: n1 uses the system call mmap with the flags 0x100,/);
+      // A kernel without 32-bit calls raises a fault instead.
+      assert.match(legacy.refusal ?? legacy.stderr, /32-bit system call 20|SIGSEGV/);
+      assert.equal(probe.stdout, '1');
+    },
+  );
+
+  const faults = [
+    ['an absolute deadline follows a jump ahead', 'sleep_until', { jumpMs: 6000 }, [4, 4]],
+    ['an absolute deadline follows a jump back', 'sleep_until', { jumpMs: -6000 }, [16, 16]],
+    ['a relative one ignores a jump', 'sleep_for', { jumpMs: 6000 }, [10, 10]],
+    ['a fast clock shortens the sleep', 'sleep_for', { rate: 3 }, [10, 4]],
+    ['a pause prolongs it', 'sleep_for', { pauseMs: 20_000 }, [21, 21]],
+  ];
+  for (const [title, name, fault, seconds] of faults) {
+    scenario(`sleeps under faults: ${title}`, [{ name, fault }], ({ stdout, endMs }) => {
+      assert.deepEqual([Number(stdout), Math.round(endMs / 1000)], seconds);
+    });
+  }
+
+  scenario(
+    'cannot make a mapping of a host file writable',
+    ['write_through_mapping'],
+    ({ stdout }) => {
+      assert.equal(stdout, 'EACCES');
+      assert.equal(readFileSync(hostFile(), 'utf8'), 'intact');
+    },
+  );
+
+  it('leaves no process behind when its worker is killed, even while it computes', async () => {
+    const cases = JSON.stringify([{ words: [file, 'fork_and_compute'] }]);
+    const trace = join(directory.path, 'trace');
+    const env = { DISSENT_SIM_BUSY_SECONDS: '60', DISSENT_SIM_STRACE: trace };
+    const worker = execa(process.execPath, [join(import.meta.dirname, 'run-main.ts'), cases], {
+      env,
+      reject: false,
+    });
+    const hasChildRun = () =>
+      existsSync(trace) && /clone.*set_robust_list/s.test(readFileSync(trace, 'utf8'));
+    while (stateOf(worker.pid) !== 'Z' && !hasChildRun()) await delay(50);
+    await delay(100);
+    const launcher = childrenOf(worker.pid).find((pid) => childrenOf(pid).length === 2);
+    const pids = [launcher, ...childrenOf(launcher)];
+    worker.kill('SIGKILL');
+    await worker;
+    const alive = () => pids.filter((pid) => stateOf(pid) !== 'Z');
+    for (let waits = 0; waits < 400 && alive().length > 0; waits += 1) await delay(50);
+    assert.deepEqual(alive(), []);
+  });
+
+  it('runs under a shim that matches a fresh build of its source', function () {
+    const code = build();
+    if (compilerHere() !== shim.compiler) skip(this, `built by ${shim.compiler}`);
+    assert.ok(code.equals(shim.code), 'run node packages/syscall-shim/build.ts');
+  });
+});
