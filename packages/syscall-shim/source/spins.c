@@ -13,12 +13,14 @@
 #define TICK_MS 10
 /* Stepping starts after 1, 2, 4 ... ticks. This many steps per tick slow a long computation by a few percent. */
 #define STEPS_PER_TICK 128
-#define FIRST_STALL_NS 100000L
-#define STALL_DOUBLINGS 13
+#define FIRST_STALL_NS 400000L
+#define STALL_DOUBLINGS 11
 /* About ten seconds of virtual time. */
-#define SPINS_MAX 24
+#define SPINS_MAX 22
 
 static long ticks, ticks_max;
+/* Of the latest proof. The same loop is likely to come again. */
+static long proof_steps;
 
 static struct {
   enum { FINDING_CYCLE, REACHING_LOWEST, COMPARING_MEMORY } phase;
@@ -39,7 +41,7 @@ bool has_exceeded_cpu_limit(ucontext_t *context) {
   long whole_ticks = ticks++;
   if (whole_ticks > 0 && (whole_ticks & (whole_ticks - 1)) == 0 && search.steps_max == 0) {
     memset(&search, 0, sizeof search);
-    search.steps_max = STEPS_PER_TICK * whole_ticks;
+    search.steps_max = STEPS_PER_TICK * whole_ticks + proof_steps;
     context->uc_mcontext.gregs[REG_EFL] |= TRAP_FLAG;
   }
   return whole_ticks > ticks_max;
@@ -123,9 +125,11 @@ bool has_proved_spin(ucontext_t *context) {
   return false;
 }
 
-/* Each proof costs CPU time, so the stalls grow. */
+/* Each proof costs CPU time, so the stalls grow, and outlast those of the threads that it may be waiting for. */
 void stall_spinning_thread(void) {
-  long spins = current->spins++;
-  block(STALLED, SHARED->now + (FIRST_STALL_NS << MIN(spins, STALL_DOUBLINGS)), 0);
+  long spins = current->spins++, from = SHARED->now;
+  EACH_THREAD(t) if (t->state == STALLED && t->spins == 0 && t->deadline > from) from = t->deadline;
+  proof_steps = search.steps;
+  block(STALLED, from + (FIRST_STALL_NS << MIN(spins, STALL_DOUBLINGS)), 0);
   report(EVENT_SPIN, spins >= SPINS_MAX, 0);
 }

@@ -27,9 +27,9 @@ function stateOf(pid) {
 describe('a simulated native program', function () {
   this.timeout(300_000);
   const scenarios = [];
-  let directory;
-  let file;
-  let results;
+  let directory: ReturnType<typeof sharedDirectory>;
+  let file: string;
+  let results = [];
 
   /** All cases share one process. `check` receives the results of its own. */
   function scenario(title, cases, check) {
