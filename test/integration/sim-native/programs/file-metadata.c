@@ -59,10 +59,11 @@ static void permissions(int fd) {
 }
 
 static void times(int fd) {
-  SHOW(utimensat(AT_FDCWD, "f", (struct timespec[]){{1, 0}, {2, 5000000}}, 0));
+  SHOW(utimensat(AT_FDCWD, "f", (struct timespec[]){{1, 0}, {1700000000, 123456789}}, 0));
   SHOW(futimens(fd, (struct timespec[]){{1, 0}, {0, UTIME_OMIT}}));
   SHOW(futimens(fd, (struct timespec[]){{1, 0}, {0, -5}}));
   SHOW(status_of(fd).st_mtim.tv_nsec);
+  SHOW(status_of(fd).st_atime);
   SHOW(RAW(utimes, "f", (long[]){1, 0, 3, 0}) ?: status_of(fd).st_mtime);
   SHOW(RAW(utime, "f", (long[]){1, 4}) ?: status_of(fd).st_mtime);
   SHOW(write(fd, "x", 1) && status_of(fd).st_mtime > 4);

@@ -17,6 +17,9 @@ int main(int count, char **words) {
   SHOW(strcmp(realpath("/proc/self/cwd", 0), getcwd(0, 0)));
   SHOW(read(open("/proc/self/cmdline", O_RDONLY), buffer, 999) && !strcmp(buffer, words[0]));
   SHOW(read(open("/proc/self/stat", O_RDONLY), buffer, 999) && atoi(buffer) == getpid());
+  sprintf(buffer, "/proc/%d/comm", getpid());
+  IN_CHILD(SHOW_READ(read(open(buffer, O_RDONLY), buffer, 99)));
+  reap();
   SHOW(open("/proc/meminfo", O_WRONLY));
   dup2(file_with("f", "text"), 40);
   SHOW(strcmp(realpath("/proc/self/fd/40", 0), realpath("f", 0)));

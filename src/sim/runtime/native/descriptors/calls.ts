@@ -2,6 +2,7 @@
 
 import type { CallTable } from '../call.ts';
 import { attributeCalls } from '../files/attribute-calls.ts';
+import { inotifyCalls } from '../files/inotify.ts';
 import { lockCalls } from '../files/lock-calls.ts';
 import { mappingCalls } from '../files/mapping-calls.ts';
 import { nameCalls } from '../files/name-calls.ts';
@@ -24,6 +25,7 @@ import { transferCalls } from './transfer-calls.ts';
 
 export const ioCalls: CallTable = {
   ...attributeCalls,
+  ...inotifyCalls,
   ...lockCalls,
   ...mappingCalls,
   ...nameCalls,

@@ -1,11 +1,14 @@
-/** Permissions, owners, times and extended attributes. A file has one time, that of its modification. */
+/** Permissions, owners, times and extended attributes. */
 
 import type { Inode } from '../../fs/inodes.ts';
 import type { Call, CallTable, Handler } from '../call.ts';
 import { S } from '../descriptors/flags.ts';
-import { errno, unsupported } from '../errors.ts';
+import { errno, fail, unsupported } from '../errors.ts';
 import { platform } from '../platform.ts';
+import { words } from '../words.ts';
+import { IN, reportUse } from './inotify.ts';
 import { byDescriptor, byLink, byPath, inodeAt } from './paths.ts';
+import { setTimes, timeOfMs, timesOf } from './times.ts';
 
 const UTIME = { NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2 };
 
@@ -13,6 +16,7 @@ type Lookup = typeof byPath;
 
 function chmod(inode: Inode, mode: number): number {
   inode.mode = (inode.mode & S.IFMT) | (mode & 0o7777);
+  reportUse(inode, IN.ATTRIB);
   return 0;
 }
 
@@ -20,18 +24,20 @@ function chmod(inode: Inode, mode: number): number {
 const chown = (_inode: Inode, ...ids: readonly number[]): number =>
   ids.every((id) => (id | 0) === -1 || (id | 0) === platform.id) ? 0 : errno.EPERM;
 
-function setTime(call: Call, inode: Inode, seconds: number, ns: number): number {
-  if (ns === UTIME.NOW) call.io.disk.touch(inode);
-  else if (ns >= 0 && ns < 1e9) inode.modifiedMs = seconds * 1000 + ns / 1e6;
-  else if (ns !== UTIME.OMIT) return errno.EINVAL;
+/** `at` points to the times of access and modification: each is seconds and, unless `unitNs` is 0, a fraction. */
+function changeTimes(call: Call, inode: Inode, at: number, unitNs: number): number {
+  const timeAt = (index: number, old: Buffer): Buffer => {
+    const start = at + index * (unitNs === 0 ? 8 : 16);
+    const ns = at === 0 ? UTIME.NOW : unitNs && unitNs * call.memory.int64(start + 8);
+    if (ns === UTIME.OMIT) return old;
+    if (ns === UTIME.NOW) return timeOfMs(call.process.wallMs());
+    return ns >= 0 && ns < 1e9 ? words(call.memory.int64(start), ns) : fail('EINVAL');
+  };
+  const { accessed, modified } = timesOf(inode);
+  setTimes(inode, { accessed: timeAt(0, accessed), modified: timeAt(1, modified) });
+  reportUse(inode, IN.ATTRIB);
   return 0;
 }
-
-/** `at` points to the times of access and modification. */
-const setTimes = (call: Call, inode: Inode, at: number, unitNs: number): number =>
-  at === 0
-    ? setTime(call, inode, 0, UTIME.NOW)
-    : setTime(call, inode, call.memory.int64(at + 16), call.memory.int64(at + 24) * unitNs);
 
 /** No file has extended attributes. */
 const readAttributes =
@@ -65,11 +71,15 @@ export const attributeCalls: CallTable = {
   fchown: (call, fd, user, group) => chown(byDescriptor(call, fd), user, group),
   fchownat: (call, base, at, user, group, flags) =>
     chown(inodeAt(call, base, at, flags), user, group),
-  utime: (call, at, times) =>
-    setTime(call, byPath(call, at), times && call.memory.int64(times + 8), times ? 0 : UTIME.NOW),
-  utimes: (call, at, times) => setTimes(call, byPath(call, at), times, 1000),
+  utime: (call, at, times) => changeTimes(call, byPath(call, at), times, 0),
+  utimes: (call, at, times) => changeTimes(call, byPath(call, at), times, 1000),
   utimensat: (call, base, at, times, flags) =>
-    setTimes(call, at === 0 ? byDescriptor(call, base) : inodeAt(call, base, at, flags), times, 1),
+    changeTimes(
+      call,
+      at === 0 ? byDescriptor(call, base) : inodeAt(call, base, at, flags),
+      times,
+      1,
+    ),
   getxattr: readAttributes(byPath, errno.ENODATA),
   lgetxattr: readAttributes(byLink, errno.ENODATA),
   fgetxattr: readAttributes(byDescriptor, errno.ENODATA),

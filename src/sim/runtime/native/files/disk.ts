@@ -5,6 +5,7 @@ import type { File, Inode } from '../../fs/inodes.ts';
 import type { SyncCall, Volume } from '../../fs/volume.ts';
 import type { VirtualProcess } from '../../kernel/process.ts';
 import { fail } from '../errors.ts';
+import { IN, reportEntry, reportUse } from './inotify.ts';
 import { mirrors } from './mirror.ts';
 import {
   isDirectory,
@@ -22,6 +23,7 @@ export class Disk {
   readonly process: VirtualProcess;
   readonly volume: Volume;
   readonly #files: Descriptors;
+  #renames = 0;
 
   constructor(process: VirtualProcess) {
     this.process = process;
@@ -60,13 +62,18 @@ export class Disk {
       this.volume.bind(syscall, ...changes.map(([at, inode]) => [pathOf(at), inode] as const));
       if (syscall === 'rename') this.#files.report('rename');
     }
-    for (const [{ parent }] of changes) this.touch(parent);
+    const cookie = syscall === 'rename' ? ++this.#renames : 0;
+    for (const [location, inode] of changes) {
+      this.touch(location.parent);
+      reportEntry(location, inode, cookie);
+    }
   }
 
   write(file: File, offset: number, bytes: Buffer): void {
     if (offset + bytes.length > fileBytesMax) fail('EFBIG');
     if (file.isVolatile) file.contents.write(offset, bytes);
     else this.#files.writeAt(file, offset, bytes);
+    reportUse(file, IN.MODIFY);
   }
 
   truncate(file: File, size: number): void {
@@ -74,6 +81,7 @@ export class Disk {
     if (size === file.size) this.touch(file);
     else if (file.isVolatile) file.contents.truncate(size);
     else this.volume.truncate(file, size);
+    reportUse(file, IN.MODIFY);
   }
 
   beginSync(inode: Inode, kind: SyncCall): TimedSync {

@@ -8,7 +8,7 @@ import { O, S } from '../descriptors/flags.ts';
 import { openFifo } from '../descriptors/pipe.ts';
 import { textOutputs } from '../descriptors/standard-streams.ts';
 import { install } from '../descriptors/table.ts';
-import { errno, fail, requireKnownFlags } from '../errors.ts';
+import { errno, fail, requireKnownFlags, unsupported } from '../errors.ts';
 import { AssertionOutput, OpenDevice } from './devices.ts';
 import { OpenDirectory } from './open-directory.ts';
 import { OpenFile } from './open-file.ts';
@@ -43,7 +43,6 @@ function snapshotOf(call: Call, file: GeneratedFile): File {
 
 function openRegular(call: Call, file: File, flags: number): number {
   const { disk } = call.io;
-  if (flags & O.TRUNC) disk.truncate(file, 0);
   const opened = file instanceof GeneratedFile ? snapshotOf(call, file) : file;
   return install(call, new OpenFile(opened, statusFlags(flags), disk), flags);
 }
@@ -57,6 +56,7 @@ function openExisting(call: Call, inode: Inode, flags: number): number | undefin
   call.io.disk.volume.opened(pathOf(inode), inode);
   switch (type) {
     case S.IFREG:
+      if (flags & O.TRUNC) call.io.disk.truncate(inode as File, 0);
       return openRegular(call, inode as File, flags);
     case S.IFDIR:
       return install(call, new OpenDirectory(inode, statusFlags(flags)), flags);
@@ -88,6 +88,7 @@ function openat(
   requireKnownFlags(flags, knownFlags);
   const path = pathAt(call, at);
   if (path === assertionsPath) return install(call, new AssertionOutput(statusFlags(flags)), flags);
+  if (path === '/dev/ptmx') unsupported('a pseudoterminal');
   const creates = flags & O.CREAT && !(flags & O.PATH);
   const isExclusive = creates && flags & O.EXCL;
   const follows = !(isExclusive || flags & O.NOFOLLOW) || path.endsWith('/');

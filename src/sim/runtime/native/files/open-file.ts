@@ -6,6 +6,7 @@ import { Description } from '../descriptors/description.ts';
 import { O } from '../descriptors/flags.ts';
 import { fail } from '../errors.ts';
 import type { Disk } from './disk.ts';
+import { IN, reportUse } from './inotify.ts';
 import { mirrors } from './mirror.ts';
 
 export const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
@@ -23,12 +24,14 @@ export class OpenFile extends Description {
     this.#disk = disk;
     this.#hostFd = file.realPath === undefined ? undefined : openSync(file.realPath, 'r');
     disk.recordInput(file);
+    reportUse(file, IN.OPEN);
   }
 
   readAt(offset: number, wanted: number): Buffer {
     const file = this.inode;
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(wanted, file.size - offset)));
     if (bytes.length === 0) return bytes;
+    reportUse(file, IN.ACCESS);
     if (this.#hostFd !== undefined && file.realPath !== undefined) {
       return bytes.subarray(0, readSync(this.#hostFd, bytes, 0, bytes.length, offset));
     }
@@ -76,5 +79,6 @@ export class OpenFile extends Description {
   protected override close(): void {
     if (this.#hostFd !== undefined) closeSync(this.#hostFd);
     this.#disk.volume.closed(this.inode);
+    reportUse(this.inode, this.allows('write') ? IN.CLOSE_WRITE : IN.CLOSE_NOWRITE);
   }
 }

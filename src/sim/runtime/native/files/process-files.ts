@@ -1,9 +1,10 @@
-/** /proc/self. Other processes are not listed, and resource usage is constant. */
+/** The directories of processes in /proc. Resource usage is constant. */
 
 import { basename } from 'node:path';
 import type { Inode } from '../../fs/inodes.ts';
 import type { Call } from '../call.ts';
 import { mainStack, pageBytes, platform } from '../platform.ts';
+import { processTableOf } from '../processes/table.ts';
 import { isRemoved, pathOf } from './paths.ts';
 import {
   CallerDirectory,
@@ -13,20 +14,23 @@ import {
   type Viewer,
 } from './special-inodes.ts';
 
+/** The process that a directory describes. */
+type Subject = Pick<Call, 'io' | 'task'>;
+
 const residentPages = 16_384;
 const statFields = 52;
 
 export const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`;
 
-const nameOf = ({ io }: Call): string => basename(io.program).slice(0, 15);
+const nameOf = ({ io }: Subject): string => basename(io.program).slice(0, 15);
 
-function stat(call: Call): string {
-  const { pid, parentPid, threadIds } = call.task;
+function stat(subject: Subject): string {
+  const { pid, parentPid, threadIds } = subject.task;
   // By their numbers in proc_pid_stat(5).
   const fields: Record<number, number | string> = {
     1: pid,
-    2: `(${nameOf(call)})`,
-    3: 'R',
+    2: `(${nameOf(subject)})`,
+    3: threadIds.length > 0 ? 'R' : 'Z',
     4: parentPid,
     18: 20,
     20: threadIds.length,
@@ -37,10 +41,10 @@ function stat(call: Call): string {
   return lines(Array.from({ length: statFields }, (_, i) => fields[i + 1] ?? 0).join(' '));
 }
 
-function status(call: Call): string {
-  const { pid, parentPid, threadIds } = call.task;
+function status(subject: Subject): string {
+  const { pid, parentPid, threadIds } = subject.task;
   return lines(
-    `Name:\t${nameOf(call)}`,
+    `Name:\t${nameOf(subject)}`,
     'State:\tR (running)',
     `Tgid:\t${pid}`,
     `Pid:\t${pid}`,
@@ -54,7 +58,7 @@ function status(call: Call): string {
 }
 
 /** Protections are not tracked. */
-function maps({ task }: Call): string {
+function maps({ task }: Subject): string {
   const hex = (value: number): string => value.toString(16).padStart(8, '0');
   return lines(
     ...task.regions.map(({ start, end, isShared, offset, file }) => {
@@ -65,7 +69,7 @@ function maps({ task }: Call): string {
   );
 }
 
-function limits({ task }: Call): string {
+function limits({ task }: Subject): string {
   const row = (...cells: readonly (string | number)[]): string =>
     cells.map((cell, i) => `${cell}`.padEnd(i === 0 ? 26 : 21)).join('');
   return lines(
@@ -89,34 +93,40 @@ function descriptors(viewer: Viewer): Tree {
   );
 }
 
-const threads = ({ task }: Viewer): Tree =>
-  Object.fromEntries((task?.threadIds ?? []).map((tid) => [tid, new CallerDirectory(ownFiles)]));
-
-const ownFiles = (viewer: Viewer): Tree => ({
+/** All that `execve` needs to resolve a path. */
+const links = (viewer: Viewer): Tree => ({
   exe: symbolicLink(viewer.io.program),
   cwd: linkTo(viewer, viewer.io.cwd),
   root: symbolicLink('/'),
+  fd: new CallerDirectory(() => descriptors(viewer)),
+});
+
+const directoryOf = (subject: Subject): Inode => new CallerDirectory(() => filesOf(subject));
+
+const filesOf = (subject: Subject): Tree => ({
+  ...links(subject),
   net: symbolicLink('/proc/net'),
-  fd: new CallerDirectory(descriptors),
-  task: new CallerDirectory(threads),
-  cmdline: ({ task }) => `${task.argv.join('\0')}\0`,
-  comm: (call) => lines(nameOf(call)),
-  stat,
+  task: new CallerDirectory(() =>
+    Object.fromEntries(subject.task.threadIds.map((tid) => [tid, directoryOf(subject)])),
+  ),
+  cmdline: `${subject.task.argv.join('\0')}\0`,
+  comm: lines(nameOf(subject)),
+  stat: () => stat(subject),
   statm: lines(`${residentPages} ${residentPages} 0 0 0 0 0`),
-  status,
-  maps,
-  limits,
+  status: () => status(subject),
+  maps: () => maps(subject),
+  limits: () => limits(subject),
   cgroup: lines('0::/'),
   mounts: lines('/dev/root / ext4 rw 0 0', 'tmpfs /dev/shm tmpfs rw 0 0'),
   mountinfo: lines('1 1 0:1 / / rw - ext4 /dev/root rw', '2 1 0:2 / /dev/shm rw - tmpfs tmpfs rw'),
 });
 
 /** The entries of /proc that depend on the caller. */
-export function processEntries({ task, tid }: Viewer): Tree {
-  const own = new CallerDirectory(ownFiles);
-  if (task === undefined) return { self: own };
+export function processEntries({ io, task, tid }: Viewer): Tree {
+  if (task === undefined) return { self: new CallerDirectory(links) };
+  const tasks = processTableOf(io.disk.process.machine).tasks.values();
   return {
-    [task.pid]: own,
+    ...Object.fromEntries(tasks.map((one) => [one.pid, directoryOf({ io: one.io, task: one })])),
     self: symbolicLink(`${task.pid}`),
     'thread-self': symbolicLink(`${task.pid}/task/${tid}`),
   };

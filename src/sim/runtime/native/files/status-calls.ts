@@ -1,9 +1,6 @@
 /** Calls that read metadata. Owners, inode numbers and times of the host are replaced, so that a run repeats elsewhere. */
 
-import { existsSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { File, type Inode } from '../../fs/inodes.ts';
-import { epochMs } from '../../kernel/process.ts';
 import type { Call, CallTable } from '../call.ts';
 import { S } from '../descriptors/flags.ts';
 import { ints, output, padded } from '../descriptors/structs.ts';
@@ -21,6 +18,7 @@ import {
   pathOf,
   requirePermission,
 } from './paths.ts';
+import { timesOf } from './times.ts';
 
 const AT_STATX_SYNC_TYPE = 0x6000;
 /** The basic fields and the time of birth. */
@@ -28,22 +26,13 @@ const statxFields = 0xfff;
 const magic = { ext4: 0xef53, tmpfs: 0x0102_1994, proc: 0x9fa0 };
 const diskBlocks = 2 ** 26;
 
-function modifiedMsOf(inode: Inode): number {
-  if (inode.modifiedMs !== 0) return inode.modifiedMs;
-  const path = inode instanceof File ? inode.realPath : undefined;
-  // Python would otherwise reject its cached bytecode, and compile its libraries at every start.
-  const isCached = path?.endsWith('.py') && existsSync(`${dirname(path)}/__pycache__`);
-  return path && isCached ? 1000 * Math.floor(statSync(path).mtimeMs / 1000) : epochMs;
-}
-
 function sizeOf(inode: Inode): number {
   if (inode.target !== undefined) return Buffer.byteLength(inode.target);
   return inode instanceof File ? inode.size : pageBytes;
 }
 
 function statusOf({ io }: Call, inode: Inode) {
-  const [ms, size] = [modifiedMsOf(inode), sizeOf(inode)];
-  const seconds = Math.floor(ms / 1000);
+  const size = sizeOf(inode);
   return {
     device: inode.isVolatile ? 2 : 1,
     number: io.disk.volume.numberOf(inode),
@@ -53,28 +42,29 @@ function statusOf({ io }: Call, inode: Inode) {
     special: inode instanceof Device ? inode.number : 0,
     size,
     blocks: pageCeil(size) / 512,
-    time: words(seconds, Math.floor((ms - seconds * 1000) * 1e6)),
   };
 }
 
 function stat(call: Call, inode: Inode, out: number): number {
-  const { device, number, links, mode, special, size, blocks, time } = statusOf(call, inode);
+  const { device, number, links, mode, special, size, blocks } = statusOf(call, inode);
+  const { accessed, modified: time } = timesOf(inode);
   const head = [words(device, number, links), ints(mode, platform.id, platform.id, 0)];
   return output(
     call,
     out,
-    Buffer.concat([...head, words(special, size, pageBytes, blocks), time, time, time], 144),
+    Buffer.concat([...head, words(special, size, pageBytes, blocks), accessed, time, time], 144),
   );
 }
 
 function statx(call: Call, inode: Inode, out: number): number {
-  const { device, number, links, mode, special, size, blocks, time } = statusOf(call, inode);
+  const { device, number, links, mode, special, size, blocks } = statusOf(call, inode);
+  const { accessed, modified: time } = timesOf(inode);
   const head = ints(statxFields, pageBytes, 0, 0, links, platform.id, platform.id, mode);
   const devices = ints(special >> 8, special & 0xff, 0, device);
   return output(
     call,
     out,
-    Buffer.concat([head, words(number, size, blocks, 0), time, time, time, time, devices], 256),
+    Buffer.concat([head, words(number, size, blocks, 0), accessed, time, time, time, devices], 256),
   );
 }
 
