@@ -80,7 +80,11 @@ long system_call(long number) {
   if (number != SYS_sched_yield) current->yields = 0;
   if (number != SYS_nanosleep && number != SYS_clock_nanosleep) current->sleeps = 0;
   long result = local_call(number, args);
-  if (result == NOT_HANDLED) result = forward(number, args);
+  if (result == NOT_HANDLED) {
+    result = forward(number, args);
+    /* A thread that transfers data is working, as in a long recovery, and must not be slowed further. */
+    if (result > 0) current->throttles = 0;
+  }
   if (current->state != READY || !has_found_nothing(number, result)) return result;
   SHARED->polls += EMPTY_CALL_POLLS;
   /* Unlike epoll, these notice a signal even with a timeout of zero. */
