@@ -68,6 +68,7 @@ describe('a node that serves while it is down', () => {
 
   it('is not inferred where the node was restarted in between', () => {
     assert.deepEqual(found(fault(0, 'kill', 'killed', 100, 200, 150), op(130, 140)), []);
+    assert.deepEqual(found(fault(0, 'kill', 'killed', 100, 200, 200), op(180, 190)), []);
     assert.deepEqual(found(pause, fault(1, 'kill', 'killed', 110, 120), op(140, 150)), []);
   });
 });

@@ -43,7 +43,10 @@ function outagesIn(history: History): readonly Outage[] {
     all
       .filter((one) => one.kind === 'killed' || (one.kind === 'paused' && !isRestarted(one)))
       // For an outage that ended before the heal, as in a kill loop, the history does not say when the restart began.
-      .filter(({ endNs, healingNs }) => endNs >= healingNs)
+      // In virtual time, a loop's last restart ends at the very instant at which its heal begins.
+      .filter(({ kind, endNs, healingNs }) =>
+        kind === 'killed' ? endNs > healingNs : endNs >= healingNs,
+      )
       .map(({ fault, kind, node, startNs, healingNs }) => ({
         fault,
         state: kind,
