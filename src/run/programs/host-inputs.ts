@@ -1,7 +1,7 @@
 /** Identifies what the native programs of a run took from the real machine. */
 
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
 import { cpuIdentity } from '../../sim/runtime/native/cpu.ts';
 import type { HostInputs } from '../../system-kind/simulated-system.ts';
@@ -21,9 +21,15 @@ function contentHash(path: string): string {
   return hash.digest('hex').slice(0, 16);
 }
 
+/** The names in a directory steer a program that lists it, as Python does for its imports. */
+const listingHash = (path: string): string =>
+  createHash('sha256').update(readdirSync(path).sort().join('/')).digest('hex').slice(0, 16);
+
 function hashOf(path: string): string {
   try {
-    const { ino, size, ctimeMs } = statSync(path);
+    const stats = statSync(path);
+    if (stats.isDirectory()) return listingHash(path);
+    const { ino, size, ctimeMs } = stats;
     const stamp = `${ino} ${size} ${ctimeMs}`;
     const last = known.get(path);
     const hash = last?.stamp === stamp ? last.hash : contentHash(path);

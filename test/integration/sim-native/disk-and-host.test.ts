@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { constants } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
 
 const sh = (script) => ['/bin/sh', '-c', script];
@@ -111,6 +111,7 @@ describe('the disk and the host of a native program', function () {
   it('files of the host are recorded as inputs, and change only for the node', () => {
     assert.equal(results.overlay.stdout, 'host node\na c\n');
     assert.ok(results.overlay.hostFiles.includes(host.input));
+    assert.ok(results.overlay.hostFiles.includes(dirname(host.input)));
     assert.deepEqual(host.after, [['a', 'b'], 'host ']);
   });
 

@@ -61,16 +61,16 @@ export class Directory extends Metadata {
   mode = constants.S_IFDIR | 0o755;
   /** An undefined entry hides a real file. */
   readonly #entries = new Map<string, Inode | undefined>();
-  readonly #realPath: string | undefined;
+  readonly realPath: string | undefined;
 
   constructor(realPath?: string) {
     super();
-    this.#realPath = realPath;
+    this.realPath = realPath;
   }
 
   get(name: string): Inode | undefined {
-    if (this.#realPath !== undefined && !this.#entries.has(name)) {
-      this.set(name, fromRealPath(join(this.#realPath, name)));
+    if (this.realPath !== undefined && !this.#entries.has(name)) {
+      this.set(name, fromRealPath(join(this.realPath, name)));
     }
     return this.#entries.get(name);
   }
@@ -87,7 +87,7 @@ export class Directory extends Metadata {
 
   /** Sorted. Without `listsHost`, a real file appears only once it has been looked up. */
   names(listsHost = true): string[] {
-    const path = this.#realPath;
+    const path = this.realPath;
     const real = path === undefined || !listsHost ? [] : outside(() => readdirSync(path));
     const all = new Set([...real, ...this.#entries.keys()]);
     return [...all].filter((name) => this.get(name) !== undefined).sort();

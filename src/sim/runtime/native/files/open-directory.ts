@@ -39,7 +39,9 @@ export class OpenDirectory extends Description {
     if (this.#position === 0 || this.#names === undefined) {
       const dynamic =
         directory instanceof CallerDirectory ? Object.keys(directory.treeFor(call)) : [];
-      this.#names = ['.', '..', ...directory.names(!unlisted.has(pathOf(directory))), ...dynamic];
+      const hostPath = unlisted.has(pathOf(directory)) ? undefined : directory.realPath;
+      if (hostPath !== undefined) call.process.simulation.hostFiles.add(hostPath);
+      this.#names = ['.', '..', ...directory.names(hostPath !== undefined), ...dynamic];
     }
     const entries: Buffer[] = [];
     for (let left = size; this.#position < this.#names.length; this.#position += 1) {
