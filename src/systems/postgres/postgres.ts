@@ -38,10 +38,15 @@ const settings: Options = {
   wal_retrieve_retry_interval: '200ms',
 };
 
-const settingsFor = (server: string): Options => ({
+type Server = { readonly server: string; readonly isSimulated?: boolean | undefined };
+
+/** A simulated adapter cannot run a program synchronously, so it assumes a supported version. */
+const isRecent = (at: Server): boolean => at.isSimulated === true || isAtLeast(at.server, '13');
+
+const settingsFor = (at: Server): Options => ({
   ...settings,
   // A WAL segment has 1 MB.
-  ...(isAtLeast(server, '13') ? { wal_keep_size: '256MB' } : { wal_keep_segments: 256 }),
+  ...(isRecent(at) ? { wal_keep_size: '256MB' } : { wal_keep_segments: 256 }),
 });
 
 const tool = ({ server }: At, name: string): string => join(dirname(realpathSync(server)), name);
@@ -67,7 +72,7 @@ function initReplica(at: At): Promise<void> {
   const { host, port } = at.peer(primary);
   const source = `host=${host} port=${port} user=postgres sslmode=disable application_name=${at.node}`;
   const flags = ['--write-recovery-conf', '--checkpoint=fast', '--no-sync'];
-  if (isAtLeast(at.server, '13')) flags.push('--no-manifest');
+  if (isRecent(at)) flags.push('--no-manifest');
   return at.run([tool(at, 'pg_basebackup'), '-D', at.dir, '-d', source, ...flags]);
 }
 
@@ -147,13 +152,15 @@ export const postgres: System = {
       init: initReplica,
     },
   }),
-  command: ({ server, dir, listen: { client }, options }) => [
+  command: ({ server, isSimulated, dir, listen: { client }, options }) => [
     server,
     '-D',
     dir,
     `--listen_addresses=${client.host}`,
     `--port=${client.port}`,
-    ...Object.entries(settingsFor(server)).map(([name, value]) => `--${name}=${value}`),
+    ...Object.entries(settingsFor({ server, isSimulated })).map(
+      ([name, value]) => `--${name}=${value}`,
+    ),
     ...settingList(options).map((setting) => `--${setting}`),
   ],
   async ready(at) {

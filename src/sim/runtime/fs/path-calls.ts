@@ -1,7 +1,8 @@
 /** The synchronous calls of `node:fs` that act on names and metadata. */
 
-import { constants, Dirent, Stats, statSync } from 'node:fs';
+import { constants, Dirent, realpathSync, Stats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { outside } from '../kernel/running.ts';
 import { fileError } from '../system-error.ts';
 import type { Descriptors, PathLike } from './descriptors.ts';
 import { Directory, File, type Inode } from './inodes.ts';
@@ -65,8 +66,12 @@ export class PathCalls {
   }
 
   realpath(path: PathLike): string {
-    this.#files.existing(path, 'realpath');
-    return this.#files.resolve(path);
+    const inode = this.#files.existing(path, 'realpath');
+    // Adapters find a server's libraries this way. Anything that the node may have changed exists only under the path that it used.
+    const installed = inode instanceof File ? inode.realPath : undefined;
+    return installed === undefined
+      ? this.#files.resolve(path)
+      : outside(() => realpathSync(installed));
   }
 
   mkdir(path: PathLike, options?: Options): string | undefined {
@@ -157,7 +162,7 @@ export class PathCalls {
   }
 
   #stats(inode: Inode, options: Options | undefined): Stats {
-    const size = inode instanceof File ? inode.contents.size : 4096;
+    const size = inode instanceof File ? inode.size : 4096;
     const mode = inode instanceof File ? constants.S_IFREG | 0o644 : constants.S_IFDIR | 0o755;
     const ms = inode.modifiedMs;
     const fields = {

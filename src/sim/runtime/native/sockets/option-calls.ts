@@ -97,6 +97,7 @@ const options = {
   IP_TTL: integer(SOL.IP, 2, 64),
   IP_MTU_DISCOVER: integer(SOL.IP, 10, 1),
   IP_RECVERR: flag(SOL.IP, 11),
+  IP_FREEBIND: flag(SOL.IP, 15),
   IP_BIND_ADDRESS_NO_PORT: flag(SOL.IP, 24),
   IP_MULTICAST_ALL: flag(SOL.IP, 49, 1),
   IPV6_UNICAST_HOPS: integer(SOL.IPV6, 16, 64),
@@ -105,6 +106,12 @@ const options = {
   IPV6_RECVERR: flag(SOL.IPV6, 25),
   IPV6_MULTICAST_ALL: flag(SOL.IPV6, 29, 1),
   IPV6_TCLASS: integer(SOL.IPV6, 67),
+
+  // The JVM clears it on every datagram socket.
+  IPV6_RECVPKTINFO: {
+    ...flag(SOL.IPV6, 49),
+    normalize: (value) => value && unsupported('the option IPV6_RECVPKTINFO'),
+  },
 
   // Optimizations for which libraries probe.
   SO_INCOMING_NAPI_ID: absent(SOL.SOCKET, 56),
