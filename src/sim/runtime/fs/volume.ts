@@ -1,5 +1,6 @@
 /** The disk of a simulated machine, and what faults do to it. The crash model, which the FUSE disk shares, decides what is durable. */
 
+import { constants } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { whyNoCorruption } from '#nemesis/world/corruption';
 import { describeLoss, nothingDiscarded } from '#nemesis/world/discarded';
@@ -30,7 +31,8 @@ const operations = { creation: 'create', removal: 'remove', rename: 'rename' } a
 export class Volume implements ProcessDisk {
   readonly effects = { failed: 0, delayed: 0 };
   readonly root = new Directory('/');
-  readonly data = new Directory();
+  /** Private to its owner, as databases demand. */
+  readonly data: Directory = Object.assign(new Directory(), { mode: constants.S_IFDIR | 0o700 });
   /** Writable mappings, whose stores the volume learns of only when they are collected. */
   readonly mappings = new Set<{ collect(): unknown }>();
   fsyncs = 0;

@@ -99,6 +99,7 @@ static void copies(void) {
   SHOW(splice(ends[0], 0, to, 0, 3, SPLICE_F_NONBLOCK));
   SHOW(copy_file_range(from, 0, to, &target, 99, 0));
   SHOW(target);
+  SHOW(copy_file_range(to, 0, to, 0, 1, 0));
   SHOW(copy_file_range(from, 0, ends[1], 0, 1, 0));
   SHOW(copy_file_range(from, 0, open("to", O_WRONLY | O_APPEND), 0, 1, 0));
   SHOW_READ(pread(to, buffer, 99, 0));

@@ -68,6 +68,7 @@ static void linking(void) {
   SHOW(symlinkat("made", AT_FDCWD, "dangling"));
   SHOW(symlink("loop", "loop"));
   SHOW(symlink("x", "loop"));
+  SHOW(symlink("g/", "slash") ?: open("slash", O_RDONLY));
   SHOW(open("loop", O_RDONLY));
   SHOW(open("deep", O_NOFOLLOW));
   SHOW(open("deep/../../g", O_RDONLY));

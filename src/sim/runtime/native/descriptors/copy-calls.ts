@@ -41,10 +41,12 @@ class Side {
     return (this.description.flags & O.APPEND) !== 0;
   }
 
+  get position(): number {
+    return this.#offset ?? this.file?.position ?? 0;
+  }
+
   peek(size: number): Buffer | undefined {
-    return (
-      this.file?.readAt(this.#offset ?? this.file.position, size) ?? this.description.peek(size)
-    );
+    return this.file?.readAt(this.position, size) ?? this.description.peek(size);
   }
 
   /** Writes bytes from `peek`, and consumes as many as the target took. */
@@ -88,6 +90,10 @@ export const copyCalls: CallTable = {
       new Side(call, to, 'write', toAt),
     ];
     if (!source.file || !target.file) return errno.EINVAL;
+    const { inode } = source.file;
+    const overlaps =
+      Math.abs(source.position - target.position) < Math.min(size, inode.size - source.position);
+    if (inode === target.file.inode && overlaps) return errno.EINVAL;
     return target.appends ? errno.EBADF : copyFromFile(call, source, target, size);
   },
   splice(call, from, fromAt, to, toAt, size, flags) {

@@ -76,18 +76,27 @@ export function walk(
   let parent = path.startsWith('/') ? viewer.io.disk.volume.root : start;
   let inode: Inode | undefined = parent;
   let name = '.';
+  let hasTrailingSlash = false;
   for (const [i, next] of names.entries()) {
     parent = asDirectory(inode ?? fail('ENOENT'));
     requirePermission(parent, permission.execute);
     name = next;
+    hasTrailingSlash = false;
     inode = childOf(viewer, parent, name);
     if (inode?.target === undefined || (!follows && i === names.length - 1)) continue;
     budget.links -= 1;
     if (budget.links < 0) fail('ELOOP');
     if (inode instanceof DescriptorLink) inode = inode.referent;
-    else ({ parent, name, inode } = walk(viewer, parent, inode.target, true, budget));
+    else
+      ({ parent, name, inode, hasTrailingSlash } = walk(
+        viewer,
+        parent,
+        inode.target,
+        true,
+        budget,
+      ));
   }
-  return { parent, name, inode, hasTrailingSlash: path.endsWith('/') };
+  return { parent, name, inode, hasTrailingSlash: hasTrailingSlash || path.endsWith('/') };
 }
 
 export function pathAt(call: Call, at: number): string {
