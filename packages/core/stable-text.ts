@@ -25,8 +25,8 @@ function messageOf(line: string): string {
   return fields.map(([, text]) => text).join(': ') || line;
 }
 
-/** Text that a terminal prints unchanged, and that a file with `#` comments can hold in one line. */
-export const asLine = (text = ''): string => text.replace(/[\p{C}\ufffd\s#]+/gu, ' ').trim();
+/** Text that a terminal prints unchanged, and that a file of known failures can hold: there, `#` and `|` end a signature. */
+export const asLine = (text = ''): string => text.replace(/[\p{C}\ufffd\s#|]+/gu, ' ').trim();
 
 /** One line, with `N` for every value. Source lines stay: they tell two failed `unwrap` calls of one file apart. */
 export function stableText(text: string): string {

@@ -1,6 +1,6 @@
 /** A campaign as text: what ran, what failed, and which system had less downtime. */
 
-import { signatureLine } from '../hunt/console.ts';
+import { entryLines } from '../hunt/entries.ts';
 import { thresholdNote } from '../kit/availability-text.ts';
 import { duration, grouped, listed, percent, plain, plural, shorten } from '../kit/text.ts';
 import type { CampaignReportData, ContestRow, Outcome } from './types.ts';
@@ -89,8 +89,10 @@ const missingShards = ({ had, missing }: CampaignReportData['shards']): string =
 export function campaignNotes(data: CampaignReportData): string[] {
   const { totals, notRun, shards, leftOut, interrupted, contest } = data;
   return [
-    ...data.signatures.map(
-      (row) => `${row.known === undefined ? 'New' : 'Known'} signature: ${signatureLine(row)}`,
+    ...data.signatures.flatMap((row) =>
+      entryLines(row).map(
+        (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,
+      ),
     ),
     ...(totals.faults > 0
       ? [

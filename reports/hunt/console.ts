@@ -5,7 +5,8 @@ import { aligned } from '../kit/aligned.ts';
 import { duration, grouped, plain, plural, shorten } from '../kit/text.ts';
 import { failureTitle } from '../verdict/failure-title.ts';
 import { countersOf, coveredText, dimensionsOf, omittedTexts } from './coverage.ts';
-import type { FailureRow as Failure, HuntSummary, SignatureRow } from './types.ts';
+import { entryLines, entryOf } from './entries.ts';
+import type { FailureRow as Failure, HuntSummary } from './types.ts';
 
 /** Slow hunts are shown in seeds per minute. */
 export const rateText = (perSecond: number): string =>
@@ -51,20 +52,12 @@ function coverageLines(result: HuntSummary): string[] {
   ];
 }
 
-export const seedsText = ({ tests, seeds }: SignatureRow): string =>
-  `${tests === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')}${tests > seeds.length ? ', ...' : ''}`;
-
-/** Each line is valid in a file of known failures. */
-export function signatureLine(row: SignatureRow): string {
-  const source = row.known === undefined ? '' : `; ${row.known}`;
-  return plain(`${row.signature}  # ${plural(row.tests, 'test')}: ${seedsText(row)}${source}`);
-}
-
 function signatureLines({ signatures = [] }: HuntSummary): string[] {
   const lines = (isKnown: boolean): string[] =>
     signatures
       .filter(({ known }) => (known !== undefined) === isKnown)
-      .map((row) => `  ${signatureLine(row)}`);
+      .flatMap(entryLines)
+      .map((line) => `  ${line}`);
   return [
     ...section('new signatures (to mute one, copy its line to the file of --known):', lines(false)),
     ...section('known signatures:', lines(true)),
@@ -149,10 +142,21 @@ export const reproductionText = ({ runs, failed }: NonNullable<Failure['again']>
 
 export const replayLine = ({ repro }: Failure): string => `npx dissent replay ${shellWord(repro)}`;
 
-const evidenceLines = ({ liveness = [], logged = [], signatures = [] }: Failure): string[] =>
-  [...liveness, ...logged, ...signatures.map((one) => `signature: ${one}`)].map(
-    (line) => `  ${plain(line)}`,
-  );
+/** Nothing if shrinking was skipped. */
+const timeText = ({ unshrunk, shrinkSeconds }: Failure): string =>
+  unshrunk === true && shrinkSeconds < 0.1 ? '' : ` in ${duration(shrinkSeconds * 1000)}`;
+
+const evidenceLines = ({
+  liveness = [],
+  logged = [],
+  signatures = [],
+  faultKinds,
+}: Failure): string[] =>
+  [
+    ...liveness,
+    ...logged,
+    ...signatures.map((one) => `signature: ${entryOf(one, faultKinds)}`),
+  ].map((line) => `  ${plain(line)}`);
 
 /** For the moment at which a failure is found, before it is shrunk. */
 export const foundLines = (failure: Failure): string[] => [
@@ -165,9 +169,7 @@ const failureLines = (failure: Failure): string[] => [
   ...(failure.headline === undefined ? [] : [`✗ ${plain(failure.headline)}`]),
   ...titleLines(failure),
   ...evidenceLines(failure),
-  ...(failure.repro === ''
-    ? []
-    : [`  ${reproSize(failure)} in ${duration(failure.shrinkSeconds * 1000)}`]),
+  ...(failure.repro === '' ? [] : [`  ${reproSize(failure)}${timeText(failure)}`]),
   ...(failure.again === undefined ? [] : [`  ${reproductionText(failure.again)}`]),
   ...(failure.stallSites === undefined
     ? []

@@ -4,6 +4,8 @@ export interface SignatureRow {
   readonly signature: string;
   /** The entry that mutes it. */
   readonly known?: string | undefined;
+  /** The smallest sets of fault kinds with which it showed. */
+  readonly faultSets?: readonly (readonly string[])[] | undefined;
   readonly tests: number;
   readonly seeds: readonly number[];
 }
@@ -67,6 +69,7 @@ export interface HuntSummary {
     readonly explanation: string;
     /** The new signatures of its run, beginning with the one that its repro preserves. */
     readonly signatures?: readonly string[] | undefined;
+    readonly faultKinds?: readonly string[] | undefined;
     readonly logged?: readonly string[] | undefined;
     readonly headline?: string | undefined;
     readonly liveness?: readonly string[] | undefined;

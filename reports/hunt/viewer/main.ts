@@ -7,15 +7,9 @@ import { h, table } from '../../kit/viewer/dom.ts';
 import { loadJson } from '../../kit/viewer/load.ts';
 import { showPage } from '../../kit/viewer/show-page.ts';
 import { failureTitle } from '../../verdict/failure-title.ts';
-import {
-  huntHeadline,
-  huntNotes,
-  replayLine,
-  reproductionText,
-  reproSize,
-  seedsText,
-} from '../console.ts';
+import { huntHeadline, huntNotes, replayLine, reproductionText, reproSize } from '../console.ts';
 import { coveredText, dimensionsOf } from '../coverage.ts';
+import { entriesOf, entryOf, seedsText } from '../entries.ts';
 import type { FailureRow, HuntReportData } from '../types.ts';
 import { coverageSection, seedsSection } from './coverage.ts';
 
@@ -49,7 +43,10 @@ function header(data: HuntReportData): HTMLElement {
 
 function failureBox(failure: FailureRow): HTMLElement {
   const { seed, headline, explanation, liveness = [], logged = [], page, again, trouble } = failure;
-  const title = failure.signatures?.[0] ?? failureTitle({ ...failure, name: failure.invariant });
+  const [signature] = failure.signatures ?? [];
+  const title = signature
+    ? entryOf(signature, failure.faultKinds)
+    : failureTitle({ ...failure, name: failure.invariant });
   const size = [reproSize(failure), ...(again ? [reproductionText(again)] : [])].join('; ');
   const lines = [...explanation.split('\n'), ...liveness, ...logged, ...(trouble ? [trouble] : [])];
   return h(
@@ -69,7 +66,7 @@ function failuresSection({ failures, signatures = [] }: HuntReportData): HTMLEle
     .toSorted((a, b) => Number(a.known !== undefined) - Number(b.known !== undefined))
     .map((row) => ({
       cells: [
-        h('code', {}, row.signature),
+        h('div', {}, ...entriesOf(row).map((entry) => h('div', {}, h('code', {}, entry)))),
         row.known === undefined
           ? h('span', { class: 'seed-failed' }, 'new')
           : `known: ${row.known}`,
@@ -79,7 +76,7 @@ function failuresSection({ failures, signatures = [] }: HuntReportData): HTMLEle
     }));
   const heads = ['signature', 'status', 'tests', 'first seen'];
   const columns = heads.map((head) => ({ head, number: head === 'tests' }));
-  const caption = 'To mute a signature, copy it to the file of --known';
+  const caption = 'To mute a signature, copy its line to the file of --known';
   return h(
     'section',
     { id: 'failures' },

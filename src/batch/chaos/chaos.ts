@@ -7,6 +7,7 @@ import { exitCodes, HarnessFailure } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { runLine } from '#reports/campaign/text';
+import { entriesOf } from '#reports/hunt/entries';
 import { createRunFolder, writeWhole } from '../../run/folder/folder.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
 import {
@@ -17,7 +18,6 @@ import {
   campaignRunSchema,
 } from '../formats/campaign.ts';
 import { outcomeOf } from '../formats/campaign-outcome.ts';
-import { newSignatures } from '../formats/hunt-result.ts';
 import { readKnown } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
 import { ResultsFile } from '../results-file.ts';
@@ -228,10 +228,10 @@ class Chaos implements Batch<Job, Part> {
     this.#measured.runs += 1;
     this.#measured.seconds += this.watch.seconds - startedSeconds;
     this.#measured.workloadSeconds += run.seconds;
-    const seen = this.#runs.flatMap(newSignatures);
+    const seen = this.#runs.flatMap(newEntries);
     const part = this.#keep({ run });
     onLine?.(`${this.#place()} ${runLine({ ...run, outcome: outcomeOf(run) })}`);
-    for (const one of newSignatures(run)) if (!seen.includes(one)) onLine?.(`  signature: ${one}`);
+    for (const one of newEntries(run)) if (!seen.includes(one)) onLine?.(`  signature: ${one}`);
     return run.exitCode === exitCodes.harnessFailure ? undefined : part;
   }
 
@@ -241,9 +241,7 @@ class Chaos implements Batch<Job, Part> {
     if (seconds === 0) return;
     const failed = this.#runs.filter(({ repro }) => repro !== undefined);
     const first = new Map(
-      failed
-        .toReversed()
-        .map((run) => [`${run.system} ${newSignatures(run)[0] ?? run.group}`, run]),
+      failed.toReversed().map((run) => [`${run.system} ${newEntries(run)[0] ?? run.group}`, run]),
     );
     const some = failed.filter((run) => [...first.values()].includes(run)).slice(0, shrunkMax);
     for (const run of some) {
@@ -349,6 +347,9 @@ class Chaos implements Batch<Job, Part> {
     ];
   }
 }
+
+const newEntries = ({ signatures = [] }: CampaignRun): string[] =>
+  signatures.filter(({ known }) => known === undefined).flatMap(entriesOf);
 
 const nameOfCell = ({ system, group }: HuntCell): string =>
   `simulated ${system} ${group?.name ?? everything}`;

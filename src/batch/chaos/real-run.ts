@@ -127,12 +127,13 @@ export async function missedIn(folder: string, results: Results): Promise<string
 }
 
 /** Saves the repro of a failed run. Returns what its failures, known or new, change in its summary. */
-export function keepFailure(outcome: RealOutcome, seed: number, campaignFolder: string) {
+function keepFailure(outcome: RealOutcome, seed: number, campaignFolder: string) {
   const { verdict, folder, results } = outcome;
   const repro = reproOfRun(outcome);
   if (repro === undefined || verdict.kind !== 'failed') return {};
   writeWhole(folder, reproFile, serializeRepro(repro));
-  const signatures = signaturesOf(seed, symptomsIn(verdict));
+  const kinds = results.faults.flatMap((one) => (one.outcome.kind === 'installed' ? one.kind : []));
+  const signatures = signaturesOf([seed], symptomsIn(verdict), kinds);
   if (newSymptoms(verdict).length === 0) {
     return verdict.doubt === undefined
       ? ({ signatures, known: true } as const)

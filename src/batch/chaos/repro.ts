@@ -5,6 +5,7 @@ import { HarnessFailure } from '#packages/core/errors';
 import { plural } from '#reports/kit/text';
 import { readResults, readTest, writeWhole } from '../../run/folder/folder.ts';
 import type { CampaignRun } from '../formats/campaign.ts';
+import { signaturesOf, sumOfCoverage } from '../formats/hunt-coverage.ts';
 import {
   notRepeated,
   type Repro,
@@ -80,6 +81,7 @@ export async function shrunkRun(
       const shrunk = { faults: repro.spec.schedule.length, operations: repro.operations };
       return {
         ...run,
+        ...withFaultsOf(repro, run),
         repro: relative(folder, join(own, shrunkFile)),
         shrunk,
         again,
@@ -93,6 +95,12 @@ export async function shrunkRun(
     if (error instanceof HarnessFailure) return run;
     throw error;
   }
+}
+
+/** The run's signatures, with the fault kinds that remain after shrinking. */
+function withFaultsOf({ spec }: Repro, { signatures = [] }: CampaignRun) {
+  const kinds = spec.schedule.map(({ fault }) => fault.kind);
+  return sumOfCoverage({ signatures }, { signatures: signaturesOf([], signatures, kinds) });
 }
 
 const isSmaller = ({ spec: a }: Repro, { spec: b }: Repro): boolean =>

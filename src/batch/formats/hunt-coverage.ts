@@ -9,6 +9,8 @@ const signatureSchema = z.strictObject({
   signature: z.string(),
   /** The entry that mutes it: a file and line, or a published finding. */
   known: z.string().optional(),
+  /** The smallest sets of fault kinds with which it showed, in a test or a shrunk repro. */
+  faultSets: z.array(z.array(z.string())).optional(),
   tests: z.number().int(),
   /** The first of their seeds. */
   seeds: z.array(z.number().int()),
@@ -57,6 +59,16 @@ export type HuntCoverage = z.infer<z.ZodObject<typeof coverageFields>>;
 
 export const seedsListedMax = 1000;
 const seedsPerSignature = 5;
+const faultSetsMax = 8;
+
+export const hasAll = (kinds: readonly string[], needed: readonly string[] = []): boolean =>
+  needed.every((kind) => kinds.includes(kind));
+
+const smallestSets = (a: string[][] = [], b: string[][] = []): string[][] =>
+  [...a, ...b]
+    .sort((one, other) => one.length - other.length || (one.join() < other.join() ? -1 : 1))
+    .filter((kinds, i, all) => all.findIndex((smaller) => hasAll(kinds, smaller)) === i)
+    .slice(0, faultSetsMax);
 
 export function sumOfCounts(a: Readonly<Counts> = {}, b: Readonly<Counts> = {}): Counts {
   const sum = new Map(Object.entries(a));
@@ -103,6 +115,7 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
     [a.signatures, b.signatures],
     (one, other) => ({
       ...one,
+      faultSets: smallestSets(one.faultSets, other.faultSets),
       tests: one.tests + other.tests,
       seeds: [...one.seeds, ...other.seeds].sort((x, y) => x - y).slice(0, seedsPerSignature),
     }),
@@ -116,14 +129,16 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
   };
 }
 
-/** The counts of the signatures of one test. */
+/** The counts of the signatures of one test, or without a seed those of a shrunk repro. */
 export const signaturesOf = (
-  seed: number,
+  seeds: number[],
   symptoms: readonly { readonly signature: string; readonly known?: string | undefined }[],
+  faultKinds: readonly string[],
 ): NonNullable<HuntCoverage['signatures']> =>
   symptoms.map(({ signature, known }) => ({
     signature,
     ...(known !== undefined && { known }),
-    tests: 1,
-    seeds: [seed],
+    faultSets: [[...new Set(faultKinds)].sort()],
+    tests: seeds.length,
+    seeds,
   }));

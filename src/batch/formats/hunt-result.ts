@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { maskOptions } from '#packages/core/credentials';
 import { BadInput, exitCodes } from '#packages/core/errors';
 import { formatFields, modelList } from '#packages/core/format-fields';
+import { entryOf } from '#reports/hunt/entries';
 import type { HuntSubject } from '../hunt/subject.ts';
 import { coverageFields, type HuntCoverage, sumOfCounts, sumOfCoverage } from './hunt-coverage.ts';
 
@@ -17,6 +18,8 @@ export const failureSchema = z.strictObject({
   explanation: z.string(),
   /** The new signatures of the seed's run, beginning with the one that the repro preserves. */
   signatures: z.array(z.string()).optional(),
+  /** The fault kinds that remain in the repro. */
+  faultKinds: z.array(z.string()).optional(),
   /** What nodes logged and disks lost before the failure, one sentence each. */
   logged: z.array(z.string()).optional(),
   /** The first line of its report. */
@@ -289,7 +292,11 @@ export function merge(parts: readonly { readonly file: string; readonly result: 
 
 /** Several shards may have found the same failure. */
 const smallestOfEach = (failures: readonly HuntFailure[]): HuntFailure[] =>
-  [...Map.groupBy(failures, (one) => one.signatures?.[0] ?? one).values()].flatMap((same) =>
+  [
+    ...Map.groupBy(failures, (one) =>
+      one.signatures?.[0] ? entryOf(one.signatures[0], one.faultKinds) : one,
+    ).values(),
+  ].flatMap((same) =>
     same.sort((a, b) => a.faults - b.faults || a.operations - b.operations).slice(0, 1),
   );
 

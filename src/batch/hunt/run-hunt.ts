@@ -25,12 +25,9 @@ import {
 } from '../formats/hunt-result.ts';
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch, seedsOf } from '../run-batch.ts';
-import { type Deferred, deferredBatch, isWorthDeferring } from './deferred.ts';
-import type { Attempt } from './jobs.ts';
-import { newSymptoms } from './known/match.ts';
-import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
 import { fixedPartsOf, type HuntSubject } from './subject.ts';
 import { countsOf, eachCounted, type SearchSpace } from './tested.ts';
+import { type TestedSeed, Triage } from './triage.ts';
 
 /** How long a hunt runs, and where its results go. */
 export interface HuntLimits {
@@ -66,12 +63,7 @@ export interface HuntLimits {
 
 type Options = HuntLimits & HuntSubject;
 
-export interface TestedSeed extends Attempt {
-  /** Saves one of its failures. */
-  save(request: SaveRequest): SavedFailure;
-  /** Deletes the files of its run. */
-  discard?(): void;
-}
+export type { TestedSeed };
 
 /** Runs the tests of seeds. */
 export interface HuntWorld {
@@ -146,14 +138,6 @@ function folderOf({ folder, command, out, system, ...callbacks }: Options): stri
   }
 }
 
-/** Whether clients see a divergence depends on the workload and on which keys are read, so it is the better signature to preserve. */
-function newSignaturesOf({ verdict }: Attempt): readonly string[] {
-  const divergence = 'checker replicas: diverged-replicas';
-  const all = newSymptoms(verdict).map(({ signature }) => signature);
-  const isCause = all.includes(divergence) && all[0]?.startsWith('checker ') === true;
-  return isCause ? [divergence, ...all] : all;
-}
-
 /** A job is a list of seeds that one worker runs in order. */
 class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly identity: HuntIdentity;
@@ -165,10 +149,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   #counts: HuntCounts;
   /** The search space with counts of 0, until a job has stored it. */
   #unstored: HuntCounts;
-  /** The signatures of the saved failures, including those that are being shrunk. */
-  #saved: string[] = [];
-  readonly #deferred: Deferred[] = [];
-  #shrinking = 0;
+  readonly #triage: Triage;
 
   constructor(options: Options, where: HuntWorld) {
     const { system, seed, shard, runs } = options;
@@ -182,10 +163,16 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     this.#seeds = seedsOf(seed, shard, runs);
     this.#unstored = { ...noCounts, tested: eachCounted(where.space, 0) };
     this.#counts = this.#unstored;
+    this.#triage = new Triage({
+      ...options,
+      workers: where.workers,
+      leftSeconds: () => (options.timeBudgetSeconds ?? Infinity) - this.watch.seconds,
+      onProgress: (tried) => this.#reportProgress(tried),
+    });
   }
 
   next(): readonly number[] | undefined {
-    if (this.#isFull) return undefined;
+    if (this.#triage.isFull) return undefined;
     const seeds: number[] = [];
     for (let left = this.#where.seedsPerJob(this.#started); left > 0; left -= 1) {
       const { value } = this.#seeds.next();
@@ -217,26 +204,21 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
 
   restore(counts: HuntCounts): void {
     this.#counts = sumOf(this.#counts, counts);
-    this.#saved = this.#counts.failures.map(({ signatures }) => signatures?.[0] ?? '');
+    this.#triage.restore(counts);
   }
 
   /** After an interruption this only writes the pages that need no further run. */
   finishDeferred(results: ResultsFile<HuntCounts> | undefined): Promise<Error | undefined> {
-    const batch = deferredBatch(this.#deferred, (job, result) => {
+    return this.#triage.finish((job, result) => {
       this.restore(result);
       if (this.#options.signal?.aborted !== true)
         results?.add({ job, seconds: this.watch.seconds, result });
     });
-    return runBatch(batch, { workers: this.#where.workers });
   }
 
   result(): HuntResult {
     const interrupted = this.#options.signal?.aborted === true;
     return resultOf(this.identity, this.#counts, { seconds: this.watch.seconds, interrupted });
-  }
-
-  get #isFull(): boolean {
-    return this.#saved.length >= this.#options.failuresMax;
   }
 
   /** Updates the crash points, and returns those that are new or further covered. */
@@ -250,48 +232,20 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     );
   }
 
-  /** One bug often shows under several signatures. So a run is a duplicate if its first has a repro, and the others were seen before. */
-  #unsavedOf(signatures: readonly string[]): string | undefined {
-    const seen = newSignatures(this.#counts);
-    return signatures.find((one, i) => !(i === 0 ? this.#saved : seen).includes(one));
-  }
-
   async #count(tried: TestedSeed): Promise<HuntCounts> {
-    const shown = newSignaturesOf(tried);
-    const signature = this.#unsavedOf(shown);
     const before = this.#counts;
     const isListed = before.runs < 2 * seedsListedMax || tried.verdict.kind !== 'passed';
     const counts = { ...countsOf(tried, this.#where.space), ...(!isListed && { seeds: [] }) };
     this.#counts = sumOf(before, counts);
-    if (signature === undefined || this.#isFull) {
+    const isFirstOfItsKind = this.#counts.signatures?.length !== before.signatures?.length;
+    const found = await this.#triage.take(tried, newSignatures(before));
+    if (found === undefined) {
       // The first run of every signature is kept, also of a known one.
-      if (this.#counts.signatures?.length === before.signatures?.length) tried.discard?.();
+      if (!isFirstOfItsKind) tried.discard?.();
       return counts;
     }
-    const failures = [await this.#save(tried, signature, [...new Set([signature, ...shown])])];
-    this.#counts = sumOf(this.#counts, { ...noCounts, failures });
-    return { ...counts, failures };
-  }
-
-  async #save(tried: TestedSeed, signature: string, signatures: string[]): Promise<HuntFailure> {
-    this.#saved.push(signature);
-    const saved = tried.save({ signature, onRun: (count) => this.#reportProgress(count) });
-    const unshrunk = { ...saved.unshrunk, signatures };
-    const { onFailure, shrinkBudgetMs, timeBudgetSeconds = Infinity } = this.#options;
-    onFailure?.(unshrunk);
-    this.#reportProgress();
-    await saved.verify();
-    const finish = async (): Promise<HuntFailure> => {
-      this.#shrinking += 1;
-      this.#reportProgress();
-      const failure = await saved.finish();
-      this.#shrinking -= 1;
-      return { ...failure, signatures };
-    };
-    const leftSeconds = this.#isFull ? 0 : timeBudgetSeconds - this.watch.seconds;
-    if (!isWorthDeferring(shrinkBudgetMs, leftSeconds, this.#where.workers)) return finish();
-    this.#deferred.push({ seed: tried.seed, finish });
-    return unshrunk;
+    this.#counts = sumOf(this.#counts, found);
+    return sumOf(counts, found);
   }
 
   #reportProgress(tried?: number): void {
@@ -302,10 +256,10 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
       seconds: this.watch.seconds,
       virtualSeconds,
       undecided,
-      failures: this.#saved.length,
+      failures: this.#triage.found,
       known: signatures.filter(({ known }) => known !== undefined).length,
       covered: dimensionsOf(this.#counts).map((one) => `${coveredText(one)} ${one.title}`),
-      shrinking: this.#shrinking,
+      shrinking: this.#triage.shrinking,
       ...(tried === undefined ? {} : { tried }),
       reached: counters.filter((count) => count > 0).length,
       counters: counters.length,

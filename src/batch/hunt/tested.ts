@@ -6,8 +6,8 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { algorithmOf } from '../../systems/index.ts';
 import { type SeedLine, signaturesOf } from '../formats/hunt-coverage.ts';
 import { type HuntCounts, noCounts } from '../formats/hunt-result.ts';
-import { declaredSpace } from './generate/declared.ts';
 import type { Strategy } from './generate/strategy.ts';
+import { knownVariations, variationsIn } from './generate/varied.ts';
 import { workloadChoices } from './generate/workload.ts';
 import type { Attempt } from './jobs.ts';
 import { newSymptoms } from './known/match.ts';
@@ -32,12 +32,9 @@ const sequencesIn = (schedule: TestSpec['schedule']): string[] =>
 
 /** The numeric options of a built-in algorithm have too many values to cover. */
 function optionsIn(spec: TestSpec, subject: HuntSubject): string[] {
-  const declared = declaredSpace(subject)?.options ?? {};
-  const isBuiltIn = algorithmOf(spec.system) !== undefined;
+  if (algorithmOf(spec.system) === undefined) return [...variationsIn(spec, subject)];
   return Object.entries(spec.systemOptions)
-    .filter(([name, value]) =>
-      isBuiltIn ? ['boolean', 'string'].includes(typeof value) : name in declared,
-    )
+    .filter(([, value]) => ['boolean', 'string'].includes(typeof value))
     .map(([name, value]) => `${name}=${String(value)}`);
 }
 
@@ -50,7 +47,7 @@ export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpa
     sequences: sequencesIn(tests.flatMap(({ schedule }) => schedule)).sort(),
     workloads: subject.workload === undefined ? workloadChoices(subject) : [subject.workload],
     nodes: distinct(tests.map(({ nodes }) => String(nodes))),
-    options: varied.sort(),
+    options: distinct([...knownVariations(subject), ...varied.sort()]),
   };
 }
 
@@ -108,7 +105,7 @@ export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
     virtualSeconds,
     coverage,
     tested: eachCounted({ ...had, options, sequences }, Number(isConclusive)),
-    signatures: signaturesOf(seed, symptomsIn(attempt.verdict)),
+    signatures: signaturesOf([seed], symptomsIn(attempt.verdict), had.faults),
     seeds: [line],
   };
 }

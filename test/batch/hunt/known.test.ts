@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { campaignConsole } from '#reports/campaign/text';
-import { signatureLine } from '#reports/hunt/console';
+import { entryLines } from '#reports/hunt/entries';
 import { catalogue } from '#src/batch/findings/index';
 import { summaryOf } from '#src/batch/formats/campaign-summary';
 import { readKnown } from '#src/batch/hunt/known/file';
@@ -55,7 +55,7 @@ describe('known failures', () => {
 
   it('are read as people paste and save them', async () => {
     for (const content of [
-      `  ${signatureLine({ signature: stale, tests: 2, seeds: [1, 2] })}`,
+      `  ${entryLines({ signature: stale, faultSets: [['power-loss']], tests: 2, seeds: [1, 2] })[0]}`,
       `\tsignature: ${stale} `,
       `- "${stale}"`,
       `${stale}  #1234`,
@@ -73,7 +73,7 @@ describe('known failures', () => {
       ['version', '1.2.30', '1.2.3'],
       ['nodes', '3', '1'],
       ['workload', 'register', 'bank'],
-      ['fault', 'power-loss', 'kill'],
+      ['fault', 'power-loss', 'power-loss, kill'],
       ['log', 'snapshot * from', 'compacted'],
       ['disk', 'wal/*.log', 'snapshot'],
     ];

@@ -33,7 +33,7 @@ function world(
       nodes: 3,
       options: [],
       operations: 9,
-      faults: { [seed === 5 ? 'pause' : 'kill']: 2 },
+      faults: verdicts[seed]?.faults ?? { [seed === 5 ? 'pause' : 'kill']: 2 },
       triggered: 0,
       sequences: [],
     },
@@ -49,9 +49,13 @@ function world(
         shrinkSeconds: 0,
       };
       return {
-        unshrunk: { ...failure, unshrunk: true },
+        unshrunk: { ...failure, faultKinds: ['kill', 'pause', 'partition'], unshrunk: true },
         verify: async () => undefined,
-        finish: async () => ({ ...failure, headline: `shrunk after seed ${tried.at(-1)}` }),
+        finish: async () => ({
+          ...failure,
+          faultKinds: ['kill', 'partition'],
+          headline: `shrunk after seed ${tried.at(-1)}`,
+        }),
       };
     },
   });
@@ -146,7 +150,12 @@ describe('a hunt', () => {
       failures.map((one) => `${one.seed} ${one.signatures[0]}`),
       ['1 a', '8 c'],
     );
-    assert.deepEqual(signatures[0], { signature: 'a', tests: 4, seeds: [1, 2, 6, 8] });
+    assert.deepEqual(signatures[0], {
+      signature: 'a',
+      faultSets: [['kill']],
+      tests: 4,
+      seeds: [1, 2, 6, 8],
+    });
   });
 
   it('reports a failure at once, and searches first if shrinking could use up its time', async () => {
@@ -165,6 +174,26 @@ describe('a hunt', () => {
       [[8], ['shrunk after seed 12']],
     );
     assert.deepEqual((await unfinishedHunt(short.folder)).failures, failures);
+  });
+
+  it('separates failures of one signature by the faults that shrinking leaves, also if it waits', async () => {
+    const under = (faults) => ({ ...showing('a'), faults });
+    const verdicts = {
+      1: under({ kill: 1, pause: 1 }),
+      2: under({ kill: 1 }),
+      3: under({ partition: 1, pause: 1 }),
+    };
+    for (const timeBudgetSeconds of [undefined, 600]) {
+      const result = await runHunt(
+        { ...limits(), timeBudgetSeconds, shrinkBudgetMs: 300_000 },
+        world(undefined, verdicts),
+      );
+      assert.deepEqual(
+        result.failures.map(({ seed }) => seed),
+        [1, 3],
+      );
+      assert.deepEqual(result.signatures[0].faultSets, [['kill'], ['partition']]);
+    }
   });
 
   it('passes with known failures, unless another checker was inconclusive', async () => {

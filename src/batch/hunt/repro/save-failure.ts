@@ -84,6 +84,7 @@ const failureOf = ({ origin, failure, spec, operations }: Repro, kept: Kept): Hu
   invariant: failure.name,
   explanation: failure.explanation,
   faults: spec.schedule.length,
+  faultKinds: [...new Set(spec.schedule.map(({ fault }) => fault.kind))],
   operations,
   repro: kept.path,
   ...(kept.trouble !== undefined && { trouble: kept.trouble }),

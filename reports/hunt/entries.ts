@@ -1,0 +1,29 @@
+/** Signatures as lines for a file of known failures. */
+
+import { plain, plural } from '../kit/text.ts';
+import type { SignatureRow } from './types.ts';
+
+/** The message of a crash or an assertion identifies its bug. Many bugs can cause one anomaly, so there the faults must tell them apart. */
+export const needsFaults = (signature: string): boolean => !/^(?:crash|assertion):/.test(signature);
+
+export const entryOf = (signature: string, kinds: readonly string[] = []): string =>
+  needsFaults(signature) && kinds.length > 0
+    ? `${signature} | fault: ${kinds.join(', ')}`
+    : signature;
+
+/** Together they mute the tests that the row counts. */
+export function entriesOf({ signature, known, faultSets = [[]] }: SignatureRow): string[] {
+  if (known !== undefined) return [signature];
+  return [...new Set(faultSets.map((kinds) => entryOf(signature, kinds)))];
+}
+
+export const seedsText = ({ tests, seeds }: SignatureRow): string =>
+  `${tests === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')}${tests > seeds.length ? ', ...' : ''}`;
+
+/** The entries, the first with the row's counts as a comment. */
+export function entryLines(row: SignatureRow): string[] {
+  const [first, ...others] = entriesOf(row);
+  const tests = `${plural(row.tests, 'test')}${others.length > 0 ? ' with this signature' : ''}`;
+  const source = row.known === undefined ? '' : `; ${row.known}`;
+  return [`${first}  # ${tests}: ${seedsText(row)}${source}`, ...others].map(plain);
+}

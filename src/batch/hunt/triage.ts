@@ -1,0 +1,164 @@
+/**
+ * Decides which failed tests get a repro, and when each is shrunk. Two bugs can share a signature, but shrinking tells which fault kinds a
+ * failure needs: a test that shows its signature without one of them is another failure.
+ */
+
+import { needsFaults } from '#reports/hunt/entries';
+import { hasAll, signaturesOf } from '../formats/hunt-coverage.ts';
+import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-result.ts';
+import { runBatch } from '../run-batch.ts';
+import type { Attempt } from './jobs.ts';
+import { newSymptoms } from './known/match.ts';
+import type { SavedFailure, SaveRequest } from './repro/save-failure.ts';
+
+export interface TestedSeed extends Attempt {
+  /** Saves one of its failures. */
+  save(request: SaveRequest): SavedFailure;
+  /** Deletes the files of its run. */
+  discard?(): void;
+}
+
+export interface TriageOptions {
+  readonly failuresMax: number;
+  readonly shrinkBudgetMs: number;
+  readonly workers: number;
+  /** Of the search. */
+  leftSeconds(): number;
+  readonly onFailure?: ((failure: HuntFailure) => void) | undefined;
+  /** Called with the number of candidate runs, if known. */
+  readonly onProgress: (runs?: number) => void;
+}
+
+interface Later {
+  readonly seed: number;
+  run(): Promise<HuntCounts>;
+}
+
+/** Shrinking waits for the end of the search if it could take more than this fraction of the remaining time. */
+const inlineFractionMax = 0.1;
+
+/** The most tests that are kept until the failure that they resemble is shrunk. */
+const doubtfulMax = 10;
+
+/** Whether clients see a divergence depends on the workload and on which keys are read, so it is the better signature to preserve. */
+function newSignaturesOf({ verdict }: Attempt): readonly string[] {
+  const divergence = 'checker replicas: diverged-replicas';
+  const all = newSymptoms(verdict).map(({ signature }) => signature);
+  const isCause = all.includes(divergence) && all[0]?.startsWith('checker ') === true;
+  return isCause ? [divergence, ...all] : all;
+}
+
+const kindsOf = ({ facts }: Attempt): string[] => Object.keys(facts.faults).sort();
+
+/** The fault kinds of the repro become the conditions under which its signatures are offered for muting. */
+function countsOf(failure: HuntFailure): HuntCounts {
+  const { signatures = [], faultKinds = [] } = failure;
+  const symptoms = signatures.map((signature) => ({ signature }));
+  return { ...noCounts, failures: [failure], signatures: signaturesOf([], symptoms, faultKinds) };
+}
+
+export class Triage {
+  readonly #options: TriageOptions;
+  /** By seed, including those that are not shrunk yet. */
+  readonly #saved = new Map<number, HuntFailure>();
+  readonly #deferred: Later[] = [];
+  /** By signature and fault kinds. */
+  readonly #doubtful = new Map<string, Later>();
+  shrinking = 0;
+
+  constructor(options: TriageOptions) {
+    this.#options = options;
+  }
+
+  get found(): number {
+    return this.#saved.size;
+  }
+
+  get isFull(): boolean {
+    return this.found >= this.#options.failuresMax;
+  }
+
+  restore({ failures }: HuntCounts): void {
+    for (const failure of failures) this.#saved.set(failure.seed, failure);
+  }
+
+  /**
+   * Returns the counts of the test's failure, or undefined if its run is not needed. One bug often has several signatures, so a test is a
+   * duplicate if its first fits a saved failure, and its others are among those `seen` before.
+   */
+  async take(tried: TestedSeed, seen: readonly string[]): Promise<HuntCounts | undefined> {
+    const [first, ...others] = newSignaturesOf(tried);
+    if (first === undefined || this.isFull) return undefined;
+    const likeness = this.#likeness(first, kindsOf(tried));
+    const signature = likeness === 'new' ? first : others.find((one) => !seen.includes(one));
+    if (signature !== undefined) return this.#save(tried, signature, this.#searchesFirst());
+    return likeness === 'doubtful' ? this.#keepForLater(tried, first) : undefined;
+  }
+
+  /** Shrinks what has waited for the end of the search. Resolves with the first error. */
+  async finish(onJob: (name: string, counts: HuntCounts) => void): Promise<Error | undefined> {
+    const nameOf = ({ seed }: Later): string => `shrink ${seed}`;
+    const run = async (job: Later) => void onJob(nameOf(job), await job.run());
+    const runAll = (jobs: Later[], workers: number) =>
+      runBatch({ next: () => jobs.shift(), nameOf, run, restore: () => undefined }, { workers });
+    const error = await runAll(this.#deferred, this.#options.workers);
+    return error ?? runAll([...this.#doubtful.values()], 1);
+  }
+
+  /** Any fault of an unshrunk failure may be the one that it needs. */
+  #likeness(signature: string, kinds: readonly string[]): 'same' | 'doubtful' | 'new' {
+    const alike = [...this.#saved.values()].filter((one) => one.signatures?.[0] === signature);
+    if (alike.some((one) => !needsFaults(signature) || hasAll(kinds, one.faultKinds)))
+      return 'same';
+    const mayBeSame = ({ unshrunk, faultKinds = [] }: HuntFailure): boolean =>
+      unshrunk === true && faultKinds.some((kind) => kinds.includes(kind));
+    return alike.some(mayBeSame) ? 'doubtful' : 'new';
+  }
+
+  #keepForLater(tried: TestedSeed, signature: string): HuntCounts | undefined {
+    const kinds = kindsOf(tried);
+    const key = [signature, ...kinds].join('\n');
+    if (this.#doubtful.has(key) || this.#doubtful.size >= doubtfulMax) return undefined;
+    const run = async (): Promise<HuntCounts> => {
+      const isNew = !this.isFull && this.#likeness(signature, kinds) === 'new';
+      if (isNew) return this.#save(tried, signature, false);
+      tried.discard?.();
+      return noCounts;
+    };
+    this.#doubtful.set(key, { seed: tried.seed, run });
+    return noCounts;
+  }
+
+  #searchesFirst(): boolean {
+    const { shrinkBudgetMs, workers, failuresMax } = this.#options;
+    const leftMs = this.found + 1 < failuresMax ? 1000 * this.#options.leftSeconds() : 0;
+    return leftMs > 0 && shrinkBudgetMs > inlineFractionMax * leftMs * workers;
+  }
+
+  async #save(tried: TestedSeed, signature: string, isDeferred: boolean): Promise<HuntCounts> {
+    const { onFailure, onProgress } = this.#options;
+    const signatures = [...new Set([signature, ...newSignaturesOf(tried)])];
+    const keep = (saved: HuntFailure): HuntFailure => {
+      // A repro may still plan faults that took no effect.
+      const faultKinds = kindsOf(tried).filter((kind) => saved.faultKinds?.includes(kind));
+      const failure = { ...saved, signatures, faultKinds };
+      this.#saved.set(tried.seed, failure);
+      return failure;
+    };
+    const saved = tried.save({ signature, onRun: onProgress });
+    const unshrunk = keep(saved.unshrunk);
+    onFailure?.(unshrunk);
+    onProgress();
+    await saved.verify();
+    const run = async (): Promise<HuntCounts> => {
+      this.shrinking += 1;
+      onProgress();
+      const failure = keep(await saved.finish());
+      this.shrinking -= 1;
+      return countsOf(failure);
+    };
+    if (!isDeferred) return run();
+    this.#deferred.push({ seed: tried.seed, run });
+    return countsOf(unshrunk);
+  }
+}
