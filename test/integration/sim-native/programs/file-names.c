@@ -63,6 +63,7 @@ static void renaming(void) {
 static void linking(void) {
   SHOW(link("g", "hard"));
   SHOW(link("g", "hard"));
+  SHOW(link("g", "x/"));
   SHOW(link("e", "x"));
   SHOW(symlink("e/é", "deep"));
   SHOW(symlinkat("made", AT_FDCWD, "dangling"));

@@ -34,6 +34,7 @@ int main(int count, char **words) {
   puts(realpath("/bin/sh", 0));
   SHOW(status_of(open("/bin/sh", O_RDONLY)).st_size);
   SHOW(sysconf(_SC_NPROCESSORS_ONLN) > 0);
+  SHOW(status_of(open("/etc/group", O_PATH)).st_size > 0);
   SHOW(getpwuid(getuid()) != 0);
 
   /* glibc finds the main thread's stack in /proc/self/maps. */

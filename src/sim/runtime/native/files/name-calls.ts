@@ -75,6 +75,7 @@ function linkat(
   const inode = inodeAt(call, fromBase, from, lookup);
   const target = entryAt(call, toBase, to);
   if (target.inode !== undefined) return errno.EEXIST;
+  if (target.hasTrailingSlash) return errno.ENOENT;
   if (isDirectory(inode)) return errno.EPERM;
   call.io.disk.bind('link', [target, inode]);
   return 0;

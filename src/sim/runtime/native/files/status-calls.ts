@@ -18,6 +18,7 @@ import {
   pathOf,
   requirePermission,
 } from './paths.ts';
+import { GeneratedFile } from './special-inodes.ts';
 import { timesOf } from './times.ts';
 
 const AT_STATX_SYNC_TYPE = 0x6000;
@@ -26,16 +27,19 @@ const statxFields = 0xfff;
 const magic = { ext4: 0xef53, tmpfs: 0x0102_1994, proc: 0x9fa0 };
 const diskBlocks = 2 ** 26;
 
-function sizeOf(inode: Inode): number {
+function sizeOf(call: Call, inode: Inode): number {
+  // Files in /proc have the size 0.
+  if (inode instanceof GeneratedFile && inode.parent?.name === 'etc')
+    return Buffer.byteLength(inode.generate(call));
   if (inode.target !== undefined) return Buffer.byteLength(inode.target);
   return inode instanceof File ? inode.size : pageBytes;
 }
 
-function statusOf({ io }: Call, inode: Inode) {
-  const size = sizeOf(inode);
+function statusOf(call: Call, inode: Inode) {
+  const size = sizeOf(call, inode);
   return {
     device: inode.isVolatile ? 2 : 1,
-    number: io.disk.volume.numberOf(inode),
+    number: call.io.disk.volume.numberOf(inode),
     // 1 tells `find` that a directory's count says nothing about its subdirectories.
     links: isRemoved(inode) ? 0 : (inode instanceof File && inode.links) || 1,
     mode: inode.target === undefined ? inode.mode : S.IFLNK | 0o777,
