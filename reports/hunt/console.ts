@@ -34,8 +34,9 @@ function untestedText(values: readonly string[]): string {
       length += value.length;
       return length <= untestedLengthMax;
     });
+  const separator = shown.some((value) => value.includes(',')) ? '; ' : ', ';
   const more = values.length > shown.length ? `, and ${values.length - shown.length} more` : '';
-  return values.length === 0 ? '' : `NOT tested: ${shown.join(', ')}${more}`;
+  return values.length === 0 ? '' : `NOT tested: ${shown.join(separator)}${more}`;
 }
 
 function coverageLines(result: HuntSummary): string[] {

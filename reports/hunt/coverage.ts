@@ -37,7 +37,7 @@ export const countersOf = ({ tested, coverage }: Covered): Dimension['covered'] 
 export function dimensionsOf(result: Covered): Dimension[] {
   const { tested = {}, crashPoints = [] } = result;
   const points = crashPoints.flatMap(({ name, faults, covered }) =>
-    faults.map((fault) => [`${fault} at ${name}`, Number(covered.includes(fault))] as const),
+    faults.map((fault) => [`${name} (${fault})`, Number(covered.includes(fault))] as const),
   );
   return [
     ...Object.entries(titles).map(([key, title]) =>

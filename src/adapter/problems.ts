@@ -89,6 +89,7 @@ export const huntData = fieldsOf({
   options: allowed(z.record(z.string(), z.array(scalar).min(1)), 'options with a list of values'),
   limits: allowed(z.record(z.string(), z.array(scalar).min(1)), 'limits with a list of values'),
   files: names('glob patterns'),
+  coverage: allowed(z.record(z.string(), z.string().min(1)), 'names with the text of a log line'),
   time: between(1, 3600),
 });
 

@@ -218,6 +218,8 @@ export interface HuntSpace {
   readonly limits?: Readonly<Record<string, readonly Options[string][]>>;
   /** For the fault `damage`: a glob pattern for each class of files whose corruption the server detects, such as `*.wal`. */
   readonly files?: readonly string[];
+  /** Coverage points by name: text that a node logs when it reaches one, with `*` for any text. */
+  readonly coverage?: Readonly<Record<string, string>>;
   /** The duration of a test on a real cluster, in seconds; at least four times what the cluster needs to start and recover. Default: 15. A simulated test lasts a third, but at least 10 s. */
   readonly time?: number;
 }

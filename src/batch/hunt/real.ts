@@ -13,6 +13,7 @@ import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { readKnown } from './known/file.ts';
 import { showing } from './known/match.ts';
+import { logCoverage } from './log-coverage.ts';
 import { runRealInProcess } from './real-process.ts';
 import { briefOf, pageFrom, reproReport } from './repro/explain.ts';
 import { unshrunkRepro } from './repro/repro.ts';
@@ -129,6 +130,7 @@ export async function openReal(
     const outcome = await runTest(spec);
     if (outcome === undefined) return undefined;
     const { verdict } = outcome;
+    const logged = await logCoverage({ ...outcome, spec });
     if (verdict.kind !== 'failed') {
       discard(outcome);
       if (signal?.aborted === true) return undefined;
@@ -139,7 +141,7 @@ export async function openReal(
       seed,
       verdict,
       virtualSeconds: 0,
-      coverage: coverageOf(outcome, space['faults']),
+      coverage: { ...coverageOf(outcome, space['faults']), ...logged },
       facts: factsOf({ spec, outcome }, subject),
       save: (request) => saveRun({ spec, outcome }, request, runTest, options),
       discard: () => discard(outcome),

@@ -8,6 +8,7 @@ import type { Feature } from '../../sim/feature.ts';
 import { featureCollector } from './builtin/protocol-features.ts';
 import type { SimCluster, SimEvent, Traced } from './builtin/simulator.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
+import { logCoverage } from './log-coverage.ts';
 import type { Outcome } from './runner.ts';
 
 export interface SimulatedOutcome extends Outcome {
@@ -91,7 +92,7 @@ export async function runSimulated(
     history,
     faults,
     endNs,
-    coverage,
+    coverage: { ...coverage, ...(await logCoverage(finished)) },
     ...(traceHash && { traceHash }),
     ...(build && { build }),
     ...(run.sightings && { sightings: run.sightings }),

@@ -332,6 +332,11 @@ export const adapter: System = {
   maintenance,
   digest,
   hunt: {
+    coverage: {
+      'snapshot saved': 'saved snapshot',
+      'snapshot installed': 'restored snapshot',
+      compaction: 'finished scheduled compaction',
+    },
     faults: ['power-loss', 'disk', 'clock', 'transfer', 'membership', 'damage'],
     // The pages of the database have no checksums.
     files: ['*.wal', '*.snap'],

@@ -150,6 +150,10 @@ export const zookeeper: System = {
   form,
   digest,
   hunt: {
+    coverage: {
+      'snapshot saved': 'Snapshotting',
+      'catch-up from the log': 'Getting a diff from the leader',
+    },
     faults: ['power-loss', 'disk', 'clock', 'damage'],
     // Both have checksums.
     files: ['log.*', 'snapshot.*'],

@@ -126,7 +126,7 @@ describe('a hunt', () => {
     assert.deepEqual(merged.seeds, (await runHunt(limits(), world())).seeds);
     const text = huntSummary(merged).join('\n');
     assert.match(text, /fault kinds +1 of 3 +NOT tested: pause, partition/);
-    assert.match(text, /crash points +1 of 2 +NOT tested: disk at sync/);
+    assert.match(text, /crash points +1 of 2 +NOT tested: sync \(disk\)/);
   });
 
   const showing = (...signatures) => ({

@@ -46,10 +46,11 @@ export async function hasLogged(
   { folder, logs = logsInFolder(folder) }: FinishedRun,
   pattern: string,
 ): Promise<boolean> {
+  const [start = ''] = pattern.split('*');
   let isFound = false;
   for (const log of logs.values()) {
     await log((text) => {
-      isFound ||= fits(`*${pattern}*`, text);
+      isFound ||= text.includes(start) && fits(`*${pattern}*`, text);
       return !isFound;
     });
   }
