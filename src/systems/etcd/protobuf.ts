@@ -6,9 +6,11 @@ interface Message {
   readonly [name: string]: readonly [number: number, type: Type, isRepeated?: true];
 }
 
+export const putRequest: Message = { key: [1, 'bytes'], value: [2, 'bytes'], lease: [3, 'int'] };
+
 const operation: Message = {
   request_range: [1, { key: [1, 'bytes'], range_end: [2, 'bytes'], serializable: [7, 'bool'] }],
-  request_put: [2, { key: [1, 'bytes'], value: [2, 'bytes'], lease: [3, 'int'] }],
+  request_put: [2, putRequest],
   request_delete_range: [3, { key: [1, 'bytes'] }],
 };
 

@@ -2,7 +2,7 @@
 
 import { type Address, type At, connectGrpc, type GrpcConnection } from '../../adapter/system.ts';
 import { ask, type Committed, errorOf, needsLeader } from './gateway.ts';
-import { decode, encode, txnRequest, txnResponse } from './protobuf.ts';
+import { decode, encode, putRequest, txnRequest, txnResponse } from './protobuf.ts';
 
 /** The clients of a member share one connection, as those of etcd's own library do. It closes with the last of them. */
 const connections = new Map<string, { readonly grpc: GrpcConnection; clients: number }>();
@@ -21,6 +21,15 @@ function sharedConnection(address: Address, signal: AbortSignal): GrpcConnection
   return shared.grpc;
 }
 
+interface Txn {
+  readonly compare?: readonly object[];
+  readonly success?: readonly { readonly request_put?: object }[];
+}
+
+/** An unconditional put, which as a transaction would also make every member open a read view. */
+const lonePut = ({ compare = [], success = [] }: Txn): object | undefined =>
+  compare.length === 0 && success.length === 1 ? success[0]?.request_put : undefined;
+
 /** `isLocal`: a member serves it even if it knows no leader. */
 export type Send = (txn: object, isLocal?: boolean) => Promise<Committed>;
 
@@ -35,8 +44,13 @@ export function senderTo(address: Address, { isSimulated }: At, signal: AbortSig
     signal.throwIfAborted();
     grpc ??= sharedConnection(address, signal);
     const metadata = isLocal ? {} : { hasleader: 'true' };
-    const response = await grpc.call('/etcdserverpb.KV/Txn', encode(txnRequest, txn), metadata);
+    const put = lonePut(txn);
+    const response = await (put
+      ? grpc.call('/etcdserverpb.KV/Put', encode(putRequest, put), metadata)
+      : grpc.call('/etcdserverpb.KV/Txn', encode(txnRequest, txn), metadata));
     if (response.status !== 0) throw errorOf(response.details);
-    return decode(txnResponse, response.message) as Committed;
+    // Both responses begin with the same header.
+    const committed = decode(txnResponse, response.message) as Committed;
+    return put ? { ...committed, succeeded: true, responses: [{}] } : committed;
   };
 }
