@@ -136,7 +136,7 @@ export const maelstromCommand = (): Command =>
     .option('--algorithm <name>', 'node: the algorithm, such as paxos', 'raft')
     .option('--election-timeout <ms>', 'node: the election timeout', number, 300)
     .option('-p, --port <n>', 'serve: the port, on 127.0.0.1', number, 8080)
-    .option('--world <world>', 'real, or sim for a Node script or a WASI module', 'real')
+    .option('--world <world>', 'real, or sim for deterministic simulation', 'real')
     .addOption(seedOption('the workload and faults'))
     .addOption(outOption())
     .addOption(jsonOption())

@@ -36,6 +36,7 @@ import { valueTypesOf } from '../spec/value-types.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { DiskCalls } from './disk-calls.ts';
 import { ProgramFeatures } from './features.ts';
+import { hostInputsOf } from './host-inputs.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { programEvents } from './triggers.ts';
 import { writeWorkerFiles } from './worker-files.ts';
@@ -50,6 +51,8 @@ export interface JobHost {
 
 /** Virtual time for the start of the cluster, healing and the liveness check, in ms. */
 const overheadMs = 3_600_000;
+/** Enough for the exit that may follow. */
+const afterPanicNs = 500e6;
 const abortPollMs = 200;
 /** A long run keeps at least this many of its latest events. */
 const eventsKept = 250_000;
@@ -86,6 +89,7 @@ class ProgramTest {
     this.#simulation = simulation;
     // Stalls are faults: the cluster forms without them, and must recover once they have ended.
     simulation.stallsUntilNs = 0;
+    if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
     this.features = job.findsFeatures ? new ProgramFeatures() : undefined;
     this.points = job.findsPoints ? new PointObserver(job.spec) : undefined;
     if (job.findsFeatures || job.findsPoints || job.spec.schedule.flatMap(triggersOf).length > 0) {
@@ -182,6 +186,14 @@ class ProgramTest {
     const f = cause === 'system' ? 'node-exit' : isForGood ? 'node-lost' : 'node-stopped';
     this.#control.remark({ time: timeNs - this.originNs, f, node, error });
     if (this.#control.phase === 'recording') this.#stopAfterCrash();
+  }
+
+  /** The log has failed the run. Waiting for a node that has lost a thread to recover would cost far more than the test. */
+  #onPanic(): void {
+    const { harness, timeline } = this.#simulation;
+    harness.at(timeline.nowNs() + afterPanicNs, () => {
+      if (this.#control.phase === 'recording') this.#control.stop('a node panicked');
+    });
   }
 
   #stopAfterCrash(): void {
@@ -284,20 +296,24 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
   const limitMs = time * 1000 + 2 * recoveryTimeoutMs + overheadMs;
   const options = { seed, environment: sim, diskProfile: job.spec.diskProfile, onEvent, limitMs };
   beginCoverage(job.findsFeatures === true);
-  const { run, test, system } = await host.runSimulation(options, async (simulation) => {
-    const test = new ProgramTest(job, host, simulation);
-    const system = await test.start(startSystem);
-    const executed: Executed = job.isTrial
-      ? { spec: fittedTest(job.spec, system), history: [], faults: [], ended: 'exhausted' }
-      : await test.execute(system);
-    const supported = job.values && (await supportedWorkloads(job, system));
-    await system[Symbol.asyncDispose]();
-    return {
-      test,
-      system,
-      run: { ...executed, ...supported, ...summary(simulation, system, test, executed.history) },
-    };
-  });
+  const { run, test, system, simulation } = await host.runSimulation(
+    options,
+    async (simulation) => {
+      const test = new ProgramTest(job, host, simulation);
+      const system = await test.start(startSystem);
+      const executed: Executed = job.isTrial
+        ? { spec: fittedTest(job.spec, system), history: [], faults: [], ended: 'exhausted' }
+        : await test.execute(system);
+      const supported = job.values && (await supportedWorkloads(job, system));
+      await system[Symbol.asyncDispose]();
+      return {
+        test,
+        system,
+        simulation,
+        run: { ...executed, ...supported, ...summary(simulation, system, test, executed.history) },
+      };
+    },
+  );
   const events = logged.map((event) => ({ ...event, timeNs: event.timeNs - test.originNs }));
   if (job.files !== undefined) {
     // Reports find the lines around an anomaly by their timestamps.
@@ -316,11 +332,13 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     Math.min(time * 1e3, run.endNs / 1e6) / 2,
     run.counts.events / 2,
   );
+  const inputs = hostInputsOf(simulation);
   const features = test.features?.found.toSorted((a, b) => a.ms - b.ms);
   return {
     ...run,
     events,
     logs: logsOf(system, (log) => log.text()),
+    ...(inputs && { host: inputs }),
     ...(features && { features }),
     ...(test.points && { sightings: test.points.sightings(run.faults) }),
   };

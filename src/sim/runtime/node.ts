@@ -187,6 +187,8 @@ export class ProgramNode implements SimProcess {
     this.log.append(text, this.#simulation.timeline.nowNs());
     this.#simulation.record?.(this.id, stream, text);
     this.#logLines?.(text);
+    if (text.includes(' panicked at ') && this.#isNative && !this.#hasDiskFault())
+      this.#simulation.onPanic?.();
     program.onLog?.(text);
   }
 
@@ -204,10 +206,17 @@ export class ProgramNode implements SimProcess {
     this.#program.onEnd(this.end);
   }
 
+  get #isNative(): boolean {
+    return this.#simulation.nativeMachines.has(this.machine);
+  }
+
+  #hasDiskFault(): boolean {
+    return this.disk.isDamaged || this.disk.effects.failed > 0;
+  }
+
   /** A panic says more than the exit code or the SIGABRT that follows it. */
   #nativePanic({ code }: Exit): string | undefined {
-    const isNative = this.#simulation.nativeMachines.has(this.machine);
-    const panic = isNative
+    const panic = this.#isNative
       ? causeIn(this.log.since(this.#simulation.timeline.nowNs() - panicWithinNs))
       : undefined;
     return panic && `${panic.slice(0, 500)} (exit code ${code})`;

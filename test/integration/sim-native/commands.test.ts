@@ -21,7 +21,14 @@ describe('native programs in simulation', function () {
   this.timeout(300_000);
   let cwd = '';
   const sh = (line: string) => execa(line, { cwd, shell: true });
-  const partition = [{ at: 500, for: 1500, target: 'n2', fault: { kind: 'partition' } }];
+  const partition = [
+    { at: 500, for: 1500, target: 'n2', fault: { kind: 'partition', style: 'drop' } },
+  ];
+  /** A write at n1 and then a read at the second client's node, every 400 ms. */
+  const operations = [0, 1, 2, 3, 4, 5].flatMap((i) => [
+    { at: 400 * i + 350, thread: 0, f: 'write', key: 'k0', value: i },
+    { at: 400 * i + 600, thread: 1, f: 'read', key: 'k0' },
+  ]);
   const testOf = (request) =>
     buildSpec({ world: 'sim', time: 3, rate: 30, clients: 3, ...request }, 1);
 
@@ -49,13 +56,13 @@ describe('native programs in simulation', function () {
       await sh('gcc -pthread -o store store.c');
       const system = await loadSystemFile(join(cwd, 'store.yaml'));
       const fault = { kind: 'power-loss', unsynced: 'lost' };
-      const schedule = [1, 2, 3, 4, 5, 6].map((i) => ({
+      const schedule = [1, 2].map((i) => ({
         at: 400 * i,
         for: 50,
         target: 'n1',
         fault,
       }));
-      spec = testOf({ system, schedule });
+      spec = { ...testOf({ system, schedule }), time: 1.2, operations: operations.slice(0, 4) };
       writeFileSync(
         join(cwd, 'repro.json'),
         serializeRepro((await shrinkTest(spec, 1, 200_000)).repro),
@@ -67,7 +74,7 @@ describe('native programs in simulation', function () {
 
     it('loses a write without a directory sync, which shrinks and replays exactly', async () => {
       assert.equal(repro.failure.by, 'checker');
-      assert.ok(repro.spec.schedule.length === 1 && repro.operations <= 10);
+      assert.ok(repro.spec.schedule.length === 1 && repro.operations < 4);
       assert.deepEqual(await replayRepro(repro), {
         kind: 'same',
         traceHash: repro.traceHash,
@@ -126,7 +133,10 @@ describe('native programs in simulation', function () {
       need(this, 'rustc');
       await sh('rustc --edition 2021 -C panic=abort primary.rs');
       const system = await loadSystemFile(join(cwd, 'primary.yaml'));
-      inMode = (mode) => testOf({ system, systemOptions: { mode }, nodes: 3, schedule: partition });
+      inMode = (mode) => ({
+        ...testOf({ system, systemOptions: { mode }, nodes: 3, schedule: partition }),
+        operations,
+      });
     });
 
     it('serves stale reads from its cache in a partition', async () => {
@@ -141,7 +151,7 @@ describe('native programs in simulation', function () {
 
     it('has its crash named by the panic', async () => {
       const { verdict } = await runSimulated(inMode('fragile'));
-      assert.match(verdict.explanation, /the key k0 is reserved \(primary\.rs:\d+\)/);
+      assert.match(verdict.explanation, /the key k0 is read-only \(primary\.rs:\d+\)/);
     });
   });
 

@@ -49,6 +49,8 @@ export class Simulation {
   readonly assertions: AssertionLog = new Map();
   /** Called in an event of the node. Set it before the nodes start. */
   onNodeEvent: ((event: NodeEvent) => void) | undefined;
+  /** Called in an event of a native node when one of its threads panics, unless a disk fault may be the cause. */
+  onPanic: (() => void) | undefined;
   /** No goroutine begins to stall from this time on. */
   stallsUntilNs = Number.POSITIVE_INFINITY;
   /** Whether a program has opened a file of the real machine, other than its modules. */

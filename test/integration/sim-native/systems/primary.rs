@@ -26,7 +26,7 @@ fn read_line(stream: &TcpStream) -> Result<String> {
 fn serve(mut stream: TcpStream, args: &[String], data: &Mutex<HashMap<String, String>>) -> Result<()> {
     let line = read_line(&stream)?;
     let (key, written) = line.split_once(' ').map_or((&*line, None), |(k, v)| (k, Some(v)));
-    assert!(args[1] != "fragile" || key != "k0", "the key {key} is reserved");
+    assert!(args[1] != "fragile" || key != "k0" || written.is_none(), "the key {key} is read-only");
     let latest = if args[3] == args[4] {
         written.map(String::from)
     } else {

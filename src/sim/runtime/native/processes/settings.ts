@@ -23,6 +23,7 @@ const storedOptions = [
 
 const lastCapability = 40;
 const allCpus = 2 ** platform.cpus - 1;
+const [PR_GET_SECUREBITS, PR_CAP_AMBIENT, PR_CAP_AMBIENT_IS_SET] = [27, 47, 1];
 const ARCH_GET_GS = 0x1004;
 const [PRIO_PROCESS, IOPRIO_WHO_PROCESS] = [0, 1];
 
@@ -68,6 +69,12 @@ function prctl(thread: Thread, option: number, value: number): number {
     case PR.GET_PDEATHSIG:
       memory.setInt32(value, task.parentDeathSignal);
       return 0;
+    case PR_GET_SECUREBITS:
+      return 0;
+    case PR_CAP_AMBIENT:
+      return (value | 0) === PR_CAP_AMBIENT_IS_SET
+        ? 0
+        : unsupported('a change of ambient capabilities');
     case PR.CAPBSET_READ:
       return value >>> 0 > lastCapability ? errno.EINVAL : 1;
     // Optional features of the kernel.
