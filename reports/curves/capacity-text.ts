@@ -90,7 +90,7 @@ export function clearingInWords(rounds: readonly Clearing[]): string {
     );
     const range = least === most ? '' : ` (${least} to ${most})`;
     const words = {
-      cleared: Math.max(...times) === 0 ? 'none left at the healing' : `cleared in ${mean}${range}`,
+      cleared: Math.max(...times) === 0 ? 'clear at the healing' : `cleared in ${mean}${range}`,
       draining: `still draining after ${mean}`,
       never: `never cleared: no recovery in ${mean}`,
       overloaded: 'inconclusive: overloaded before the fault',

@@ -146,6 +146,9 @@ describe('a capacity search', () => {
     };
     const blamed = (load) =>
       capacityOf(steps.map((step) => ({ ...step, harness: { ...idle, ...load } }))).bottleneck;
+    const { sustained, failed } = bracketOf(steps);
+    const busyBelow = { ...sustained, harness: { ...idle, eventLoopUtilization: 0.95 } };
+    assert.equal(capacityOf([busyBelow, { ...failed, harness: idle }]).bottleneck, 'harness');
     assert.equal(blamed({ hostUtilization: 1 }), 'system');
     assert.equal(blamed({ eventLoopUtilization: 0.95 }), 'harness');
     assert.equal(blamed({ proxyUtilization: 0.95 }), 'proxies');

@@ -119,7 +119,10 @@ export function capacityOf(steps: readonly LoadStep[], maxP99Ms?: number): RunCa
   if (lightest === undefined) return undefined;
   const found = { perSecond: sustained?.throughput ?? 0, clients: (sustained ?? lightest).clients };
   if (failed === undefined) return { ...found, bottleneck: 'search' };
-  const byCpu = failed.harness && cpuBottleneck(failed.harness);
+  // One step's utilization is noisy, so its neighbours count too.
+  const [byCpu] = steps
+    .filter(({ offered = 0 }) => Math.abs(offered / (failed.offered ?? 0) - 1) <= 0.2)
+    .flatMap(({ harness }) => (harness && cpuBottleneck(harness)) ?? []);
   if (byCpu !== undefined) return { ...found, bottleneck: byCpu };
   if (isDueToLag(failed, maxP99Ms)) return { ...found, bottleneck: 'harness' };
   return { ...found, bottleneck: lacksClients(steps, failed, lightest) ? 'clients' : 'system' };
