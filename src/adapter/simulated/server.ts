@@ -8,7 +8,7 @@ import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simula
 import { buildGo } from '../go/build.ts';
 import { buildProgress } from '../go/progress.ts';
 import { simulatesBuild } from '../go/server.ts';
-import { describeSource, type GoSource, goSourceOf } from '../go/source.ts';
+import { describeSource, type GoSource, goSourceOf, versionOption } from '../go/source.ts';
 import { endpointsOf } from '../running/endpoints.ts';
 import { type InstalledServer, requireDrivers, requireServer, serverOption } from '../server.ts';
 import type { Options, System } from '../system.ts';
@@ -71,8 +71,10 @@ export async function simulatedServer(
   const key = JSON.stringify([system.name, options[serverOption(server)]]);
   const found = installed.get(key) ?? (await requireServer({ ...system, server }, options));
   installed.set(key, found);
+  // A simulated adapter cannot run the server to learn its version.
+  const own = { [versionOption]: found.version, ...options, [serverOption(server)]: found.file };
   return {
-    context: { options: { ...options, [serverOption(server)]: found.file } },
+    context: { options: own },
     identity: { version: found.version },
     note: found.warning,
   };

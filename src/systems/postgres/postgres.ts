@@ -19,7 +19,7 @@ import {
   sqlOptions,
   urlOf,
 } from '../sql/options.ts';
-import { isAtLeast } from '../sql/version.ts';
+import { runsAtLeast } from '../sql/version.ts';
 import { postgresDialect as dialect } from './dialect.ts';
 import { limits } from './limits.ts';
 import { maintenance } from './maintenance.ts';
@@ -38,12 +38,9 @@ const settings: Options = {
   wal_retrieve_retry_interval: '200ms',
 };
 
-type Server = { readonly server: string; readonly isSimulated?: boolean | undefined };
+const isRecent = (at: At): boolean => runsAtLeast(at, '13');
 
-/** A simulated adapter cannot run a program synchronously, so it assumes a supported version. */
-const isRecent = (at: Server): boolean => at.isSimulated === true || isAtLeast(at.server, '13');
-
-const settingsFor = (at: Server): Options => ({
+const settingsFor = (at: At): Options => ({
   ...settings,
   // A WAL segment has 1 MB.
   ...(isRecent(at) ? { wal_keep_size: '256MB' } : { wal_keep_segments: 256 }),
@@ -152,16 +149,14 @@ export const postgres: System = {
       init: initReplica,
     },
   }),
-  command: ({ server, isSimulated, dir, listen: { client }, options }) => [
-    server,
+  command: (at) => [
+    at.server,
     '-D',
-    dir,
-    `--listen_addresses=${client.host}`,
-    `--port=${client.port}`,
-    ...Object.entries(settingsFor({ server, isSimulated })).map(
-      ([name, value]) => `--${name}=${value}`,
-    ),
-    ...settingList(options).map((setting) => `--${setting}`),
+    at.dir,
+    `--listen_addresses=${at.listen.client.host}`,
+    `--port=${at.listen.client.port}`,
+    ...Object.entries(settingsFor(at)).map(([name, value]) => `--${name}=${value}`),
+    ...settingList(at.options).map((setting) => `--${setting}`),
   ],
   async ready(at) {
     (await dialect.open(at.listen.client, at)).close();

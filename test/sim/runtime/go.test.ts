@@ -80,7 +80,10 @@ describe('Go servers', () => {
     const memory = new Memory();
     memory.attach({ buffer: new ArrayBuffer(64) });
     const stallShareAt = (ns: number): number => {
-      const scheduler = new GoScheduler({ simulation, nowNs: () => ns, bits: () => 0 }, memory);
+      const scheduler = new GoScheduler(
+        { simulation, machine: { sinceBootNs: () => ns }, nowNs: () => ns, bits: () => 0 },
+        memory,
+      );
       scheduler.attach(0);
       scheduler.beforeTurn();
       return memory.get32(32) / 2 ** 32;
