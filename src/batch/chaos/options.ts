@@ -4,11 +4,18 @@ import { faults } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import type { HuntProgress } from '#reports/hunt/status';
+import { findServer } from '../../adapter/server.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import type { TestRequest } from '../../run/spec/build-spec.ts';
 import { known } from '../../run/spec/known.ts';
 import { isKeptHere } from '../../run/spec/possible-faults.ts';
-import { algorithmOf, systems as knownSystems, offeredByAll } from '../../systems/index.ts';
+import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
+import {
+  adapterOf,
+  algorithmOf,
+  systems as knownSystems,
+  offeredByAll,
+} from '../../systems/index.ts';
 import type { ResumeOptions } from '../batch-folder.ts';
 import { declaredSpace, toleratedKinds } from '../hunt/generate/declared.ts';
 import { testSeconds } from '../hunt/generate/swarm.ts';
@@ -83,13 +90,22 @@ export interface CampaignOptions
   readonly command: string;
 }
 
+/** As far as that is known without a run. */
+function simulationProblem(name: string): string | undefined {
+  const { go, server } = adapterOf(name) ?? {};
+  if (go !== undefined || server === undefined || knownSystems.get(name)?.file !== undefined)
+    return undefined;
+  return nativeProblem() ?? (findServer(server) ? undefined : `${name} is not installed`);
+}
+
 /** Not every external program can be simulated, so they are only in a campaign without real runs. Throws BadInput if that would run nothing. */
 export function simulatedSystems({ systems, worlds }: CampaignOptions): readonly string[] {
   if (!worlds.includes('sim')) return [];
   if (worlds.includes('real')) return systems.filter((name) => algorithmOf(name) !== undefined);
-  const simulated = systems.filter((name) => knownSystems.get(name)?.simulation !== undefined);
+  const simulated = systems.filter((name) => simulationProblem(name) === undefined);
   if (simulated.length > 0) return simulated;
-  throw new BadInput(`${systems.join(', ')} cannot be simulated; allowed: --world real`);
+  const reason = simulationProblem(systems[0] ?? '');
+  throw new BadInput(`${systems.join(', ')} cannot be simulated: ${reason}`);
 }
 
 /** Throws BadInput for what cannot be run. */
