@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import type { Flags } from './maelstrom-test.ts';
 import { list, number } from './options.ts';
-import { jsonOption, outOption, seedOption } from './shared-options.ts';
+import { jsonOption, outOption, regionsOption, seedOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
 const first = 'dissent maelstrom test -w echo --bin ./node --node-count 1 --time-limit 10';
@@ -138,6 +138,7 @@ export const maelstromCommand = (): Command =>
     .option('-p, --port <n>', 'serve: the port, on 127.0.0.1', number, 8080)
     .option('--world <world>', 'real, or sim for deterministic simulation', 'real')
     .addOption(seedOption('the workload and faults'))
+    .addOption(regionsOption())
     .addOption(outOption())
     .addOption(jsonOption())
     .addHelpText('after', `\nExample: ${first}`)
