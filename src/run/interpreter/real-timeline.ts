@@ -59,8 +59,6 @@ export class RealTimeline implements Timeline, Disposable {
   #arm(): void {
     const soonestNs = this.#queue.soonestNs;
     if (soonestNs === this.#armedNs || this.#closed) return;
-    // Postponing the timers would wake the alarm thread for each operation.
-    if (soonestNs !== undefined && soonestNs > (this.#armedNs ?? soonestNs)) return;
     clearTimeout(this.#timer);
     this.#armedNs = soonestNs;
     if (soonestNs === undefined) return;
