@@ -53,6 +53,8 @@ export const command = {
   signalState: 18,
   /** A thread. Returns whether it waits on a futex, and its `gregset_t`. */
   registers: 19,
+  /** The address of `pthread_mutex_lock`. Returns the address to call instead. */
+  hookLock: 20,
 } as const;
 
 /** The words that precede the requests. */

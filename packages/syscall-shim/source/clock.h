@@ -19,6 +19,8 @@ struct shared {
   long wall_offset;
   long horizon; /* how far `now` may lead the simulator */
   long polls;   /* of the running thread */
+  long locks;   /* since the latest scheduling point */
+  int (*lock)(void *mutex);
   u64 random;
   u64 draw; /* 32 bits that decide whether the thread stalls or yields at this point */
   u64 stall_below, yield_below;
@@ -38,6 +40,7 @@ static inline void pass_scheduling_point(long ns) {
   SHARED->now += ns;
   SHARED->cpu_time += ns;
   SHARED->polls++;
+  SHARED->locks = 0;
   SHARED->draw = next_random(&SHARED->random) >> 32;
 }
 

@@ -1,6 +1,7 @@
 /* Executes the simulator's commands. protocol.ts describes their arguments. */
 #include <asm/prctl.h>
 #include <cpuid.h>
+#include <elf.h>
 #include "shim.h"
 
 struct command {
@@ -28,6 +29,13 @@ static void read_cpuid(unsigned leaf, unsigned subleaf) {
   unsigned values[4];
   __cpuid_count(leaf, subleaf, values[0], values[1], values[2], values[3]);
   reply(0, values, sizeof values);
+}
+
+/* A second copy of the C library keeps its own function. */
+static long hook_lock(long address) {
+  if (SHARED->lock) return address;
+  SHARED->lock = (void *)address;
+  return ADDRESS_VDSO + ((Elf64_Ehdr *)ADDRESS_VDSO)->e_entry;
 }
 
 static void start_program(const struct command *command) {
@@ -87,6 +95,7 @@ static void execute(struct command *command) {
   case COMMAND_READ: reply(0, (void *)a, b); break;
   case COMMAND_REAL_CALL: make_real_call(command); break;
   case COMMAND_MAP_FILE: map_file(command); break;
+  case COMMAND_HOOK_LOCK: reply(hook_lock(a), 0, 0); break;
   case COMMAND_CPUID: read_cpuid(a, b); break;
   case COMMAND_FORK:
     if (fork_with_channel(!current) == 0 && current) start_cpu_timer(cpu_limit_ms);

@@ -1,15 +1,23 @@
 /* Replaces the kernel's vDSO, so that most reads of the virtual clock cost no trap. */
 #include <errno.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include "clock.h"
+
+#define LOCKS_PER_YIELD 4096
+
+static inline void trap(long number) { __asm__ volatile("syscall" : "+a"(number) : : "rcx", "r11", "memory"); }
+
+/* Takes the place of pthread_mutex_lock. The shim finds it as the entry point. */
+int lock_mutex(void *mutex) {
+  if (++SHARED->locks >= LOCKS_PER_YIELD) trap(SYS_sched_yield);
+  return SHARED->lock(mutex);
+}
 
 static long read_clock(int id) {
   pass_scheduling_point(CLOCK_READ_NS);
   long value = clock_value(id);
-  if (SHARED->now > SHARED->horizon || SHARED->polls > FREE_POLLS || drew_stall() || drew_yield()) {
-    long number = SYS_reschedule;
-    __asm__ volatile("syscall" : "+a"(number) : : "rcx", "r11", "memory");
-  }
+  if (SHARED->now > SHARED->horizon || SHARED->polls > FREE_POLLS || drew_stall() || drew_yield()) trap(SYS_reschedule);
   return value;
 }
 

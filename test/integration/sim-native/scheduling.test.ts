@@ -123,6 +123,11 @@ describe('a simulated native program', function () {
     },
   );
 
+  scenario('yields in a loop that only locks', Array(2).fill('poll_under_lock'), (one, again) => {
+    assert.ok(Number(one.stdout) > 0, one.refusal);
+    assert.equal(again.stdout, one.stdout);
+  });
+
   scenario('skips time while it polls the clock', ['poll_clock'], ({ stdout, endMs }) => {
     assert.ok(Number(stdout) < 500_000, stdout);
     assert.ok(endMs >= 30_000 && endMs < 30_100, String(endMs));

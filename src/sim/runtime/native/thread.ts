@@ -5,6 +5,7 @@ import type { VirtualProcess } from '../kernel/process.ts';
 import type { Attempt, Call, MappedFile, WaitOptions } from './call.ts';
 import type { TaskIo } from './descriptors/io.ts';
 import { cannotSimulateCall } from './diagnostics/reports.ts';
+import { hookLocks } from './elf/lock-hook.ts';
 import { errno, errnoOf, UnsupportedCall } from './errors.ts';
 import type { Guest } from './guest.ts';
 import type { MapRequest } from './memory/address-space.ts';
@@ -98,7 +99,10 @@ export class Thread implements Call {
   }
 
   mapFile(file: MappedFile | undefined): number {
-    return this.guest.space.map({ ...(this.mapRequest as MapRequest), file });
+    const request = { ...(this.mapRequest as MapRequest), file };
+    const at = this.guest.space.map(request);
+    hookLocks(this.guest, at, request);
+    return at;
   }
 
   end(): void {

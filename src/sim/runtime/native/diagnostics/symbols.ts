@@ -1,12 +1,11 @@
 /** The names of functions, from an ELF symbol table or from Go's table of functions. */
 
-import { type ElfFile, stringAt } from '../elf/file.ts';
+import { type ElfFile, stringAt, symbolBytes } from '../elf/file.ts';
 import { getWord } from '../words.ts';
 
 /** Takes an address as the file has it. */
 export type NameOf = (address: number) => string | undefined;
 
-const symbolBytes = 24;
 const STT_FUNC = 2;
 /** The first word of Go's table, by the release that introduced its layout. */
 const goMagic = { 2: 0xffff_fffb, 16: 0xffff_fffa } as const;

@@ -5,6 +5,7 @@ import { fail, unsupported } from '../errors.ts';
 import { getWord } from '../words.ts';
 
 export const PT = { LOAD: 1, INTERP: 3, GNU_STACK: 0x6474_e551 } as const;
+export const symbolBytes = 24;
 export const segmentHeaderBytes = 56;
 const [fileHeaderBytes, sectionHeaderBytes] = [64, 64];
 const [ET_EXEC, ET_DYN, ELFCLASS64, EM_X86_64] = [2, 3, 2, 62];
