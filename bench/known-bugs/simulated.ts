@@ -1,14 +1,14 @@
 /** Published bugs that default hunts look for in simulation. These rows need only Go, and their times are CPU time with one worker. */
 
-import { join } from 'node:path';
-import type { HuntResult } from '#src/batch/formats/hunt-result';
-import { type Repro, readRepro } from '#src/batch/hunt/repro/repro';
+import type { Repro } from '#src/batch/hunt/repro/repro';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { shrinkTest } from '#src/batch/hunt/shrink/shrink-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { runProgram } from '#src/run/programs/run-program';
 import { SimWorker } from '#src/run/programs/worker';
-import { ownCpuSeconds, withCpuTime } from '../tree-cpu.ts';
+import { ownCpuSeconds } from '../tree-cpu.ts';
 import { undoneSnapshot } from './bugs.ts';
+import { type Hunted, huntFor, type Limits } from './hunt.ts';
 
 type Failure = Pick<Repro, 'spec' | 'failure'>;
 
@@ -144,52 +144,26 @@ async function build(system: string, serverVersion: string): Promise<void> {
   await worker.run({ spec, stopsAtCrash: true, isTrial: true });
 }
 
-interface Limits {
-  readonly seed: number;
-  readonly seconds: number;
-  readonly out: string;
-  readonly signal: AbortSignal;
-}
-
-/** Runs `dissent hunt` on a failing seed, which shrinks it. */
-async function shrunk(system: string, version: string, seed: number, { out, signal }: Limits) {
-  const command = join(import.meta.dirname, '../../bin/dissent.js');
-  const flags = `--world sim --server-version ${version} --workers 1 --json --seed ${seed} --runs 1`;
-  const words = [command, 'hunt', system, ...flags.split(' '), '--out', out];
-  const { stdout, stderr, cpuSeconds } = await withCpuTime(process.execPath, words, signal);
-  const [failure] = (JSON.parse(stdout || '{}') as Partial<HuntResult>).failures ?? [];
-  if (failure === undefined) throw new Error(stderr);
-  const size = `${failure.faults} faults and ${failure.operations} operations`;
-  console.error(`shrunk to ${size} in ${cpuSeconds.toFixed(0)} CPU s: ${failure.repro}`);
-  return { name: await recognized(readRepro(failure.repro)), cpuSeconds };
-}
-
 /**
- * Runs the tests of a default hunt until one shows the bug, also after shrinking, or the time is up. A release may have several of the
- * bugs, so other failures are counted without being shrunk.
+ * Runs the tests of a default hunt of one release until they have shown all these bugs, or the time is up. A release may have several, so
+ * a failure counts only if it still fits its bug after shrinking, which is not timed.
  */
-export async function huntInSimulation(bug: SimulatedBug, version: string, limits: Limits) {
-  const { system } = bug;
+export async function huntInSimulation(
+  system: string,
+  version: string,
+  wanted: readonly string[],
+  limits: Limits,
+): Promise<Hunted> {
   await build(system, version);
-  const total = { runs: 0, seconds: 0, inconclusive: 0, found: '', others: [] as string[] };
-  while (total.found === '' && total.seconds < limits.seconds && !limits.signal.aborted) {
-    const seed = limits.seed + total.runs++;
-    const spec = drawTest({ system, systemOptions: { serverVersion: version } }, seed);
+  const subject = { system, systemOptions: { serverVersion: version } };
+  return huntFor(wanted, subject, 'sim', limits, async (spec, isWanted) => {
     const before = ownCpuSeconds();
-    const { verdict } = await runSimulated(spec);
-    total.seconds += ownCpuSeconds() - before;
-    if (verdict.kind === 'undecided') total.inconclusive += 1;
-    if (verdict.kind !== 'failed') continue;
-    let name = await recognized({ spec, failure: verdict });
-    const [what] = verdict.explanation.split('\n');
-    console.error(`${version}, ${total.seconds.toFixed(0)} CPU s, seed ${seed}: ${name}: ${what}`);
-    if (name === bug.name) {
-      const small = await shrunk(system, version, seed, limits);
-      total.seconds += small.cpuSeconds;
-      name = small.name;
-    }
-    if (name === bug.name) total.found = `seed ${seed}`;
-    else total.others.push(name);
-  }
-  return total;
+    const outcome = await runSimulated(spec, { findsPoints: true });
+    const ran = { ...outcome, seconds: ownCpuSeconds() - before };
+    if (outcome.verdict.kind !== 'failed') return ran;
+    const bug = await recognized({ spec, failure: outcome.verdict });
+    if (!isWanted(bug) || limits.shrinkSeconds === 0) return { ...ran, bug };
+    const { repro } = await shrinkTest(spec, spec.seed, 1000 * limits.shrinkSeconds);
+    return { ...ran, bug: await recognized(repro) };
+  });
 }
