@@ -24,6 +24,12 @@ export interface Sighting {
   readonly faults: readonly string[];
 }
 
+/** The endings of names. */
+export const phases: Readonly<Record<'recovery' | 'catchUp', string>> = {
+  recovery: ', in recovery',
+  catchUp: ', in catch-up',
+};
+
 type Occurrence = Pick<Sighting, 'node' | 'ms' | 'sinceMs'>;
 
 interface Event {
@@ -125,9 +131,9 @@ function phasesIn(records: readonly FaultRecord[], settlingMs: number) {
     ({ entry: { fault }, resolved, hit = resolved, startNs, endNs }) => {
       const span = { nodes: hit, untilMs: endNs / 1e6 + settlingMs };
       if (['kill', 'power-loss'].includes(fault.kind))
-        return [{ ...span, fromMs: startNs / 1e6, phase: ', in recovery' }];
+        return [{ ...span, fromMs: startNs / 1e6, phase: phases.recovery }];
       const wasAway = fault.kind === 'pause' || fault['shape'] === 'isolate';
-      return wasAway ? [{ ...span, fromMs: endNs / 1e6, phase: ', in catch-up' }] : [];
+      return wasAway ? [{ ...span, fromMs: endNs / 1e6, phase: phases.catchUp }] : [];
     },
   );
   return ({ node, ms }: Occurrence): string =>

@@ -47,6 +47,15 @@ function setUp(schedule: readonly PlannedFault[], seed = 1) {
 }
 
 describe('schedule player', () => {
+  it('spares the node named by `except`', async () => {
+    const entry = { at: 0, for: 10, fault: 'kill', except: 'n2' };
+    const [all, only] = await setUp(
+      planned(['all', 'n2'].map((target) => ({ ...entry, target }))),
+    ).run();
+    assert.deepEqual(all.resolved, ['n1', 'n3', 'n4', 'n5']);
+    assert.deepEqual(only.outcome, { kind: 'skipped', reason: 'it spares n2' });
+  });
+
   it('records a fault as aborted if it gives up after a first step, and undoes that step', async () => {
     const [kill] = planned([{ at: 0, for: 500, fault: 'kill', target: 'n1' }]);
     const inject = async (_, { world, owner }) => {

@@ -3,7 +3,7 @@
 import type { Trigger } from '#nemesis/schedule/trigger';
 import { type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { Sighting } from '../../../run/triggers/observer.ts';
+import { phases, type Sighting } from '../../../run/triggers/observer.ts';
 import { costOf } from '../generate/cost.ts';
 
 /** A test that reached a point, and where. */
@@ -31,6 +31,10 @@ export interface Aim {
   readonly kind: string;
 }
 
+/** In place of a fault kind: a node that has just returned is made the leader. */
+export const promotion = 'promotion';
+const promotionOneIn = 8;
+
 const maxPoints = 2000;
 const maxRoutes = 4;
 
@@ -52,6 +56,10 @@ function totalsBy(
   return ({ on }: CrashPoint): number => totals.get(keyOf(on)) ?? 0;
 }
 
+const hasReturned = ({ name, routes }: CrashPoint): boolean =>
+  Object.values(phases).some((phase) => name.endsWith(phase)) &&
+  routes.some(({ spec }) => spec.nodes > 2);
+
 const next = (on: Trigger) => on.before ?? on.log;
 const previous = (on: Trigger) => on.after ?? on.log;
 
@@ -59,7 +67,9 @@ const previous = (on: Trigger) => on.after ?? on.log;
  * A kill before an fsync leaves the same files as one after it. A power loss discards most just before an fsync, and that is also the call
  * whose failure is most often mishandled. The other combinations come later.
  */
-function postponement({ on: { before } }: CrashPoint, kind: string): number {
+function postponement({ name, on: { before } }: CrashPoint, kind: string): number {
+  // Restarts of all nodes already show the state that a node recovers by itself.
+  if (kind === promotion) return name.endsWith(phases.catchUp) ? 0 : 4;
   if (before === undefined) return 0;
   return (before.startsWith('fsync ') === (kind === 'kill') ? 3 : 0) + (kind === 'disk' ? 1 : 0);
 }
@@ -112,7 +122,11 @@ export class Catalog {
   /** The point and fault for the next test, which count as tried from now on. */
   take(random: Random): Aim | undefined {
     const wantsLog = random.below(logOneIn) === 0;
-    const all = this.#ranked(random).filter(({ point }) => point.routes.length > 0);
+    const promotes = random.below(promotionOneIn) === 0 && this.#kinds.includes('partition');
+    const promotions = promotes ? this.#ranked(random, [promotion]) : [];
+    const all = (promotions.length > 0 ? promotions : this.#ranked(random)).filter(
+      ({ point }) => point.routes.length > 0,
+    );
     const aim = all.find(({ point }) => (point.on.log !== undefined) === wantsLog) ?? all[0];
     if (aim === undefined) return undefined;
     aim.point.tries[aim.kind] = (aim.point.tries[aim.kind] ?? 0) + 1;
@@ -134,15 +148,17 @@ export class Catalog {
    * The least tried first, and among those the rarest. Threads interleave their calls in many ways, so tries and rarity are counted for
    * each of a gap's two calls as well: every call is tried once before any is tried with all its neighbours.
    */
-  #ranked(random: Random): readonly Aim[] {
+  #ranked(random: Random, kinds = this.#kinds): readonly Aim[] {
     const points = [...this.points.values()];
     const ofCalls = (amountOf: (point: CrashPoint) => number) => {
       const totals = [next, previous].map((keyOf) => totalsBy(points, keyOf, amountOf));
       return (point: CrashPoint): number => Math.min(...totals.map((of) => of(point)));
     };
     const [tried, seen] = [ofCalls(triesOf), ofCalls((point) => point.seen)];
-    const aims = this.#kinds.flatMap((kind) => {
-      const fitting = points.filter((point) => this.kindsAt(point).includes(kind));
+    const aims = kinds.flatMap((kind) => {
+      const fitting = points.filter((point) =>
+        kind === promotion ? hasReturned(point) : this.kindsAt(point).includes(kind),
+      );
       if (fitting.length === 0) return [];
       const triedSo = ofCalls(({ tries }) => tries[kind] ?? 0);
       return fitting.map((point) => {

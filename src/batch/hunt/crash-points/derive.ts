@@ -17,7 +17,7 @@ import {
 } from '../generate/sequence.ts';
 import { chooseSequence, fits } from '../generate/sequences.ts';
 import type { FaultSpace } from '../generate/space.ts';
-import type { Aim, Route } from './catalog.ts';
+import { type Aim, promotion, type Route } from './catalog.ts';
 
 export interface Derivation {
   readonly aim: Aim;
@@ -55,6 +55,9 @@ const unbounded = { fromMs: 0, untilMs: Infinity, endMs: Infinity };
 function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly Slot[] {
   const anchor = { at: route.sinceMs + armingMs, on: aim.point.on, target: triggerTarget };
   if (aim.kind === 'disk') return failedCall(random, anchor, space);
+  if (aim.kind === promotion && fits('lead-after-catch-up', space)) {
+    return place('lead-after-catch-up', random, space, unbounded, anchor);
+  }
   const name = chooseSequence(random, 'exposure', space);
   return place(name, random, space, { ...unbounded, fault: crashOf(random, aim) }, anchor);
 }

@@ -41,3 +41,11 @@ export function affordableRate(scale: number, nodes: number, seconds: number): n
   const rate = (baseCost * scale) / Math.max(2, nodes) / seconds - perSecond;
   return Math.round(Math.min(rates.max, Math.max(rates.min, rate)));
 }
+
+/** The longest time for which all clients are cut off, and so send hardly any requests. */
+export function unservedSeconds(schedule: TestSpec['schedule']): number {
+  const cuts = schedule.filter(
+    ({ fault, target }) => fault.kind === 'client-cut' && target === 'all',
+  );
+  return Math.max(0, ...cuts.map((cut) => cut.for)) / 1000;
+}

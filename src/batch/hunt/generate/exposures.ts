@@ -4,8 +4,8 @@
  */
 
 import type { FaultSpec } from '#nemesis/schedule/schedule';
-import { pick, type Random, shuffle } from '#packages/core/random/random';
-import { promote } from './recovery-sequences.ts';
+import { pick, shuffle } from '#packages/core/random/random';
+import { promote, withoutClients } from './recovery-sequences.ts';
 import {
   type Anchor,
   afterwards,
@@ -25,10 +25,6 @@ export const crashAt = (anchor: Anchor, fault: FaultSpec): Slot => ({
   fault,
 });
 
-/** In most tests, so that no write replaces a lost one before the final reads. It also makes the wait for an election cheap. */
-const withoutClients = (random: Random, from: Anchor, ms: number): readonly Slot[] =>
-  random.below(4) === 0 ? [] : [{ ...from, for: ms, fault: { kind: 'client-cut' }, target: 'all' }];
-
 /** Clients are cut off once the responses in flight have arrived, so the final reads see the recovered state. */
 export const readFirst: Generate = (random, { anchor, t, fault = crash(random) }) => [
   { ...crashAt(anchor, fault), for: t / 2, target: pick(random, ['all', 'all', anchor.target]) },
@@ -41,9 +37,12 @@ export const everyReplica: Generate = (random, { anchor, nodes, fault = crash(ra
 
 export const victimLeads: Generate = (random, { anchor, fault = crash(random), ...space }) => [
   crashAt(anchor, fault),
-  ...promote(afterwards(anchor, 1.5 * space.t), space),
-  ...withoutClients(random, afterwards(anchor, 2 * space.t), 3.5 * space.t),
+  ...promote(random, afterwards(anchor, 1.5 * space.t), space),
 ];
+
+/** Without a crash, which would replace the state that the node has just installed in memory. */
+export const leadAfterCatchUp: Generate = (random, { anchor, ...space }) =>
+  promote(random, afterwards(anchor, space.t), space);
 
 /** All nodes crash, and the victim returns with no more of them than a quorum needs. */
 export const quorumReturns: Generate = (

@@ -15,6 +15,8 @@ export interface Focus {
   /** `replicated`: the smallest that survives the loss of a node, if there is one. */
   readonly size?: 'smallest' | 'replicated' | 'largest';
   readonly pace?: 'low' | 'steady' | 'closed';
+  /** In simulation, the test may cost more, so that a node falls behind a snapshot. */
+  readonly needsVolume?: true;
   readonly hasShortKeys?: true;
   /** Options keep their defaults, so that their thresholds decide how a node catches up. */
   readonly hasDefaultOptions?: true;
@@ -104,7 +106,12 @@ const ofReplicas = { ...exposing, needs: [['partition']], needsReplicas: true } 
 /** A simulated hunt runs enough tests for more foci. Real clusters get these sequences under `anything`. */
 const simulatedFoci: Readonly<Record<string, Focus>> = {
   ...foci,
-  installedState: { ...ofReplicas, sequences: ['catch-up-and-lead'], workload: 'default' },
+  installedState: {
+    ...ofReplicas,
+    sequences: ['catch-up-and-lead'],
+    needsVolume: true,
+    workload: 'default',
+  },
   restoredState: {
     ...exposing,
     needs: [crash],

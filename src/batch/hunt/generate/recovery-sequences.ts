@@ -30,11 +30,15 @@ const relative =
 const stableTarget = (random: Random, { nodes, isLeaderless }: FaultSpace): string =>
   pick(random, [pick(random, nodes), 'all', ...(isLeaderless ? [] : ['leader', 'leader'])]);
 
+/** In most tests, so that no write replaces a lost one before the final reads. It also makes the wait for an election cheap. */
+export const withoutClients = (random: Random, from: Anchor, ms: number): readonly Slot[] =>
+  random.below(4) === 0 ? [] : [{ ...from, for: ms, fault: { kind: 'client-cut' }, target: 'all' }];
+
 /**
  * Makes the anchor's node the likely leader, without a leadership transfer. While it alone connects two sides, the side without the leader
  * falls behind. Once the leader is isolated, no node that can reach a quorum has a longer log.
  */
-export function promote(anchor: Anchor, { t }: FaultSpace): readonly Slot[] {
+export function promote(random: Random, anchor: Anchor, { t }: FaultSpace): readonly Slot[] {
   return [
     { ...anchor, for: 4 * t, fault: { ...isolate, shape: 'bridge' } },
     {
@@ -44,6 +48,7 @@ export function promote(anchor: Anchor, { t }: FaultSpace): readonly Slot[] {
       target: 'leader',
       except: anchor.target,
     },
+    ...withoutClients(random, afterwards(anchor, t / 2), 3.5 * t),
   ];
 }
 
@@ -156,10 +161,11 @@ export const catchUpAndLead = relative((random, space) => {
   const target = pick(random, space.nodes.slice(1));
   const fault = pick(random, [
     { ...isolate, style: 'refuse' },
+    isolate,
     ...allowedOf([{ kind: 'kill' }], space),
   ]);
-  const slots: Slot[] = [{ at: 0, for: between(random, 1.5 * t, 4 * t), fault, target }];
-  if (random.below(2) === 0) {
+  const slots: Slot[] = [{ at: 0, for: between(random, 2.5 * t, 5 * t), fault, target }];
+  if (random.below(3) === 0) {
     slots.push({
       at: endOf(slots) + between(random, t, 2.5 * t),
       for: 10,
@@ -167,7 +173,7 @@ export const catchUpAndLead = relative((random, space) => {
       target,
     });
   }
-  return [...slots, ...promote({ at: endOf(slots) + 2 * t, target }, space)];
+  return [...slots, ...promote(random, { at: endOf(slots) + 2 * t, target }, space)];
 });
 
 /** Two successive quorums share one node, which crashes in between. It alone can tell the second what the first has committed. */
@@ -202,7 +208,7 @@ export const truncateAndRestart = relative((random, space) => {
   return [
     { at: 0, for: isolatedMs, fault: isolate, target },
     { at, for: 10, fault: crash(random), target: isNamed ? target : 'all' },
-    ...(isNamed ? promote({ at: at + t, target }, space) : []),
+    ...(isNamed ? promote(random, { at: at + t, target }, space) : []),
   ];
 });
 

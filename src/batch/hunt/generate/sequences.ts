@@ -60,6 +60,7 @@ const table = {
   'victim-leads': { family: 'exposure', generate: exposure.victimLeads, needs: [canIsolate], weight: 3 },
   'quorum-returns': { family: 'exposure', generate: exposure.quorumReturns, needs: [canIsolate] },
   'second-restart': { family: 'exposure', generate: exposure.secondRestart, weight: 2 },
+  'lead-after-catch-up': { family: 'exposure', generate: exposure.leadAfterCatchUp, needs: [canIsolate], weight: 0 },
 } satisfies Record<string, FaultSequence>;
 
 export type SequenceName = keyof typeof table;

@@ -10,7 +10,7 @@ import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
-import { affordableRate, scaleOf } from './cost.ts';
+import { affordableRate, scaleOf, unservedSeconds } from './cost.ts';
 import { toleratedKinds, variedOptions, withDamagedFiles } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
 import { withMagnitudes } from './magnitudes.ts';
@@ -135,9 +135,12 @@ function withinCost(
   const schedule = nonEmpty(() => consecutive(random, { ...usual, t }, focus, untilMs, endMs));
   // Some tests end with their last fault, so that the final reads come before any further write.
   const time =
-    subject.time ?? Math.ceil(Math.max(untilMs, endOf(schedule) + pick(random, [1, t]))) / 1000;
+    subject.time ??
+    Math.ceil(Math.max(untilMs, endOf(schedule) + pick(random, [1, 1, t, 2 * t]))) / 1000;
   // Races need concurrent requests.
-  const rate = subject.rate ?? affordableRate(isRacing ? scale + 0.5 : scale, spec.nodes, time);
+  const extra = focus.needsVolume ? 1 : isRacing ? 0.5 : 0;
+  const rate =
+    subject.rate ?? affordableRate(scale + extra, spec.nodes, time - unservedSeconds(schedule));
   return { schedule, time, rate };
 }
 

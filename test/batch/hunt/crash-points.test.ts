@@ -1,0 +1,116 @@
+/** The order, determinism and storage of crash point tests. Runs are replaced by lists of sightings. */
+
+import assert from 'node:assert/strict';
+import { globSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { validateSchedule } from '#nemesis/schedule/validate';
+import { callName } from '#packages/faulty-folder/model/calls';
+import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
+import { costOf } from '#src/batch/hunt/generate/cost';
+import { drawTest } from '#src/batch/hunt/strategies';
+
+const subject = { system: 'etcd', workload: 'register', nodes: 3, nemesis: ['kill'] };
+const files = [...'ghijklmnopqrstuv'];
+const seeds = (count) => Array.from({ length: count }, (_, i) => i + 1);
+
+/** Earlier files are rarer. */
+const sightingsOf = (spec) =>
+  files.map((file, i) => {
+    const on = { before: `write ${file}`, after: `create ${file}` };
+    const faults = aimOf(spec) === file ? ['kill'] : [];
+    return { name: file, on, count: i + 1, node: 'n1', ms: 900, sinceMs: 0, faults };
+  });
+
+const aimOf = ({ schedule }) => schedule.find(({ on }) => on?.before)?.on.before.at(-1);
+
+async function searched(count, { workers = 1, verdict = 'passed', of = subject, ...options } = {}) {
+  await using search = crashPointSearchOf(of, 'sim', options);
+  const [queue, derived] = [seeds(count).values(), []];
+  const work = async () => {
+    for (const seed of queue) {
+      await search.attempt(seed, async (given) => {
+        if (given) derived.push(given);
+        const spec = given ?? drawTest(of, seed);
+        for (let turns = (seed * 7) % 11; turns > 0; turns -= 1) await nextTurn();
+        return { spec, verdict: { kind: verdict }, sightings: sightingsOf(spec) };
+      });
+    }
+  };
+  await Promise.all(seeds(workers).map(work));
+  return { derived, aims: derived.map(aimOf), coverage: search.coverage() };
+}
+
+describe('the crash point search', () => {
+  it('tries each point before it repeats one, the rarest first', async () => {
+    const { aims, coverage } = await searched(42);
+    assert.deepEqual(aims.slice(0, files.length), files);
+    assert.ok(coverage.every(({ covered }) => covered.includes('kill')));
+  });
+
+  it('derives the same tests with any number of workers', async () => {
+    assert.deepEqual((await searched(30, { workers: 5 })).derived, (await searched(30)).derived);
+  });
+
+  it('uses only the allowed faults, and keeps a fixed duration', async () => {
+    for (const nemesis of [['kill'], ['power-loss', 'partition'], ['kill', 'disk']]) {
+      const { derived } = await searched(40, { of: { ...subject, nemesis, time: 9 } });
+      const kinds = derived.flatMap(({ schedule }) => schedule.map(({ fault }) => fault.kind));
+      assert.deepEqual(new Set(kinds), new Set(nemesis));
+      assert.ok(derived.every(({ time }) => time === 9));
+    }
+    assert.equal(crashPointSearchOf({ ...subject, nemesis: ['pause'] }, 'sim', {}), undefined);
+  });
+
+  it('derives nothing from a failed test', async () => {
+    assert.deepEqual((await searched(14, { verdict: 'failed' })).derived, []);
+  });
+
+  it('continues from a corpus, and reports a damaged file', async () => {
+    using folder = mkdtempDisposableSync(`${tmpdir()}/dissent-points-`);
+    const corpus = folder.path;
+    const aims = [
+      ...(await searched(14, { corpus })).aims,
+      ...(await searched(6, { corpus })).aims,
+    ];
+    assert.deepEqual(aims, files.slice(0, 7));
+    const [file, ...others] = globSync(`${corpus}/*/*`);
+    assert.deepEqual(others, []);
+    writeFileSync(file, '{');
+    const troubles = [];
+    await searched(1, { corpus, onTrouble: (text) => troubles.push(text) });
+    assert.match(troubles.join(), /skipping a corpus file/);
+  });
+});
+
+describe('the name of a disk call', () => {
+  it('masks what differs between runs', () => {
+    for (const [path, pattern] of [
+      ['wal/000000000000000a-00000000000000ff.wal', 'wal/*.wal'],
+      ['snapshots/2-31-1735689603.tmp/meta.json', 'snapshots/*.tmp/meta.json'],
+      ['log17', 'log*'],
+      ['.tmpXbQzRt', '.tmp*'],
+      ['db/votedFor', 'db/votedFor'],
+      ['', '.'],
+    ]) {
+      assert.equal(callName('fsync', path), `fsync ${pattern}`);
+    }
+  });
+
+  it('is validated in a trigger', () => {
+    const check = (on) => () =>
+      validateSchedule([{ at: 0, on, for: 1, fault: 'kill', target: 'n1' }], {});
+    assert.throws(check({ before: 'open log' }), /an operation \(create/);
+    assert.throws(check({ log: 'x', after: 'start' }), /only with "before"/);
+    assert.throws(check({ before: 'write log', count: 2 }), /first matching call/);
+  });
+});
+
+describe('simulated tests of an adapter', () => {
+  it('are mostly cheap, sometimes large, and name their sequences', () => {
+    const tests = seeds(100).map((seed) => drawTest({ system: 'etcd' }, seed));
+    const costs = tests.map(costOf).sort((a, b) => a - b);
+    assert.ok(costs[50] < 400 && costs[99] > 8 * costs[50]);
+    assert.ok(tests.every(({ schedule }) => schedule.every(({ sequence }) => sequence)));
+  });
+});
