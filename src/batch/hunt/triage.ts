@@ -107,7 +107,10 @@ export class Triage {
 
   /** Any fault of an unshrunk failure may be the one that it needs. */
   #likeness(signature: string, kinds: readonly string[]): 'same' | 'doubtful' | 'new' {
-    const alike = [...this.#saved.values()].filter((one) => one.signatures?.[0] === signature);
+    // Which anomaly of one bug comes first is chance, but a second panic is a second bug.
+    const alike = [...this.#saved.values()].filter(({ signatures = [] }) =>
+      needsFaults(signature) ? signatures.includes(signature) : signatures[0] === signature,
+    );
     if (alike.some((one) => !needsFaults(signature) || hasAll(kinds, one.faultKinds)))
       return 'same';
     const mayBeSame = ({ unshrunk, faultKinds = [] }: HuntFailure): boolean =>

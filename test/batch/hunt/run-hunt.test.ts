@@ -141,7 +141,7 @@ describe('a hunt', () => {
     const verdicts = {
       1: showing('a', 'b'),
       2: showing('a'),
-      6: showing('a', 'b'),
+      6: showing('b', 'a'),
       8: showing('old', 'a', 'c'),
     };
     await runHunt(limits('grouped'), world(5, verdicts));
