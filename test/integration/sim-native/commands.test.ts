@@ -65,7 +65,7 @@ describe('native programs in simulation', function () {
       spec = { ...testOf({ system, schedule }), time: 1.2, operations: operations.slice(0, 4) };
       writeFileSync(
         join(cwd, 'repro.json'),
-        serializeRepro((await shrinkTest(spec, 1, 200_000)).repro),
+        serializeRepro((await shrinkTest(spec, 1, 3_600_000)).repro),
       );
       repro = readRepro(join(cwd, 'repro.json'));
     });
@@ -74,7 +74,7 @@ describe('native programs in simulation', function () {
 
     it('loses a write without a directory sync, which shrinks and replays exactly', async () => {
       assert.equal(repro.failure.by, 'checker');
-      assert.ok(repro.spec.schedule.length === 1 && repro.operations < 4);
+      assert.deepEqual([repro.spec.schedule.length, repro.operations], [1, 1]);
       assert.deepEqual(await replayRepro(repro), {
         kind: 'same',
         traceHash: repro.traceHash,

@@ -37,7 +37,7 @@ function nodeProgram(tool: string, invocation: Invocation): Program {
   }
 }
 
-/** `./target/release/node` is somebody's server, and not Node.js. */
+/** `./target/release/node` is the user's server, and not Node.js. */
 function isNamesake({ words: [name = '', ...args], cwd }: Invocation): boolean {
   const file = resolve(cwd, name);
   if (!name.endsWith('/node') || name.startsWith('/usr/') || !existsSync(file)) return false;
