@@ -8,6 +8,7 @@ import {
   type EpisodeMetric,
   episodeMetrics,
   episodesOf,
+  resourceMetrics,
   type TimedCounters,
   wholeRun,
 } from '#packages/core/metrics/episodes';
@@ -320,14 +321,14 @@ describe('metrics: episode properties', () => {
     );
   });
 
-  it('every fault has every metric', () => {
+  it('every fault has every metric that needs no usage samples', () => {
     fc.assert(
       fc.property(anyEvidence, (given) => {
         for (const { figures } of episodesOf(given).slice(1)) {
           const names = new Set<string>(Object.keys(figures));
           assert.deepEqual(
             episodeMetrics.filter((metric: EpisodeMetric) => !names.has(metric)),
-            [],
+            resourceMetrics,
           );
         }
       }),
