@@ -84,7 +84,12 @@ async function inspected<T>(
   try {
     const started = { ...trial, folder, onNodeExit: () => undefined };
     const { system } = await startAlone(kind, started);
-    const found = await inspect(system, kind).finally(() => system[Symbol.asyncDispose]());
+    let found: T;
+    try {
+      found = await inspect(system, kind);
+    } finally {
+      await system[Symbol.asyncDispose]();
+    }
     rmSync(folder, { recursive: true, force: true });
     return found;
   } catch (error) {

@@ -35,9 +35,9 @@ describe('the magnitudes of hunts', () => {
 
   it('span three orders of value sizes at a bounded total', () => {
     const sizes = tests({}).map((spec) => {
-      const { generator, call } = workloadOf({ spec });
-      const { invocations } = simulate(stagger(30, generator), { operationsMax: 300 });
-      return invocations.map(({ operation }) => call(operation).value?.length ?? 0);
+      const workload = workloadOf({ spec });
+      const { invocations } = simulate(stagger(30, workload.generator), { operationsMax: 300 });
+      return invocations.map(({ operation }) => workload.call(operation).value?.length ?? 0);
     });
     assert.ok(sizes.flat().some((size) => size > 0 && size < 500));
     assert.ok(sizes.flat().some((size) => size > 500_000));
@@ -96,6 +96,15 @@ describe('the server limits of hunts', () => {
     );
     assert.deepEqual(new Set(seen), new Set(knownVariations(subject)));
     assert.ok(seen.includes('max-wals=1') && seen.includes('damage to *.snap'));
+  });
+
+  it('come with corruption in many tests, but never beside a disk error', () => {
+    const subject = { system: 'nats', nemesis: ['kill', 'partition', 'pause', 'disk', 'damage'] };
+    const damaged = seeds(100)
+      .map((seed) => realStrategy.generate(subject, seed).schedule.map(({ fault }) => fault))
+      .filter((faults) => new Set(faults.flatMap(({ files = [] }) => files)).size === 4);
+    assert.ok(damaged.length > 8, `${damaged.length}`);
+    assert.ok(damaged.flat().every(({ mode }) => mode !== 'error'));
   });
 
   it('are valid settings of every shipped server, and yield to those of the user', () => {

@@ -1,7 +1,7 @@
 /** What a hunt may do to a system with an adapter, according to that adapter and this machine. */
 
 import { faults, isOffered, maintenance, shippedKinds } from '#nemesis/index';
-import { independentStream, pick, type Random } from '#packages/core/random/random';
+import { pick, type Random } from '#packages/core/random/random';
 import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
 import type { HuntSpace, Options } from '../../../adapter/system.ts';
@@ -118,21 +118,4 @@ export function variedOptions(
   ]);
   const limits = prefersDefaults ? {} : drawLimits(subject, space, random);
   return { ...Object.fromEntries(varied), ...limits, ...subject.systemOptions };
-}
-
-/** Corrupts the declared classes of files in turn. A damaged node may never return, so no other may stop after a disk error. */
-export function withDamagedFiles(
-  schedule: TestSpec['schedule'],
-  { files = [] }: HuntSpace,
-  seed: number,
-): TestSpec['schedule'] {
-  if (!schedule.some(({ fault }) => fault.kind === 'damage')) return schedule;
-  let turn = independentStream(seed, 'damaged files').below(Math.max(1, files.length));
-  return schedule
-    .filter(({ fault }) => fault.kind !== 'disk' || fault['mode'] === 'slow')
-    .map((entry) => {
-      if (entry.fault.kind !== 'damage' || files.length === 0) return entry;
-      turn += 1;
-      return { ...entry, fault: { ...entry.fault, files: files[turn % files.length] } };
-    });
 }

@@ -11,7 +11,8 @@ import { systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { affordableRate, scaleOf, unservedSeconds } from './cost.ts';
-import { toleratedKinds, variedOptions, withDamagedFiles } from './declared.ts';
+import { withDamagedFiles } from './damage.ts';
+import { toleratedKinds, variedOptions } from './declared.ts';
 import { type Focus, focusOf } from './focus.ts';
 import { withMagnitudes } from './magnitudes.ts';
 import { between, endOf, logUniform } from './sequence.ts';
@@ -197,5 +198,5 @@ export function generateAdapterTest(
       };
   const spec = withMagnitudes({ ...draft, ...size }, subject);
   // With `nemesis`, the workload would continue until every kind has taken effect.
-  return { ...spec, nemesis: [], schedule: withDamagedFiles(schedule, space, seed) };
+  return { ...spec, nemesis: [], schedule: withDamagedFiles(schedule, space, spec) };
 }
