@@ -20,7 +20,13 @@ import { unshrunkRepro } from './repro/repro.ts';
 import { type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import { retryingStart } from './retry-start.ts';
 import type { HuntLimits, HuntWorld, TestedSeed } from './run-hunt.ts';
-import { discard, type RealOutcome, realCandidates, runReal } from './run-real.ts';
+import {
+  discard,
+  type RealOptions,
+  type RealOutcome,
+  realCandidates,
+  runReal,
+} from './run-real.ts';
 import type { Run, RunTest } from './runner.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import type { HuntSubject } from './subject.ts';
@@ -92,14 +98,29 @@ function saveRun(
   });
 }
 
+/** Throws BadInput for clusters that cannot run in parallel, and for an invalid file of known failures. */
+function runnerOf(
+  subject: HuntSubject,
+  { toxiproxy, signal, workers, known, onTrouble }: Options,
+  more: Pick<RealOptions, 'store' | 'findsPoints'>,
+): RunTest<RealOutcome> {
+  const shared = workers > 1 && whyShared(subject, toxiproxy);
+  if (shared) {
+    throw new BadInput(`--workers ${workers}: the tests would share ${shared}; allowed: 1`);
+  }
+  const running = { ...more, toxiproxy, knownFailures: readKnown(known) };
+  const run = workers > 1 ? runRealInProcess : runReal;
+  return retryingStart(
+    (spec, until = signal) => run(spec, { ...running, signal: until }),
+    onTrouble,
+  );
+}
+
 export async function openReal(
   subject: HuntSubject,
   options: Options,
 ): Promise<HuntWorld & AsyncDisposable> {
-  const { out, toxiproxy, network, signal, workers } = options;
-  const shared = workers > 1 && whyShared(subject, toxiproxy);
-  if (shared)
-    throw new BadInput(`--workers ${workers}: the tests would share ${shared}; allowed: 1`);
+  const { out, network, signal, workers } = options;
   const store = join(out, 'runs');
   const points = crashPointSearchOf(subject, 'real', options);
   if (points === undefined && options.corpus !== undefined) {
@@ -107,17 +128,7 @@ export async function openReal(
       '--corpus with --world real keeps crash points, so it needs an adapter and the fault kill or power-loss',
     );
   }
-  const running = {
-    findsPoints: points !== undefined,
-    store,
-    toxiproxy,
-    knownFailures: readKnown(options.known),
-  };
-  const run = workers > 1 ? runRealInProcess : runReal;
-  const runTest = retryingStart(
-    (spec, until = signal) => run(spec, { ...running, signal: until }),
-    options.onTrouble,
-  );
+  const runTest = runnerOf(subject, options, { store, findsPoints: points !== undefined });
   const space = searchSpace(subject, realStrategy);
 
   /** An interrupted run has no verdict, unless it had failed by then. */

@@ -98,7 +98,9 @@ export class Triage {
   /** Shrinks what has waited for the end of the search. Resolves with the first error. */
   async finish(onJob: (name: string, counts: HuntCounts) => void): Promise<Error | undefined> {
     const nameOf = ({ seed }: Later): string => `shrink ${seed}`;
-    const run = async (job: Later) => void onJob(nameOf(job), await job.run());
+    const run = async (job: Later): Promise<undefined> => {
+      onJob(nameOf(job), await job.run());
+    };
     const runAll = (jobs: Later[], workers: number) =>
       runBatch({ next: () => jobs.shift(), nameOf, run, restore: () => undefined }, { workers });
     const error = await runAll(this.#deferred, this.#options.workers);
