@@ -174,7 +174,7 @@ const failureLines = (failure: Failure): string[] => [
   ...(failure.again === undefined ? [] : [`  ${reproductionText(failure.again)}`]),
   ...(failure.stallSites === undefined
     ? []
-    : [`  goroutines stall at ${plain(failure.stallSites)}`]),
+    : [`  the scheduler stalls at ${plain(failure.stallSites)}`]),
   ...(failure.trouble === undefined ? [] : [`  ${plain(failure.trouble)}`]),
   ...(failure.repro === '' ? [] : [`  replay: ${replayLine(failure)}`]),
   ...(failure.page === undefined ? [] : [`  report: ${failure.page}`]),

@@ -144,6 +144,6 @@ describe('a failure that needs a goroutine to stall at one site', () => {
       neverReached: [],
       failures,
     });
-    assert.ok(summary.includes('  goroutines stall at kv.put (s.go:7)'));
+    assert.ok(summary.includes('  the scheduler stalls at kv.put (s.go:7)'));
   });
 });

@@ -28,7 +28,7 @@ export interface FailurePage {
   readonly stallSites?: string;
 }
 
-const stallsLabel = 'goroutines stall at';
+const stallsLabel = 'the scheduler stalls at';
 
 /** The evidence that a hunt prints. The headline of a crash already quotes its cause. */
 export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePage, 'html'> {

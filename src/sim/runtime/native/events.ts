@@ -11,16 +11,19 @@ import type { Thread } from './thread.ts';
 
 /** The shim needs tens of milliseconds to prove a spin, so a program that keeps spinning would take hours. */
 const spinsMax = 300;
-const spinsOf = perProcess(() => ({ count: 0 }));
+const spinWindowNs = 10e9;
+const spinsOf = perProcess(() => ({ count: 0, window: 0 }));
 
 function countSpin(thread: Thread, isEndless: boolean): void {
   const spins = spinsOf(thread.process);
-  spins.count += 1;
+  const window = Math.floor(thread.process.nowNs() / spinWindowNs);
+  spins.count = window === spins.window ? spins.count + 1 : 1;
+  spins.window = window;
   if (!isEndless && spins.count <= spinsMax) return;
-  const extent = isEndless ? 'for 10 virtual seconds' : `${spinsMax} times`;
+  const extent = isEndless ? 'for' : `${spinsMax} times in`;
   throw cannotSimulateThread(
     thread,
-    `is in a busy loop: it has spun on unchanged memory ${extent}`,
+    `is in a busy loop: it has spun on unchanged memory ${extent} 10 virtual seconds`,
   );
 }
 
