@@ -1,6 +1,6 @@
 /** Finds what an adapter needs on this machine: its server with the version, and its driver packages. */
 
-import fs, { readFileSync, statSync } from 'node:fs';
+import fs, { existsSync, readFileSync, statSync } from 'node:fs';
 import module from 'node:module';
 import { delimiter, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -28,9 +28,7 @@ export const serverOf = ({ server }: Pick<System, 'server'>, options: Options): 
   server === undefined ? '' : String(options[serverOption(server)] || namesOf(server)[0]);
 
 const isUsable = (file: string): boolean =>
-  file.endsWith('.jar')
-    ? statSync(file, { throwIfNoEntry: false })?.isFile() === true
-    : isExecutable(file);
+  file.endsWith('.jar') ? existsSync(file) && statSync(file).isFile() : isExecutable(file);
 
 const byVersion = new Intl.Collator('en', { numeric: true }).compare;
 

@@ -27,6 +27,8 @@ describe('the installed server', () => {
     const file = fakeBinary('etcd', 'etcd Version: 3.5.1');
     assert.equal(findServer(etcd.server, `/nonexistent::${folder}`), file);
     assert.equal(findServer(etcd.server, '/nonexistent'), undefined);
+    // An entry of the PATH that cannot be searched is skipped.
+    assert.equal(findServer({ program: 'server.jar' }, `/${'x'.repeat(300)}`), undefined);
     assert.deepEqual(await requireEtcd(file), { file, version: '3.5.1' });
   });
 
