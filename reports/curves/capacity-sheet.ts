@@ -12,6 +12,7 @@ import {
   clearingInWords,
   findingsOf,
   hostNote,
+  objectiveInWords,
   rateInWords,
   runInWords,
   wholePercent,
@@ -151,12 +152,11 @@ function detailSections(result: CapacityComparison): Section[] {
 
 export function capacitySheet(result: CapacityComparison): Sheet {
   const { systems, capacity, maxP99Ms, world } = result;
-  const objective = maxP99Ms === undefined ? '' : ` with p99 within ${duration(maxP99Ms)}`;
   const each = systems.map((system) => `${system} ${capacityInWords(capacity[system])}`);
   return {
     valid: result.valid,
     setup: `${plural(result.rounds, 'round')} of the ${result.workload} workload on ${plural(result.nodes, 'node')}, seed ${result.seed}`,
-    headline: `${world === 'sim' ? 'Simulated capacity' : 'Capacity'}${objective}: ${each.join(', ')}`,
+    headline: `${world === 'sim' ? 'Simulated capacity' : 'Capacity'}${objectiveInWords(maxP99Ms)}: ${each.join(', ')}`,
     warnings: warningsOf(result),
     findings: [consistencyInWords(result), ...findingsOf(result)],
     sections: [

@@ -32,6 +32,9 @@ export function capacityInWords(
   return `${rounded(perSecond)} ± ${rateInWords(Number((interval.to - perSecond).toPrecision(2)))}`;
 }
 
+export const objectiveInWords = (maxP99Ms: number | undefined): string =>
+  maxP99Ms === undefined ? '' : ` with p99 within ${duration(maxP99Ms)}`;
+
 export function differenceInWords(difference: CapacityDifference): string {
   const both = listed(difference.systems);
   switch (difference.kind) {

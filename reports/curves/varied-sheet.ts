@@ -2,7 +2,7 @@
 
 import { capital, consistencyInWords, intervalNote, otherDifferences } from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
-import { findingsOf, hostNote, rateInWords } from './capacity-text.ts';
+import { findingsOf, hostNote, objectiveInWords, rateInWords } from './capacity-text.ts';
 import type { Chart } from './chart.ts';
 import { type Metric, metricsOf, unitNames } from './metrics.ts';
 import { type Sheet, type Table, warningsOf } from './sheet.ts';
@@ -105,7 +105,7 @@ export function variedSheet(varied: VariedComparison): Sheet {
   return {
     valid: varied.valid,
     setup: `${plural(varied.rounds, 'round')} for each value, seed ${varied.seed}`,
-    headline: `${listed(systems)} by ${vary.name}`,
+    headline: `${listed(systems)} by ${vary.name}${objectiveInWords(searches[0]?.maxP99Ms)}`,
     warnings: warningsOf(varied),
     findings: [
       consistencyInWords({ verdicts }),

@@ -54,7 +54,7 @@ function queue(serviceMs, { workers = 1, roundTripMs = 0, jitter = 0, limitMs = 
   };
 }
 
-const search = (server, { clients = 512, seed = 1, maxP99Ms = undefined } = {}) =>
+const search = (server, { clients = 512, seed = 1, maxP99Ms = Infinity } = {}) =>
   drive(
     server,
     () =>
@@ -80,7 +80,7 @@ describe('a capacity search', () => {
     ['random service times', queue(4, { jitter: 1 }), 250],
     ['a distant server', queue(5, { roundTripMs: 200 }), 200],
     ['a server that sheds load', queue(5, { limitMs: 60 }), 200],
-  ]) {
+  ] as const) {
     it(`is within 10 % for ${name}`, () => {
       const found = capacityOf(search(server));
       assertNear(found.perSecond, perSecond);

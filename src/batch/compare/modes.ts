@@ -1,7 +1,5 @@
 /** Chooses among the three forms of a comparison (at one rate, `--capacity` and `--vary`), for the commands that take any of them. */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { compareSummary } from '#reports/compare/console';
 import { capacitySheet } from '#reports/curves/capacity-sheet';
 import { sheetText } from '#reports/curves/render';
@@ -9,7 +7,6 @@ import type { CapacityComparison, VariedComparison } from '#reports/curves/types
 import { variedSheet } from '#reports/curves/varied-sheet';
 import type { RunOptions } from '../../run/run-test.ts';
 import type { BatchResult, ResumeOptions } from '../batch-folder.ts';
-import { resultsFile } from '../file-names.ts';
 import { readHead } from '../results-file.ts';
 import { compareCapacity } from './capacity/capacity.ts';
 import { concludeCapacity } from './capacity/conclude.ts';
@@ -33,8 +30,9 @@ export function compareAny(
 
 /** The request of a `--capacity` or `--vary` folder. Undefined for a comparison at one rate, whose runs describe it. */
 export async function storedRequest(folder: string): Promise<AnyRequest | undefined> {
-  if (!existsSync(join(folder, resultsFile))) return undefined;
-  const { capacity, labels: _, ...asked } = (await readHead(folder)).asked;
+  // Such a comparison opens without this file, too.
+  const head = await readHead(folder).catch(() => undefined);
+  const { capacity, labels: _, ...asked } = head?.asked ?? {};
   const request = { ...asked, capacity: Boolean(capacity) } as AnyRequest;
   return request.capacity || request.vary ? request : undefined;
 }
