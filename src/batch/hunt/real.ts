@@ -89,8 +89,11 @@ function saveRun(
   return saveFailure(join(out, `${spec.system}-real-${spec.seed}`), {
     original,
     ...(brief && { brief }),
-    shrink: async () =>
-      budgetMs === 0 ? original : shrinkFailure(failed, candidates, { budgetMs, signal, onRun }),
+    async shrink() {
+      const repro = await shrinkFailure(failed, candidates, { budgetMs, signal, onRun });
+      // Unless a run has shown otherwise, the recorded operations are the better repro.
+      return repro.origin.tried === 0 ? original : repro;
+    },
     async explain(repro, command) {
       const folder = folders.find(existsSync);
       return folder === undefined ? undefined : pageFrom(await reproReport(folder, repro, command));

@@ -58,7 +58,7 @@ describe('the headline of a failure @nightly', function () {
       `${join(store, 'notes.yaml')} --world ${world} --workload register --workload-options ${manyReads}`;
 
     it(`is the same in a hunt, its page and its replay (${world})`, async () => {
-      const once = world === 'real' ? '--runs-per-candidate 1' : '--workers 1';
+      const once = world === 'real' ? '--runs-per-candidate 1 --workers 1' : '--workers 1';
       const hunted = await dissent(
         `hunt ${subject()} --nodes 3 --nemesis pause --runs 20 --time-budget 600 --shrink-budget 1 ${once}`,
       );
