@@ -19,7 +19,7 @@ const flags = (names: string): string[] => names.split(' ').map((name) => `--${n
 
 /** Of `test` and `compare`. */
 export const testOptionGroups: HelpGroups = {
-  Run: flags('capacity max-p99 vary rounds time seed world sim-options'),
+  Run: flags('rounds capacity max-p99 vary time seed world sim-options'),
   Workload: flags('workload workload-options clients rate closed-loop odd-values op-timeout'),
   Faults: flags('nemesis intensity interval schedule fault require dry-run'),
   Checking: flags('consistency-model check check-timeout recovery-timeout outage-threshold'),
