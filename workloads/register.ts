@@ -168,7 +168,7 @@ const contendedUpdates = 12;
 /** Only final values can show a loss, and an overwrite would hide it. So most keys are retired at their first acknowledged update. */
 function eventualParts(
   options: Options,
-  { concurrency, nodes }: WorkloadSettings,
+  { concurrency, nodes, nodesWithClients }: WorkloadSettings,
 ): Required<Pick<Workload, 'claim' | 'generator' | 'finalReads' | 'checkers'>> {
   const modelOptions = pickModelOptions<RegisterOptions>('register', model.options, options);
   const plan = planOf(options, concurrency);
@@ -178,7 +178,7 @@ function eventualParts(
     if (event.type === 'ok' && !isRead(event.f) && state.nextValue >= updates) return 'retired';
     return plan.learn?.(state, event, thread) ?? state;
   };
-  const test = { nodes: nodes.length, clients: concurrency };
+  const test = { nodes: nodes.length, clients: nodesWithClients ?? concurrency };
   return {
     claim:
       'The registers are eventually consistent: no acknowledged write is lost, no value is invented, and the replicas converge.',

@@ -19,6 +19,8 @@ export interface WorkloadSettings {
   /** Client threads. */
   readonly concurrency: number;
   readonly nodes: readonly string[];
+  /** How many nodes have a client, if regions decide that. */
+  readonly nodesWithClients?: number | undefined;
   /** The guarantee to check, by the names of `checkers/consistency.ts`. Default: the workload's strongest. */
   readonly consistencyModels?: readonly string[] | undefined;
 }

@@ -120,6 +120,16 @@ export function primariesOf({ nodes, leaders, shardOf }: Members): readonly Node
   );
 }
 
+function resolveInGroup(group: string, role: Target, members: Members, random: Random): Resolution {
+  const own = members.nodes.filter((node) => members.roles?.groups?.[group]?.includes(node));
+  if (own.length === 0) return skipped(`the group ${group} has no nodes`);
+  const inGroup = { ...members, nodes: own, roles: uniformRoles(own) };
+  // If the leader is elsewhere, as in another region, every node of the group is a follower.
+  const isLedElsewhere = primariesOf(inGroup).length === 0 && primariesOf(members).length > 0;
+  const equivalent = isLedElsewhere ? { follower: 'one', followers: 'all' }[role] : undefined;
+  return resolveTarget(equivalent ?? role, inGroup, random);
+}
+
 /** With several shards, `leader` is any primary, and a follower leads no shard. */
 export function resolveTarget(
   target: Target,
@@ -129,15 +139,7 @@ export function resolveTarget(
 ): Resolution {
   const { nodes, roles = uniformRoles(nodes) } = members;
   const { group, role } = splitTarget(target);
-  if (group !== undefined) {
-    const own = nodes.filter((node) => roles.groups?.[group]?.includes(node));
-    if (own.length === 0) return skipped(`the group ${group} has no nodes`);
-    const inGroup = { ...members, nodes: own, roles: uniformRoles(own) };
-    // If the leader is elsewhere, as in another region, every node of the group is a follower.
-    const isLedElsewhere = primariesOf(inGroup).length === 0 && primariesOf(members).length > 0;
-    const equivalent = isLedElsewhere ? { follower: 'one', followers: 'all' }[role] : undefined;
-    return resolveTarget(equivalent ?? role, inGroup, random);
-  }
+  if (group !== undefined) return resolveInGroup(group, role, members, random);
   const primaries = primariesOf(members);
   const leader = primaries.length > 1 ? pick(random, primaries) : primaries[0];
   const resolved = (chosen: readonly Node[], otherwise: string): Resolution => {

@@ -102,14 +102,7 @@ export function compareMarkdown(data: CompareReportData): string {
       ]),
     ),
     ...unmeasuredNote(data.table),
-    ...(data.latencyByRegion
-      ? [
-          table(
-            [[regionHead, 'left'], ...right],
-            regionRows(systems, data.latencyByRegion).map((row) => row.map(md)),
-          ),
-        ]
-      : []),
+    ...regionTable(data),
     `${intervalNote} ${errorNote} ${md(capital(data.network))}.`,
     ...thresholdNote(data.outageThreshold).map(md),
     ...timeoutsInWords(data.timeouts).map(md),
@@ -118,4 +111,10 @@ export function compareMarkdown(data: CompareReportData): string {
     fenced(command),
     '',
   ].join('\n\n');
+}
+
+function regionTable({ systems, latencyByRegion }: CompareReportData): string[] {
+  const rows = regionRows(systems, latencyByRegion).map((row) => row.map(md));
+  const heads = systems.map((system) => [md(system), 'right'] as const);
+  return rows.length === 0 ? [] : [table([[regionHead, 'left'], ...heads], rows)];
 }

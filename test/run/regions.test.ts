@@ -111,6 +111,16 @@ describe('regions', function () {
     ]);
   });
 
+  it('do not show convergence of nodes that no client reads', async () => {
+    const request = {
+      regions: { ...regions, clients: ['us'] },
+      consistencyModels: ['eventual'],
+      time: 5,
+    };
+    const { results } = await runTest(specOf(request), { store });
+    assert.match(results.reasons.join(), /only 1 of 3 nodes have a client/);
+  });
+
   it('keep a closed loop behind the proxies', () => {
     assert.equal(bypassesProxies(specOf({ world: 'real', closedLoop: true })), false);
   });

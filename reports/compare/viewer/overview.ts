@@ -93,6 +93,7 @@ export const regionTable = ({ systems, latencyByRegion }: CompareReportData): HT
   h(
     'section',
     { id: 'regions' },
+    h('h2', {}, 'Regions'),
     table(
       regionHead,
       [

@@ -20,7 +20,7 @@ export function startPoller(
 ): Poller {
   // The shell leads a process group of its own.
   const script = `trap 'kill 0' EXIT PIPE; ${background} >&2 & while read _ && ${command} 2>&-; do echo ${endOfOutput}; done`;
-  const [file = '', ...args] = [...prefix, 'sh', '-c', script];
+  const [file, ...args] = [...prefix, 'sh', '-c', script];
   const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, LC_ALL: 'C' };
   const shell = spawn(file, args, { detached: true, env });
   const waiting: ((lines: readonly string[] | undefined) => void)[] = [];

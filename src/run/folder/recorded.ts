@@ -22,7 +22,7 @@ import { systems } from '../../systems/index.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { workloadsOf } from '../spec/known.ts';
-import { regionOfClient } from '../spec/placement.ts';
+import { nodesOfClients, regionOfClient } from '../spec/placement.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { parseSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
@@ -67,7 +67,9 @@ function created(spec: RecordedTest['spec']): Workload<unknown> {
   if (kind === undefined)
     throw new BadInput(`the test names an unknown workload "${spec.workload}"`);
   const { workloadOptions, clients: concurrency, consistencyModels } = spec;
-  return kind.create(workloadOptions, { concurrency, nodes: nodesOf(spec), consistencyModels });
+  const nodes = nodesOf(spec);
+  const nodesWithClients = spec.regions?.clients && new Set(nodesOfClients(spec, nodes)).size;
+  return kind.create(workloadOptions, { concurrency, nodes, nodesWithClients, consistencyModels });
 }
 
 /** Undefined unless the system has a native client for the test's workload. */
