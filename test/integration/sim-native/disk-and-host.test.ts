@@ -24,6 +24,7 @@ const afterPowerLoss = {
   'mapped, MS_ASYNC': 'f old',
   'mapped, msync': 'f new',
   'mapped, fsync': 'f new',
+  'mapped, replacing': 'g new',
   'mapped, write-back': 'f new',
 };
 

@@ -55,6 +55,8 @@ export class Disk {
       if (isRemoved(parent)) fail('ENOENT');
       if (inode !== undefined && inode.isVolatile !== parent.isVolatile) fail('EXDEV');
       requirePermission(parent, permission.write);
+      // ext4 writes back a file that replaces another, with the stores to its mappings.
+      if (inode !== undefined) mirrors.get(inode)?.collect();
     }
     if (changes.some(([{ parent }]) => parent.isVolatile)) {
       for (const [{ parent, name }, inode] of changes) parent.set(name, inode);
