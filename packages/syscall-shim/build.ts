@@ -12,21 +12,37 @@ const builtFile = fileURLToPath(import.meta.resolve('#packages/syscall-shim/buil
 const sourceFolder = join(dirname(builtFile), 'source');
 
 const commonFlags = [
-  ...['-std=gnu11', '-D_GNU_SOURCE', '-I.', '-Wall', '-Wextra', '-Werror', '-O2', '-s'],
-  ...['-ffreestanding', '-nostdlib', '-fno-stack-protector', '-fno-strict-aliasing'],
-  ...['-march=x86-64', '-mgeneral-regs-only', '-fcf-protection=none'],
+  '-std=gnu11',
+  '-D_GNU_SOURCE',
+  '-I.',
+  '-Wall',
+  '-Wextra',
+  '-Werror',
+  '-O2',
+  '-s',
+  '-ffreestanding',
+  '-nostdlib',
+  '-fno-stack-protector',
+  '-fno-strict-aliasing',
+  '-march=x86-64',
+  '-mgeneral-regs-only',
+  '-fcf-protection=none',
   '-fno-asynchronous-unwind-tables',
   '-Wl,--build-id=none,-z,noseparate-code,-z,norelro',
 ];
 
 const vdsoFlags = [
   // Stack traces pass through the vDSO by its frame pointers.
-  ...['-fPIC', '-shared', '-fno-omit-frame-pointer', '-fno-shrink-wrap'],
+  '-fPIC',
+  '-shared',
+  '-fno-omit-frame-pointer',
+  '-fno-shrink-wrap',
   '-Wl,-T,vdso.ld,--hash-style=both,-soname=linux-vdso.so.1',
 ];
 
 const shimFlags = [
-  ...['-fPIE', '-static'],
+  '-fPIE',
+  '-static',
   `-Wl,-Ttext-segment=0x${protocol.address.shim.toString(16)},--no-relax`,
 ];
 

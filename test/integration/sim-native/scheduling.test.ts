@@ -161,7 +161,7 @@ describe('a simulated native program', function () {
     ['a relative one ignores a jump', 'sleep_for', { jumpMs: 6000 }, [10, 10]],
     ['a fast clock shortens the sleep', 'sleep_for', { rate: 3 }, [10, 4]],
     ['a pause prolongs it', 'sleep_for', { pauseMs: 20_000 }, [21, 21]],
-  ];
+  ] as const;
   for (const [title, name, fault, seconds] of faults) {
     scenario(`sleeps under faults: ${title}`, [{ name, fault }], ({ stdout, endMs }) => {
       assert.deepEqual([Number(stdout), Math.round(endMs / 1000)], seconds);

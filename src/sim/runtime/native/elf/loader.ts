@@ -88,9 +88,9 @@ function writeStack(guest: Guest, { path, args, env }: Executable, auxiliary: nu
     return at;
   };
   const values = [
-    ...[args.length, ...args.map(place), 0, ...env.map(place), 0, ...auxiliary],
-    ...[AT.EXECFN, place(name), AT.PLATFORM, place(machine), AT.RANDOM, place(random), AT.NULL, 0],
-  ];
+    [args.length, ...args.map(place), 0, ...env.map(place), 0, ...auxiliary],
+    [AT.EXECFN, place(name), AT.PLATFORM, place(machine), AT.RANDOM, place(random), AT.NULL, 0],
+  ].flat();
   const table = Buffer.alloc(8 * values.length);
   for (const [i, value] of values.entries()) setWord(table, 8 * i, value);
   const stack = pageFloor(stringsAt - table.length);

@@ -116,6 +116,10 @@ function readStrings(memory: Memory, listAt: number): Buffer[] {
   return strings;
 }
 
+function exitGroup({ task }: Thread, code: number): undefined {
+  exit(task, (code & 255) << 8);
+}
+
 export const lifecycleCalls: CallTable<Thread> = {
   execve(thread, pathAt, argsAt, envAt) {
     const { memory, io } = thread;
@@ -127,11 +131,12 @@ export const lifecycleCalls: CallTable<Thread> = {
     return undefined;
   },
 
-  exit_group: ({ task }, code) => void exit(task, (code & 255) << 8),
+  exit_group: exitGroup,
 
   exit(thread, code) {
-    if (thread.task.threads.size === 1) return void exit(thread.task, (code & 255) << 8);
+    if (thread.task.threads.size === 1) return exitGroup(thread, code);
     releaseFutexes(thread);
-    return void thread.end();
+    thread.end();
+    return undefined;
   },
 };
