@@ -220,7 +220,7 @@ export interface HuntSpace {
   readonly files?: readonly string[];
   /** Coverage points by name: text that a node logs when it reaches one, with `*` for any text. */
   readonly coverage?: Readonly<Record<string, string>>;
-  /** The duration of a test on a real cluster, in seconds; at least four times what the cluster needs to start and recover. Default: 15. A simulated test lasts a third, but at least 10 s. */
+  /** The duration of a test on a real cluster, in seconds; at least four times what the cluster needs to start and recover. Default: 15. A simulated test lasts as long as its faults need. */
   readonly time?: number;
 }
 

@@ -70,7 +70,8 @@ function refuseOtherWorld(world: 'sim' | 'real', flags: Flags): void {
     if (value === undefined) continue;
     throw new BadInput(`--${name} ${value} is for --world real: a simulated test is deterministic`);
   }
-  refuseGuidedRealRuns({ ...flags, world });
+  // A real hunt keeps only its crash points in the corpus.
+  refuseGuidedRealRuns({ guided: flags.guided === true, world });
 }
 
 function requestOf(system: string, world: 'sim' | 'real', flags: Flags) {

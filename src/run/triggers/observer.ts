@@ -44,9 +44,10 @@ const maxOccurrences = 50_000;
 /** A node counts as recovering or catching up for this many election timeouts after a heal. */
 const settling = 1.5;
 
-/** Such a fault may cost the cluster all the nodes that it can spare, and what follows it is often a stack trace. */
+/** After such a fault, a correct cluster may not survive a further crash: it has no node to spare, or one that is still joining. */
 export const isHarmful = ({ fault }: FaultRecord['entry']): boolean =>
-  fault.kind === 'damage' || (fault.kind === 'disk' && fault['mode'] === 'error');
+  ['damage', 'membership'].includes(fault.kind) ||
+  (fault.kind === 'disk' && fault['mode'] === 'error');
 
 export class PointObserver {
   readonly #spec: TestSpec;

@@ -201,6 +201,21 @@ describe('swarm tests', () => {
       }
     });
 
+    it('crash no node while another joins', () => {
+      const joining = tests({ ...subject, nemesis: ['kill', 'membership'] }).flatMap((spec) =>
+        spec.schedule
+          .filter(({ fault }) => fault.kind === 'membership')
+          .map(({ at }) => ({ ...spec, at })),
+      );
+      assert.ok(joining.length > 0);
+      for (const { nodes, schedule, at } of joining) {
+        assert.ok(
+          nodes > 1 &&
+            !schedule.some((one) => isCrash(one) && startsDuring(one, { at, for: 5000 })),
+        );
+      }
+    });
+
     it('inject disk errors on at most a minority', () => {
       for (const { schedule, nodes } of specs) {
         const errors = schedule.filter(({ fault }) => fault['mode'] === 'error');

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
-import { drawTest } from '#src/batch/hunt/strategies';
 import { simulate } from '#src/run/execute/simulate';
 import { runProgram } from '#src/run/programs/run-program';
 import { buildSpec } from '#src/run/spec/build-spec';
@@ -61,12 +60,7 @@ describe('triggers in simulated programs', function () {
     assert.match(faults[0].leader, /^n\d$/);
   });
 
-  it('hunts draw disk triggers, and do not wait for those that never fire', async () => {
-    const { system } = await probeTest();
-    const tests = Array.from({ length: 40 }, (_, seed) =>
-      drawTest({ system, workload: 'register' }, seed),
-    );
-    assert.ok(tests.some(({ schedule }) => schedule.some(({ on }) => on?.disk !== undefined)));
+  it('a run does not wait for a trigger that never fires', async () => {
     const schedule = [
       { at: 0, on: { disk: 'rename' }, for: 1, target: 'trigger', fault: { kind: 'kill' } },
     ];

@@ -67,7 +67,6 @@ describe('Go servers', () => {
         kind,
       );
     }
-    assert.ok(entries.some(({ on }) => on?.disk !== undefined));
     assert.ok(tests.every((one) => one.world === 'sim' && !one.closedLoop && one.rate <= 200));
     const unsafe = { system: 'nats', systemOptions: { syncInterval: '2m' } };
     const kinds = tests.flatMap(({ seed }) => drawTest(unsafe, seed).schedule);

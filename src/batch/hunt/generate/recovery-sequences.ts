@@ -219,13 +219,16 @@ export const fullRestarts = relative((random, { t }) => {
   return times.map((at) => ({ at, for: 10, fault: crash(random), target: 'all' }));
 });
 
+/** The time that a membership change is given before the next fault. */
+export const joinMs = 6000;
+
 /** The new configuration must survive snapshots and a restart. */
 export const reconfigureAndRestart = relative((random, { t, nodes }) => {
   const { parameters, target } = pick(random, membership.plans(nodes, random));
   return [
     { at: 0, for: between(random, 2 * t, 6 * t), fault: parameters as FaultSpec, target },
     {
-      at: between(random, t, 5 * t),
+      at: joinMs + random.below(t),
       for: 10,
       fault: crash(random),
       target: pick(random, ['leader', 'all']),

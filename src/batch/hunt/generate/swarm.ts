@@ -46,7 +46,10 @@ export function adapterFaultSpace(
   const maxMs =
     isReal || time !== undefined ? (spec.time * 1000) / timeoutsPerTest : maxTimeScaleMs;
   const t = Math.min(Math.max(declaredMs, minTimeScaleMs), maxMs);
-  const usable = kinds.filter((kind) => spec.nodes > 1 || !needsPeers(kind));
+  // A single node has no quorum from the moment that a second is added until that has joined.
+  const usable = kinds.filter(
+    (kind) => spec.nodes > 1 || !(needsPeers(kind) || kind === 'membership'),
+  );
   // Kinds that cannot take effect stay if there are no others, so that the hunt reports them as never reached.
   const allowed = usable.length > 0 ? usable : kinds;
   // On real servers, only the fault-injecting file system sees disk operations.
