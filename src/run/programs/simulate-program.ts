@@ -6,7 +6,6 @@ import { simulatesBuild } from '../../adapter/go/server.ts';
 import type { Options } from '../../adapter/system.ts';
 import { adapterOf, systems } from '../../systems/index.ts';
 import type { Simulated, SimulateOptions } from '../execute/simulate.ts';
-import type { Supported } from '../spec/abilities.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 import { runProgram, runProgramTwice } from './run-program.ts';
@@ -48,10 +47,4 @@ export async function simulatedTrial(
     if (!(error instanceof BadInput || error instanceof Undecided)) throw error;
     return runProgram({ ...job, values: 'integers' });
   });
-}
-
-/** The workloads that the clients of a user's adapter support; undefined for other systems, which declare them. Starts the cluster of this test once. */
-export async function simulatedWorkloads(spec: TestSpec): Promise<Supported | undefined> {
-  if (systems.get(spec.system)?.file === undefined) return undefined;
-  return (await simulatedTrial(spec)).supported;
 }

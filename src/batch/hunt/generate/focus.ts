@@ -133,6 +133,8 @@ const simulatedFoci: Readonly<Record<string, Focus>> = {
     needsReplicas: true,
     sequences: ['reconfigure-and-restart'],
   },
+  // The other small tests have hardly any faults but crashes and partitions.
+  otherKinds: { size: 'replicated', sequences: ['several-kinds'], disks: 'faulty' },
   anythingSmall: { size: 'replicated' },
 };
 

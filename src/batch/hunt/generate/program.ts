@@ -4,7 +4,6 @@
  */
 
 import { independentStream, pick, type Random } from '#packages/core/random/random';
-import { simulatedWorkloads } from '../../../run/programs/simulate-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
@@ -126,6 +125,5 @@ export const programStrategy: SimulatedStrategy = {
   defaultKinds,
   generate,
   faultSpace,
-  workloads: (subject) => simulatedWorkloads(generate(subject, 1)),
   isCostly: true,
 };

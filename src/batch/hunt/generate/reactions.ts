@@ -3,7 +3,7 @@
 import type { Fault } from '#nemesis/index';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
 import type { Trigger } from '#nemesis/schedule/trigger';
-import { pick, type Random } from '#packages/core/random/random';
+import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import {
   type Anchor,
@@ -49,6 +49,17 @@ export function singleFault(random: Random, { anchor, ...space }: Placement): re
       ...(isAimed ? {} : { target }),
     },
   ];
+}
+
+/** One fault of each of a few kinds, all equally likely. Corruption and membership changes have tests of their own. */
+export function severalKinds(random: Random, placement: Placement): readonly Slot[] {
+  const { anchor, faults, t } = placement;
+  const kinds = faults.filter(({ onlyByName, spares }) => !onlyByName && spares === undefined);
+  return shuffle(random, kinds.length > 0 ? kinds : faults)
+    .slice(0, 5)
+    .flatMap((fault, i) =>
+      singleFault(random, { ...placement, faults: [fault], anchor: afterwards(anchor, i * t) }),
+    );
 }
 
 /** Slows the disk or the links of the anchor's node, and restarts it once or twice while its writes or messages are still in flight. */

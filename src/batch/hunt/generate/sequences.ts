@@ -38,6 +38,7 @@ const table = {
   operations: { family: 'timing', generate: timing.operations, weight: 0 },
 
   'single-fault': { family: 'reaction', generate: reaction.singleFault, weight: 4 },
+  'several-kinds': { family: 'reaction', generate: reaction.severalKinds, weight: 0 },
   'hold-across-election': { family: 'reaction', generate: reaction.holdAcrossElection, needs: [has('partition'), reaction.seesElections] },
   'crash-in-flight': { family: 'reaction', generate: reaction.crashInFlight, needs: [canCrash] },
 
