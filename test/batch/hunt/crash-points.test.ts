@@ -11,7 +11,7 @@ import { costOf } from '#src/batch/hunt/generate/cost';
 import { drawTest } from '#src/batch/hunt/strategies';
 
 const subject = { system: 'etcd', workload: 'register', nodes: 3, nemesis: ['kill'] };
-const files = [...'ghijklmnopqrstuv'];
+const files = 'ghijklmnopqrstuv'.split('');
 const seeds = (count) => Array.from({ length: count }, (_, i) => i + 1);
 
 /** Earlier files are rarer. */

@@ -19,6 +19,7 @@ function lateDamage(spec: TestSpec, count: number, random: Random): readonly Sch
     for: Math.ceil(stepMs / 10),
     target,
     fault: { kind: 'damage', mode: 'bit-rot' },
+    sequence: 'late-damage',
   }));
 }
 
@@ -32,7 +33,8 @@ export function withDamagedFiles(
   spec: TestSpec,
 ): TestSpec['schedule'] {
   const random = independentStream(spec.seed, 'damaged files');
-  const fits = spec.nemesis.includes('damage') && spec.nodes > 2 && !schedule.some(isDiskError);
+  const isStrained = schedule.some((one) => isDiskError(one) || one.fault.kind === 'membership');
+  const fits = spec.nemesis.includes('damage') && spec.nodes > 2 && !isStrained;
   const added = fits && random.below(4) === 0 ? lateDamage(spec, files.length || 1, random) : [];
   const all = [...schedule, ...added];
   if (!all.some(isDamage)) return schedule;

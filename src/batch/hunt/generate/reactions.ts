@@ -54,7 +54,7 @@ export function singleFault(random: Random, { anchor, ...space }: Placement): re
 /** One fault of each of a few kinds, all equally likely. Corruption and membership changes have tests of their own. */
 export function severalKinds(random: Random, placement: Placement): readonly Slot[] {
   const { anchor, faults, t } = placement;
-  const kinds = faults.filter(({ onlyByName, spares }) => !onlyByName && spares === undefined);
+  const kinds = faults.filter((fault) => !fault.onlyByName && fault.spares === undefined);
   return shuffle(random, kinds.length > 0 ? kinds : faults)
     .slice(0, 5)
     .flatMap((fault, i) =>
