@@ -43,6 +43,8 @@ const commonOptions: Readonly<Record<string, string>> = {
   '`snapshotCount`': 'log entries between snapshots',
   '`compactionMs`': 'how long old revisions are kept; 0 keeps them all',
   '`leaseSeconds`': 'how long a disconnected client keeps its locks',
+  '`assertions`': 'turns on the internal assertions of the server',
+  '`watchesPerStream`': 'watches that share each stream',
   '`binlog`': 'enables the binary log, with sync_binlog=1',
 };
 

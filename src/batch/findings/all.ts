@@ -3,6 +3,7 @@
 export { etcdCompactorCrash } from './entries/etcd-compactor-crash.ts';
 export { etcdDefragmentationDivergence } from './entries/etcd-defragmentation-divergence.ts';
 export { etcdSingleNodeLoss } from './entries/etcd-single-node-loss.ts';
+export { etcdSnapshotAssertion } from './entries/etcd-snapshot-assertion.ts';
 export { etcdSnapshotDivergence } from './entries/etcd-snapshot-divergence.ts';
 export { etcdStaleReads } from './entries/etcd-stale-reads.ts';
 export { etcdWatchLostDeletion } from './entries/etcd-watch-lost-deletion.ts';
@@ -24,4 +25,5 @@ export { postgresWriteSkew } from './entries/postgres-write-skew.ts';
 export { redisSentinelLostWrites } from './entries/redis-sentinel-lost-writes.ts';
 export { zookeeperLaggingFollower } from './entries/zookeeper-lagging-follower.ts';
 export { zookeeperLogGap } from './entries/zookeeper-log-gap.ts';
+export { zookeeperPurgedSnapshots } from './entries/zookeeper-purged-snapshots.ts';
 export { zookeeperStaleReads } from './entries/zookeeper-stale-reads.ts';

@@ -30,6 +30,11 @@ export const publishedFailures: readonly KnownFailure[] = [
     ['crash: *nil pointer dereference at *.processInternalRaftRequestOnce *'],
     { log: 'v3compactor.(*Periodic).Run' },
   ),
+  finding(
+    'etcd-snapshot-assertion',
+    ['crash: *execute job failed*', 'crash: *equal to snapshot index*'],
+    { log: 'createMergedSnapshotMessage' },
+  ),
   finding('etcd-snapshot-divergence', anomalies, { disk: undoneSnapshot }),
   finding('etcd-defragmentation-divergence', anomalies, { version: '3.5.5', log: 'defragmenting' }),
   finding('etcd-single-node-loss', anomalies, {
@@ -71,4 +76,13 @@ export const publishedFailures: readonly KnownFailure[] = [
     ...discardedLog,
     log: '[main] *First digest mismatch',
   }),
+  finding(
+    'zookeeper-purged-snapshots',
+    [
+      'crash: *valid snapshots*',
+      'crash: *No snapshot found*',
+      'crash: *FileNotFoundException: log.*',
+    ],
+    { fault: 'power-loss', log: 'Removing file: *snapshot.' },
+  ),
 ].flat();
