@@ -33,6 +33,16 @@ function withClients(
   return Object.setPrototypeOf(clients, system);
 }
 
+async function setUpKeyValue(
+  target: Target,
+  run: Run,
+  open: (node: string) => Promise<NativeClient>,
+) {
+  const first = await open(target.nodes()[0] ?? '');
+  first.close?.();
+  return setUpData(target, run, first, open);
+}
+
 /** Whether the program is the client of this native workload, or without one the key-value client. */
 export const isClient = (
   program: ClientProgram | undefined,
@@ -86,11 +96,7 @@ export async function programSession<Request>(
     needsStart: (node) => !pool.hasIdle(node),
   };
   // A native session runs `setup` itself.
-  if (workload === undefined) {
-    const first = await native(target.nodes()[0] ?? '');
-    first.close?.();
-    starting.defer(await setUpData(pooled, run, first, native));
-  }
+  if (workload === undefined) starting.defer(await setUpKeyValue(pooled, run, native));
   const session = starting.use(await open(pooled));
   const warm = async (nodes: readonly string[]): Promise<void> => {
     const found = await warmUp(session, nodes, signal);
