@@ -13,6 +13,13 @@ import { ProcessPool } from './pool.ts';
 import { stderrLog } from './stderr-log.ts';
 import { warmUp } from './warm-up.ts';
 
+type ProgramTarget = Target & {
+  readonly context: {
+    readonly signal: AbortSignal;
+    readonly bypassProxies?: boolean | undefined;
+  };
+};
+
 function commandOf(target: Target, program: ClientProgram, node: string, run: Run): NodeCommand {
   const [file = '', ...args] = program.command(target.address(node), target.at(node), run);
   const env = { DISSENT_RUN: JSON.stringify(run), PYTHONUNBUFFERED: '1' };
@@ -52,12 +59,7 @@ export const isClient = (
 
 /** `open` is the session of the workload's native client, or without a workload that of the key-value client. It disposes of the launcher. */
 export async function programSession<Request>(
-  target: Target & {
-    readonly context: {
-      readonly signal: AbortSignal;
-      readonly bypassProxies?: boolean | undefined;
-    };
-  },
+  target: ProgramTarget,
   launcher: Launcher,
   program: ClientProgram,
   workload: NativeWorkload | undefined,
@@ -89,12 +91,9 @@ export async function programSession<Request>(
     throw failure(messageOf(error), "run its command by hand, in the adapter's folder");
   });
   const native = (node: string) => nativeClient(program, pool, node, run);
-  const pooled: Target = {
-    ...target,
-    run,
-    system: withClients(system, program, run, native),
-    needsStart: (node) => !pool.hasIdle(node),
-  };
+  const clients = withClients(system, program, run, native);
+  const needsStart = (node: string): boolean => !pool.hasIdle(node);
+  const pooled: Target = { ...target, run, system: clients, needsStart };
   // A native session runs `setup` itself.
   if (workload === undefined) starting.defer(await setUpKeyValue(pooled, run, native));
   const session = starting.use(await open(pooled));
