@@ -44,19 +44,33 @@ const controlOf = (node: ProgramNode): MaelstromNode => ({
   stop: async () => undefined,
 });
 
+/** As on real processes, a bare name is a file in the working directory. */
+function commandOf({ bin, args }: Options) {
+  const isLocal = !bin.includes('/') && outside(() => existsSync(bin));
+  const words = [isLocal ? `./${bin}` : bin, ...args];
+  return { words, cwd: process.cwd(), env: {}, hasInput: true };
+}
+
+function messageHooks({ simulation: { record }, options, print }: SimulatedContext) {
+  const { logNetSend, logNetRecv } = options as Options;
+  const deliveries = new WeakMap<object, () => void>();
+  const onSend = (message: Message): void => {
+    const { src, dest, body } = message;
+    if (record) deliveries.set(body, record(src, 'message', JSON.stringify(body), dest));
+    if (logNetSend) print?.('send', JSON.stringify(message));
+  };
+  const onReceive = (message: Message): void => {
+    deliveries.get(message.body)?.();
+    if (logNetRecv) print?.('recv', JSON.stringify(message));
+  };
+  return { onSend, onReceive };
+}
+
 /** Throws BadInput if a node does not respond to `init`, and Undecided if it cannot be simulated. */
 export async function startMaelstrom(context: SimulatedContext): Promise<SimulatedSystem> {
   const { simulation, seed, signal, print } = context;
-  const { bin, args, latency, latencyDistribution: distribution } = context.options as Options;
-  const { logStderr, logNetSend, logNetRecv } = context.options as Options;
-  // As on real processes, a bare name is a file in the working directory.
-  const isLocal = !bin.includes('/') && outside(() => existsSync(bin));
-  const command = {
-    words: [isLocal ? `./${bin}` : bin, ...args],
-    cwd: process.cwd(),
-    env: {},
-    hasInput: true,
-  };
+  const { latency, latencyDistribution: distribution, logStderr } = context.options as Options;
+  const command = commandOf(context.options as Options);
   const nodes: ProgramNode[] = [];
   const startNode: StartNode = async (name, { onLine, onExit }) => {
     const { write, unfinishedLine } = stdoutReader(onLine);
@@ -73,17 +87,6 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     await node.start();
     return Object.assign(controlOf(node), { unfinishedLine });
   };
-  const { record } = simulation;
-  const deliveries = new WeakMap<object, () => void>();
-  const onSend = (message: Message): void => {
-    const { src, dest, body } = message;
-    if (record) deliveries.set(body, record(src, 'message', JSON.stringify(body), dest));
-    if (logNetSend) print?.('send', JSON.stringify(message));
-  };
-  const onReceive = (message: Message): void => {
-    deliveries.get(message.body)?.();
-    if (logNetRecv) print?.('recv', JSON.stringify(message));
-  };
   let stopped: Network | undefined;
   const cluster = await startCluster({
     nodes: context.nodes,
@@ -92,9 +95,8 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     startNode,
     timers: timersOf(simulation),
     latency: { meanMs: latency, distribution },
-    isJournaled: record !== undefined,
-    onSend,
-    onReceive,
+    isJournaled: simulation.record !== undefined,
+    ...messageHooks(context),
     onStopped(network) {
       stopped = network;
     },
