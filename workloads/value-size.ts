@@ -85,6 +85,13 @@ function mixedPadding(size: number, share: number): Padding {
 export const hasPadding = (json: string): boolean =>
   /"-?\d+:(?:\d+:)?[A-Za-z\d]{8}|[A-Za-z\d]{80}/.test(json);
 
+/** For searching a response: long random padding contains almost every short word. It is also removed in base64. */
+export const withoutPadding = (text: string): string =>
+  text.replace(
+    /(?<=(?:^|")-?\d+:(?:\d+:)?)[A-Za-z\d]{16}[A-Za-z\d]*|[A-Za-z][A-Za-z\d]{79}[A-Za-z\d]*/g,
+    '...',
+  );
+
 const mapValues = (object: unknown, change: (value: unknown, key: string) => unknown): unknown =>
   Object.fromEntries(Object.entries(object as object).map(([key, one]) => [key, change(one, key)]));
 

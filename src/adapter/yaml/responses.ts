@@ -1,5 +1,6 @@
 /** A response in any protocol, and the rules of a YAML adapter that match one. */
 
+import { withoutPadding } from '#workloads/value-size';
 import { filled, type Values } from '../template.ts';
 import type { Code, Condition, Rule } from './schema.ts';
 
@@ -59,6 +60,9 @@ export const conditionsOf = (...rules: readonly (Rule | undefined)[]): readonly 
 const hasStatus = ({ code }: Response, status: Code | readonly Code[]): boolean =>
   [status].flat().some((one) => `${code}` === `${one}` || `${code}`.startsWith(`${one} `));
 
+const contains = (text: string, part: string): boolean =>
+  text.includes(part) && (withoutPadding(part) !== part || withoutPadding(text).includes(part));
+
 /** `accepts` tests a `field` that has no `is`. */
 export function satisfies(
   response: Response,
@@ -68,7 +72,7 @@ export function satisfies(
 ): boolean {
   if (status !== undefined && !hasStatus(response, status)) return false;
   const text = response.text ?? `${response.code}`;
-  if (has !== undefined && !text.includes(filled(String(has), values))) return false;
+  if (has !== undefined && !contains(text, filled(String(has), values))) return false;
   if (field === undefined) return true;
   const found = fieldIn(response, field, values);
   if (is === undefined) return accepts(found);

@@ -3,6 +3,7 @@
  * make it indeterminate, or the run inconclusive until the adapter has a rule.
  */
 
+import { withoutPadding } from '#workloads/value-size';
 import { filters } from '../template.ts';
 import { isSet, parseJson, type Response } from './responses.ts';
 
@@ -16,7 +17,7 @@ const errorText =
 const entriesOf = (body: unknown): readonly (readonly [string, unknown])[] =>
   typeof body === 'object' && body !== null && !Array.isArray(body) ? Object.entries(body) : [];
 
-const textOf = ({ text, code }: Response): string => text ?? `${code}`;
+const textOf = ({ text, code }: Response): string => withoutPadding(text ?? `${code}`);
 
 export const saysNotFound = (response: Response): boolean =>
   /not.?found|no.?such|no.?key|unknown.?key|missing|n.t.?exist/i.test(textOf(response)) &&
@@ -47,7 +48,7 @@ export function errorCondition(
 ): string | undefined {
   const body = parseJson(text) ?? text;
   if (typeof body === 'string') {
-    const isError = isAck && errorText.test(body) && !noError.test(body);
+    const isError = isAck && errorText.test(withoutPadding(body)) && !noError.test(body);
     return isError ? `{ has: ${JSON.stringify(body.trim().slice(0, 40))} }` : undefined;
   }
   for (const [name, value] of entriesOf(body)) {
@@ -55,7 +56,7 @@ export function errorCondition(
     const isError =
       (errorName.test(name) && isSet(value)) ||
       (isAck && flagName.test(name) && value === false) ||
-      (statusName.test(name) && typeof value === 'string' && errorText.test(value));
+      (statusName.test(name) && typeof value === 'string' && errorText.test(withoutPadding(value)));
     if (!isError) continue;
     if (typeof value !== 'object') return `{ field: ${name}, is: ${JSON.stringify(value)} }`;
     return `{ field: ${[name, ...Object.keys(value ?? {}).slice(0, 1)].join('.')} }`;
