@@ -42,6 +42,8 @@ const schedule = [
 const perFault =
   /^(timeToFirstOk|recovery|detection|degraded|catchUp|success|latencyP|latencyBefore|latencyAfter)/;
 
+const perRun = /^(peakMemory|diskBytes|busiest)/;
+
 describe('dissent compare', function () {
   this.timeout(360_000);
   const store = temporaryStore();
@@ -118,7 +120,9 @@ describe('dissent compare', function () {
     mayLack: RegExp | undefined,
   ): void {
     const rows = table.filter((row) => row.fault === fault);
-    const expected = episodeMetrics.filter((m) => fault !== wholeRun || !perFault.test(m));
+    const expected = episodeMetrics.filter(
+      (m) => !(fault === wholeRun ? perFault : perRun).test(m),
+    );
     const before = rows.find(({ metric }) => metric === 'successBefore')?.values ?? {};
     // `degradedMs` needs a latency baseline from successful operations before the fault.
     const wasServed = Object.values(before).some((spread) => (spread?.max ?? 0) > 0.9);
