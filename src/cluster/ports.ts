@@ -89,8 +89,11 @@ export async function reservePorts(count: number, range?: PortRange): Promise<Re
   return { ports, [Symbol.dispose]: () => held.dispose() };
 }
 
-/** Ports that are free now and that no other run has reserved. */
+const bindWithinMs = 30_000;
+
+/** Ports that are free now. They stay reserved for a while, or another run could take them before the caller binds them. */
 export async function freePorts(count: number, range?: PortRange): Promise<readonly number[]> {
-  using reserved = await reservePorts(count, range);
+  const reserved = await reservePorts(count, range);
+  setTimeout(() => reserved[Symbol.dispose](), bindWithinMs).unref();
   return reserved.ports;
 }

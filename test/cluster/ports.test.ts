@@ -11,6 +11,12 @@ async function listening(port: number): Promise<Server> {
 }
 
 describe('ports', () => {
+  it('stay locked against other runs while the caller starts its server', async () => {
+    const [port = 0] = await freePorts(1);
+    const lock = port - ((port - 15_000) % 32);
+    await assert.rejects(freePorts(1, { from: lock, to: lock }), /not enough free ports/);
+  });
+
   it('are distinct, free and below the ephemeral range', async () => {
     const ports = await freePorts(40);
     assert.equal(new Set(ports).size, 40);
