@@ -183,10 +183,11 @@ describe('namespaces', () => {
     try {
       const [folder] = await once(harness.stdout, 'data');
       const started = descendants(harness.pid);
-      const namespaces = new Set(started.map((pid) => namespaceOf(pid)));
+      // A short-lived command may have exited already.
+      const namespaces = new Set(started.flatMap((pid) => namespaceOf(pid) ?? []));
       namespaces.delete(namespaceOf('self'));
       assert.equal(namespaces.size, 4);
-      const mounts = started.map((pid) => namespaceOf(pid, 'mnt'));
+      const mounts = started.flatMap((pid) => namespaceOf(pid, 'mnt') ?? []);
       assert.deepEqual([...new Set(mounts)], [namespaceOf('self', 'mnt')]);
       harness.kill('SIGKILL');
       // Zombies have no namespaces. The kernel reuses the numbers of namespaces, so look at the processes that held them.
