@@ -162,6 +162,8 @@ describe('commands on simulated programs', function () {
       `test ${join(store, 'other.yaml')} --world sim ${small}`,
       {
         NODE_OPTIONS: `--import=data:text/javascript,Object.defineProperty(process,'arch',{value:'arm64'})`,
+        // esbuild would otherwise look for its build for that architecture.
+        ESBUILD_BINARY_PATH: `${process.cwd()}/node_modules/@esbuild/${process.platform}-${process.arch}/bin/esbuild`,
       },
     );
     assert.equal(exitCode, 2, stderr);
