@@ -13,6 +13,8 @@ export interface Anomaly {
   readonly name: string;
   /** A more specific name than `name`, where the history proves it. */
   readonly pattern?: 'stale-read';
+  /** Replaces `name` in the signature of the failure. Unlike `pattern` and `impossible`, it does not depend on the time left to explain. */
+  readonly signature?: string;
   /** A few sentences for a reader who has not seen the history. */
   readonly explanation: string;
   readonly operations: readonly Operation[];

@@ -30,6 +30,12 @@ export const single: ExplanationLimits = { explanationMsMax: 5000, blameMsMax: 5
 /** The most operations of an anomaly to list; the latest are kept. */
 const involvedMax = 50;
 
+/** A missed write may block the search at the write or at the read, so only other operations distinguish a bug. */
+const registerOperations: ReadonlySet<string> = new Set(['read', 'write', 'get', 'put']);
+
+const byOperation = ({ invoke: { f } }: Pair): string =>
+  registerOperations.has(f) ? 'nonlinearizable' : `nonlinearizable ${f}`;
+
 /** The partition for the visualization, in which the blamed operation is the impossible one. */
 function withBlamed(
   model: Model<unknown, KeyedInput, unknown>,
@@ -100,11 +106,20 @@ export class Explainer {
     const operations = (named.includes(impossible) ? named : [impossible, ...named.slice(1)])
       .flatMap(({ invoke, completion }) => [invoke, ...(completion ? [completion] : [])])
       .sort((a, b) => a.index - b.index);
-    const anomaly = { name: 'nonlinearizable', explanation, operations, impossible: index };
     const initial = this.#describe(this.#subject.model.init());
-    const isStale = isStaleRead(impossible, part.operations.map(pairOf), initial);
+    const all = part.operations.map(pairOf);
+    const isStale = (read: Pair): boolean => isStaleRead(read, all, initial);
+    const suspects = [part.blocked, ...(part.conflict ?? []).slice(-involvedMax)].map(pairOf);
+    const signature = suspects.some(isStale) ? 'stale-read' : byOperation(pairOf(part.blocked));
+    const anomaly = {
+      name: 'nonlinearizable',
+      signature,
+      explanation,
+      operations,
+      impossible: index,
+    };
     return {
-      anomaly: isStale ? { ...anomaly, pattern: 'stale-read' } : anomaly,
+      anomaly: isStale(impossible) ? { ...anomaly, pattern: 'stale-read' } : anomaly,
       part: blamed ?? part,
     };
   }

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { mock } from 'node:test';
+import { linearizable } from '#checkers/index';
 import { logPattern } from '#checkers/log-pattern';
 import { crashIn } from '#src/run/analyze/crash';
 import { findings } from '#src/run/analyze/findings';
@@ -45,6 +47,26 @@ const go = (name, root) =>
   `example.com/kv/raft.(*log).${name}(0xc01)\n\t${root}kv/raft/log.go:12 +0x1\n`;
 
 describe('the signatures of a run', () => {
+  it('are the same on a machine that is too slow to find the operation to blame', async () => {
+    const history = [
+      ['write', 1],
+      ['read', null],
+      ['read', null],
+    ]
+      .flatMap(([f, value]) => ['invoke', 'ok'].map((type) => ({ type, f, value, process: 0 })))
+      .map((one, index) => ({ ...one, index, time: index }));
+    const check = () => linearizable({ model: 'register' }).check({ history, timeLimitMs: 1e9 });
+    const fast = await check();
+    let nowMs = 0;
+    const clock = mock.method(performance, 'now', () => (nowMs += 150));
+    const slow = await Promise.try(check).finally(() => clock.mock.restore());
+    assert.notEqual(slow.anomalies[0].impossible, fast.anomalies[0].impossible);
+    for (const result of [fast, slow]) {
+      const signatures = await signaturesOf({}, { others: { linearizable: result } });
+      assert.deepEqual(signatures, ['checker linearizable: stale-read']);
+    }
+  });
+
   it('ignore nodes, values, times and directories', async () => {
     for (const [n1, n2] of [
       [

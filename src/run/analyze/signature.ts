@@ -18,18 +18,12 @@ import { crashesIn } from './crash.ts';
 import type { Finding } from './findings.ts';
 import { type CheckResults, type Symptom, sameCrash, type Verdict, verdictOf } from './verdict.ts';
 
-/** A witness of a missed write may blame the write or the read, so only other operations distinguish a bug. */
-const registerOperations = new Set(['read', 'write', 'get', 'put']);
-
 function signatureOf(checker: string, anomaly: Anomaly): string {
-  const { name, pattern = name, explanation, operations, impossible } = anomaly;
+  const { name, signature = name, explanation } = anomaly;
   if (checker === 'invariants') return `invariant: ${name}`;
   if (checker === 'assertions')
     return `assertion: ${asLine(/^"(.*?)" was /s.exec(explanation)?.[1])}`;
-  const blamed =
-    pattern === 'nonlinearizable' && operations.find(({ index }) => index === impossible);
-  const operation = blamed && !registerOperations.has(blamed.f) ? ` ${blamed.f}` : '';
-  return asLine(`checker ${checker}: ${pattern}${operation}`);
+  return asLine(`checker ${checker}: ${signature}`);
 }
 
 function symptomsOf(checker: string, result: CheckResult): Symptom[] {
