@@ -1,62 +1,30 @@
 /** Regions: where the nodes and clients of a test are, and the round-trip times between those places. */
 
-import { z } from 'zod';
-
-const limits = { regions: 64, rttMs: 10_000, placements: 1000 } as const;
-
-const name = z.string();
-const placement = z.array(name).min(1).max(limits.placements);
-const ms = z.number().min(0).max(limits.rttMs);
-
-const fields = z.strictObject({
+export type Regions = {
   /** The region of each node, in order. The list repeats, so it fits any cluster size. */
-  nodes: placement,
+  nodes: string[];
   /** The same for clients, which then use the nearest nodes. By default, each client is in the region of its node. */
-  clients: placement.optional(),
+  clients?: string[] | undefined;
   /** By pair of regions, in either order. Within a region, it is 0 by default. */
-  rttMs: z.record(name, z.record(name, ms)),
+  rttMs: Record<string, Record<string, number>>;
   /** A uniformly distributed delay of up to this much is added to each delayed message between nodes. */
-  jitterMs: ms.optional(),
-});
-export type Regions = z.infer<typeof fields>;
+  jitterMs?: number | undefined;
+};
 
 const own = <T>(record: Readonly<Record<string, T>> | undefined, key: string): T | undefined =>
   record !== undefined && Object.hasOwn(record, key) ? record[key] : undefined;
 
-const stated = ({ rttMs }: Regions, from: string, to: string) => own(own(rttMs, from), to);
+/** Only in this order. */
+export const statedRtt = ({ rttMs }: Regions, from: string, to: string): number | undefined =>
+  own(own(rttMs, from), to);
 
 export const rttBetween = (regions: Regions, a: string, b: string): number =>
-  stated(regions, a, b) ?? stated(regions, b, a) ?? 0;
+  statedRtt(regions, a, b) ?? statedRtt(regions, b, a) ?? 0;
 
 /** The regions that have nodes or clients. */
 export const regionNames = ({ nodes, clients = [] }: Regions): readonly string[] => [
   ...new Set([...nodes, ...clients]),
 ];
-
-function problemIn(regions: Regions): string | undefined {
-  const names = regionNames(regions);
-  if (names.length > limits.regions) return `there are more than ${limits.regions} regions`;
-  // As in the targets of faults.
-  const odd = names.find((one) => !/^[a-z][a-z0-9-]{0,39}$/.test(one));
-  if (odd !== undefined) {
-    return `the name ${JSON.stringify(odd.slice(0, 60))} must have up to 40 lower-case letters, digits and dashes, and begin with a letter`;
-  }
-  for (const a of new Set(regions.nodes)) {
-    for (const b of names) {
-      const [there, back] = [stated(regions, a, b), stated(regions, b, a)];
-      if (a !== b && (there ?? back) === undefined)
-        return `rttMs lacks the round-trip time between ${a} and ${b}`;
-      if ((there ?? back) !== (back ?? there))
-        return `rttMs has two round-trip times between ${a} and ${b}: ${there} and ${back}`;
-    }
-  }
-  return undefined;
-}
-
-export const regionsSchema = fields.superRefine((regions, context) => {
-  const message = problemIn(regions);
-  if (message !== undefined) context.addIssue({ code: 'custom', message });
-});
 
 /** `firstNode` is the number in the name of the first node. Nodes that join later continue the sequence. */
 export const regionOfNode = ({ nodes }: Regions, node: string, firstNode = 1): string =>

@@ -6,7 +6,7 @@ import { modelList } from '#packages/core/format-fields';
 import { scriptedOperationSchema } from '#packages/core/generator/script';
 import { cellPattern, hitRoles } from '#packages/core/metrics/coverage';
 import { independentStream, stream } from '#packages/core/random/random';
-import { regionsSchema } from '#packages/core/regions';
+import { regionsSchema } from '#packages/core/regions-schema';
 import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';

@@ -1,7 +1,8 @@
 /** Reads the argument of `--regions`. */
 
 import { BadInput } from '#packages/core/errors';
-import { type Regions, regionsSchema } from '#packages/core/regions';
+import type { Regions } from '#packages/core/regions';
+import { regionsSchema } from '#packages/core/regions-schema';
 import { parseUserYaml, readUserYaml } from '#packages/core/user-files/yaml';
 import { describeIssues } from './spec.ts';
 

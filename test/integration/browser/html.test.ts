@@ -4,6 +4,7 @@ import type { Operation } from '#packages/core/history/operation';
 import { renderHtml } from '#reports/kit/html';
 import { reportData } from '#reports/run/data';
 import type { ReportData } from '#reports/run/types';
+import { viewer } from '#reports/viewers';
 import { drawn, pagesInBrowser, pixelsOf } from '../../reports/support/browser.ts';
 import { syntheticReport, syntheticRun } from '../../reports/support/synthetic.ts';
 
@@ -75,6 +76,10 @@ describe('reports: html', () => {
     assert.doesNotMatch(html, /<img|onerror="|[^\P{Cc}\n\t]|\p{Cf}/u);
     assert.equal(html.match(/<\/script>/g)?.length, 1);
     assert.equal(html.match(/<\/template>/g)?.length, 1);
+  });
+
+  it('bundles none of the libraries that only the harness needs', () => {
+    assert.ok(viewer('run').script.length < 250_000);
   });
 
   it('is deterministic', () => {
