@@ -150,7 +150,7 @@ function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
     if (owned.on(name).includes('kill')) return;
     if (owned.on(name).includes('pause')) {
       if (node.end !== undefined) return;
-      await node.start();
+      await startUnlessBroken(node);
       // Another owner may have released its claim meanwhile.
       if (owned.on(name).includes('pause')) node.pause();
       return;
@@ -168,7 +168,7 @@ function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
       const node = nodeOf(name);
       if (node.isDown) throw new Error(`cannot pause ${name}: it is not running`);
       owned.add(owner, name, 'pause');
-      await node.start();
+      await startUnlessBroken(node);
       if (owned.on(name).includes('pause')) node.pause();
     },
     release: (owner) => all(owned.release(owner).map(settle)),

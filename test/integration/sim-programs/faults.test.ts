@@ -159,6 +159,17 @@ describe('faults of simulated programs', function () {
     assert.match(await recovered('truncated'), new RegExp(`^recovered ${lines - 1},`));
   });
 
+  it('a node may refuse to start with corrupt files, also while it is to be paused', async () => {
+    const spec = await probeTest({ kind: 'damage', mode: 'truncated', bytes: 1 }, 'strict');
+    const pause = { at: 500, for: 2000, target: 'n1', fault: { kind: 'pause' } };
+    const { history } = await runSimulated({ ...spec, schedule: [pause, ...spec.schedule] });
+    const errors = history.filter(({ process, error }) => process === 'nemesis' && error);
+    assert.deepEqual(
+      errors.map(({ f }) => f),
+      ['node-lost'],
+    );
+  });
+
   it('a power loss exposes a missing fsync, which a kill does not', async () => {
     const verdict = async (kind: string, mode: string) =>
       (await runSimulated(await probeTest({ kind }, mode))).verdict;
