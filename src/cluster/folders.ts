@@ -12,6 +12,7 @@ import {
   startFaultyFolder,
 } from '#packages/faulty-folder/faulty-folder';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
+import { trackProxy } from './usage/harness.ts';
 
 export interface DataLocation {
   readonly node: Node;
@@ -54,6 +55,7 @@ export async function startFolders(
       });
       starting.defer(() => restoreDataDir(location));
       starting.use(folder);
+      starting.use(trackProxy(folder.pid));
       folders.set(location.node, folder);
     }),
   );

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Guardian, startGuardian } from '../../cluster/guardian.ts';
 import { launch, type Pipes } from '../../cluster/launch.ts';
 import { limits } from '../../cluster/limits.ts';
+import { trackClientProgram } from '../../cluster/usage/client-programs.ts';
 import { ProgramInput } from './input.ts';
 import { clientLog, type Launched, type Launcher } from './launcher.ts';
 
@@ -40,11 +41,17 @@ async function launchWith(
       throw error;
     },
   );
+  let tracked: Disposable | undefined;
   return {
     ended: running.ended.then(drain).then(() => running.ended),
     hasReadInput: () => input.isRead(),
-    writeLine: (json) => input.writeLine(json),
+    writeLine(json) {
+      // By its first request, a wrapper script has started the actual program.
+      tracked ??= trackClientProgram(running.pid);
+      input.writeLine(json);
+    },
     async stop() {
+      tracked?.[Symbol.dispose]();
       running.signal('SIGKILL');
       input.close();
       await running.isEmpty(limits.signalSeen);

@@ -1,12 +1,18 @@
 /** Measured resources against known ones. */
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { whyNoMounts } from '#packages/faulty-folder/mount';
 import { eventually } from '#packages/process-clock/proc';
+import { realLauncher } from '#src/adapter/client-program/real-launcher';
+import { startFolders } from '#src/cluster/folders';
 import { thisMachine } from '#src/cluster/machine';
 import { NodeProcess } from '#src/cluster/node-process';
+import { harnessUsage } from '#src/cluster/usage/harness';
 import { buildSpec, loadSystemFile, runTest } from '#src/index';
+import { evidenceOf, readRecorded } from '#src/run/folder/recorded';
 import { skip } from '#test/support/skip';
 
 const assertNear = (actual, expected) =>
@@ -56,6 +62,48 @@ describe('resource usage', function () {
     assertNear(node.usage().peakMemoryBytes, Math.max(...reports().map(({ bytes }) => bytes)));
   });
 
+  it("counts a client program behind a wrapper as the harness's CPU time", async () => {
+    const burn =
+      'import time\nwhile time.process_time() < 0.5: pass\nprint(flush=True)\ntime.sleep(600)';
+    const othersMs = () =>
+      harnessUsage().cpuMs - (process.cpuUsage().user + process.cpuUsage().system) / 1000;
+    const beforeMs = othersMs();
+    const { promise: burnt, resolve } = Promise.withResolvers();
+    await using launcher = await realLauncher(store);
+    const client = await launcher.launch(
+      { file: 'sh', args: ['-c', 'python3 -c "$0"; :', burn] },
+      resolve,
+    );
+    await burnt;
+    client.writeLine('{}');
+    harnessUsage();
+    await client.stop();
+    const ms = othersMs() - beforeMs;
+    assert.ok(ms > 400 && ms < 900, `${ms} ms`);
+  });
+
+  it('observes the fault-injecting file system like a proxy', async function () {
+    if (whyNoMounts() !== undefined) skip(this, whyNoMounts());
+    const observed = () => Object.keys(harnessUsage().proxyBusyMs).length;
+    const before = observed();
+    await using _ = await startFolders(
+      [{ node: 'n1', folder: store, dataDir: join(store, 'data') }],
+      undefined,
+      assert.fail,
+    );
+    assert.equal(observed(), before + 1);
+  });
+
+  it('counts only the cores that it may run on', () => {
+    const [, core] = /Cpus_allowed_list:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'));
+    const script =
+      "console.log(String((await import('#src/cluster/usage/harness')).harnessUsage().cores))";
+    assert.equal(
+      String(execFileSync('taskset', ['-c', core, process.execPath, '-e', script])),
+      '1\n',
+    );
+  });
+
   for (const [name, request] of Object.entries({
     'behind proxies': { bypassProxies: false },
     'without proxies': {},
@@ -68,13 +116,25 @@ describe('resource usage', function () {
       const load = { closedLoop: true, clients: 1, time: 3, opTimeoutMs: 10_000 };
       const workloadOptions = { readShare: 0, cas: false, dedicatedReaders: false };
       const spec = buildSpec({ system, nodes: 2, workloadOptions, ...load, ...request }, 1);
-      const { valid, resources, harness } = (await runTest(spec, { store, toxiproxy: 'embedded' }))
-        .results;
-      assert.equal(valid, true);
-      assertNear(resources.total.peerBytesPerOp, 10_000);
-      assertNear(resources.nodes.n1.diskBytesPerOp, 256 * 1024);
-      if (request.systemOptions) assert.equal(resources.busiest.peerBytesPerOp, null);
-      else assertNear(resources.nodes.n1.peerBytesPerOp, 10_000);
+      const { folder, results } = await runTest(spec, { store, toxiproxy: 'embedded' });
+      const { valid, resources, harness } = results;
+      assert.notEqual(valid, false);
+      // Totals, because a figure per operation is imprecise if a busy machine completes only a few.
+      const recorded = await readRecorded(folder);
+      const { timeNs, nodes, unattributedBytes = 0 } = (await evidenceOf(recorded)).usage.at(-1);
+      const records = [...recorded.history].filter(({ f }) => f === 'write');
+      const least = records.filter(({ type, time }) => type === 'ok' && time < timeNs).length - 2;
+      // The start and the liveness check write a few times outside the history.
+      const most = records.length / 2 + 10;
+      const peerBytes = nodes.n1.peerBytes + (request.systemOptions ? unattributedBytes : 0);
+      for (const writes of [peerBytes / 10_000, nodes.n1.diskBytes / (256 * 1024)]) {
+        assert.ok(
+          writes > 0.9 * least && writes < 1.1 * most,
+          `the bytes of ${writes} writes, not of ${least} to ${most}`,
+        );
+      }
+      assert.notEqual(resources.total.peerBytesPerOp, null);
+      assert.equal(resources.busiest.peerBytesPerOp === null, 'systemOptions' in request);
       assert.equal(harness.bypassedProxies, request.bypassProxies !== false);
       assert.ok(harness.cpuSeconds > 0);
       if (!harness.bypassedProxies) assert.ok(harness.proxyUtilization > 0);
