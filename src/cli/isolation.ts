@@ -4,12 +4,20 @@ import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
 import { worst } from '#checkers/checker';
 import { BadInput } from '#packages/core/errors';
+import { pickFields } from '#packages/core/fields';
+import type { Regions } from '#packages/core/regions';
 import { shortPath } from '#packages/core/short-path';
 import { isolationLines } from '#reports/isolation/text';
 import { dialects, measureIsolation } from '../batch/isolation/measure.ts';
 import { newCommand } from './command.ts';
 import { list, number } from './options.ts';
-import { jsonOption, outOption, seedOption, systemOptionsOption } from './shared-options.ts';
+import {
+  jsonOption,
+  outOption,
+  regionsOption,
+  seedOption,
+  systemOptionsOption,
+} from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 
 interface Flags {
@@ -18,6 +26,7 @@ interface Flags {
   readonly levels?: readonly string[];
   readonly time: number;
   readonly clients: number;
+  readonly regions?: Regions;
   readonly seed?: number;
   readonly out: string;
 }
@@ -36,7 +45,7 @@ async function run(shell: Shell, given: string | undefined, flags: Flags): Promi
   const system = given ?? systemAt(url);
   const systemOptions = { ...flags.systemOptions, ...(url === undefined ? {} : { url }) };
   const { table, report } = await measureIsolation(
-    { system, systemOptions, levels, time, clients, seed },
+    { system, systemOptions, levels, time, clients, seed, ...pickFields(flags, ['regions']) },
     { store: flags.out, signal: shell.signal, words: shell.stream },
   );
   shell.line(['', ...isolationLines(table), `  witnesses ${shortPath(report)}`].join('\n'));
@@ -61,6 +70,7 @@ export const isolationCommand = (): Command =>
     .option('--clients <n>', 'concurrent sessions', number, 10)
     .addOption(seedOption('the workload'))
     .addOption(systemOptionsOption())
+    .addOption(regionsOption())
     .addOption(outOption())
     .addOption(jsonOption())
     .action(inShell(run));

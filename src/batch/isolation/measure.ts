@@ -28,7 +28,7 @@ export const dialects: ReadonlyMap<string, Dialect> = new Map([
 ]);
 
 export interface IsolationRequest
-  extends Pick<TestRequest, 'system' | 'systemOptions' | 'time' | 'clients'> {
+  extends Pick<TestRequest, 'system' | 'systemOptions' | 'time' | 'clients' | 'regions'> {
   /** Default: all that the system distinguishes. */
   readonly levels?: readonly string[] | undefined;
   readonly seed: number;
