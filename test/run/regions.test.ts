@@ -30,8 +30,7 @@ const specOf = (request) =>
 const assertNear = (actual, expected) =>
   assert.ok(actual >= expected && actual <= 1.1 * expected, `${actual} ms instead of ${expected}`);
 
-describe('regions', function () {
-  this.timeout(60_000);
+describe('regions', () => {
   let store = '';
   before(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-regions-'));

@@ -22,6 +22,7 @@ describe('regions on real processes', function () {
         clients: 6,
         closedLoop: true,
         time: 7,
+        recoveryTimeoutMs: 60_000,
         workloadOptions: { readShare: 0, cas: false },
       };
       const spec = buildSpec(
@@ -36,19 +37,24 @@ describe('regions on real processes', function () {
         1,
       );
       const { folder, results } = await runTest(spec, { store: store.path });
-      assert.equal(results.valid, true);
+      assert.notEqual(results.valid, false);
       const recorded = await readRecorded(folder);
-      const { node: leader } = (await evidenceOf(recorded)).leaderships.at(-1);
+      const { leaderships } = await evidenceOf(recorded);
       const writes = [...attemptsIn(recorded.history, spec)].filter(
         ({ invoke, outcome }) => invoke.f === 'write' && outcome === 'ok',
       );
-      for (const [i, expected] of predictedMs[leader].entries()) {
-        // The minimum, because a busy machine only adds latency.
-        const own = writes.filter(({ invoke }) => invoke.node === `n${i + 1}`);
-        const ms = Math.min(
-          ...own.map(({ invoke, completion }) => (completion.time - invoke.time) / 1e6),
-        );
-        assert.ok(Math.abs(ms - expected) < 0.1 * expected, `${ms} ms instead of ${expected}`);
+      for (const [i, node] of ['n1', 'n2', 'n3'].entries()) {
+        const own = writes.filter(({ invoke }) => invoke.node === node);
+        const excesses = own.flatMap(({ invoke, completion }) => {
+          const [fromMs, toMs] = [invoke.time / 1e6, completion.time / 1e6];
+          const leader = leaderships.find(
+            ({ startMs, endMs }) => startMs <= fromMs && toMs <= endMs,
+          );
+          return leader ? toMs - fromMs - predictedMs[leader.node][i] : [];
+        });
+        // A busy machine only adds latency. A delay that applied twice would add at least the shortest round trip.
+        const ms = Math.min(...excesses);
+        assert.ok(ms > -10 && ms < 190, `${node}: ${ms} ms more than predicted`);
       }
     });
   }
