@@ -23,6 +23,7 @@ import {
   notCompared,
   otherDifferences,
   overall,
+  rankingWarnings,
   unmeasuredNote,
 } from './text.ts';
 import type { Overview } from './types.ts';
@@ -83,7 +84,7 @@ export function compareSummary(comparison: CompareSummary): string {
     ...(notValid.length > notValidMax ? [`  · and ${notValid.length - notValidMax} more`] : []),
     overall(comparison),
     ...otherDifferences(table),
-    ...(comparison.unequalMix === undefined ? [] : [comparison.unequalMix]),
+    ...rankingWarnings(comparison),
     ...[
       sparklines(comparison),
       faultTable(comparison),

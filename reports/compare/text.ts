@@ -177,7 +177,12 @@ const roughly = ({ metric }: ComparedMetric, value: number): string =>
   differenceInWords(metric, Number(value.toPrecision(2)));
 
 /** The size of each display unit in the metric's base unit. */
-const unitSizes: Readonly<Record<string, number>> = { ' s': 1000, ' µs': 0.001, ' kB': 1000 };
+const unitSizes: Readonly<Record<string, number>> = {
+  ' s': 1000,
+  ' µs': 0.001,
+  ' kB': 1000,
+  ' MB': 1e6,
+};
 
 /** `412 ± 38 ms`, `1.20 ± 0.09 s`: both to the third digit of the larger. The mean alone where there is no interval. */
 export function estimateInWords(row: ComparedMetric | undefined, system: string): string {
@@ -335,6 +340,16 @@ export function consistencyInWords({ verdicts }: Pick<Overview, 'verdicts'>): st
   if (new Set(all).size === 1) return `${listed(ran.map(([system]) => system))}: ${counted(all)}.`;
   return ran.map(([system, names]) => `${system}: ${counted(names)}.`).join(' ');
 }
+
+/** Why some metrics are not ranked. */
+export const rankingWarnings = ({ unequalMix, harnessLimited }: Overview): string[] => [
+  ...(unequalMix === undefined ? [] : [unequalMix]),
+  ...(harnessLimited === undefined
+    ? []
+    : [
+        `Dissent's clients or proxies were saturated in runs of ${listed(harnessLimited)}, so throughput and latency are not ranked.`,
+      ]),
+];
 
 export const endedEarly = (harnessFailure: string): string =>
   `The harness failed; these results cover only the earlier runs. ${harnessFailure}`;

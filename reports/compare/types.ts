@@ -30,6 +30,8 @@ export interface Overview {
   readonly invalid?: readonly string[];
   /** A warning, if the systems got different fractions of reads. */
   readonly unequalMix?: string;
+  /** The systems with a run in which the harness or a proxy was saturated. Omitted if there are none. */
+  readonly harnessLimited?: readonly string[];
   readonly table: readonly TitledMetric[];
   /** Omitted without regions. */
   readonly latencyByRegion?: readonly RegionLatency[];

@@ -9,6 +9,7 @@ import { resourceCells, resourceHeads } from '../run/resource-text.ts';
 import { backlogCharts, latencyChart } from './capacity-charts.ts';
 import {
   capacityInWords,
+  clearingCaveat,
   clearingInWords,
   findingsOf,
   hostNote,
@@ -60,11 +61,12 @@ function capacityTable({ capacity }: Capacities, baseline?: Capacities): Table {
 function costSections({ capacity }: Capacities): Section[] {
   const rows = Object.entries(capacity)
     .filter(([, { cost }]) => Object.values(cost).some(Boolean))
-    .map(([system, { cost }]) => [system, ...resourceCells(cost)]);
+    .flatMap(([system, { cost, busiestCost }]) => [
+      [`${system}, all nodes`, ...resourceCells(cost)],
+      [`${system}, busiest node`, ...resourceCells(busiestCost)],
+    ]);
   const table = { heads: ['system', ...resourceHeads], rows };
-  return rows.length === 0
-    ? []
-    : [{ title: 'Cost of all nodes at capacity', findings: [], charts: [], table }];
+  return rows.length === 0 ? [] : [{ title: 'Cost at capacity', findings: [], charts: [], table }];
 }
 
 function faultSections(result: CapacityComparison, fault: FaultCapacities, at: number): Section[] {
@@ -80,7 +82,7 @@ function faultSections(result: CapacityComparison, fault: FaultCapacities, at: n
     },
     {
       title: `After ${fault.title} for ${duration(fault.entry.for)}, at ${wholePercent(fault.load)} of the measured capacity`,
-      findings: [],
+      findings: clearingCaveat(result),
       charts: backlogCharts(result, at),
       caption:
         'One line per round. Requests keep arriving during the fault; those that fail are not sent again.',

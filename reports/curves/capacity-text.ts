@@ -35,6 +35,13 @@ export function capacityInWords(
 export const objectiveInWords = (maxP99Ms: number | undefined): string =>
   maxP99Ms === undefined ? '' : ` with p99 within ${duration(maxP99Ms)}`;
 
+const unranked = {
+  invalid: 'a run is invalid',
+  'lower-bound': 'a capacity is only a lower bound',
+  overhead:
+    'the CPU time that clients and proxies took from the nodes could explain the difference',
+} as const;
+
 export function differenceInWords(difference: CapacityDifference): string {
   const both = listed(difference.systems);
   switch (difference.kind) {
@@ -47,14 +54,14 @@ export function differenceInWords(difference: CapacityDifference): string {
     case 'too-few':
       return `${both} are not ranked: a significance test needs ${fewestRounds} rounds.`;
     case 'not-ranked':
-      return `${both} are not ranked: ${difference.reason === 'invalid' ? 'a run is invalid' : 'a capacity is only a lower bound'}.`;
+      return `${both} are not ranked: ${unranked[difference.reason]}.`;
   }
 }
 
 const limits: Readonly<Record<Exclude<Bottleneck, 'system'>, string>> = {
   clients: 'all clients were busy before the system saturated; try more --clients',
-  harness: "Dissent's load generator saturated first",
-  proxies: 'the proxies saturated first',
+  harness: "Dissent's load generator or its clients saturated first",
+  proxies: 'a proxy or the fault-injecting file system saturated first',
   search: 'the search ended before the system saturated',
 };
 
@@ -71,6 +78,16 @@ export function findingsOf({ capacity, differences }: Capacities): string[] {
       ([why, all]) => `${listed(all.map(({ system }) => system))}: ${why}.`,
     ),
   ];
+}
+
+/** A backlog clears at the capacity, so it shares the capacity's bottleneck. */
+export function clearingCaveat({ capacity }: Capacities): string[] {
+  const limited = Object.keys(capacity).filter((system) => capacity[system]?.isLowerBound);
+  return limited.length === 0
+    ? []
+    : [
+        `${listed(limited)}: Dissent's limit also slows the clearing of a backlog, so the system may recover sooner.`,
+      ];
 }
 
 /** On a saturated host, the nodes would have had the CPU time that Dissent took. */

@@ -5,6 +5,7 @@ import { wholeRun } from '#packages/core/metrics/episodes';
 import { type MetricWords, metricWords } from '#packages/core/metrics/metric-words';
 import { marginOf, meanOf } from '#packages/core/metrics/student';
 import { resourceNames } from '#packages/core/metrics/usage';
+import { regionRows } from '../compare/regions.ts';
 import {
   costRows,
   estimateInWords,
@@ -75,6 +76,21 @@ function atOneRate({ systems, table }: Overview): Metric[] {
       }),
     };
   });
+}
+
+function byRegion({ systems, latencyByRegion = [] }: Overview): Metric[] {
+  const cells = regionRows(systems, latencyByRegion);
+  return latencyByRegion.map(({ region, f, p50Ms }, row) => ({
+    id: `p50Ms.${region}.${f}`,
+    fault: '',
+    title: `p50 ${f} latency in ${region}`,
+    unit: 'ms',
+    isCharted: true,
+    estimates: systems.map((system, at) => {
+      const own = p50Ms[system];
+      return own && { value: own.mean, margin: own.margin, text: cells[row]?.[at + 1] ?? '' };
+    }),
+  }));
 }
 
 function capacityMetric(
@@ -165,11 +181,18 @@ function atCapacity(result: CapacityComparison): Metric[] {
     ...resourceNames.map((name, at) =>
       plain(name, `${resourceHeads[at]} at capacity`, ({ cost }) => cost[name]),
     ),
+    ...resourceNames.map((name, at) =>
+      plain(
+        `busiestCost.${name}`,
+        `${resourceHeads[at]} at capacity, busiest node`,
+        ({ busiestCost }) => busiestCost[name],
+      ),
+    ),
   ];
 }
 
 export const metricsOf = (result: CapacityComparison | Overview): Metric[] =>
-  'table' in result ? atOneRate(result) : atCapacity(result);
+  'table' in result ? [...atOneRate(result), ...byRegion(result)] : atCapacity(result);
 
 export const unitNames: Readonly<Record<Metric['unit'], string>> = {
   ms: 'ms',

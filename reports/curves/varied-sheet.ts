@@ -1,8 +1,20 @@
 /** The report of `compare --vary`: one chart per metric. */
 
-import { capital, consistencyInWords, intervalNote, otherDifferences } from '../compare/text.ts';
+import {
+  capital,
+  consistencyInWords,
+  intervalNote,
+  otherDifferences,
+  rankingWarnings,
+} from '../compare/text.ts';
 import { listed, plural } from '../kit/text.ts';
-import { findingsOf, hostNote, objectiveInWords, rateInWords } from './capacity-text.ts';
+import {
+  clearingCaveat,
+  findingsOf,
+  hostNote,
+  objectiveInWords,
+  rateInWords,
+} from './capacity-text.ts';
 import type { Chart } from './chart.ts';
 import { type Metric, metricsOf, unitNames } from './metrics.ts';
 import { type Sheet, type Table, warningsOf } from './sheet.ts';
@@ -70,8 +82,8 @@ const tableOf = (
 
 const findingsAt = ({ result }: VariedPoint): string[] =>
   'table' in result
-    ? otherDifferences(result.table).concat(result.unequalMix ?? [])
-    : findingsOf(result);
+    ? otherDifferences(result.table).concat(rankingWarnings(result))
+    : findingsOf(result).concat(result.faults.length > 0 ? clearingCaveat(result) : []);
 
 const notesAt = ({ result }: VariedPoint): readonly string[] =>
   'table' in result ? [`${capital(result.network)}.`] : result.environment;

@@ -1,13 +1,26 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
+import { estimateInWords } from '#reports/compare/text';
 import { csvOf } from '#reports/curves/csv';
 import { planCapacity } from '#src/batch/compare/capacity/plan';
+import { faultTitle } from '#src/batch/compare/capacity/words';
+import { planRounds } from '#src/batch/compare/compare';
 import { compareAny, concludeAny, summaryOf } from '#src/batch/compare/modes';
 import { parseDimension } from '#src/batch/compare/vary/dimension';
 import { planAcross } from '#src/batch/compare/vary/vary';
+import { systemsGiven } from '#src/batch/system-argument';
+import { readRecorded } from '#src/run/folder/recorded';
 import { storeEntries } from '#src/store/entries';
 
 describe('compare --capacity and --vary', () => {
@@ -68,6 +81,8 @@ describe('compare --capacity and --vary', () => {
     assert.ok(capacity.raft.perSecond > 0.8 * result.capacity.raft.perSecond);
     assert.equal(backlog.raft[0].outcome, 'cleared');
     assert.ok(backlog.raft[0].peak > 10);
+    assert.match(summaryOf(result), /raft: Dissent's limit also slows the clearing/);
+    assert.match(summaryOf(result), /raft, busiest node( +not measured){2} +\d+ B/);
   });
 
   it('varies the nodes of one system, resumes, and writes CSV and charts', async () => {
@@ -77,6 +92,7 @@ describe('compare --capacity and --vary', () => {
       world: 'sim',
       time: 2,
       rate: 20,
+      regions: { nodes: ['east', 'west'], rttMs: { east: { west: 10 } } },
       vary: parseDimension('nodes=3,5'),
     };
     const { folder, exitCode } = await compareAny(request, stoppingAt('nodes=5'));
@@ -87,8 +103,92 @@ describe('compare --capacity and --vary', () => {
     const [three, five] = [...csv.matchAll(/^[35],raft,,messagesPerOp,count,([\d.]+)/gm)].map(
       ([, value]) => Number(value),
     );
+    assert.match(csv, /^5,raft,,p50Ms\.west\.read,ms,\d/m);
     assert.ok(five > 1.5 * three);
     assert.ok(existsSync(join(folder, 'charts', 'messages-per-operation.svg')));
+  });
+
+  it('names no winner in throughput or latency if the harness was saturated', async () => {
+    const request = { ...both, world: 'sim', sim, nodes: 3, clients: 2, closedLoop: true, time: 2 };
+    const { folder } = await compareAny(request, { store });
+    const [file] = globSync(join(folder, 'runs/round-1-raft/*/results.json'));
+    const harness = { eventLoopUtilization: 0.97 };
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), harness }));
+    const { result } = await concludeAny(folder, { checks: false });
+    const kindOf = (name) => result.table.find(({ metric }) => metric === name).verdict.kind;
+    assert.deepEqual(['throughput', 'latencyDuringP50Ms', 'lostMs'].map(kindOf), [
+      'not-ranked',
+      'not-ranked',
+      'too-few',
+    ]);
+    assert.match(
+      summaryOf(result),
+      /saturated in runs of raft,.*throughput +at least [\d.]+\/s +\d/s,
+    );
+  });
+
+  it('keeps the violation of an interrupted run when it resumes', async () => {
+    const marker = join(store, 'fixed');
+    const request = {
+      ...both,
+      world: 'sim',
+      nodes: 3,
+      time: 2,
+      rate: 20,
+      check: `test -e '${marker}' #`,
+    };
+    const { folder } = await compareAny(request, stoppingAt('round 1 of 1: raft'));
+    writeFileSync(marker, '');
+    const { result, exitCode } = await compareAny(request, { store, folder });
+    assert.deepEqual([exitCode, result.invalid], [1, ['raft']]);
+  });
+
+  it('states the regions, and moves clients to the nearest node that a fault leaves', async () => {
+    const rttMs = { a: { b: 10, c: 100 }, b: { c: 100 } };
+    const regions = { nodes: ['a', 'b', 'c'], clients: ['a'], rttMs };
+    const request = { ...small, systems: ['raft'], clients: 6, regions, nemesis: ['kill:a:all'] };
+    const { result, folder } = await compareAny(request, stoppingAt('run 2 of 3'));
+    const { history } = await readRecorded(join(folder, result.runs[1].folder));
+    const nodes = [...history].flatMap(({ type, node }) => (type === 'invoke' && node) || []);
+    assert.deepEqual(new Set(nodes), new Set(['n1', 'n2']));
+    assert.match(summaryOf(result), /Round trips between regions: .*100 ms/);
+  });
+
+  it('keeps a system apart from itself across a dimension', async () => {
+    const request = {
+      ...small,
+      systems: ['raft', 'raft'],
+      vary: parseDimension('readShare=0,0.5'),
+    };
+    const { result } = await compareAny(request, stoppingAt('run 1 of 2'));
+    assert.match(summaryOf(result), /raft and raft \(2\) by readShare\nraft: linearizable/);
+  });
+
+  it('gives systems with similar names folders of their own', async () => {
+    const file = join(store, 'signed.yaml');
+    const client = { read: { GET: '/{key}' }, write: { PUT: '/{key}/{value}' } };
+    const command = 'node server.js {client.port} {limit}';
+    writeFileSync(file, JSON.stringify({ name: 'signed', command, options: { limit: 0 }, client }));
+    const request = {
+      ...both,
+      systems: await systemsGiven([`${file}:limit=1`, `${file}:limit=-1`]),
+    };
+    for (const specs of [
+      planRounds(request).specs[0],
+      [...planCapacity(request).searches.values()],
+    ]) {
+      assert.notEqual(specs[0].name, specs[1].name);
+    }
+  });
+
+  it('says which systems have no role for a fault to target', () => {
+    const plan = planCapacity({ ...both, systems: ['raft', 'caspaxos'], nemesis: ['kill'] });
+    assert.equal(faultTitle(plan.faults[0], plan), 'a follower is killed (any node in caspaxos)');
+  });
+
+  it('writes megabytes with their interval', () => {
+    const row = { metric: 'peakMemoryBytes', values: { raft: { mean: 152e6, margin: 4e6 } } };
+    assert.equal(estimateInWords(row, 'raft'), '152 ± 4 MB');
   });
 
   it('sets a workload option or a system option', () => {

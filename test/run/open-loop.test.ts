@@ -96,6 +96,26 @@ describe('a capacity search', () => {
     assertNear(found.perSecond, 250);
   });
 
+  it('is not ended by new clients whose first request fails', () => {
+    const withColdClients = () => {
+      const server = queue(100, { workers: 40 });
+      let [pending, warm] = [[], 0];
+      return (nowMs, random) => {
+        pending = pending.filter((endMs) => endMs > nowMs + 1e-3);
+        if (pending.length >= warm) {
+          warm += 1;
+          return undefined;
+        }
+        pending.push(server(nowMs, random));
+        return pending.at(-1);
+      };
+    };
+    const found = capacityOf(search(withColdClients()));
+    assertNear(found.perSecond, 400);
+    assert.equal(found.bottleneck, 'system');
+    assert.equal(capacityOf(search(withColdClients(), { clients: 32 })).bottleneck, 'clients');
+  });
+
   it('counts the wait for a client as latency', () => {
     const steps = function* () {
       yield { phase: 'rise', clients: 1, offered: 125, ms: 2000 };
@@ -186,6 +206,24 @@ describe('capacities of several rounds', () => {
   it('do not differ for equal servers', () => {
     for (const seed of [10, 20, 30])
       assert.equal(between(rounds(15, seed), rounds(15, seed + 3)).kind, 'within-noise');
+  });
+
+  it('have no winner if the CPU time of the clients explains the difference', () => {
+    const onHost = (serviceMs, cpuSeconds, hostUtilization = 1) => {
+      const harness = {
+        seconds: 1,
+        cores: 2,
+        cpuSeconds,
+        eventLoopUtilization: 0.2,
+        hostUtilization,
+      };
+      const steps = search(queue(serviceMs)).map((step) => ({ ...step, harness }));
+      return pooledCapacity([steps, steps, steps]);
+    };
+    const fast = onHost(10, 0.2);
+    assert.equal(between(onHost(15, 0.9), fast).reason, 'overhead');
+    assert.equal(between(onHost(15, 0.3), fast).better, 'b');
+    assert.equal(between(onHost(15, 0.9, 0.6), fast).better, 'b');
   });
 
   it('have a winner, unless one is a lower bound, is invalid or has too few rounds', () => {

@@ -5,8 +5,11 @@ import {
   bracketOf,
   capacityOf,
   type LoadStep,
+  lastAttempts,
   outcomeOfStep,
+  overheadOf,
   resolution,
+  saturated,
 } from './capacity.ts';
 import { quantiles } from './latency.ts';
 import { significanceOf } from './significance.ts';
@@ -38,10 +41,18 @@ export interface Capacity {
   readonly curve: readonly CurvePoint[];
   /** At the highest sustained rate, as medians of the rounds. */
   readonly cost: ResourceFigures;
+  readonly busiestCost: ResourceFigures;
+  /** Dissent's fraction of a saturated host's CPU time, as the mean of the rounds. A round with idle cores counts as 0. */
+  readonly overhead: number;
 }
 
 const medianOf = (values: readonly number[]): number | null =>
   values.length === 0 ? null : quantiles(Float64Array.from(values)).p50;
+
+const medianCost = (costs: readonly ResourceFigures[]): ResourceFigures =>
+  Object.fromEntries(
+    resourceNames.map((name) => [name, medianOf(costs.flatMap((cost) => cost[name] ?? []))]),
+  ) as ResourceFigures;
 
 function pointOf(steps: readonly LoadStep[], maxP99Ms: number | undefined): CurvePoint {
   const median = (field: 'offered' | 'throughput' | 'p50Ms' | 'p99Ms'): number =>
@@ -64,7 +75,7 @@ function curveOf(
   const common = (steps: readonly LoadStep[]): CurvePoint[] =>
     steps.length < rounds.length / 2 ? [] : [pointOf(steps, maxP99Ms)];
   const rises = rounds.map((steps) =>
-    steps.filter(({ phase, responses }) => phase === 'rise' && responses > 0),
+    lastAttempts(steps).filter(({ phase, responses }) => phase === 'rise' && responses > 0),
   );
   const length = Math.max(...rises.map((steps) => steps.length));
   const knee = common(rounds.flatMap((steps) => bracketOf(steps, maxP99Ms).sustained ?? []));
@@ -89,7 +100,10 @@ export function pooledCapacity(
   // Rounds that agree exactly are still only as precise as the search.
   const margin = Math.max(marginOf(byRound) ?? 0, resolution * perSecond);
   const bottleneck = found.find((one) => one.bottleneck !== 'system')?.bottleneck ?? 'system';
-  const costs = rounds.flatMap((steps) => bracketOf(steps, maxP99Ms).sustained?.cost ?? []);
+  const brackets = rounds.map((steps) => bracketOf(steps, maxP99Ms));
+  const overheads = brackets.map(({ failed: { harness } = {} }) =>
+    harness && harness.hostUtilization >= saturated ? overheadOf(harness) : 0,
+  );
   return {
     perSecond,
     ...(found.length > 1 && {
@@ -100,9 +114,9 @@ export function pooledCapacity(
     byRound,
     clients: Math.max(...found.map(({ clients }) => clients)),
     curve: curveOf(rounds, maxP99Ms),
-    cost: Object.fromEntries(
-      resourceNames.map((name) => [name, medianOf(costs.flatMap((cost) => cost[name] ?? []))]),
-    ) as ResourceFigures,
+    cost: medianCost(brackets.flatMap(({ sustained }) => sustained?.cost ?? [])),
+    busiestCost: medianCost(brackets.flatMap(({ sustained }) => sustained?.busiestCost ?? [])),
+    overhead: meanOf(overheads),
   };
 }
 
@@ -118,8 +132,13 @@ export type CapacityDifference = { readonly systems: readonly [string, string] }
   /** `margin`: the smallest difference that would have been significant. */
   | { readonly kind: 'within-noise'; readonly margin: number }
   | { readonly kind: 'too-few' }
-  | { readonly kind: 'not-ranked'; readonly reason: 'lower-bound' | 'invalid' }
+  | { readonly kind: 'not-ranked'; readonly reason: 'lower-bound' | 'invalid' | 'overhead' }
 );
+
+/** Whether the difference would vanish if the nodes of both had the CPU time that Dissent took, as with a costly client library. */
+const isDueToOverhead = (better: Capacity, worse: Capacity): boolean =>
+  better.perSecond * (1 - worse.overhead) <=
+  (1 + resolution) * worse.perSecond * (1 - better.overhead);
 
 /** Of each pair of systems. `level` bounds the probability of any false difference among them. */
 export function capacityDifferences(
@@ -146,6 +165,8 @@ export function capacityDifferences(
     if (by <= least || tested.chance > level / pairs.length)
       return { systems, kind: 'within-noise', margin };
     const [better, worse] = a.perSecond > b.perSecond ? systems : [second, first];
+    if (better === first ? isDueToOverhead(a, b) : isDueToOverhead(b, a))
+      return { systems, kind: 'not-ranked', reason: 'overhead' };
     return { systems, kind: 'larger-than-noise', better, worse, by, margin };
   });
 }

@@ -36,6 +36,8 @@ export interface LoadStep {
   readonly harness?: HarnessLoad;
   /** Of all nodes, per response. */
   readonly cost?: ResourceFigures;
+  /** The maximum of each figure over the nodes. */
+  readonly busiestCost?: ResourceFigures;
 }
 
 /** A search ends when the highest sustained rate and the next are this close. */
@@ -56,9 +58,16 @@ export function outcomeOfStep(step: LoadStep, maxP99Ms = Infinity): StepOutcome 
   return (step.p99Ms ?? 0) > maxP99Ms ? 'latency' : 'sustained';
 }
 
+/** Only the last attempt of a repeated step counts. */
+export const lastAttempts = (steps: readonly LoadStep[]): LoadStep[] =>
+  steps.filter(({ phase, clients, offered }, at) => {
+    const next = steps[at + 1];
+    return next?.phase !== phase || next.clients !== clients || next.offered !== offered;
+  });
+
 /** The highest sustained step and the next higher one. A failure below a sustained step was transient. */
 export function bracketOf(steps: readonly LoadStep[], maxP99Ms?: number) {
-  const open = steps
+  const open = lastAttempts(steps)
     .filter(({ offered }) => offered !== undefined)
     .sort((a, b) => (a.offered ?? 0) - (b.offered ?? 0));
   const at = open.findLastIndex((step) => outcomeOfStep(step, maxP99Ms) === 'sustained');
@@ -82,7 +91,8 @@ export const overheadOf = (load: HarnessLoad): number =>
   (load.cpuSeconds + (load.proxyCpuSeconds ?? 0)) /
   (load.hostUtilization * load.cores * load.seconds);
 
-function cpuBottleneck(load: HarnessLoad): Bottleneck | undefined {
+/** The part of Dissent that lacked CPU time, if any. */
+export function cpuBottleneck(load: HarnessLoad): Bottleneck | undefined {
   if (load.eventLoopUtilization >= saturated) return 'harness';
   if ((load.proxyUtilization ?? 0) >= saturated) return 'proxies';
   if (load.hostUtilization < saturated || overheadOf(load) < 0.5) return undefined;
@@ -100,7 +110,7 @@ function isDueToLag(step: LoadStep, maxP99Ms: number | undefined): boolean {
 /** Requests wait for clients in every overload. The clients are its cause if more of them still helped, or if nothing queued in the system. */
 function lacksClients(steps: readonly LoadStep[], failed: LoadStep, lightest: LoadStep): boolean {
   if (failed.queued < 0.01 || hasErrors(failed)) return false;
-  const probes = steps.filter(({ phase }) => phase === 'probe');
+  const probes = lastAttempts(steps).filter(({ phase }) => phase === 'probe');
   const [last = 0, ...earlier] = probes.map(({ throughput }) => throughput).reverse();
   const isScaling = !hasPlateaued(probes) && last > 1.1 * Math.max(0, ...earlier);
   return isScaling || failed.serviceMs < 1.5 * lightest.serviceMs;

@@ -26,7 +26,7 @@ export interface Spread {
   readonly mean?: number;
   /** Half the width of the 95 % confidence interval of that mean. Omitted for a single run, and in results of older versions. */
   readonly margin?: number;
-  /** In some run an outage outlasted the workload, so the true values may be higher. */
+  /** In some run an outage outlasted the workload, or the harness limited the throughput, so the true values may be higher. */
   readonly isLowerBound?: true;
 }
 
@@ -124,7 +124,7 @@ function runMeans({ group, metric }: Row, system: string): ReadonlyMap<number, n
   return new Map([...values].map(([round, own]) => [round, meanOf(own)]));
 }
 
-function spreadOf(row: Row, system: string): Spread | null {
+function spreadOf(row: Row, system: string, { harnessLimited = [] }: Unranked): Spread | null {
   const values = row.group.episodes
     .flatMap((one) => (one.system === system ? (one.episode.figures[row.metric] ?? []) : []))
     .sort((a, b) => a - b);
@@ -132,9 +132,11 @@ function spreadOf(row: Row, system: string): Spread | null {
   if (min === undefined || max === undefined) return null;
   const means = [...runMeans(row, system).values()];
   const margin = marginOf(means);
-  const isLowerBound = row.group.episodes.some(
-    (one) => one.system === system && one.episode.lowerBounds?.includes(row.metric),
-  );
+  const isLowerBound =
+    (row.metric === 'throughput' && harnessLimited.includes(system)) ||
+    row.group.episodes.some(
+      (one) => one.system === system && one.episode.lowerBounds?.includes(row.metric),
+    );
   return {
     median: median(values),
     min,
@@ -203,6 +205,8 @@ export interface Unranked {
   readonly invalid?: readonly string[];
   /** The systems got different fractions of reads, which decide pooled latency and cost. */
   readonly isMixUnequal?: boolean;
+  /** The systems whose throughput and latency were those of a saturated harness or proxy. */
+  readonly harnessLimited?: readonly string[];
 }
 
 /** Rows in order of fault, role and metric; one per metric that at least one system has a value for. */
@@ -251,7 +255,7 @@ function comparedRow(
     metric: row.metric,
     ...(row.metric === mainMetric ? { isMain: true } : {}),
     ...(isSeparate(row) && { isSeparate: true }),
-    values: Object.fromEntries(systems.map((system) => [system, spreadOf(row, system)])),
+    values: Object.fromEntries(systems.map((system) => [system, spreadOf(row, system, unranked)])),
     missing: Object.fromEntries(systems.map((system) => [system, missingOf(row, system)])),
     ...compared,
   };
@@ -260,9 +264,11 @@ function comparedRow(
 function whyUnranked(
   { metric }: Row,
   valid: readonly string[],
-  { invalid = [], isMixUnequal }: Unranked,
+  { invalid = [], isMixUnequal, harnessLimited = [] }: Unranked,
 ): string | undefined {
   if (invalid.length > 0 && valid.length < 2) return `invalid runs of ${invalid.join(', ')}`;
+  if (harnessLimited.length > 0 && /^(latency|throughput)/.test(metric))
+    return 'the harness was saturated';
   return isMixUnequal && /^latency|PerOp$/.test(metric)
     ? 'the mix of operations differed'
     : undefined;

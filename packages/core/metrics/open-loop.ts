@@ -20,12 +20,16 @@ function withUsage(step: LoadStep, usage: readonly UsageSample[]): LoadStep {
   const edgeNs = (step.span.toNs - step.span.fromNs) / 5;
   const middle = { fromNs: step.span.fromNs + edgeNs, toNs: step.span.toNs - edgeNs };
   const harness = harnessLoadIn(usage, middle);
-  const cost = resourcesIn(
+  const resources = resourcesIn(
     usage,
     middle,
     (step.throughput * (middle.toNs - middle.fromNs)) / 1e9,
-  )?.total;
-  return { ...step, ...(harness && { harness }), ...(cost && { cost }) };
+  );
+  return {
+    ...step,
+    ...(harness && { harness }),
+    ...(resources && { cost: resources.total, busiestCost: resources.busiest }),
+  };
 }
 
 /** Empty for other runs. */

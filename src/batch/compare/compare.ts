@@ -21,7 +21,7 @@ import { type RunOptions, runTest } from '../../run/run-test.ts';
 import { fittedToAll } from '../../run/spec/abilities.ts';
 import { buildSpec, isLeaderless, nodeNames, withoutRoles } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
-import { folderPart, subjectName, subjectOf } from '../../run/spec/subjects.ts';
+import { folderPart, folderParts, subjectName, subjectOf } from '../../run/spec/subjects.ts';
 import { systems } from '../../systems/index.ts';
 import {
   type BatchResult,
@@ -136,7 +136,8 @@ const batchOf = (
     runs.push(run);
     const downtime = duration(run.results.availability.lostMs ?? null);
     words?.write(`${plain(`${place}: ${run.verdict}, downtime ${downtime}`)}\n`);
-    if (options.signal?.aborted === true) return undefined;
+    // An interrupted run is repeated, which must not erase a violation.
+    if (options.signal?.aborted === true && run.results.valid !== false) return undefined;
     return { system, round, folder: relative(folder, analyzed.folder) };
   },
 
@@ -174,11 +175,15 @@ function specsOf(request: CompareRequest): TestSpec[][] {
   const first = buildSpec({ ...test, system: subjects[0]?.system ?? '' }, seed);
   const { schedule } = first;
   const load = withFixedMix(first, test.workloadOptions);
-  return Array.from({ length: rounds }, (_, i) =>
-    subjects.map((subject) => {
-      const spec = buildSpec({ ...test, ...load, ...subject, schedule }, seed + i);
-      const own = isLeaderless(spec) ? schedule.map(withoutRoles) : schedule;
-      return { ...spec, schedule: own, name: `round-${i + 1}-${folderPart(subjectName(spec))}` };
-    }),
-  );
+  return Array.from({ length: rounds }, (_, i) => {
+    const specs = subjects.map((subject) =>
+      buildSpec({ ...test, ...load, ...subject, schedule }, seed + i),
+    );
+    const parts = folderParts(specs.map(subjectName));
+    return specs.map((spec, at) => ({
+      ...spec,
+      schedule: isLeaderless(spec) ? schedule.map(withoutRoles) : schedule,
+      name: `round-${i + 1}-${parts[at]}`,
+    }));
+  });
 }

@@ -6,6 +6,7 @@ import { faultLooks } from '#nemesis/index';
 import { exitCodes } from '#packages/core/errors';
 import { documentText } from '#packages/core/format';
 import { firingsOf, matched, type Round } from '#packages/core/metrics/alike';
+import { cpuBottleneck } from '#packages/core/metrics/capacity';
 import { compareEpisodes } from '#packages/core/metrics/compare';
 import { type Episode, episodesOf } from '#packages/core/metrics/episodes';
 import { firstAtLeast } from '#packages/core/metrics/gaps';
@@ -16,7 +17,7 @@ import type { FaultFigures, Leadership } from '#packages/core/metrics/types';
 import { shortPath } from '#packages/core/short-path';
 import { compareJunit, compareMarkdown } from '#reports/compare/files';
 import { renderCompareHtml } from '#reports/compare/html';
-import { endedEarly, headlines, verdictName } from '#reports/compare/text';
+import { endedEarly, headlines, rankingWarnings, verdictName } from '#reports/compare/text';
 import type {
   ComparedRound,
   ComparedRun,
@@ -172,9 +173,12 @@ async function atCommonThreshold(finished: Finished): Promise<Finished> {
 }
 
 function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished): Overview {
-  const invalid = systems.filter((name) =>
-    runs.some(({ system, results }) => system === name && results.valid === false),
-  );
+  const withAnyRun = (matches: (results: Results) => unknown): string[] =>
+    systems.filter((name) =>
+      runs.some(({ system, results }) => system === name && matches(results)),
+    );
+  const invalid = withAnyRun(({ valid }) => valid === false);
+  const harnessLimited = withAnyRun(({ harness }) => harness && cpuBottleneck(harness));
   const unequalMix = mixWarning(runs);
   const rounds = episodesByRound(runs);
   const time = runs[0]?.spec.time ?? 0;
@@ -199,7 +203,10 @@ function overviewOf({ request: { systems, outageThresholdMs }, runs }: Finished)
     ...(latencyByRegion.length > 0 && { latencyByRegion }),
     ...(invalid.length > 0 && { invalid }),
     ...(unequalMix !== undefined && { unequalMix }),
-    table: titled(compareEpisodes(rounds, { invalid, isMixUnequal: unequalMix !== undefined })),
+    ...(harnessLimited.length > 0 && { harnessLimited }),
+    table: titled(
+      compareEpisodes(rounds, { invalid, harnessLimited, isMixUnequal: unequalMix !== undefined }),
+    ),
     firings: byRound(runs).every(isSameSchedule) ? titled(firingsOf(rounds)) : [],
     timeline: {
       binMs: widthMs,
@@ -375,7 +382,7 @@ function reportDataOf(
     faultLooks: faultLooks(),
     headlines: headlines({ ...overview, rounds: request.rounds }),
     warnings: [
-      ...(overview.unequalMix === undefined ? [] : [overview.unequalMix]),
+      ...rankingWarnings(overview),
       ...(interrupted && harnessFailure === undefined
         ? ['The comparison was stopped before all rounds were over.']
         : []),

@@ -162,12 +162,13 @@ function runClients(
   });
 }
 
-/** The clients of an avoided server are spread over the others. */
+/** The clients of an avoided server are spread over the others, or the nearest of them. */
 function nodeOf({ spec, stage }: Performance, thread: number, avoided?: readonly string[]): string {
   const { servers } = rolesOf(spec, stage.system.world.nodes);
   const home = nodeOfClient(spec, servers, thread);
   if (!avoided?.includes(home)) return home;
   const others = servers.filter((node) => !avoided.includes(node));
+  if (spec.regions?.clients && others.length > 0) return nodeOfClient(spec, others, thread);
   return others[Math.floor(thread / servers.length) % others.length] ?? home;
 }
 

@@ -31,7 +31,7 @@ export interface SearchOptions {
 
 const fractions = [0.1, 0.3, 0.5, 0.7, 0.85, 1, 1.15];
 
-const limits = { warmUps: 5, extraRises: 12, refinements: 5 } as const;
+const limits = { warmUps: 5, extraRises: 12, refinements: 5, retries: 2 } as const;
 
 export function* searchSteps(options: SearchOptions): Steps {
   const { stepMs, maxP99Ms } = options;
@@ -56,9 +56,8 @@ export function* searchSteps(options: SearchOptions): Steps {
     if (failed !== undefined) break;
     // The system has become faster since the probes, as after JIT compilation, so their pool may be too small.
     pool = Math.min(2 * pool, 4 * clients, options.maxClients);
-    steps.push(
-      yield { phase: 'rise', clients: pool, ms, offered: 1.2 * (sustained?.offered ?? peak) },
-    );
+    const offered = 1.2 * (sustained?.offered ?? peak);
+    steps.push(yield* withNewClients({ phase: 'rise', clients: pool, ms, offered }, options));
   }
   for (let i = 0; i < limits.refinements; i += 1) {
     const { sustained, failed } = bracketOf(steps, maxP99Ms);
@@ -86,13 +85,31 @@ function* warmUp(clients: number, { stepMs: ms, isReady }: SearchOptions): Steps
   }
 }
 
+/**
+ * Repeats a step with errors, unless requests are timing out. A client's first requests can fail without any overload: the server has
+ * closed its idle connection, or it is redirected and must start a client program.
+ */
+function* withNewClients(
+  plan: StepPlan,
+  { opTimeoutMs }: Pick<SearchOptions, 'opTimeoutMs'>,
+): Steps<LoadStep> {
+  for (let retries = 0; ; retries += 1) {
+    const step = yield plan;
+    const isTransient = hasErrors(step) && step.responses > 0 && step.serviceMs <= opTimeoutMs / 4;
+    if (!isTransient || retries === limits.retries) return step;
+  }
+}
+
 function* probe(
   sizes: readonly number[],
   { stepMs, opTimeoutMs }: SearchOptions,
 ): Steps<{ clients: number; peak: number; idleMs: number; loadedMs: number }> {
   const probes: LoadStep[] = [];
   for (const clients of sizes) {
-    const step = yield { phase: 'probe', clients, ms: stepMs / 2 };
+    const step = yield* withNewClients(
+      { phase: 'probe', clients, ms: stepMs / 2 },
+      { opTimeoutMs },
+    );
     probes.push(step);
     if (hasErrors(step) || hasPlateaued(probes) || step.serviceMs > opTimeoutMs / 4) break;
   }

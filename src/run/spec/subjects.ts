@@ -51,6 +51,24 @@ export function subjectName({ system, systemOptions }: Subject): string {
 /** As a part of a folder's name. */
 export const folderPart = (subject: string): string => subject.replace(/[^\w.]+/g, '-');
 
+/** Distinct even for `limit=1` and `limit=-1`, and on a file system that ignores case. */
+export function folderParts(subjects: readonly string[]): string[] {
+  const taken = new Set<string>();
+  return subjects.map((subject, at) => {
+    let part = folderPart(subject);
+    while (taken.has(part.toLowerCase())) part += `_${at + 1}`;
+    taken.add(part.toLowerCase());
+    return part;
+  });
+}
+
+/** Its name, numbered if it repeats an earlier one: a system may be compared with itself, to see the noise. */
+export function labelOf(subject: Subject, earlier: readonly Subject[]): string {
+  const name = subjectName(subject);
+  const { length } = earlier.filter((other) => subjectName(other) === name);
+  return length === 0 ? name : `${name} (${length + 1})`;
+}
+
 /** Distinct names for separately recorded runs: their subjects, or else their test names, or else their numbers. */
 export function namesOf(specs: readonly TestSpec[]): readonly string[] {
   const ways = [specs.map(subjectName), specs.map(({ name }) => name)];

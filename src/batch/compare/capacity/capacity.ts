@@ -91,7 +91,7 @@ function jobsOf({ searches, faults }: CapacityPlan, rounds: number): Job[] {
   const stage = (part: Pick<Job, 'kind' | 'fault' | 'entry'>, prefix: string): Job[] =>
     Array.from({ length: rounds }, (_, at) =>
       [...searches].map(([system, spec]) => {
-        const name = `${prefix}round-${at + 1}-${folderPart(system)}`;
+        const name = `${prefix}round-${at + 1}-${spec.name}`;
         return { ...part, system, round: at + 1, search: { ...spec, name, seed: spec.seed + at } };
       }),
     ).flat();

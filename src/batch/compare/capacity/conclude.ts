@@ -103,7 +103,7 @@ export async function concludeCapacity(
     workload: spec.workload,
     nodes: spec.nodes,
     ...(maxP99Ms !== undefined && { maxP99Ms }),
-    environment: [...new Set(tests.map(environmentInWords))],
+    environment: [...new Set(tests.flatMap(environmentInWords))],
     ...measured,
     runs,
   };

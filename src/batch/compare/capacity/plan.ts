@@ -10,7 +10,7 @@ import { known } from '../../../run/spec/known.ts';
 import { bypassesProxies } from '../../../run/spec/network-of.ts';
 import { refuseUnsupportedHere } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { subjectName, subjectOf } from '../../../run/spec/subjects.ts';
+import { folderParts, labelOf, subjectName, subjectOf } from '../../../run/spec/subjects.ts';
 import { systems } from '../../../systems/index.ts';
 import { requireIntegers } from '../../require-integers.ts';
 import type { CompareRequest } from '../comparison.ts';
@@ -94,19 +94,16 @@ export function planCapacity(request: CapacityRequest): CapacityPlan {
     // Curves are comparable only over the same network.
     bypassProxies: request.bypassProxies !== false && specs.every(bypassesProxies),
   };
+  const parts = folderParts(specs.map(subjectName));
   return {
     searches: new Map(
-      specs.map((spec, at) => [labelOf(spec, specs.slice(0, at)), { ...spec, ...search }]),
+      specs.map((spec, at) => [
+        labelOf(spec, specs.slice(0, at)),
+        { ...spec, ...search, name: parts[at] as string },
+      ]),
     ),
     faults: schedule,
   };
-}
-
-/** A system may be compared with itself, to see the noise. */
-function labelOf(spec: TestSpec, earlier: readonly TestSpec[]): string {
-  const name = subjectName(spec);
-  const { length } = earlier.filter((other) => subjectName(other) === name);
-  return length === 0 ? name : `${name} (${length + 1})`;
 }
 
 const unusedFlags = {

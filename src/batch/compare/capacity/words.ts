@@ -2,6 +2,7 @@
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { faultInWords, subjectOf } from '#reports/kit/fault-sentence';
+import { roundTripsText } from '#reports/kit/region-text';
 import { byteSize, duration, listed } from '#reports/kit/text';
 import type { RecordedTest } from '../../../run/folder/folder.ts';
 import { isLeaderless, withoutRoles } from '../../../run/spec/build-spec.ts';
@@ -11,13 +12,24 @@ import type { CapacityPlan } from './plan.ts';
 
 /** `a follower is killed` */
 export function faultTitle(entry: ScheduleEntry, { searches }: CapacityPlan): string {
-  const { fault, target } = [...searches.values()].every(isLeaderless)
-    ? withoutRoles(entry)
-    : entry;
-  return faultInWords(fault.kind, subjectOf({ target, resolved: [] }), fault);
+  const leaderless = [...searches].flatMap(([label, spec]) => (isLeaderless(spec) ? label : []));
+  const roleless = withoutRoles(entry);
+  const { fault, target } = leaderless.length === searches.size ? roleless : entry;
+  const title = faultInWords(fault.kind, subjectOf({ target, resolved: [] }), fault);
+  // An adapter that does not report its leader may still have one, which the fault can then hit.
+  return leaderless.length === 0 || target === roleless.target
+    ? title
+    : `${title} (any node in ${listed(leaderless)})`;
 }
 
-export function environmentInWords({ spec, circumstances: { proxy } }: RecordedTest): string {
+export const environmentInWords = (test: RecordedTest): string[] => [
+  worldInWords(test),
+  ...(test.spec.regions
+    ? [`Round trips between regions: ${roundTripsText(test.spec.regions)}.`]
+    : []),
+];
+
+function worldInWords({ spec, circumstances: { proxy } }: RecordedTest): string {
   if (worldKindOf(spec).hasHosts)
     return `Real processes${proxy === undefined ? '' : `; proxies: ${proxy}`}.`;
   const { network, disk } = spec.sim ?? defaultSimOptions;

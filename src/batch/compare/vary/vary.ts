@@ -12,7 +12,7 @@ import { variedSheet } from '#reports/curves/varied-sheet';
 import { plain } from '#reports/kit/text';
 import { runFiles } from '../../../run/folder/run-files.ts';
 import type { RunOptions } from '../../../run/run-test.ts';
-import { folderPart, subjectName, subjectOf } from '../../../run/spec/subjects.ts';
+import { folderPart, labelOf, subjectOf } from '../../../run/spec/subjects.ts';
 import { type BatchResult, type ResumeOptions, runInFolder } from '../../batch-folder.ts';
 import { readHead } from '../../results-file.ts';
 import { systemsGiven } from '../../system-argument.ts';
@@ -72,7 +72,7 @@ export async function compareAcross(
   const { vary, rounds = fewestRounds, seed = randomInt(2 ** 31) } = input;
   const given = { ...input, systems: await systemsGiven(input.systems), rounds, seed };
   const jobs = [...planAcross(given).entries()];
-  const labels = given.systems.map((name) => subjectName(subjectOf(name)));
+  const labels = given.systems.map(subjectOf).map((one, at, all) => labelOf(one, all.slice(0, at)));
   const request: StoredVaried = { ...given, ...systemFilesOf(given.systems), labels };
   const name = `compare-${labels.map(folderPart).join('-').slice(0, 100)}-by-${folderPart(vary.name)}`;
   const { commandLine: _, ...shared } = options;
