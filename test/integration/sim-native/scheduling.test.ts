@@ -1,7 +1,7 @@
 /** Threads, clocks and failures of a simulated native program, and the real processes behind it. */
 
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -12,17 +12,19 @@ import { logsInMemory } from '#src/run/folder/node-logs';
 import { skip } from '#test/support/skip';
 import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
 
-const childrenOf = (pid) =>
-  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
-
-/** R, S, or Z once it has ended. */
-function stateOf(pid) {
+/** Empty once the process is gone. */
+function procFile(pid, name) {
   try {
-    return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1][0];
+    return readFileSync(`/proc/${pid}/task/${pid}/${name}`, 'utf8');
   } catch {
-    return 'Z';
+    return '';
   }
 }
+
+const childrenOf = (pid) => procFile(pid, 'children').split(' ').filter(Boolean);
+const isAlive = (pid) => /\) [^ZX]/.test(procFile(pid, 'stat'));
+/** User CPU time, in units of 10 ms. */
+const ticksOf = (pid) => Number(procFile(pid, 'stat').split(' ')[13] ?? 0);
 
 describe('a simulated native program', function () {
   this.timeout(300_000);
@@ -56,7 +58,7 @@ describe('a simulated native program', function () {
       words: [file, name, hostFile()],
       ...rest,
     }));
-    results = await simulate(cases, { DISSENT_SIM_BUSY_SECONDS: '0.5' });
+    results = await simulate(cases, { DISSENT_SIM_BUSY_SECONDS: '60' });
   });
 
   after(() => directory?.remove());
@@ -111,17 +113,20 @@ describe('a simulated native program', function () {
     },
   );
 
-  scenario(
-    'is inconclusive in an endless loop',
-    ['spin_for_ever', 'count_for_ever'],
-    (spins, counts) => {
-      assert.match(
-        spins.refusal,
-        /^Undecided: n1 is in a busy loop.*\n.*"scheduling".*\n +at spin_for_ever/,
-      );
-      assert.match(counts.refusal, /^Undecided: .* 0.5 s of CPU time\n.*\n +at count_for_ever/);
-    },
-  );
+  scenario('is inconclusive in an endless spin', ['spin_for_ever'], ({ refusal }) => {
+    assert.match(
+      refusal,
+      /^Undecided: n1 is in a busy loop: it has spun.*\n.*"scheduling".*\n +at spin_for_ever/,
+    );
+  });
+
+  // In a process of its own, because the other cases must not race against so low a limit.
+  it('is inconclusive in any other endless loop', async () => {
+    const [{ refusal }] = await simulate([{ words: [file, 'count_for_ever'] }], {
+      DISSENT_SIM_BUSY_SECONDS: '0.5',
+    });
+    assert.match(refusal, /^Undecided: .* 0.5 s of CPU time\n.*\n +at count_for_ever/);
+  });
 
   scenario('yields in a loop that only locks', Array(2).fill('poll_under_lock'), (one, again) => {
     assert.ok(Number(one.stdout) > 0, one.refusal);
@@ -179,23 +184,22 @@ describe('a simulated native program', function () {
 
   it('leaves no process behind when its worker is killed, even while it computes', async () => {
     const cases = JSON.stringify([{ words: [file, 'fork_and_compute'] }]);
-    const trace = join(directory.path, 'trace');
-    const env = { DISSENT_SIM_BUSY_SECONDS: '60', DISSENT_SIM_STRACE: trace };
     const worker = execa(process.execPath, [join(import.meta.dirname, 'run-main.ts'), cases], {
-      env,
       reject: false,
     });
-    const hasChildRun = () =>
-      existsSync(trace) && /clone.*set_robust_list/s.test(readFileSync(trace, 'utf8'));
-    while (stateOf(worker.pid) !== 'Z' && !hasChildRun()) await delay(50);
-    await delay(100);
-    const launcher = childrenOf(worker.pid).find((pid) => childrenOf(pid).length === 2);
-    const pids = [launcher, ...childrenOf(launcher)];
+    let pids = [];
+    while (!pids.slice(1).some((pid) => ticksOf(pid) >= 10)) {
+      assert.ok(isAlive(worker.pid));
+      await delay(50);
+      const trees = childrenOf(worker.pid).map((pid) => [pid, ...childrenOf(pid)]);
+      pids = trees.find((tree) => tree.length === 3) ?? [];
+    }
     worker.kill('SIGKILL');
     await worker;
-    const alive = () => pids.filter((pid) => stateOf(pid) !== 'Z');
-    for (let waits = 0; waits < 400 && alive().length > 0; waits += 1) await delay(50);
-    assert.deepEqual(alive(), []);
+    // A survivor would end by itself after 10 s of CPU time.
+    const ticks = () => Math.max(...pids.map(ticksOf));
+    for (const limit = ticks() + 500; pids.some(isAlive); await delay(50))
+      assert.ok(ticks() < limit, 'a process is still computing');
   });
 
   it('runs under a shim that matches a fresh build of its source', function () {

@@ -35,7 +35,8 @@ export async function runOnLinux([file, ...args]: readonly string[]) {
     env: { PATH: '/usr/bin:/bin' },
     extendEnv: false,
     input: '',
-    timeout: 60_000,
+    // Only ends a program that hangs, before Mocha abandons it.
+    timeout: 540_000,
     reject: false,
     stripFinalNewline: false,
   });
