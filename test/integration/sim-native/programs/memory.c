@@ -26,6 +26,8 @@ static void mappings(void) {
   SHOW(mremap(start, 2 * PAGE, 3 * PAGE, 0));
   SHOW(*(start = mremap(start, 2 * PAGE, 64 * PAGE, MREMAP_MAYMOVE)));
   SHOW(mincore(start, PAGE, buffer) ?: buffer[0]);
+  SHOW(madvise(start, PAGE, MADV_REMOVE));
+  SHOW(madvise(mmap(0, PAGE, PROT_READ, MAP_PRIVATE, file_with("private", "x"), 0), PAGE, MADV_REMOVE));
   SHOW(madvise(start, PAGE, MADV_DONTNEED) ?: *start);
   SHOW(mlock(start, PAGE) ?: RAW(mlock2, start, PAGE, 0) ?: munlock(start, PAGE) ?: munlockall());
   SHOW(mlockall(0));

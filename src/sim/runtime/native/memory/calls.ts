@@ -33,6 +33,14 @@ const checkMapped = ({ guest }: Thread, at: number, size: number): number =>
 const checkPages = (thread: Thread, at: number, size: number): number =>
   at % pageBytes === 0 && size >= 0 ? checkMapped(thread, at, size) : errno.EINVAL;
 
+/** tcmalloc tries MADV_REMOVE on all memory that it releases, and ignores the error for private memory. */
+function remove({ guest }: Thread, at: number, size: number): number {
+  if (size === 0) return 0;
+  const region = guest.space.regionAt(at);
+  if (region?.isShared) unsupported('MADV_REMOVE on a shared mapping');
+  return region?.file === undefined ? errno.EINVAL : errno.EACCES;
+}
+
 export const memoryCalls: CallTable<Thread> = {
   munmap({ guest }, at, size) {
     guest.space.unmap(at, size);
@@ -61,7 +69,8 @@ export const memoryCalls: CallTable<Thread> = {
   },
 
   madvise(thread, at, size, advice) {
-    if ((advice | 0) === MADV_REMOVE) unsupported('MADV_REMOVE');
+    if ((advice | 0) === MADV_REMOVE)
+      return checkPages(thread, at, size) || remove(thread, at, size);
     // Libraries pass invalid advice on purpose, to detect emulators and old kernels.
     return performanceAdvice.has(advice | 0) ? checkPages(thread, at, size) : errno.EINVAL;
   },
