@@ -1,7 +1,7 @@
 /** Starts an adapter's system in a simulation and opens its clients. The adapter itself runs in the harness process. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { BadInput, HarnessFailure } from '#packages/core/errors';
+import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withPeerBytes } from '#packages/core/metrics/usage';
 import { limits } from '../../cluster/limits.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
@@ -60,9 +60,12 @@ function startFailure(
   const lines = shown?.tail.trimEnd().split('\n').slice(-12) ?? [];
   const log =
     lines.join('') === '' ? '' : `\nThe log of ${shown?.id} ends:\n    ${lines.join('\n    ')}`;
-  return new BadInput(
-    `${file}: the simulated cluster did not start (seed ${seed}): ${(error as Error).message}${log}\n` +
-      'next: check that it starts with --world real',
+  const failure = `${file}: the simulated cluster did not start (seed ${seed}): ${(error as Error).message}${log}`;
+  const next = 'next: check that it starts with --world real';
+  const probes = [...(shown?.machine.failedProbes ?? [])].join(' or ');
+  if (probes === '') return new BadInput(`${failure}\n${next}`);
+  return new Undecided(
+    `${failure}\n${shown?.id} may need the system call ${probes}, which cannot be simulated.\n${next}`,
   );
 }
 

@@ -5,6 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { Undecided } from '#packages/core/errors';
 import { executableIn } from '#packages/core/executable';
 import { describeReplay, replayRepro } from '#src/batch/hunt/repro/replay';
 import { type Repro, readRepro, serializeRepro } from '#src/batch/hunt/repro/repro';
@@ -153,6 +154,38 @@ describe('native programs in simulation', function () {
       const { verdict } = await runSimulated(inMode('fragile'));
       assert.match(verdict.explanation, /the key k0 is read-only \(primary\.rs:\d+\)/);
     });
+  });
+
+  it('is inconclusive if a node does not start without io_uring', async function () {
+    need(this, 'gcc');
+    writeFileSync(
+      join(cwd, 'ring.c'),
+      '#include <sys/syscall.h>\n#include <unistd.h>\nint main() { return syscall(SYS_io_uring_setup, 1, (char[120]){0}) < 0; }',
+    );
+    await sh('gcc -o ring ring.c && sed "s/store/ring/" store.yaml > ring.yaml');
+    const system = await loadSystemFile(join(cwd, 'ring.yaml'));
+    await assert.rejects(runSimulated(testOf({ system })), (error: Error) => {
+      assert.match(error.message, /n1 may need the system call io_uring_setup/);
+      return error instanceof Undecided;
+    });
+  });
+
+  it('builds a Go server natively if it does not compile for WebAssembly', async function () {
+    need(this, 'go');
+    const directory = join(cwd, 'go');
+    cpSync(join(import.meta.dirname, '../sim-go/programs'), directory, { recursive: true });
+    writeFileSync(
+      join(directory, 'kv/thread.go'),
+      'package main\n\nimport "syscall"\n\nvar _ = syscall.Gettid()\n',
+    );
+    const flags = '--world sim --nodes 1 --time 1 --rate 30 --seed 1 --nemesis none'.split(' ');
+    const { all } = await execa(
+      process.execPath,
+      ['bin/dissent.js', 'test', join(directory, 'kv.yaml'), ...flags, '--out', directory],
+      { all: true },
+    );
+    assert.match(all, /simulated as a native program.*kv does not compile for WebAssembly/);
+    assert.match(all, /no anomalies/);
   });
 
   describe('a Maelstrom node in Python', () => {

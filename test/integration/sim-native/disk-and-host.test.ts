@@ -20,6 +20,9 @@ const afterPowerLoss = {
   sync_file_range: 'f old',
   'rename, fsync': 'g new',
   'rename, fdatasync': 'f new',
+  AIO: 'f old',
+  'AIO, in flight': 'f old',
+  'AIO, RWF_DSYNC': 'f new',
   mapped: 'f old',
   'mapped, MS_ASYNC': 'f old',
   'mapped, msync': 'f new',
@@ -28,7 +31,7 @@ const afterPowerLoss = {
   'mapped, write-back': 'f new',
 };
 
-const failingSyncs = ['fsync', 'O_DSYNC', 'mapped, msync'];
+const failingSyncs = ['fsync', 'O_DSYNC', 'mapped, msync', 'AIO, RWF_DSYNC'];
 
 const refusals = {
   flag: /sendto with the flags 0x1\b/,

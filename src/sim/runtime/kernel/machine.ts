@@ -18,6 +18,8 @@ export class Machine {
   starts = 0;
   /** Called after the clock was set. */
   readonly clockWatchers = new Set<() => void>();
+  /** System calls that are not simulated, and that its native programs may have needed. */
+  readonly failedProbes = new Set<string>();
   readonly #draws = new Map<string, Draws>();
   /** The monotonic clock at the start of the simulation: up to a day, and different on every machine. */
   readonly #bootNs: number;

@@ -6,12 +6,13 @@ import { HarnessFailure } from '#packages/core/errors';
 import { request } from '#packages/syscall-shim/protocol';
 import type { CallTable, Handler } from './call.ts';
 import { ioCalls } from './descriptors/calls.ts';
-import { errno, hex, unsupported } from './errors.ts';
+import { hex, unsupported } from './errors.ts';
 import { handleEvent } from './events.ts';
+import { aioCalls } from './files/aio-calls.ts';
 import { memoryCalls, mmapWith } from './memory/calls.ts';
 import { segmentCalls } from './memory/segments.ts';
 import { callNames } from './numbers.ts';
-import { probes } from './probes.ts';
+import { probeCalls } from './probes.ts';
 import { cloneCalls } from './processes/clone.ts';
 import { futexCalls } from './processes/futexes.ts';
 import { identityCalls } from './processes/identity.ts';
@@ -24,10 +25,6 @@ import { waitCalls } from './processes/wait.ts';
 import { requests } from './shim/channel.ts';
 import type { Thread } from './thread.ts';
 
-const probeCalls: CallTable = Object.fromEntries(
-  probes.flatMap(([code, names]) => names.map((name) => [name, () => errno[code]])),
-);
-
 /** The shim handles these, and passes on only the variants that it does not know. */
 const refusedVariants: CallTable = {
   clock_nanosleep: (_, clock) => unsupported(`the clock ${clock | 0}`),
@@ -36,6 +33,7 @@ const refusedVariants: CallTable = {
 
 export const implementedCalls: CallTable<Thread> = {
   ...ioCalls,
+  ...aioCalls,
   ...memoryCalls,
   ...segmentCalls,
   ...cloneCalls,

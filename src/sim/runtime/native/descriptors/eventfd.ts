@@ -9,7 +9,7 @@ import { install } from './table.ts';
 const EFD_SEMAPHORE = 1;
 const countMax = 2n ** 64n - 2n;
 
-class EventCounter extends Description {
+export class EventCounter extends Description {
   readonly #isSemaphore: boolean;
   #count: bigint;
 

@@ -11,7 +11,7 @@ import { gather, scatter, sizeOf, type Vector, vectorAt } from './structs.ts';
 const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 16 };
 
 /** The open flags that the flags of `preadv2` and `pwritev2` stand for. */
-function openFlagsOf(flags: number): number {
+export function openFlagsOf(flags: number): number {
   requireKnownFlags(flags, RWF.HIPRI | RWF.DSYNC | RWF.SYNC | RWF.NOWAIT | RWF.APPEND);
   return (
     (flags & RWF.DSYNC && O.DSYNC) |

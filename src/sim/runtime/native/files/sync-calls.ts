@@ -34,6 +34,12 @@ export function sync(
   return call.wait(attempt, { timeoutNs, onSignal: 'defer' });
 }
 
+/** The sync that these open flags add to a write. */
+export function syncOfFlags(flags: number): SyncCall | undefined {
+  if (flags & O.SYNC) return 'fsync';
+  return flags & O.DSYNC ? 'fdatasync' : undefined;
+}
+
 /** Applies O_SYNC and O_DSYNC to a write of `count` bytes. */
 export function syncAfterWrite(
   call: Call,
@@ -41,9 +47,8 @@ export function syncAfterWrite(
   count: number,
   moreFlags = 0,
 ): number | undefined {
-  const flags = file.flags | moreFlags;
-  if (count === 0 || !(flags & (O.SYNC | O.DSYNC))) return count;
-  return sync(call, [file.inode], flags & O.SYNC ? 'fsync' : 'fdatasync', count);
+  const kind = syncOfFlags(file.flags | moreFlags);
+  return count === 0 || kind === undefined ? count : sync(call, [file.inode], kind, count);
 }
 
 function syncDescriptor(call: Call, fd: number, kind: SyncCall): number | undefined {
