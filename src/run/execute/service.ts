@@ -6,6 +6,7 @@ import { isRefusal } from '#packages/core/history/refusal';
 import { binWidthMs, isAtBaseline } from '#packages/core/metrics/failover';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
+import { isReadOnly } from '#packages/core/metrics/read-only';
 
 const isAnswer = (op: Operation): boolean => op.type === 'ok' || isRefusal(op);
 
@@ -20,6 +21,25 @@ function watchBinWidth(history: History): () => number {
     }
     return ms;
   };
+}
+
+/** Whether reads, or writes, have had no response since a request between the two times. The other kind alone may reach the baseline. */
+function isInOutage(
+  history: History,
+  isCounted: (op: Operation) => boolean,
+  sinceNs: number,
+  untilNs: number,
+): boolean {
+  const answered = new Set<boolean>();
+  for (let at = history.length - 1; at >= 0 && answered.size < 2; at -= 1) {
+    const op = history[at] as Operation;
+    if (op.time < sinceNs) break;
+    if (!isCounted(op)) continue;
+    if (isAnswer(op)) answered.add(isReadOnly(op));
+    else if (op.type === 'invoke' && op.time < untilNs && !answered.has(isReadOnly(op)))
+      return true;
+  }
+  return false;
 }
 
 /** `history` grows during the run. `rate` is the offered load in requests per second over all nodes. */
@@ -53,9 +73,11 @@ export function watchService(
       const others = nodes.filter((node) => !except.includes(node));
       const answered = (startNs: number, endNs: number): number =>
         recent.filter(({ time }) => time >= startNs && time < endNs).length;
+      const isCounted = (op: Operation): boolean => others.includes(homes.get(op.process) ?? '');
       return (
         others.every((node) => recent.some((op) => op.node === node)) &&
-        isAtBaseline(answered, fromNs, (rate * others.length) / nodes.length, spanMs)
+        isAtBaseline(answered, fromNs, (rate * others.length) / nodes.length, spanMs) &&
+        !isInOutage(history, isCounted, sinceNs, fromNs + spanMs * 1e6)
       );
     },
   };
