@@ -104,6 +104,10 @@ describe('the disk and the host of a native program', function () {
     assert.deepEqual(results['mapped, msync'].diskEvents, ['write', 'write', 'fsync']);
   });
 
+  it('stores to a mapping count as disk writes', () => {
+    assert.equal(results['mapped, msync'].writtenBytes, 'oldnew'.length);
+  });
+
   it('two commands on one node share its FIFOs and locks', () => {
     assert.equal(results.neighbours.stdout, 'first\nsecond\nthird\n');
   });

@@ -65,6 +65,7 @@ for (const one of JSON.parse(host.argv[2])) {
       machine.volume.crash('lost');
       await execute(simulation, machine, afterPowerLoss, cwd, result);
     }
+    result.writtenBytes = machine.volume.writtenBytes;
     result.hash = simulation.hash.digest();
     result.hostFiles = [...simulation.hostFiles];
   }).catch((error) => {

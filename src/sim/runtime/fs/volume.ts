@@ -131,12 +131,12 @@ export class Volume implements ProcessDisk {
 
   write(file: File, offset: number, bytes: Uint8Array): void {
     this.#throwInjected('write', 'write', this.#announce('write', this.#nameOf(file)));
-    this.writtenBytes += bytes.length;
     this.store(file, offset, bytes);
   }
 
   /** A write through a mapping, which cannot fail. */
   store(file: File, offset: number, bytes: Uint8Array): void {
+    this.writtenBytes += bytes.length;
     this.record?.('disk', `write to ${this.#nameOf(file)}`);
     this.#beforeChange(file);
     if (bytes.length > 0) this.#model.recordChange(file, file.contents.write(offset, bytes));
