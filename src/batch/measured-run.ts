@@ -59,7 +59,7 @@ async function inMemory(spec: TestSpec, options: RunOptions): Promise<MeasuredRu
   // Unavailability is what is being measured, not a failure.
   const by = ['crash', 'invariant', 'checker'] as const;
   const { run, verdict } = await runInMemory(spec, { ...observing, by });
-  const measured = { history: run.history, leaderships: [], electedNs };
+  const measured = { history: run.history, leaderships: [], electedNs: run.electedNs ?? electedNs };
   if (verdict.kind === 'undecided') return { ...measured, check: { unchecked: verdict.reason } };
   if (verdict.kind !== 'failed' || signal?.aborted === true) return { ...measured, check: {} };
   // A simulation is deterministic, so a second run leaves the folder and the report of this one.

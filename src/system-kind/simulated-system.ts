@@ -45,6 +45,8 @@ export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
   readonly build?: ModuleBuild;
   /** Between nodes. */
   traffic(): { readonly messages: number; readonly bytes: number };
+  /** When nodes became leaders, on the simulation's timeline. */
+  electedNs?(): readonly number[];
   /** Writes its own files of a run folder, after the run. Time 0 of the history is `originNs` on the simulation's timeline. */
   writeFiles(folder: string, originNs: number): void;
 }

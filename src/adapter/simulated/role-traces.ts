@@ -31,6 +31,12 @@ export class RoleTraces {
     lines?.push({ ...last, timeNs: this.#nowNs(), seq: last.seq + 1, ev, term, shard });
   }
 
+  electedNs(): number[] {
+    return [...this.#lines.values()]
+      .flat()
+      .flatMap(({ ev, timeNs }) => (ev === roleEvents.leader ? [timeNs] : []));
+  }
+
   write(folder: string, originNs: number): void {
     for (const [node, lines] of this.#lines) {
       const shifted = lines.map((line) => ({ ...line, timeNs: line.timeNs - originNs }));

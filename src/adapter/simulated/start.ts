@@ -156,6 +156,7 @@ export async function startAdapter(
       return { nodes: withPeerBytes(disks, simulation.network.sentBytes()) };
     },
     traffic: () => simulation.network.traffic,
+    electedNs: () => cluster.traces.electedNs(),
     writeFiles(folder, originNs) {
       cluster.traces.write(folder, originNs);
       launcher.writeLog(folder);

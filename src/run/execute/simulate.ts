@@ -67,6 +67,8 @@ export interface Simulated extends ClusterSummary {
   readonly idle?: { readonly fromNs: number; readonly untilNs: number };
   /** Programs: the test, with workload options that fit the adapter's clients. */
   readonly spec?: TestSpec;
+  /** Programs: when nodes became leaders, in ns. */
+  readonly electedNs?: readonly number[];
   /** Programs: what each node printed. */
   readonly logs?: ReadonlyMap<string, string>;
   /** Programs: the directories that disappeared from the nodes' data. */

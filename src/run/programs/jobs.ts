@@ -51,6 +51,8 @@ export interface ProgramRun {
   readonly isNative: boolean;
   readonly counts: Readonly<Record<'messages' | 'bytes' | 'fsyncs' | 'events', number>>;
   readonly ends: readonly NodeEnd[];
+  /** When nodes became leaders, on the clock of the history. */
+  readonly electedNs: readonly number[];
   readonly down: readonly string[];
   /** The directories that existed before the workload and are gone at the end, on the clock of the history. */
   readonly removed: readonly (Removal & { readonly node: string })[];

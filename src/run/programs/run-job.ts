@@ -261,6 +261,7 @@ function summary(
     ...(system.build && { build: system.build }),
     ...(system.version && { version: system.version }),
     ends: test.ends,
+    electedNs: (system.electedNs?.() ?? []).map((ns) => ns - test.originNs),
     removed: test.removed,
     assertions: [...simulation.assertions.values()].map((one) => ({
       ...one,

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
+import { measure } from '#src/batch/sweep/measure';
 import { readReport } from '#src/run/analyze/render';
 import { runProgram, runProgramTwice } from '#src/run/programs/run-program';
 import { runTest } from '#src/run/run-test';
@@ -234,5 +235,16 @@ describe('the report of a simulated program', () => {
       [['n2', 'the directory table', true]],
     );
     assert.ok(found[0].timeMs > 1500 && found[0].timeMs <= 2001, `at ${found[0].timeMs} ms`);
+  });
+});
+
+describe('a sweep of a simulated program', function () {
+  this.timeout(120_000);
+
+  it('counts the leader changes during the fault', async () => {
+    const system = await loadSystemFile('examples/systems/kv.yaml');
+    const schedule = [{ at: 500, for: 3000, target: 'leader', fault: { kind: 'kill' } }];
+    const spec = buildSpec({ system, world: 'sim', nodes: 3, rate: 5, time: 4, schedule }, 1);
+    assert.equal((await measure(spec, {})).newLeaders, 1);
   });
 });
