@@ -43,7 +43,8 @@ export interface SimProcess {
   readonly end: NodeEnd | undefined;
   /** Resolves when the node is ready. Does nothing to a running node. */
   start(): Promise<void>;
-  kill(unsynced: Unsynced): void;
+  /** May return a description of what a power loss discarded, for the history. */
+  kill(unsynced: Unsynced): unknown;
   pause(): void;
   resume(): void;
   /** Applies a change to the clock and reschedules whatever depends on it. */

@@ -162,7 +162,7 @@ function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
     async kill(owner, name, unsynced = 'kept') {
       const node = nodeOf(name);
       owned.add(owner, name, 'kill');
-      node.kill(unsynced);
+      return node.kill(unsynced);
     },
     async pause(owner, name) {
       const node = nodeOf(name);

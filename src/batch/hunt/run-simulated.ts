@@ -86,7 +86,7 @@ export async function runSimulated(
   });
   const { history, faults, endNs, traceHash, build, host } = run;
   const features = run.features ?? collector?.features;
-  const finished = { ...finishedRun(spec, run), version: build?.version };
+  const finished = { ...finishedRun(spec, run), version: build?.version ?? run.version };
   return {
     verdict: await withKnown(verdict, finished, options.knownFailures),
     history,

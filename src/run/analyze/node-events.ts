@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { forEachLine } from '#packages/core/history/index';
+import { remarksIn } from '#packages/core/history/long';
 import { plain, shorten } from '#reports/kit/text';
 import { EventWindow, type Focus } from '#reports/run/event-window';
 import { eventsInHistory } from '#reports/run/history-events';
@@ -97,10 +98,14 @@ export async function readRunEvents(
         window.add({ timeMs, node, kind: 'log', line, text: printable(text) }),
     );
   }
-  const events = window.finish([
-    ...eventsInHistory(history, hasEventLog ? [] : faults),
-    ...removalsIn(recorded),
-  ]);
+  // An event log has the kills, pauses and power losses itself.
+  const inHistory = hasEventLog
+    ? eventsInHistory(
+        remarksIn(history).filter(({ f }) => f !== 'power-loss'),
+        [],
+      )
+    : eventsInHistory(history, faults);
+  const events = window.finish([...inHistory, ...removalsIn(recorded)]);
   // A long simulation drops its oldest events, and with them the start of the nodes.
   const hasStart = events.list.some(({ text, timeMs }) => text === 'started' && timeMs <= 0);
   return { ...events, hasEveryMessage: hasEventLog && hasStart && !events.isPartial };

@@ -96,14 +96,14 @@ export class ProgramNode implements SimProcess {
     this.#process?.at(this.#simulation.timeline.nowNs() + pipeNs, () => input(text));
   }
 
-  kill(unsynced: Unsynced): void {
+  kill(unsynced: Unsynced): string | undefined {
     if (!this.isDown) this.#note(unsynced === 'kept' ? 'killed' : `lost power (${unsynced})`);
     this.#process?.kill();
     this.#process = undefined;
     this.#isPaused = false;
     // From now on it is down because of the kill, so the end of a disk fault must not restart it.
     if (this.end?.cause === 'injected' && !this.end.isForGood) this.end = undefined;
-    this.disk.crash(unsynced);
+    return this.disk.crash(unsynced);
   }
 
   pause(): void {
@@ -204,6 +204,8 @@ export class ProgramNode implements SimProcess {
     this.end = { node: this.id, timeNs, error, cause, isForGood: isDamaged };
     this.#note(`exited with code ${exit.code}`);
     this.#program.onEnd(this.end);
+    // A server may take seconds to abort, and so miss the restart at the heal. If it does not come back, the final phase reports that.
+    if (hasDiskFailed && !isDamaged && !this.disk.isTroubled) this.start().catch(() => undefined);
   }
 
   get #isNative(): boolean {

@@ -171,6 +171,24 @@ describe('faults of simulated programs', function () {
     );
   });
 
+  it('a node that exits from a disk error only after the heal is restarted', async () => {
+    const spec = await probeTest({ kind: 'disk', mode: 'error', code: 'EIO' }, 'strict');
+    const { history, verdict } = await runSimulated(spec);
+    assert.ok(history.find(({ f }) => f === 'node-stopped').time > 2e9);
+    assert.deepEqual(verdict, { kind: 'passed' });
+  });
+
+  it('a known failure can require what a power loss discarded', async () => {
+    const knownFailures = ['undone: *snapshot', 'discarded: *log'].map((source) => ({
+      source,
+      signature: 'checker *',
+      conditions: [['disk', source]],
+    }));
+    const spec = await probeTest({ kind: 'power-loss' }, 'unsynced');
+    const { verdict } = await runSimulated(spec, { knownFailures });
+    assert.equal(verdict.symptoms[0].known, 'discarded: *log');
+  });
+
   it('a power loss exposes a missing fsync, which a kill does not', async () => {
     const verdict = async (kind: string, mode: string) =>
       (await runSimulated(await probeTest({ kind }, mode))).verdict;

@@ -179,13 +179,14 @@ export class Volume implements ProcessDisk {
     this.#model.syncAll();
   }
 
-  crash(unsynced: Unsynced): void {
+  crash(unsynced: Unsynced): string | undefined {
     this.#hasFailedEarly = false;
-    if (unsynced === 'kept') return;
+    if (unsynced === 'kept') return undefined;
     this.powerLosses += 1;
     const random = independentStream(this.#key, `torn/${this.powerLosses}`);
     const text = describeLoss(this.#model.losePower(unsynced, random), unsynced);
     this.record?.(text === nothingDiscarded ? 'disk' : 'discarded', text);
+    return text;
   }
 
   get isFailing(): boolean {
