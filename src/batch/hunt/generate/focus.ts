@@ -40,10 +40,11 @@ const foci: Readonly<Record<string, Focus>> = {
     hasShortKeys: true,
     workload: 'default',
   },
-  // Replication hides a node's missing sync.
+  // Replication hides a node's missing sync, and so do tiny batches, which are synced at once.
   durability: {
     needs: [crash, ['disk']],
     sequences: ['crash-on-slow-disk'],
+    hasDefaultOptions: true,
     size: 'smallest',
     pace: 'steady',
     hasShortKeys: true,

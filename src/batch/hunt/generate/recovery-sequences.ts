@@ -74,16 +74,25 @@ export const crashLoop = relative((random, { t }) => {
   return [{ at: 0, for: between(random, 6 * t, 12 * t), fault, target: 'follower' }];
 });
 
-/** Only a power loss discards the writes whose sync is pending. */
+/**
+ * Only a power loss discards the writes whose sync is pending. It comes during the first slow syncs, because later all clients are blocked
+ * and nothing is acknowledged. A single node needs no election in between, so it crashes several times.
+ */
 export const crashOnSlowDisk = relative((random, space) => {
-  const target = stableTarget(random, space);
-  const fsyncMs = logUniform(random, 20, space.t / 2);
-  const at = between(random, 2 * fsyncMs, 2 * fsyncMs + space.t);
-  const downMs = logUniform(random, 10, space.t);
-  return [
-    { at: 0, for: at + downMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target },
-    { at, for: downMs, fault: pick(random, [crash, powerLoss])(random), target },
-  ];
+  const { t, nodes } = space;
+  let at = 0;
+  return Array.from({ length: nodes.length === 1 ? 3 : 1 }).flatMap((): Slot[] => {
+    const target = stableTarget(random, space);
+    const fsyncMs = logUniform(random, 40, t / 2);
+    const crashMs = logUniform(random, fsyncMs / 2, 3 * fsyncMs);
+    const downMs = logUniform(random, 10, t / 2);
+    const slots = [
+      { at, for: crashMs + downMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target },
+      { at: at + crashMs, for: downMs, fault: pick(random, [crash, powerLoss])(random), target },
+    ];
+    at = endOf(slots) + between(random, 2 * t, 3 * t);
+    return slots;
+  });
 });
 
 /** Each restart waits for the previous one, however long a node needs to start. Whichever node leads afterwards has caught up itself. */
