@@ -4,6 +4,11 @@ import { defaultOptions } from './groups.ts';
 import type { HuntSpace, Options, System } from './system.ts';
 
 export function huntSpaceOf(system: System, options: Options = {}): HuntSpace {
-  if (typeof system.hunt !== 'function') return system.hunt ?? {};
-  return system.hunt({ ...defaultOptions(system), ...options });
+  const declared =
+    typeof system.hunt === 'function'
+      ? system.hunt({ ...defaultOptions(system), ...options })
+      : system.hunt;
+  // Copies of a store that does not replicate would contradict each other.
+  const isSingle = system.defaults?.nodes === 1 && system.groups === undefined;
+  return isSingle ? { nodes: [1], ...declared } : (declared ?? {});
 }

@@ -8,7 +8,7 @@ import { findServer } from '../../adapter/server.ts';
 import type { RunOptions } from '../../run/run-test.ts';
 import type { TestRequest } from '../../run/spec/build-spec.ts';
 import { known } from '../../run/spec/known.ts';
-import { isKeptHere } from '../../run/spec/possible-faults.ts';
+import { isKeptHere, needsPeers } from '../../run/spec/possible-faults.ts';
 import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import {
   adapterOf,
@@ -17,7 +17,7 @@ import {
   offeredByAll,
 } from '../../systems/index.ts';
 import type { ResumeOptions } from '../batch-folder.ts';
-import { declaredSpace, toleratedKinds } from '../hunt/generate/declared.ts';
+import { declaredSpace, isSingleNode, toleratedKinds } from '../hunt/generate/declared.ts';
 import { testSeconds } from '../hunt/generate/swarm.ts';
 import { strategyOf } from '../hunt/strategies.ts';
 import { canHave } from '../hunt/subject.ts';
@@ -151,8 +151,11 @@ export function chosenGroups(
   systems: readonly string[],
   test: CampaignTest = {},
 ): readonly FaultGroup[] {
+  const { systemOptions } = test;
+  const hasPeers = !systems.some((system) => isSingleNode({ system, systemOptions }));
   const usable = [...faults].filter(
     ([kind]) =>
+      (hasPeers || !needsPeers(kind)) &&
       systems.every((system) => canHave(system, kind)) &&
       (isSimulated[world] || isKeptHere(kind, systems)),
   );

@@ -18,6 +18,7 @@ import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
 import { downtimeByThreshold } from '../formats/campaign-threshold.ts';
 import { signaturesOf } from '../formats/hunt-coverage.ts';
 import { fittingNodes } from '../hunt/generate/build.ts';
+import { isSingleNode } from '../hunt/generate/declared.ts';
 import { realStrategy } from '../hunt/generate/real.ts';
 import { type KnownFailure, newSymptoms } from '../hunt/known/match.ts';
 import { serializeRepro } from '../hunt/repro/repro.ts';
@@ -53,7 +54,8 @@ export function specOf(
   asked: CampaignTest = {},
 ): TestSpec {
   const name = `${group.name}-seed-${seed}-${system}`;
-  const nodes = fittingNodes({ system, systemOptions: asked.systemOptions }, preferredNodes);
+  const subject = { system, systemOptions: asked.systemOptions };
+  const nodes = fittingNodes(subject, isSingleNode(subject) ? 1 : preferredNodes);
   const { kinds: nemesis, intensity, seconds: time } = group;
   const request = { ...asked, system, nemesis, intensity, nodes, time, name };
   if (group.name !== randomTestsName) return buildSpec(request, seed);

@@ -98,6 +98,18 @@ describe('swarm tests', () => {
     assert.ok(group && specOf({ group, seed: 1 }, subject.system).schedule.length > 0);
   });
 
+  it('keep a store with one node at that size, also in campaigns', () => {
+    const subject = register('swarm-single', { defaults: { nodes: 1 } });
+    const cells = chosenGroups('real', undefined, [subject.system]).map((group) =>
+      specOf({ group, seed: 1 }, subject.system),
+    );
+    assert.ok(cells.length > 1);
+    assert.deepEqual(
+      new Set([...tests(subject), ...cells].map(({ nodes }) => nodes)),
+      new Set([1]),
+    );
+  });
+
   it('refuse a declaration with an unknown fault or option', () => {
     assert.throws(() => register('swarm-bad', { hunt: { faults: ['meteor'] } }), /hunt\.faults/);
     assert.throws(() => register('swarm-bad', { hunt: { options: { x: [1] } } }), /options\.x/);

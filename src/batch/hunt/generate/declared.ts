@@ -31,6 +31,9 @@ export function declaredSpace({ system, systemOptions = {} }: HuntSubject): Hunt
   return huntSpaceOf(adapter, options.data as Options);
 }
 
+export const isSingleNode = (subject: HuntSubject): boolean =>
+  declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;
+
 /** Why a default hunt does not use this kind; undefined if it does. */
 function whyOmitted(
   kind: string,
