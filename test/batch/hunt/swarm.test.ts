@@ -236,6 +236,13 @@ describe('swarm tests', () => {
       }
     });
 
+    it('isolate a member only to remove it', () => {
+      const isolating = tests({ ...subject, nemesis: ['membership', 'partition'] }, 150)
+        .flatMap(({ schedule }) => schedule)
+        .filter(({ fault }) => fault.cutOff);
+      assert.deepEqual(new Set(isolating.map(({ fault }) => fault.change)), new Set(['remove']));
+    });
+
     it('are determined by the seed, and keep explicit settings', () => {
       assert.deepEqual(tests(subject, 3), specs.slice(0, 3));
       const fixed = tests({ ...subject, rate: 77, time: 2, nemesis: ['pause'] }, 10);

@@ -80,6 +80,12 @@ function concatenate(
 const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
+/** A joining node may get the old members from an isolated one. */
+const withoutIsolation = (entry: ScheduleEntry): ScheduleEntry =>
+  entry.fault['cutOff'] === true && entry.fault['change'] !== 'remove'
+    ? { ...entry, fault: { ...entry.fault, cutOff: false } }
+    : entry;
+
 /** In time order, without the faults that could overlap a membership change: a joining node may exit if it cannot reach its peers. */
 function withQuietJoins(entries: readonly ScheduleEntry[]): ScheduleEntry[] {
   const isChange = ({ fault }: ScheduleEntry): boolean => fault.kind === 'membership';
@@ -87,7 +93,9 @@ function withQuietJoins(entries: readonly ScheduleEntry[]): ScheduleEntry[] {
   const disturbs = ({ at, on, for: ms }: ScheduleEntry): boolean =>
     changes.some((change) => at < change.at + joinMs && (on !== undefined || at + ms > change.at));
   return inTimeOrder(
-    entries.filter((one) => (isChange(one) ? changes.includes(one) : !disturbs(one))),
+    entries
+      .filter((one) => (isChange(one) ? changes.includes(one) : !disturbs(one)))
+      .map(withoutIsolation),
   );
 }
 
