@@ -37,7 +37,7 @@ const controlOf = (node: ProgramNode): MaelstromNode => ({
     return node.pid;
   },
   deliver: (message) => node.write(`${JSON.stringify(message)}\n`),
-  kill: async () => node.kill('kept'),
+  kill: async () => void node.kill('kept'),
   pause: async () => node.pause(),
   resume: async () => node.resume(),
   ensureUp: async () => undefined,
