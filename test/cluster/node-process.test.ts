@@ -5,16 +5,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isAlive } from '#packages/process-clock/proc';
 import { thisMachine } from '#src/cluster/machine';
 import { NodeProcess, type NodeProcessOptions } from '#src/cluster/node-process';
-
-const isAlive = (pid: number): boolean => {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-};
 
 describe('stopping a node', function () {
   this.timeout(30_000);
@@ -43,7 +36,7 @@ describe('stopping a node', function () {
     const pid = Number(readFileSync(pidFile, 'utf8'));
     assert.ok(isAlive(pid));
     await node.stop();
-    // Wait until the process is reaped.
+    // SIGKILL is asynchronous.
     for (let i = 0; i < 50 && isAlive(pid); i += 1) await delay(100);
     assert.ok(!isAlive(pid));
   });
