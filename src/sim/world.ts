@@ -168,7 +168,7 @@ function processes(nodeOf: (name: Node) => SimProcess): World['processes'] {
       const node = nodeOf(name);
       if (node.isDown) throw new Error(`cannot pause ${name}: it is not running`);
       owned.add(owner, name, 'pause');
-      await startUnlessBroken(node);
+      await node.start();
       if (owned.on(name).includes('pause')) node.pause();
     },
     release: (owner) => all(owned.release(owner).map(settle)),
