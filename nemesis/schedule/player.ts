@@ -200,6 +200,17 @@ const sparing = (fault: ActiveFault, running: Node | undefined): ActiveFault => 
   harms: fault.harms.filter((harm) => harm.kind !== 'down' || harm.node !== running),
 });
 
+const statusWaitMs = 10;
+
+/** Undefined unless the nodes respond at once. Waiting for a node that another fault stalls would put off a crash until the stall is over. */
+async function promptLeaders({ world, clock }: Play): Promise<readonly Node[] | undefined> {
+  const over = new AbortController();
+  const timeout = clock.sleepUntil(clock.nowNs() + statusWaitMs * 1e6, over.signal);
+  const leaders = await Promise.race([world.leaders().catch(() => undefined), timeout]);
+  over.abort('the wait is over');
+  return leaders ?? undefined;
+}
+
 /** Resolves the target, waiting a limited time for a leader if it needs one. */
 async function resolveWithLeader(
   planned: Triggered,
@@ -214,8 +225,12 @@ async function resolveWithLeader(
     if (reason !== undefined) return { kind: 'skipped', reason };
   }
   const deadlineNs = clock.nowNs() + leaderWaitMs * 1e6;
-  if (on !== undefined && !isNeeded && withLeader === undefined && world.lastLeaders) {
-    return resolveAndReserve(planned, index, world.lastLeaders(), options);
+  if (!isNeeded && withLeader === undefined && world.lastLeaders) {
+    if (on !== undefined) return resolveAndReserve(planned, index, world.lastLeaders(), options);
+    if (options.active.size > 0) {
+      const leaders = (await promptLeaders(options)) ?? world.lastLeaders();
+      return resolveAndReserve(planned, index, leaders, options);
+    }
   }
   for (;;) {
     // The leader is recorded with every fault, but only some need one.

@@ -94,7 +94,7 @@ export interface World {
   readonly nodes: readonly Node[];
   /** The nodes that claim leadership, highest term first; a deposed leader may be among them. Queries the nodes directly, bypassing partitions. */
   leaders(): Promise<readonly Node[]>;
-  /** The same from the latest status requests, without sending any. For triggered faults, which must not wait. */
+  /** The same from the latest status requests, without sending any. For triggered and overlapping faults, which must not wait. */
   lastLeaders?(): readonly Node[];
   /** In a system with several primaries: the shard of a node that `leaders` returned. */
   shardOf?(node: Node): string | undefined;

@@ -47,6 +47,22 @@ function setUp(schedule: readonly PlannedFault[], seed = 1) {
 }
 
 describe('schedule player', () => {
+  it('does not delay a crash for the status of a node that another fault stalls', async () => {
+    const player = setUp(
+      planned([
+        { at: 0, for: 1000, fault: 'pause', target: 'n1' },
+        { at: 100, for: 10, fault: 'kill', target: 'n2' },
+      ]),
+    );
+    player.world.lastLeaders = () => ['n3'];
+    player.at(50, () => {
+      player.world.leaders = () => new Promise((resolve) => player.at(600, () => resolve([])));
+    });
+    const [, kill] = await player.run();
+    assert.ok(player.lines().includes('110 info kill'), player.lines().join());
+    assert.equal(kill.leader, 'n3');
+  });
+
   it('spares the node named by `except`', async () => {
     const entry = { at: 0, for: 10, fault: 'kill', except: 'n2' };
     const [all, only] = await setUp(
