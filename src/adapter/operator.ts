@@ -9,17 +9,19 @@ import { serial } from '#nemesis/world/serial';
 import { type Node, type Operator, type Said, Unavailable } from '#nemesis/world/world';
 import { isMajority } from '#packages/core/quorum';
 import type { ClusterAccess } from '../cluster/real-world.ts';
+import type { Joins } from './joins.ts';
 import { maintenanceOf } from './maintenance.ts';
 import { messageOf } from './mistakes.ts';
 import type { At, Options, System } from './system.ts';
 
 /** Long enough for an election, or for a new member to catch up. */
-const defaultTiming = { patienceMs: 10_000, pauseMs: 100 };
+const defaultTiming = { patienceMs: 10_000, pauseMs: 100, rejoinMs: 1000 };
 /** Short, so that `changing` catches a membership change in progress. */
 const pollMs = 5;
 
 /** What the operator needs of the program on the nodes. */
 export interface OperatorHooks {
+  readonly joins: Joins;
   at(node: Node): At;
   /** Before the first start of a node that joins. */
   prepareSpare(node: Node): Promise<void>;
@@ -78,9 +80,7 @@ class UserOperator implements Operator {
       const wanted = change(before);
       if (wanted === undefined) return { kind: 'unconfirmed', why: 'it is so already' };
       for (const node of wanted.filter((one) => !before.includes(one))) {
-        const outcome = await this.#changeTo([...this.#cluster.members.nodes, node], () =>
-          this.#add(node),
-        );
+        const outcome = await this.#add(node);
         if (outcome.kind === 'unconfirmed') return outcome;
       }
       for (const node of before.filter((one) => !wanted.includes(one))) {
@@ -142,7 +142,11 @@ class UserOperator implements Operator {
   }
 
   settled(): Promise<void> {
-    return this.#serialize('', () => this.#refreshMembers());
+    return this.#serialize('', async () => {
+      // The cluster may already count these nodes towards its quorums.
+      await Promise.allSettled(this.#nodes.joins.exited.map((node) => this.#startJoining(node)));
+      await this.#refreshMembers();
+    });
   }
 
   #running(): readonly Node[] {
@@ -158,11 +162,23 @@ class UserOperator implements Operator {
       .map((one) => this.#nodes.at(one));
   }
 
-  async #add(node: Node): Promise<void> {
+  #startJoining(node: Node): Promise<void> {
+    this.#nodes.joins.begin(node);
+    return this.#cluster.start(node);
+  }
+
+  async #add(node: Node): Promise<Said> {
     if (this.#system.add === undefined) throw new Unavailable('its adapter has no `add`');
-    const start = () => this.#cluster.start(node);
-    await this.#system.add(this.#nodes.at(node), await this.#others(node), start);
-    await start();
+    const hasExited = (): boolean => this.#nodes.joins.exited.includes(node);
+    const start = (): Promise<void> => this.#startJoining(node);
+    let isRegistered = false;
+    const request = async (): Promise<void> => {
+      if (!isRegistered)
+        await this.#system.add?.(this.#nodes.at(node), await this.#others(node), start);
+      isRegistered = true;
+      await start();
+    };
+    return this.#changeTo([...this.#cluster.members.nodes, node], request, hasExited);
   }
 
   async #remove(node: Node): Promise<void> {
@@ -171,15 +187,21 @@ class UserOperator implements Operator {
     await this.#system.remove(this.#nodes.at(node), await this.#others(node));
   }
 
-  async #changeTo(wanted: readonly Node[], request: () => Promise<void>): Promise<Said> {
+  async #changeTo(
+    wanted: readonly Node[],
+    request: () => Promise<void>,
+    hasExited?: () => boolean,
+  ): Promise<Said> {
     this.#isChanging = true;
     try {
-      const outcome = await this.#requestAndConfirm(request, async () => {
+      const mismatch = async (): Promise<string | undefined> => {
         const known = await this.#majorityView(wanted);
+        if (hasExited?.()) return 'the new node exits when it joins';
         return known !== undefined && sameNodes(known, wanted)
           ? undefined
           : `the nodes name ${known?.join(', ') ?? 'no members that most of them agree on'}`;
-      });
+      };
+      const outcome = await this.#requestAndConfirm(request, mismatch, hasExited);
       if (outcome.kind === 'confirmed') this.#confirm(wanted);
       else await this.#refreshMembers();
       return outcome;
@@ -191,12 +213,14 @@ class UserOperator implements Operator {
   /**
    * Retries `request` until it succeeds, and polls until the change is visible or time runs out.
    * `mismatch` describes the observed state, or returns undefined once it is the desired one.
+   * `hasExited`: the node that the request started has given up, so the request is repeated.
    */
   async #requestAndConfirm(
     request: () => Promise<unknown>,
     mismatch: () => Promise<string | undefined>,
+    hasExited?: () => boolean,
   ): Promise<Said> {
-    const { patienceMs, pauseMs } = this.#timing;
+    const { patienceMs, pauseMs, rejoinMs } = this.#timing;
     const deadlineMs = performance.now() + patienceMs;
     const deadline = () =>
       delay(Math.max(0, deadlineMs - performance.now()), undefined, { ref: false });
@@ -214,7 +238,8 @@ class UserOperator implements Operator {
       const seen = await mismatch();
       if (seen === undefined) return { kind: 'confirmed' };
       if (performance.now() > deadlineMs) return { kind: 'unconfirmed', why: why ?? seen };
-      await delay(pauseMs);
+      if (hasExited?.()) isAccepted = false;
+      await delay(hasExited?.() ? rejoinMs : pauseMs);
     }
   }
 
@@ -245,6 +270,7 @@ class UserOperator implements Operator {
   #confirm(members: readonly Node[]): void {
     this.#cluster.members.confirm(members);
     this.#nodes.setMembers(members);
+    this.#nodes.joins.confirm(members);
   }
 }
 

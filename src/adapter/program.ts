@@ -25,6 +25,7 @@ import { untilLeads } from './first-leader.ts';
 import { type FollowedLogs, followLogs } from './followed-logs.ts';
 import { type Layout, layoutOf } from './groups.ts';
 import { type HttpLinks, httpLinks, httpProxyListener } from './http-links.ts';
+import { Joins } from './joins.ts';
 import { Leaderships, type UserView } from './leaderships.ts';
 import { adapterError, describeWithStack, Mistake } from './mistakes.ts';
 import { type OperatorHooks, userOperator } from './operator.ts';
@@ -112,6 +113,7 @@ class Nodes implements UserProgram, OperatorHooks {
   readonly disk?: 'folder';
   readonly listeners: readonly string[];
   readonly layout: Layout;
+  readonly joins = new Joins();
   readonly #options: UserProgramOptions;
   readonly #polls = new Map<string, Polls>();
   /** The nodes that have not joined the cluster since their last start. */
@@ -250,6 +252,10 @@ class Nodes implements UserProgram, OperatorHooks {
   setLeaving(node: string, isLeaving: boolean): void {
     if (isLeaving) this.#removed.add(node);
     else this.#removed.delete(node);
+  }
+
+  failedJoin(node: string, code: number | null, lines: readonly string[]): string | undefined {
+    return this.joins.onExit(node, code, lines);
   }
 
   hasLeft(node: string): boolean {

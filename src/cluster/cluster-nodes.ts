@@ -37,6 +37,12 @@ export interface NodesParts {
   readonly probe: (nodePlan: NodePlan, timeoutMs: number) => Promise<unknown>;
   /** Whether the node was removed from the cluster, in which case its exit is expected. */
   readonly hasLeft?: (node: Node) => boolean;
+  /** Explains the exit of a new node that could not join. */
+  readonly failedJoin?: (
+    node: Node,
+    code: number | null,
+    lines: readonly string[],
+  ) => string | undefined;
   readonly nowNs: () => number;
   readonly readyTimeoutMs: (node: Node) => number | undefined;
   /** Called when a node exits without the harness having terminated it. */
@@ -153,7 +159,7 @@ interface FaultTargets {
 }
 
 function createNode(
-  { damaged, command, probe, hasLeft, nowNs, readyTimeoutMs }: NodesParts,
+  { damaged, command, probe, hasLeft, failedJoin, nowNs, readyTimeoutMs }: NodesParts,
   nodePlan: NodePlan,
   { hooks, clock, disk }: FaultTargets,
   onUnexpectedExit: (exit: NodeExit) => void,
@@ -180,10 +186,14 @@ function createNode(
       return status;
     },
     nowNs,
-    expected: async (code, lines) =>
-      hasLeft?.(node) === true
-        ? { kind: 'lost', line: 'it ended after it had been removed from the members' }
-        : disk?.expectedExit(code, lines, damaged.has(node)),
+    async expected(code, lines) {
+      if (hasLeft?.(node))
+        return { kind: 'lost', line: 'it ended after it had been removed from the members' };
+      const ofDisk = await disk?.expectedExit(code, lines, damaged.has(node));
+      if (ofDisk !== undefined) return ofDisk;
+      const line = failedJoin?.(node, code, lines);
+      return line === undefined ? undefined : { kind: 'stopped', line, isJoin: true };
+    },
     onUnexpectedExit,
     onResumed: async () => hooks?.resumed(),
     readyTimeoutMs: readyTimeoutMs(node) ?? limits.nodeReady,
@@ -196,7 +206,8 @@ async function restart(
   child: NodeProcess,
   processes: World['processes'],
 ): Promise<void> {
-  if ((await child.expectedExit())?.kind !== 'stopped') return;
+  const exit = await child.expectedExit();
+  if (exit?.kind !== 'stopped' || exit.isJoin) return;
   // Killing a crashed node marks it as killed, so the release restarts it.
   await processes.kill('restart after a disk error', node);
   await processes.release('restart after a disk error');

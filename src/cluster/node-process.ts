@@ -54,6 +54,8 @@ export interface ExpectedExit {
   readonly kind: 'stopped' | 'lost';
   /** The log line that explains the exit. */
   readonly line: string;
+  /** A new node could not join. The operator restarts it. */
+  readonly isJoin?: true;
 }
 
 export interface NodeProcessOptions {

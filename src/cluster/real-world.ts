@@ -95,6 +95,8 @@ export interface Program<View extends NodeView> {
   rolesOf?(members: readonly Node[]): Roles;
   /** Whether the node was removed from the cluster, in which case its exit is expected. */
   hasLeft?(node: Node): boolean;
+  /** Explains the exit of a new node that could not join, and that the operator starts again. */
+  failedJoin?(node: Node, code: number | null, lines: readonly string[]): string | undefined;
   /** Requests a node's status on its client port, bypassing the proxy. Rejects on timeout. */
   probe(plan: NodePlan, timeoutMs: number): Promise<View>;
   /**
@@ -462,6 +464,7 @@ export async function startCluster<View extends NodeView>(
       (options.hosts?.length ? remoteClock : await processClockSupport(program.clock)),
     folders,
     command: (at) => program.command(at, members, spares),
+    failedJoin: (...exit) => program.failedJoin?.(...exit),
     hasLeft: (node) => program.hasLeft?.(node) === true,
     probe: (at, timeoutMs) => program.isUp?.(at, timeoutMs) ?? program.probe(at, timeoutMs),
     nowNs: () => Number(process.hrtime.bigint() - originNs),

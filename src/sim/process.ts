@@ -7,7 +7,7 @@ import type { NodeClock } from './clock.ts';
 export type EndCause =
   /** A failure of the system: a broken invariant or an uncaught exception. */
   | 'system'
-  /** An injected disk error or log corruption, to which exiting is the correct response. */
+  /** An injected disk error, log corruption or a failed join, to which exiting is the correct response. */
   | 'injected';
 
 export interface NodeEnd {

@@ -135,6 +135,7 @@ export class AdapterCluster {
       ready: async () => program.isUp?.(this.planOf(node), limits.statusRequest),
       startTimeoutMs: program.startTimeoutMs?.(node) ?? limits.nodeReady,
       ...(this.#system.roleIn && { onLog: splitLines(onLine) }),
+      failedJoin: (code, lines) => program.failedJoin?.(node, code, lines),
       onEnd: (end) => program.hasLeft?.(node) || onEnd(end),
     });
   }

@@ -30,6 +30,8 @@ export interface NodeProgram {
   onStdout?(text: string): void;
   /** Receives the log. It must not start timers or I/O: it may run in an event of the node. */
   onLog?(text: string): void;
+  /** Explains the exit of a new node that could not join. `lines` is the tail of its log. */
+  failedJoin?(code: number, lines: readonly string[]): string | undefined;
   onEnd(end: NodeEnd): void;
 }
 
@@ -198,10 +200,13 @@ export class ProgramNode implements SimProcess {
     this.#isPaused = false;
     const { isDamaged } = this.disk;
     const reason = this.#nativePanic(exit) ?? outside(() => describeExit(exit, this.tail));
-    const cause = isDamaged || hasDiskFailed ? 'injected' : 'system';
-    const error = cause === 'injected' ? `${reason} ${this.log.linesOfProcess()}` : reason;
+    const expected =
+      isDamaged || hasDiskFailed
+        ? `${reason} ${this.log.linesOfProcess()}`
+        : this.#program.failedJoin?.(exit.code, this.tail.split('\n'));
+    const cause = expected === undefined ? 'system' : 'injected';
     const timeNs = this.#simulation.timeline.nowNs();
-    this.end = { node: this.id, timeNs, error, cause, isForGood: isDamaged };
+    this.end = { node: this.id, timeNs, error: expected ?? reason, cause, isForGood: isDamaged };
     this.#note(`exited with code ${exit.code}`);
     this.#program.onEnd(this.end);
     // A server may take seconds to abort, and so miss the restart at the heal. If it does not come back, the final phase reports that.

@@ -6,7 +6,6 @@
  *     acquire, release     a key that is attached to the client's lease
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import {
   type Address,
   type At,
@@ -197,25 +196,12 @@ const peerUrlOf = (at: At, name: string): string =>
 const membersOf = async ({ listen }: At): Promise<Members['members']> =>
   (await ask<Members>(listen.client, 'cluster/member/list')).members;
 
-/** How often, 100 ms apart, a lagging member is asked whether it knows a new one. An isolated one never does. */
-const joinPolls = 20;
-
-async function add(at: At, others: readonly At[]): Promise<void> {
-  const [first] = others;
+async function add(at: At, [first]: readonly At[]): Promise<void> {
   if (first === undefined) throw new Error('no member runs');
   const url = peerUrlOf(at, at.node);
-  const isKnownTo = async (member: At): Promise<boolean> =>
-    (await membersOf(member)).some(({ peerURLs }) => peerURLs.includes(url));
+  const isKnown = (await membersOf(first)).some(({ peerURLs }) => peerURLs.includes(url));
   // A member must be added before it starts.
-  if (!(await isKnownTo(first)))
-    await ask(first.listen.client, 'cluster/member/add', { peerURLs: [url] });
-  // It exits unless the first peer that responds has applied the change.
-  for (let left = joinPolls; left > 0; left -= 1) {
-    const known = Promise.all(others.map((member) => isKnownTo(member).catch(() => true)));
-    const pause = delay(100, [false]);
-    if ((await Promise.race([known, pause])).every(Boolean)) return;
-    await pause;
-  }
+  if (!isKnown) await ask(first.listen.client, 'cluster/member/add', { peerURLs: [url] });
 }
 
 async function remove(at: At, [first]: readonly At[]): Promise<void> {

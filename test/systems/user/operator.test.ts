@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { transfer } from '#nemesis/transfer';
 import { MembersInForce } from '#nemesis/world/members-in-force';
 import { Unavailable } from '#nemesis/world/world';
+import { Joins } from '#src/adapter/joins';
 import { userOperator } from '#src/adapter/operator';
 import type { At, System } from '#src/adapter/system';
 
@@ -16,9 +17,11 @@ function cluster(
   const started: string[] = [];
   const members = new MembersInForce(['n1', 'n2', 'n3']);
   const leaders = async () => observed(state.leader);
+  const joins = new Joins();
   const operator = userOperator(
     { name: 'mine', command: () => [], connect: () => ({}), ...system(state) },
     {
+      joins,
       at: (node) => ({ node }) as At,
       prepareSpare: async () => undefined,
       setMembers: () => undefined,
@@ -32,9 +35,9 @@ function cluster(
       isUp: () => true,
       leaders,
     },
-    { patienceMs: 150, pauseMs: 10 },
+    { patienceMs: 150, pauseMs: 10, rejoinMs: 10 },
   );
-  return { operator, members, started, leaders };
+  return { operator, members, started, leaders, joins };
 }
 
 const noOp = async (): Promise<void> => undefined;
@@ -62,6 +65,20 @@ describe("an adapter's administrative operations", () => {
     assert.equal((await operator.changeMembers(without('n1'))).kind, 'confirmed');
     assert.deepEqual(members.nodes, ['n2', 'n3', 'n4']);
     await assert.rejects(operator.startSpare(), Unavailable);
+  });
+
+  it('start a node that could not join once more after the faults, and excuse no exit of a member', async () => {
+    let reported = ['n1', 'n2', 'n3'];
+    const { operator, started, joins } = cluster(() => ({
+      add: noOp,
+      members: async () => reported,
+    }));
+    await operator.changeMembers(join('n4'));
+    assert.equal(joins.onExit('n4', 1, ['refused']), 'it could not join: refused');
+    reported = [...reported, 'n4'];
+    await operator.settled();
+    assert.deepEqual(started, ['n4', 'n4']);
+    for (const node of reported) assert.equal(joins.onExit(node, 1, ['refused']), undefined);
   });
 
   it('never add an unknown name to the membership', async () => {

@@ -1,0 +1,34 @@
+/**
+ * The new nodes whose addition is not confirmed yet. Many servers give up if they cannot reach their peers when they join, or reach one that
+ * lacks the change. That is no crash, and the operator starts them again.
+ */
+
+import type { Node } from '#nemesis/world/world';
+
+/** Panics and aborts have other codes. */
+const errorExitCode = 1;
+
+export class Joins {
+  readonly #states = new Map<Node, 'started' | 'exited'>();
+
+  get exited(): readonly Node[] {
+    return [...this.#states.keys()].filter((node) => this.#states.get(node) === 'exited');
+  }
+
+  begin(node: Node): void {
+    this.#states.set(node, 'started');
+  }
+
+  confirm(members: readonly Node[]): void {
+    for (const node of members) if (this.#states.get(node) === 'started') this.#states.delete(node);
+  }
+
+  /** Returns the explanation if the exit is a failed join. `lines` is the tail of the node's log. */
+  onExit(node: Node, code: number | null, lines: readonly string[]): string | undefined {
+    if (code !== errorExitCode || !this.#states.has(node)) return undefined;
+    this.#states.set(node, 'exited');
+    const last = lines.findLast((line) => line.trim() !== '') ?? 'no output';
+    // The log checker skips a line that equals the explanation. It must still see a failed assertion.
+    return /^\W*fatal\b/i.test(last) ? last : `it could not join: ${last}`;
+  }
+}
