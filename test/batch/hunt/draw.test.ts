@@ -46,7 +46,9 @@ describe('swarm test generation', () => {
     assert.deepEqual([...kinds].sort(), possible.toSorted());
     assert.deepEqual([...new Set(specs.map(({ nodes }) => nodes))].sort(), [1, 2, 3, 4, 5, 7]);
     assert.equal(new Set(specs.map(({ sim }) => sim?.network.transport)).size, 2);
-    assert.ok(specs.some(({ schedule }) => schedule.length === 0));
+    // Fewer than one test in a hundred has no fault.
+    const isFaultFree = (seed) => drawTest(subject('raft'), seed).schedule.length === 0;
+    assert.ok(Array(5000).keys().some(isFaultFree));
     assert.ok(
       specs.some(({ schedule, time }) =>
         schedule.every(({ at, for: lasts }) => at + lasts < 0.6 * time * 1000),

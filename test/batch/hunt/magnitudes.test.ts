@@ -22,8 +22,8 @@ const simulated = (request) => buildSpec({ system: 'raft', world: 'sim', nodes: 
 
 describe('the magnitudes of hunts', () => {
   const base = simulated({ system: 'etcd', rate: 30, time: 10 });
-  const tests = (fixed) =>
-    seeds(100).map((seed) => withMagnitudes({ ...base, seed }, { system: 'etcd', ...fixed }));
+  const tests = (fixed, count = 100) =>
+    seeds(count).map((seed) => withMagnitudes({ ...base, seed }, { system: 'etcd', ...fixed }));
 
   it('are valid options of their workloads', () => {
     for (const { options, magnitudes = {} } of shippedWorkloads.values()) {
@@ -34,7 +34,11 @@ describe('the magnitudes of hunts', () => {
   });
 
   it('span three orders of value sizes at a bounded total', () => {
-    const sizes = tests({}).map((spec) => {
+    // Running a workload is slower than generating its test, so only the extremes of many are run.
+    const padded = tests({}, 2000)
+      .filter((spec) => spec.workloadOptions.valueSize)
+      .toSorted((a, b) => a.workloadOptions.valueSize - b.workloadOptions.valueSize);
+    const sizes = [...padded.slice(0, 10), ...padded.slice(-20)].map((spec) => {
       const workload = workloadOf({ spec });
       const { invocations } = simulate(stagger(30, workload.generator), { operationsMax: 300 });
       return invocations.map(({ operation }) => workload.call(operation).value?.length ?? 0);

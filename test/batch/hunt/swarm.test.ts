@@ -165,7 +165,7 @@ describe('swarm tests', () => {
       }
     });
 
-    it('combine the features of each focus within any eight seeds', () => {
+    it('combine the features of each focus within any nine seeds', () => {
       const repeats = ({ schedule }, pattern) =>
         schedule.some(({ fault }) => fault['pattern'] === pattern);
       const has = ({ schedule }, mode) => schedule.some(({ fault }) => fault['mode'] === mode);
@@ -180,21 +180,21 @@ describe('swarm tests', () => {
         'a failing disk on the leader': ({ schedule }) =>
           schedule.some(({ fault, target }) => fault['once'] === false && target === 'leader'),
       };
-      for (let from = 0; from + 8 <= specs.length; from += 1) {
+      for (let from = 0; from + 9 <= specs.length; from += 1) {
         for (const [name, fits] of Object.entries(foci)) {
-          assert.ok(specs.slice(from, from + 8).some(fits), `${name} from seed ${from}`);
+          assert.ok(specs.slice(from, from + 9).some(fits), `${name} from seed ${from}`);
         }
       }
     });
 
-    it('isolate a node of three for longer than an election within any nine seeds', () => {
+    it('isolate a node of three for longer than an election within any ten seeds', () => {
       const isolates = ({ fault, for: ms }) => fault['shape'] === 'isolate' && ms >= 1000;
       const fits = ({ nodes, schedule }) => nodes === 3 && schedule.filter(isolates).length > 2;
       const all = tests({ system: 'etcd' }, 24);
-      for (let from = 0; from < 16; from += 1) assert.ok(all.slice(from, from + 9).some(fits));
+      for (let from = 0; from < 15; from += 1) assert.ok(all.slice(from, from + 10).some(fits));
     });
 
-    it('let a node fall far behind at full load and default thresholds within any nine seeds', () => {
+    it('let a node fall far behind at full load and default thresholds within any ten seeds', () => {
       const fits = ({ closedLoop, schedule, systemOptions }) =>
         closedLoop &&
         schedule.some(({ fault, for: ms }) => fault['shape'] === 'isolate' && ms >= 15_000) &&
@@ -202,7 +202,7 @@ describe('swarm tests', () => {
         systemOptions.compactionMs === 0 &&
         systemOptions.leaseSeconds === 3600;
       const all = tests({ system: 'etcd' }, 36);
-      for (let from = 0; from < 28; from += 1) assert.ok(all.slice(from, from + 9).some(fits));
+      for (let from = 0; from < 27; from += 1) assert.ok(all.slice(from, from + 10).some(fits));
     });
 
     it('retire keys only as early as the final reads can afford', () => {
@@ -213,19 +213,18 @@ describe('swarm tests', () => {
       }
     });
 
-    it('crash no node while another joins', () => {
+    it('crash nodes while another joins, and never grow a single node', () => {
       const joining = tests({ ...subject, nemesis: ['kill', 'membership'] }).flatMap((spec) =>
         spec.schedule
           .filter(({ fault }) => fault.kind === 'membership')
           .map(({ at }) => ({ ...spec, at })),
       );
-      assert.ok(joining.length > 0);
-      for (const { nodes, schedule, at } of joining) {
-        assert.ok(
-          nodes > 1 &&
-            !schedule.some((one) => isCrash(one) && startsDuring(one, { at, for: 5000 })),
-        );
-      }
+      assert.ok(joining.every(({ nodes }) => nodes > 1));
+      assert.ok(
+        joining.some(({ schedule, at }) =>
+          schedule.some((one) => isCrash(one) && startsDuring(one, { at, for: 5000 })),
+        ),
+      );
     });
 
     it('inject disk errors on at most a minority', () => {
@@ -234,13 +233,6 @@ describe('swarm tests', () => {
         assert.ok(errors.length <= Math.max(1, (nodes - 1) / 2));
         assert.ok(errors.every(({ target }) => ['leader', 'one'].includes(target)));
       }
-    });
-
-    it('isolate a member only to remove it', () => {
-      const isolating = tests({ ...subject, nemesis: ['membership', 'partition'] }, 150)
-        .flatMap(({ schedule }) => schedule)
-        .filter(({ fault }) => fault.cutOff);
-      assert.deepEqual(new Set(isolating.map(({ fault }) => fault.change)), new Set(['remove']));
     });
 
     it('are determined by the seed, and keep explicit settings', () => {

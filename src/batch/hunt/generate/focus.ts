@@ -101,6 +101,9 @@ const foci: Readonly<Record<string, Focus>> = {
   },
 };
 
+/** The other foci have hardly any faults but crashes and partitions. */
+const otherKinds: Focus = { size: 'replicated', sequences: ['several-kinds'], disks: 'faulty' };
+
 const exposing = { size: 'replicated', pace: 'steady', hasShortKeys: true } as const;
 const ofReplicas = { ...exposing, needs: [['partition']], needsReplicas: true } as const;
 
@@ -134,21 +137,24 @@ const simulatedFoci: Readonly<Record<string, Focus>> = {
     needsReplicas: true,
     sequences: ['reconfigure-and-restart'],
   },
-  // The other small tests have hardly any faults but crashes and partitions.
-  otherKinds: { size: 'replicated', sequences: ['several-kinds'], disks: 'faulty' },
+  otherKinds,
   anythingSmall: { size: 'replicated' },
 };
 
 export function focusOf(
   seed: number,
   kinds: readonly string[],
-  largestSize: number,
+  sizes: readonly number[],
   isSimulated: boolean,
 ): Focus {
-  const fitting = Object.values(isSimulated ? simulatedFoci : foci).filter(
+  const fitting = Object.values(isSimulated ? simulatedFoci : { ...foci, otherKinds }).filter(
     ({ needs = [], needsReplicas }) =>
       needs.every((anyOf) => anyOf.some((kind) => kinds.includes(kind))) &&
-      (!needsReplicas || largestSize > 2),
+      (!needsReplicas || Math.max(...sizes) > 2),
   );
-  return fitting[seed % fitting.length] ?? {};
+  // A simulated single node costs a fraction of a cluster, so it gets more turns for the same CPU time.
+  const cheap =
+    isSimulated && sizes.includes(1) ? fitting.filter((one) => one === foci['durability']) : [];
+  const turns = fitting.flatMap((focus, i) => (i % 5 === 4 ? [focus, ...cheap] : [focus]));
+  return turns[seed % turns.length] ?? {};
 }

@@ -15,7 +15,6 @@ import {
   type Generate,
   isolate,
   logUniform,
-  powerLoss,
   type Slot,
 } from './sequence.ts';
 import { allowedOf, type FaultSpace } from './space.ts';
@@ -75,24 +74,25 @@ export const crashLoop = relative((random, { t }) => {
 });
 
 /**
- * Only a power loss discards the writes whose sync is pending. It comes during the first slow syncs, because later all clients are blocked
- * and nothing is acknowledged. A single node needs no election in between, so it crashes several times.
+ * Only a power loss discards the writes whose sync is pending. Most often no sync completes before it, so that whatever the node
+ * acknowledges meanwhile is lost.
  */
-export const crashOnSlowDisk = relative((random, space) => {
-  const { t, nodes } = space;
-  let at = 0;
-  return Array.from({ length: nodes.length === 1 ? 3 : 1 }).flatMap((): Slot[] => {
-    const target = stableTarget(random, space);
-    const fsyncMs = logUniform(random, 40, t / 2);
-    const crashMs = logUniform(random, fsyncMs / 2, 3 * fsyncMs);
-    const downMs = logUniform(random, 10, t / 2);
-    const slots = [
-      { at, for: crashMs + downMs, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target },
-      { at: at + crashMs, for: downMs, fault: pick(random, [crash, powerLoss])(random), target },
-    ];
-    at = endOf(slots) + between(random, 2 * t, 3 * t);
-    return slots;
-  });
+export const crashOnSlowDisk = relative((random, { t, nodes }) => {
+  // Not `leader`: the crash would wait for the status of a node that is blocked on its disk.
+  const target = pick(random, [pick(random, nodes), 'all', 'all']);
+  const at = between(random, t / 4, t);
+  const fsyncMs = random.below(4) > 0 ? 2 * at : logUniform(random, at / 4, at);
+  const downMs = logUniform(random, 10, t / 2);
+  return [
+    { at: 0, for: at + 1, fault: { kind: 'disk', mode: 'slow', fsyncMs }, target },
+    {
+      at,
+      for: downMs,
+      fault: pick(random, [crash(random), { kind: 'power-loss', unsynced: 'lost' }]),
+      target,
+    },
+    ...withoutClients(random, { at, target }, t),
+  ];
 });
 
 /** Each restart waits for the previous one, however long a node needs to start. Whichever node leads afterwards has caught up itself. */
@@ -229,7 +229,7 @@ export const fullRestarts = relative((random, { t }) => {
 });
 
 /** The time that a membership change is given before the next fault. */
-export const joinMs = 6000;
+const joinMs = 6000;
 
 /** The new configuration must survive snapshots and a restart. */
 export const reconfigureAndRestart = relative((random, { t, nodes }) => {

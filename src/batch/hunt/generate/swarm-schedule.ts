@@ -9,7 +9,6 @@ import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { compose, inTimeOrder, place } from './compose.ts';
 import type { Focus } from './focus.ts';
 import { reactionAt } from './layouts.ts';
-import { joinMs } from './recovery-sequences.ts';
 import { between, endOf, type Slot } from './sequence.ts';
 import { familyOf, fits, type SequenceName } from './sequences.ts';
 import { allows, type FaultSpace } from './space.ts';
@@ -80,25 +79,6 @@ function concatenate(
 const isDiskError = ({ fault }: ScheduleEntry): boolean =>
   fault.kind === 'disk' && fault['mode'] !== 'slow';
 
-/** A joining node may get the old members from an isolated one. */
-const withoutIsolation = (entry: ScheduleEntry): ScheduleEntry =>
-  entry.fault['cutOff'] === true && entry.fault['change'] !== 'remove'
-    ? { ...entry, fault: { ...entry.fault, cutOff: false } }
-    : entry;
-
-/** In time order, without the faults that could overlap a membership change: a joining node may exit if it cannot reach its peers. */
-function withQuietJoins(entries: readonly ScheduleEntry[]): ScheduleEntry[] {
-  const isChange = ({ fault }: ScheduleEntry): boolean => fault.kind === 'membership';
-  const changes = entries.filter((entry) => isChange(entry) && entry.on === undefined);
-  const disturbs = ({ at, on, for: ms }: ScheduleEntry): boolean =>
-    changes.some((change) => at < change.at + joinMs && (on !== undefined || at + ms > change.at));
-  return inTimeOrder(
-    entries
-      .filter((one) => (isChange(one) ? changes.includes(one) : !disturbs(one)))
-      .map(withoutIsolation),
-  );
-}
-
 /** A quarter of the tests leave the disks alone, and so run without the slower fault-injecting file system. */
 function withOrWithoutDisks(random: Random, space: FaultSpace, { disks }: Focus): FaultSpace {
   const others = space.faults.filter(({ group }) => group !== 'disks');
@@ -127,8 +107,8 @@ export function consecutive(
   const entries = compose(slots, space, { endMs: hasErrors ? lastMs : endMs }).filter(
     (entry) => !isDiskError(entry),
   );
-  if (!hasErrors) return withQuietJoins(entries);
+  if (!hasErrors) return inTimeOrder(entries);
   const anchor = { at: lastMs + 2 * space.t, target: focus.disks === 'errors' ? 'leader' : 'one' };
   const errors = place('disk-errors', random, space, { fromMs: anchor.at, untilMs, endMs }, anchor);
-  return withQuietJoins([...entries, ...compose(errors, space, { endMs })]);
+  return inTimeOrder([...entries, ...compose(errors, space, { endMs })]);
 }

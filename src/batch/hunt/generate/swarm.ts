@@ -98,7 +98,12 @@ function withKeyLifetime(
   { hasShortKeys, workload }: Focus,
   { nodes, rate = realClosedLoopRate }: { readonly nodes: number; readonly rate?: number },
 ) {
-  if (!hasShortKeys && random.below(2) === 0) return options;
+  const shortest = Math.ceil((nodes * rate) / finalReadsPerSecond);
+  if (!hasShortKeys && random.below(2) === 0) {
+    return Number(options['operationsPerKey']) < shortest
+      ? { ...options, operationsPerKey: shortest }
+      : options;
+  }
   const lifetime = between(random, 3, 10);
   if ('writesPerKey' in options) return { ...options, writesPerKey: lifetime };
   if (!('operationsPerKey' in options)) return options;
@@ -106,7 +111,7 @@ function withKeyLifetime(
   const readShare = workload === 'default' ? 0.2 : 0.5;
   return {
     ...options,
-    operationsPerKey: Math.max(lifetime, Math.ceil((nodes * rate) / finalReadsPerSecond)),
+    operationsPerKey: Math.max(lifetime, shortest),
     ...(Number(options['readShare']) > readShare && { readShare }),
   };
 }
@@ -159,7 +164,7 @@ export function generateAdapterTest(
   const world = simulation ? 'sim' : 'real';
   const kinds = subject.nemesis ?? toleratedKinds(subject, world);
   const sizes = clusterSizes(subject, space);
-  const focus = focusOf(seed, kinds, Math.max(...sizes), simulation !== undefined);
+  const focus = focusOf(seed, kinds, sizes, simulation !== undefined);
   const nodes = fittingNodes(subject, generateNodes(sizes, focus, random('nodes')));
   const workload = drawWorkload(subject, random('workload'), focus.workload);
   const load = simulation
