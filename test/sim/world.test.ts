@@ -5,6 +5,7 @@ import { Unavailable } from '#nemesis/world/world';
 import type { SimCluster, SimEvent, Traced } from '#src/builtin/sim/index';
 import { type Simulated, type SimulateOptions, simulate } from '#src/run/execute/simulate';
 import { buildSpec } from '#src/run/spec/build-spec';
+import { faultSurface } from '#src/sim/world';
 
 type Act = (cluster: SimCluster) => Promise<unknown>;
 
@@ -58,6 +59,19 @@ const followerOf = async (cluster: SimCluster): Promise<string> => {
 };
 
 describe('sim: processes', () => {
+  it('fails a pause whose node exits from a disk error while it starts', async () => {
+    const node = {
+      isDown: false,
+      pause() {},
+      async start() {
+        this.end = { cause: 'injected' };
+        throw new Error('n1 exited at its start');
+      },
+    };
+    const { processes } = faultSurface({ nodeOf: () => node });
+    await assert.rejects(processes.pause('owner', 'n1'), /exited at its start/);
+  });
+
   it('a kill keeps unsynced writes, and a power loss drops them', async () => {
     const records: Record<string, number> = {};
     for (const unsynced of ['kept', 'lost'] as const) {

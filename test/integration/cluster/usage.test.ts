@@ -12,7 +12,7 @@ import { thisMachine } from '#src/cluster/machine';
 import { NodeProcess } from '#src/cluster/node-process';
 import { harnessUsage } from '#src/cluster/usage/harness';
 import { buildSpec, loadSystemFile, runTest } from '#src/index';
-import { evidenceOf, readRecorded } from '#src/run/folder/recorded';
+import { readRecorded } from '#src/run/folder/recorded';
 import { skip } from '#test/support/skip';
 
 const assertNear = (actual, expected) =>
@@ -104,6 +104,18 @@ describe('resource usage', function () {
     );
   });
 
+  /** A figure per operation is imprecise if a busy machine completes only a few. */
+  async function withEnoughWrites(request) {
+    const { folder, results } = await runTest(buildSpec(request, 1), {
+      store,
+      toxiproxy: 'embedded',
+    });
+    const { history } = await readRecorded(folder);
+    const writes = [...history].filter(({ f, type }) => f === 'write' && type === 'ok');
+    if (writes.length >= 150 || request.time > 20) return results;
+    return withEnoughWrites({ ...request, time: 3 * request.time });
+  }
+
   for (const [name, request] of Object.entries({
     'behind proxies': { bypassProxies: false },
     'without proxies': {},
@@ -115,26 +127,18 @@ describe('resource usage', function () {
       const system = await loadSystemFile(join(import.meta.dirname, 'costly-store.mjs'));
       const load = { closedLoop: true, clients: 1, time: 3, opTimeoutMs: 10_000 };
       const workloadOptions = { readShare: 0, cas: false, dedicatedReaders: false };
-      const spec = buildSpec({ system, nodes: 2, workloadOptions, ...load, ...request }, 1);
-      const { folder, results } = await runTest(spec, { store, toxiproxy: 'embedded' });
-      const { valid, resources, harness } = results;
-      assert.notEqual(valid, false);
-      // Totals, because a figure per operation is imprecise if a busy machine completes only a few.
-      const recorded = await readRecorded(folder);
-      const { timeNs, nodes, unattributedBytes = 0 } = (await evidenceOf(recorded)).usage.at(-1);
-      const records = [...recorded.history].filter(({ f }) => f === 'write');
-      const least = records.filter(({ type, time }) => type === 'ok' && time < timeNs).length - 2;
-      // The start and the liveness check write a few times outside the history.
-      const most = records.length / 2 + 10;
-      const peerBytes = nodes.n1.peerBytes + (request.systemOptions ? unattributedBytes : 0);
-      for (const writes of [peerBytes / 10_000, nodes.n1.diskBytes / (256 * 1024)]) {
-        assert.ok(
-          writes > 0.9 * least && writes < 1.1 * most,
-          `the bytes of ${writes} writes, not of ${least} to ${most}`,
-        );
-      }
-      assert.notEqual(resources.total.peerBytesPerOp, null);
-      assert.equal(resources.busiest.peerBytesPerOp === null, 'systemOptions' in request);
+      const { valid, resources, harness } = await withEnoughWrites({
+        system,
+        nodes: 2,
+        workloadOptions,
+        ...load,
+        ...request,
+      });
+      assert.equal(valid, true);
+      assertNear(resources.total.peerBytesPerOp, 10_000);
+      assertNear(resources.nodes.n1.diskBytesPerOp, 256 * 1024);
+      if (request.systemOptions) assert.equal(resources.busiest.peerBytesPerOp, null);
+      else assertNear(resources.nodes.n1.peerBytesPerOp, 10_000);
       assert.equal(harness.bypassedProxies, request.bypassProxies !== false);
       assert.ok(harness.cpuSeconds > 0);
       if (!harness.bypassedProxies) assert.ok(harness.proxyUtilization > 0);

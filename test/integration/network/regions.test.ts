@@ -37,7 +37,7 @@ describe('regions on real processes', function () {
         1,
       );
       const { folder, results } = await runTest(spec, { store: store.path });
-      assert.notEqual(results.valid, false);
+      assert.equal(results.valid, true, results.reasons.join('; '));
       const recorded = await readRecorded(folder);
       const { leaderships } = await evidenceOf(recorded);
       const writes = [...attemptsIn(recorded.history, spec)].filter(
