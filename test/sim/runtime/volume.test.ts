@@ -41,6 +41,17 @@ function disk(key = 1, profile = 'ext4') {
 }
 
 describe('a simulated disk', () => {
+  it('names an open file by its new path after its directory is renamed', () => {
+    const { volume, write, rename } = disk();
+    volume.bind('mkdir', ['/simulated/data/wal.tmp', new Directory()]);
+    write('wal.tmp/log', 'a');
+    rename('wal.tmp', 'wal');
+    const calls = [];
+    volume.onCall = (...call) => void calls.push(call);
+    write('wal/log', 'b');
+    assert.deepEqual(calls, [['write', 'wal/log']]);
+  });
+
   it('keeps unsynced writes after a kill, but not after a power loss', () => {
     const { volume, write, sync, files } = disk();
     write('log', 'synced');

@@ -125,7 +125,7 @@ export class Volume implements ProcessDisk {
     for (const { path, parent, name, inode } of entries) {
       parent.set(name, inode);
       if (inode === undefined) this.onRemove?.(this.#relative(path));
-      else this.opened(path, inode);
+      else this.#setPaths(path, inode);
     }
   }
 
@@ -238,6 +238,14 @@ export class Volume implements ProcessDisk {
     return `${path}/`.startsWith(this.#dataPath)
       ? path.slice(this.#dataPath.length) || dataName
       : path;
+  }
+
+  /** Open files move with their directory. */
+  #setPaths(path: string, inode: Inode): void {
+    this.opened(path, inode);
+    if (!(inode instanceof Directory)) return;
+    for (const name of inode.names(false))
+      this.#setPaths(`${path}/${name}`, inode.get(name) as Inode);
   }
 
   #nameOf(inode: Inode): string {
