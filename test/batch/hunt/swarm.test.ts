@@ -205,6 +205,19 @@ describe('swarm tests', () => {
       for (let from = 0; from < 27; from += 1) assert.ok(all.slice(from, from + 10).some(fits));
     });
 
+    it('test maintenance and the durability of a single node within any eight simulated seeds', () => {
+      const all = Array.from({ length: 44 }, (_, seed) =>
+        programStrategy.generate({ system: 'etcd' }, seed),
+      );
+      for (let from = 0; from + 8 <= all.length; from += 1) {
+        const firsts = all
+          .slice(from, from + 8)
+          .map(({ nodes, schedule }) => `${schedule[0]?.sequence} ${nodes}`);
+        for (const wanted of ['crash-on-slow-disk 1', 'crash-in-maintenance 3'])
+          assert.ok(firsts.includes(wanted), `${wanted} from seed ${from}`);
+      }
+    });
+
     it('retire keys only as early as the final reads can afford', () => {
       for (const { nodes, rate, closedLoop, workloadOptions } of specs) {
         const keysPerSecond =

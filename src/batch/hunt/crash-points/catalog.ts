@@ -77,10 +77,12 @@ function postponement({ name, on: { before } }: CrashPoint, kind: string): numbe
 /** An earlier crash has too few writes to lose. */
 const minOperations = 12;
 
-/** What a test costs until a few seconds after the point. */
+/** What a test costs until a few seconds after the point. Smaller clusters count as three nodes, or no point would be tried with replicas. */
 function costAlong({ spec, ms }: Route): number {
   const isEarly = (spec.rate * ms) / 1000 < minOperations;
-  return costOf({ ...spec, time: ms / 1000 + 3 }) * (isEarly ? 10 : 1);
+  return (
+    costOf({ ...spec, nodes: Math.max(3, spec.nodes), time: ms / 1000 + 3 }) * (isEarly ? 10 : 1)
+  );
 }
 
 export const cheapest = (routes: readonly Route[]): Route =>

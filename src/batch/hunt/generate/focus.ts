@@ -141,6 +141,14 @@ const simulatedFoci: Readonly<Record<string, Focus>> = {
   anythingSmall: { size: 'replicated' },
 };
 
+/** A single node costs a fraction of a cluster. And a small test runs only one of the maintenance operations, which other foci seldom have. */
+function withExtraTurns(fitting: readonly Focus[], sizes: readonly number[]): readonly Focus[] {
+  const extra = fitting.filter(
+    (one) => one === foci['maintenance'] || (one === foci['durability'] && sizes.includes(1)),
+  );
+  return fitting.flatMap((focus, i) => (i % 5 === 4 ? [focus, ...extra] : [focus]));
+}
+
 export function focusOf(
   seed: number,
   kinds: readonly string[],
@@ -152,9 +160,6 @@ export function focusOf(
       needs.every((anyOf) => anyOf.some((kind) => kinds.includes(kind))) &&
       (!needsReplicas || Math.max(...sizes) > 2),
   );
-  // A simulated single node costs a fraction of a cluster, so it gets more turns for the same CPU time.
-  const cheap =
-    isSimulated && sizes.includes(1) ? fitting.filter((one) => one === foci['durability']) : [];
-  const turns = fitting.flatMap((focus, i) => (i % 5 === 4 ? [focus, ...cheap] : [focus]));
+  const turns = isSimulated ? withExtraTurns(fitting, sizes) : fitting;
   return turns[seed % turns.length] ?? {};
 }
