@@ -53,7 +53,7 @@ export const boundsMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'BD04',
-    title: 'requests that were forwarded to a former leader are remembered',
+    title: 'requests forwarded to a former leader are never released',
     algorithm: 'both',
     breaks: ['state-is-bounded'],
     edits: [
@@ -78,7 +78,7 @@ export const boundsMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'BD05',
-    title: 'the target of a transfer is never told to take over',
+    title: 'the target of a leadership transfer is never sent TimeoutNow',
     algorithm: 'raft',
     breaks: ['transfer-completes'],
     edits: [
@@ -93,7 +93,7 @@ export const boundsMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'BD06',
-    title: 'a new member must be ahead of its target to have caught up',
+    title: 'a new member counts as caught up only beyond its target index',
     algorithm: 'raft',
     breaks: ['membership-change-completes'],
     edits: [
@@ -155,7 +155,7 @@ export const boundsMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'BD10',
-    title: 'a leader keeps an old snapshot for a silent disk',
+    title: 'a leader keeps an old snapshot for an unresponsive disk',
     class: 'P',
     algorithm: 'disk-paxos',
     breaks: ['old-data-is-released'],

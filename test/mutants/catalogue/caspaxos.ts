@@ -11,7 +11,7 @@ const replica = 'src/builtin/consensus/caspaxos/replica.ts';
 export const casPaxosMutants: readonly Mutant[] = [
   {
     id: 'K01',
-    title: 'changes the state of the first promise, not of the highest ballot',
+    title: 'applies the change to the state in the first promise, not that of the highest ballot',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I25', 'I40'],
@@ -29,7 +29,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K02',
-    title: 'answers a read from promises that differ',
+    title: 'serves a read from promises that disagree, skipping the accept phase',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I17'],
@@ -43,7 +43,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K03',
-    title: 'forgets its promises when it recovers',
+    title: 'does not restore promises on recovery',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I26', 'I40'],
@@ -62,7 +62,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K04',
-    title: 'tells a promise before it is on disk',
+    title: 'sends a promise before it is durable',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I26'],
@@ -81,7 +81,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K05',
-    title: 'tells an acceptance before it is on disk',
+    title: 'acknowledges an accept before it is durable',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I40'],
@@ -100,7 +100,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K06',
-    title: 'proposes in a ballot before its own promise of it is on disk',
+    title: 'proposes in a ballot before its own promise is durable',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I27'],
@@ -119,7 +119,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K07',
-    title: 'takes a half of an even cluster for a majority',
+    title: 'treats half of an even-sized cluster as a majority',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I23'],
@@ -138,7 +138,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K08',
-    title: 'makes a change again that it finds made',
+    title: 'reapplies a duplicate change',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['linearizable'],
@@ -156,7 +156,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K10',
-    title: 'makes a change again whose answer it has forgotten',
+    title: 'reapplies a change whose cached result was evicted',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['linearizable'],
@@ -189,7 +189,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K12',
-    title: 'answers its client after the first acceptance',
+    title: 'responds to the client after the first acceptance',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I23', 'linearizable'],
@@ -201,7 +201,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K13',
-    title: 'counts its own acceptance before that is on disk',
+    title: 'counts its own acceptance before it is durable',
     class: 'W',
     algorithm: 'caspaxos',
     breaks: ['I40'],
@@ -220,7 +220,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K14',
-    title: 'uses the ballot promised with its last change although it has promised another',
+    title: 'uses its piggybacked ballot after promising a higher one',
     class: 'W',
     algorithm: 'caspaxos',
     breaks: ['crash'],
@@ -238,7 +238,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K15',
-    title: 'forgets its clients when it is overtaken',
+    title: 'drops pending requests when preempted',
     class: 'L',
     algorithm: 'caspaxos',
     breaks: ['requests-are-answered'],
@@ -256,7 +256,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K16',
-    title: 'asks each acceptor only once',
+    title: 'never retransmits to acceptors',
     class: 'L',
     algorithm: 'caspaxos',
     breaks: ['healed-cluster-serves'],
@@ -275,7 +275,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K17',
-    title: 'tries again at once when it is overtaken',
+    title: 'retries without backoff when preempted',
     class: 'P',
     algorithm: 'caspaxos',
     breaks: ['healed-cluster-serves'],
@@ -293,7 +293,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K18',
-    title: 'a new log leaves out promises above the last acceptance',
+    title: 'compaction drops a promise above the last accepted ballot',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I26'],
@@ -312,7 +312,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K19',
-    title: 'a new log leaves out how many sessions there were',
+    title: 'compaction drops the session counter',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['linearizable'],
@@ -332,7 +332,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K20',
-    title: 'answers reads from the newest state that it knows',
+    title: 'serves reads from its local state',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['linearizable'],
@@ -351,7 +351,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K21',
-    title: 'promises without telling what it accepted',
+    title: 'a promise omits the accepted value',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I25', 'I40'],
@@ -369,7 +369,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K22',
-    title: 'takes the highest version for the newest state',
+    title: 'selects the state by highest version, not by highest ballot',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['I25'],
@@ -387,7 +387,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K23',
-    title: 'refuses a change asked again whose answer was forgotten',
+    title: 'reports a definite failure for a retried change whose cached result was evicted',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['counter-bounds', 'linearizable'],
@@ -405,7 +405,7 @@ export const casPaxosMutants: readonly Mutant[] = [
   },
   {
     id: 'K24',
-    title: 'answers reads that came after it had asked for promises',
+    title: 'serves reads that arrived after the prepare was sent',
     class: 'B',
     algorithm: 'caspaxos',
     breaks: ['linearizable'],

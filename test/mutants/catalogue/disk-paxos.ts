@@ -22,7 +22,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G01',
-    title: 'reads a disk for phase 1 before its ballot is on it',
+    title: 'reads a disk in phase 1 before writing its ballot to it',
     class: 'B',
     breaks: ['I44'],
     edits: [
@@ -39,7 +39,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G02',
-    title: 'a disk says that blocks are written before they are durable',
+    title: 'a disk acknowledges blocks before they are durable',
     class: 'B',
     breaks: ['I9', 'I44'],
     edits: [
@@ -60,7 +60,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G03',
-    title: 'does not look for its own ballots after a restart',
+    title: 'does not recover its own ballot from the disks after a restart',
     class: 'B',
     breaks: ['I43', 'I1'],
     edits: [
@@ -77,7 +77,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G04',
-    title: 'a disk lets an old write replace a newer one',
+    title: 'a disk lets a stale write overwrite a newer one',
     class: 'B',
     breaks: ['I43'],
     edits: [
@@ -99,7 +99,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G05',
-    title: 'counts blocks, not disks',
+    title: 'counts blocks instead of disks towards a majority',
     class: 'B',
     breaks: ['I23', 'I44'],
     edits: [
@@ -117,7 +117,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G06',
-    title: 'takes the first command that it reads for a slot',
+    title: 'adopts the first command read for a slot, not that of the highest ballot',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -134,7 +134,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G07',
-    title: 'a leader does not look at ballots when it reads a disk',
+    title: 'a leader ignores the ballots that it reads from a disk',
     class: 'B',
     breaks: ['I44', 'I25'],
     edits: [
@@ -151,7 +151,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G08',
-    title: 'counts a disk when its blocks are written, without reading it',
+    title: 'counts a disk in phase 2 after the write, without reading it',
     class: 'B',
     breaks: ['I44'],
     edits: [
@@ -168,7 +168,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G09',
-    title: 'decides with one disk too few',
+    title: 'commits a command that is on a single disk',
     class: 'B',
     breaks: ['I44', 'I23'],
     edits: [
@@ -185,7 +185,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G10',
-    title: 'ends phase 1 with one disk too few',
+    title: 'completes phase 1 one disk short of a majority',
     class: 'B',
     breaks: ['I23', 'I44'],
     edits: [
@@ -202,7 +202,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G11',
-    title: 'takes over only what is known to be chosen',
+    title: 'adopts only commands that are known to be chosen',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -218,7 +218,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G12',
-    title: 'tells that everything is chosen that it has proposed',
+    title: 'announces every proposed command as chosen',
     class: 'B',
     breaks: ['I24', 'I5'],
     edits: [
@@ -234,7 +234,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G13',
-    title: 'begins the next ballot, whose ever it is',
+    title: 'starts the next ballot number, even if another processor owns it',
     class: 'B',
     breaks: ['I27', 'I1'],
     edits: [
@@ -250,7 +250,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G14',
-    title: 'answers reads without looking at the disks',
+    title: 'serves reads without confirming its leadership on the disks',
     class: 'B',
     breaks: ['I17'],
     edits: [
@@ -266,7 +266,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G15',
-    title: 'confirms a read by disks that were read before it',
+    title: 'confirms a client read with disk reads that preceded it',
     class: 'B',
     breaks: ['I17'],
     edits: [
@@ -282,7 +282,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G16',
-    title: 'a compacted disk lacks its newest blocks',
+    title: 'compaction drops the newest blocks of a disk',
     class: 'B',
     breaks: ['I24', 'crash'],
     edits: [
@@ -299,7 +299,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G17',
-    title: 'asks each disk once',
+    title: 'never retransmits a disk request',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -315,7 +315,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G18',
-    title: 'a leader shows no sign of life',
+    title: 'a leader writes no heartbeats',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -331,7 +331,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G19',
-    title: 'answers to an earlier life count',
+    title: 'accepts disk responses addressed to an earlier incarnation',
     class: 'W',
     breaks: ['I44', 'I24'],
     edits: [
@@ -349,7 +349,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G20',
-    title: 'learns commands from disks that were read before they were known to be chosen',
+    title: 'learns commands from disk reads made before the slots were known to be chosen',
     class: 'B',
     breaks: ['I24', 'I5'],
     edits: [
@@ -371,7 +371,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G21',
-    title: 'writes a batch without the blocks that a lost one had',
+    title: 'treats the whole log as written when a disk acknowledges one batch',
     class: 'B',
     breaks: ['I44', 'I24'],
     edits: [
@@ -387,7 +387,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G22',
-    title: 'takes the lead without having read a majority of the disks',
+    title: 'starts a ballot without having read a majority of the disks',
     class: 'P',
     breaks: ['progress'],
     edits: [
@@ -403,7 +403,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G23',
-    title: 'takes slots for empty that a snapshot on the disk stands for',
+    title: "treats slots covered by a disk's snapshot as empty",
     class: 'B',
     breaks: ['I25', 'I24', 'crash'],
     edits: [
@@ -419,7 +419,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'G24',
-    title: 'a disk drops one block more than its snapshot stands for',
+    title: 'a disk discards one block beyond its snapshot',
     class: 'B',
     breaks: ['I25', 'I24', 'crash'],
     edits: [

@@ -14,7 +14,7 @@ const durableFile = 'src/builtin/node/durable-file.ts';
 export const diskMutants: readonly Mutant[] = [
   {
     id: 'D01',
-    title: 'does not check the checksums of records',
+    title: 'does not verify record checksums',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I6'],
@@ -33,7 +33,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D03',
-    title: 'takes damage in the middle of the log for a torn end',
+    title: 'treats corruption in the middle of the log as a torn tail',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -52,7 +52,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D05',
-    title: 'renames the log into its place and does not sync the directory',
+    title: 'renames the log into place without syncing the directory',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -89,7 +89,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'R27',
-    title: 'takes a failed sync for a successful one',
+    title: 'treats a failed fsync as successful',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -109,7 +109,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D07',
-    title: 'releases promises one write too early',
+    title: 'sends acknowledgements one write too early',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -129,7 +129,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D08',
-    title: 'releases everything that waits at the first completed write',
+    title: 'releases all held messages when the first write completes',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -148,7 +148,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D11',
-    title: 'what a restart reads from the page cache is not synced',
+    title: 'recovery does not sync the log that it reads from the page cache',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -172,7 +172,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D12',
-    title: 'a new file gets its name before its bytes are on disk',
+    title: 'renames a new file before syncing its contents',
     class: 'B',
     algorithm: 'both',
     breaks: ['a node starts again'],
@@ -190,7 +190,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D13',
-    title: 'a compacted log gets its name before its bytes are on disk',
+    title: 'renames a compacted log before syncing its contents',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -214,7 +214,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D14',
-    title: 'goes on in a compacted log whose name is not durable',
+    title: 'appends to a compacted log before its rename is durable',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -227,7 +227,7 @@ export const diskMutants: readonly Mutant[] = [
   },
   {
     id: 'D15',
-    title: 'a compacted log lacks what was appended while it was written',
+    title: 'compaction drops records that are appended concurrently',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],

@@ -15,7 +15,7 @@ export const followerReadMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'FR01',
-    title: 'a follower answers a read without having applied the log as far as its leader said',
+    title: 'a follower serves a read before applying up to the read index',
     class: 'B',
     breaks: ['I17', 'linearizable'],
     edits: [
@@ -32,7 +32,7 @@ export const followerReadMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'FR02',
-    title: 'a read joins a question for an index that is under way',
+    title: 'a read joins a read-index request that is already in flight',
     class: 'B',
     breaks: ['I17', 'linearizable'],
     edits: [
@@ -49,7 +49,7 @@ export const followerReadMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'FR03',
-    title: 'whoever is asked for an index gives its own, without asking whether it still leads',
+    title: 'returns its applied index as the read index without confirming its leadership',
     class: 'B',
     breaks: ['I17', 'linearizable'],
     edits: [
@@ -67,7 +67,7 @@ export const followerReadMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'FR04',
-    title: 'a question for an index has no time limit',
+    title: 'a read-index request has no timeout',
     class: 'L',
     breaks: ['requests-are-answered'],
     edits: [

@@ -11,7 +11,7 @@ const objects = 'packages/core/kv/objects.ts';
 export const machineMutants: readonly Mutant[] = [
   {
     id: 'C23',
-    title: 'a transaction whose condition fails keeps what it did before',
+    title: 'a transaction whose precondition fails is not rolled back',
     class: 'B',
     algorithm: 'both',
     breaks: ['bank'],
@@ -30,7 +30,7 @@ export const machineMutants: readonly Mutant[] = [
   },
   {
     id: 'C24',
-    title: 'a lock is given back with any token',
+    title: 'any fencing token releases a lock',
     class: 'B',
     algorithm: 'both',
     breaks: ['lock'],
@@ -48,7 +48,7 @@ export const machineMutants: readonly Mutant[] = [
   },
   {
     id: 'C25',
-    title: 'what is falsy reads as missing',
+    title: 'treats falsy values as missing',
     class: 'B',
     algorithm: 'both',
     breaks: ['refusals'],
@@ -66,7 +66,7 @@ export const machineMutants: readonly Mutant[] = [
   },
   {
     id: 'C26',
-    title: 'a lock that was given back stays held',
+    title: 'a released lock stays held',
     class: 'B',
     algorithm: 'both',
     breaks: ['refusals'],
@@ -84,7 +84,7 @@ export const machineMutants: readonly Mutant[] = [
   },
   {
     id: 'C27',
-    title: 'a compare-and-set takes two structures for different ones',
+    title: 'compare-and-set compares structured values by identity',
     class: 'B',
     algorithm: 'both',
     breaks: ['store'],
@@ -102,7 +102,7 @@ export const machineMutants: readonly Mutant[] = [
   },
   {
     id: 'C28',
-    title: 'add tells in a transaction what was there before',
+    title: 'add returns the previous value within a transaction',
     class: 'B',
     algorithm: 'both',
     breaks: ['store'],

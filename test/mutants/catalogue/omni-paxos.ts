@@ -26,7 +26,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O01',
-    title: 'begins a ballot with its own log, whatever the promises tell',
+    title: 'a new leader keeps its own log and ignores those in the promises',
     class: 'B',
     breaks: ['I25', 'I4'],
     edits: [
@@ -42,7 +42,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O02',
-    title: 'takes the longest log, not the one of the highest ballot',
+    title: 'adopts the longest log, not that of the highest ballot',
     class: 'B',
     breaks: ['I25', 'I4'],
     edits: [
@@ -58,8 +58,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O03',
-    title:
-      'remembers after a restart only the ballot in which it accepted, not the one that it promised',
+    title: 'recovery resets the promised ballot to the accepted ballot',
     class: 'B',
     breaks: ['I9', 'I26'],
     edits: [
@@ -76,7 +75,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O04',
-    title: 'sends a promise before it is on disk',
+    title: 'sends a promise before it is durable',
     class: 'W',
     breaks: ['I9'],
     edits: [
@@ -92,7 +91,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O05',
-    title: 'acknowledges entries before they are on disk',
+    title: 'acknowledges entries before they are durable',
     class: 'B',
     breaks: ['I9', 'I10'],
     edits: [
@@ -108,7 +107,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O06',
-    title: "sends a follower only what follows the end of the follower's own log",
+    title: 'synchronises a follower from the end of its log, not from its decided index',
     class: 'B',
     breaks: ['I3', 'I5', 'I42'],
     edits: [
@@ -124,7 +123,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O07',
-    title: 'follows a leader that says itself that it hears no majority',
+    title: 'follows a leader that reports that it is not quorum-connected',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -141,7 +140,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O08',
-    title: 'wants to lead without hearing a majority',
+    title: 'campaigns without being quorum-connected',
     class: 'W',
     breaks: ['I41'],
     edits: [
@@ -179,7 +178,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O10',
-    title: 'counts its own log as accepted before the ballot of it is on disk',
+    title: 'counts its own log as accepted before the accepted ballot is durable',
     class: 'W',
     breaks: ['I10'],
     edits: [
@@ -195,7 +194,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O11',
-    title: 'decides what one node too few has accepted',
+    title: 'decides entries one acceptance short of a quorum',
     class: 'B',
     breaks: ['I10', 'I19'],
     edits: [
@@ -211,7 +210,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O12',
-    title: 'leads with one promise too few',
+    title: 'completes the prepare phase one promise short of a quorum',
     class: 'B',
     breaks: ['I23', 'I19'],
     edits: [
@@ -227,7 +226,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O13',
-    title: 'answers reads without asking whether it still leads',
+    title: 'serves reads without confirming its leadership',
     class: 'B',
     breaks: ['I17'],
     edits: [
@@ -243,7 +242,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O14',
-    title: 'confirms a read by a round that began before it',
+    title: 'confirms a read with a heartbeat round that started before it',
     class: 'B',
     breaks: ['I17'],
     edits: [
@@ -259,7 +258,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O15',
-    title: 'takes all that it holds for decided',
+    title: 'treats its whole log as decided',
     class: 'B',
     breaks: ['I10', 'I5'],
     edits: [
@@ -275,7 +274,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O16',
-    title: 'two nodes share their ballots',
+    title: 'two nodes share ballot numbers',
     class: 'B',
     breaks: ['I1'],
     edits: [
@@ -292,7 +291,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O17',
-    title: 'forgets at a restart in which ballot its log was accepted',
+    title: 'does not restore the accepted ballot on recovery',
     class: 'B',
     breaks: ['I25', 'I4'],
     edits: [
@@ -309,7 +308,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O18',
-    title: 'a compacted log lacks what follows the snapshot',
+    title: 'compaction drops the entries after the snapshot',
     class: 'B',
     breaks: ['I9'],
     edits: [
@@ -326,7 +325,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O19',
-    title: "takes a part of the leader's log for all of it",
+    title: 'log synchronisation sends only the first entry of the suffix',
     class: 'B',
     breaks: ['I42', 'I25'],
     edits: [
@@ -342,7 +341,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O20',
-    title: 'decided entries that it learns make its log one of the new ballot',
+    title: 'catching up on decided entries advances the accepted ballot',
     class: 'W',
     breaks: ['I4', 'I42'],
     edits: [
@@ -358,7 +357,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O21',
-    title: 'asks for each promise once',
+    title: 'never retransmits a prepare',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -374,7 +373,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O22',
-    title: 'does not notice that the leader is gone',
+    title: 'does not detect leader failure',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -391,7 +390,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O23',
-    title: "sends the leader's log to a follower once",
+    title: 'never retransmits a log synchronisation',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -407,7 +406,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O24',
-    title: 'a snapshot takes the place of a log that agrees with it and goes on',
+    title: 'installing a snapshot discards a matching log that extends beyond it',
     class: 'B',
     breaks: ['I9', 'I4'],
     edits: [
@@ -423,7 +422,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O25',
-    title: 'a leader that gave up takes no requests when it is heard again',
+    title: 'a leader still rejects requests after regaining its quorum',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -439,7 +438,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O26',
-    title: 'goes on appending behind a stop-sign',
+    title: 'appends entries after a stop-sign',
     class: 'B',
     breaks: ['I39'],
     edits: [
@@ -455,7 +454,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O27',
-    title: 'the next members vote in ballots that the old ones may use too',
+    title: 'the next configuration shares ballots with the previous one',
     class: 'B',
     breaks: ['I1', 'I26', 'I39'],
     edits: [
@@ -471,7 +470,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O28',
-    title: 'forgets after a restart who the members are',
+    title: 'does not restore the configuration on recovery',
     class: 'B',
     breaks: ['I23', 'I19'],
     edits: [
@@ -487,7 +486,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O29',
-    title: 'a snapshot does not tell who the members are',
+    title: 'a snapshot omits the configuration',
     class: 'B',
     breaks: ['I23', 'progress'],
     edits: [
@@ -503,7 +502,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O30',
-    title: 'whoever leaves does not tell those who take its place',
+    title: 'departing members do not notify the next configuration',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -519,7 +518,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O31',
-    title: 'gathers parts of a snapshot from two nodes at once',
+    title: 'accepts snapshot chunks from two senders at once',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -535,7 +534,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O32',
-    title: 'writes a piece of the log that came early before those that it follows',
+    title: 'log migration writes segments out of order',
     class: 'B',
     breaks: ['I3', 'I5'],
     edits: [
@@ -551,7 +550,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O33',
-    title: 'waits for ever for the piece of the log that a silent node was asked for',
+    title: 'log migration never retries a segment requested from an unresponsive node',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -573,7 +572,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O34',
-    title: 'a node that is to take over uses the ballot of the leader',
+    title: "the target of a leadership transfer reuses the leader's ballot",
     class: 'B',
     breaks: ['I9', 'I1'],
     edits: [
@@ -591,7 +590,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'O35',
-    title: 'goes on taking no commands after a hand-over that failed',
+    title: 'still rejects commands after a failed leadership transfer',
     class: 'L',
     breaks: ['crash', 'progress'],
     edits: [
@@ -608,7 +607,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
   {
     ...members,
     id: 'O36',
-    title: 'follows a leader whose ballot is below the one that decided the end of its log',
+    title: 'follows a leader whose ballot is below that of its last log entry',
     class: 'B',
     breaks: ['I13'],
     edits: [

@@ -35,7 +35,7 @@ const told = "  return { kind: 'p1b', ballot, accepted, gcSlot };";
 export const paxosBallots: readonly Mutant[] = [
   {
     id: 'P01',
-    title: 'leads after the first promise',
+    title: 'completes phase 1 after the first promise',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24'],
@@ -54,7 +54,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P03',
-    title: 'promises without telling what was accepted',
+    title: 'a promise omits the accepted pvalues',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I25', 'I24'],
@@ -72,7 +72,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P04',
-    title: 'takes the command of the lowest ballot over',
+    title: 'adopts the pvalue with the lowest ballot',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I25', 'I24'],
@@ -91,7 +91,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P04f',
-    title: 'takes the command of the first promise over',
+    title: 'adopts the pvalue in the first promise, not that of the highest ballot',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I25', 'I24'],
@@ -110,7 +110,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P06',
-    title: 'accepts in ballots lower than it promised',
+    title: 'accepts proposals below its promised ballot',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I26', 'I24'],
@@ -146,7 +146,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P08',
-    title: 'does not write promises down',
+    title: 'does not persist promises',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I26', 'I9'],
@@ -165,7 +165,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P08a',
-    title: 'promises before the promise is on disk',
+    title: 'sends a promise before it is durable',
     class: 'W',
     algorithm: 'paxos',
     breaks: ['I9', 'I26'],
@@ -184,7 +184,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P10',
-    title: 'a leader may use a ballot again after a restart',
+    title: 'a leader may reuse a ballot after a restart',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I27', 'I9'],
@@ -261,7 +261,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P17',
-    title: 'goes back to a lower ballot when an old one preempts it',
+    title: 'a stale preemption lowers the highest known ballot',
     class: 'W',
     algorithm: 'paxos',
     breaks: ["I8'"],
@@ -284,7 +284,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P19',
-    title: 'a promise does not tell which slots were forgotten',
+    title: 'a promise does not report which slots were garbage-collected',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I24', 'I5'],
@@ -302,7 +302,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P18g',
-    title: 'a promise tells one slot too few',
+    title: 'a promise omits the first slot',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I25', 'I24'],
@@ -320,7 +320,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P20l',
-    title: 'a new leader forgets what it learnt while it asked',
+    title: 'a new leader ignores decisions learnt during phase 1',
     class: 'W',
     algorithm: 'paxos',
     breaks: ['I24', 'I25'],
@@ -338,7 +338,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P26',
-    title: 'phase 1 and phase 2 need not meet',
+    title: 'phase 1 and phase 2 quorums need not intersect',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24'],
@@ -360,7 +360,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P29q',
-    title: 'takes half of an even cluster for a majority',
+    title: 'treats half of an even-sized cluster as a majority',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24', 'I30'],
@@ -417,7 +417,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P35',
-    title: 'a preempted leader comes back at once',
+    title: 'a preempted leader retries without backoff',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['I31'],
@@ -447,7 +447,7 @@ export const paxosBallots: readonly Mutant[] = [
   },
   {
     id: 'P38p',
-    title: 'forgets its promise when it recovers',
+    title: 'does not restore its promise on recovery',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I26', 'I9'],

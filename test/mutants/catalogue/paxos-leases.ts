@@ -16,7 +16,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P60',
-    title: 'a lease runs from when a round is answered',
+    title: 'a lease starts when the heartbeat is acknowledged, not when it is sent',
     class: 'B',
     edits: [
       {
@@ -32,7 +32,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P61',
-    title: 'a lease is as long as the election timeout, however much clocks may differ',
+    title: 'a lease lasts a full election timeout, with no margin for clock drift',
     class: 'B',
     edits: [
       {
@@ -47,7 +47,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P62',
-    title: 'who granted a lease promises others all the same',
+    title: 'an acceptor promises another ballot during a lease that it granted',
     class: 'B',
     edits: [
       {
@@ -62,7 +62,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P63',
-    title: 'a restarted acceptor does not wait out what it may have granted',
+    title: 'a restarted acceptor does not wait for a lease that it may have granted to expire',
     class: 'W',
     edits: [
       {
@@ -77,7 +77,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P64',
-    title: 'who granted a lease follows a leader of a higher ballot all the same',
+    title: 'an acceptor follows a leader with a higher ballot during a lease that it granted',
     class: 'W',
     edits: [
       {
@@ -92,7 +92,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P65',
-    title: 'a lease protects reads after a hand-over was asked for',
+    title: 'serves lease reads after starting a leadership transfer',
     class: 'W',
     breaks: ['I37', 'I17'],
     edits: [
@@ -109,7 +109,7 @@ export const paxosLeases: readonly Mutant[] = [
   {
     ...shared,
     id: 'P66',
-    title: 'a leader reads by its lease before it knows what earlier ballots decided',
+    title: 'serves lease reads before learning the decisions of earlier ballots',
     class: 'B',
     breaks: ['I17'],
     edits: [

@@ -42,7 +42,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P22',
-    title: 'new members govern from the next slot on',
+    title: 'a new configuration takes effect at the next slot, not after the window',
     class: 'B',
     breaks: ['I24', 'I23'],
     edits: [
@@ -58,7 +58,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P22w',
-    title: 'the window is that of the own options, whatever it was at the first start',
+    title: 'a restart takes the window from the local options, not from the first start',
     class: 'B',
     breaks: ['I38', 'I24'],
     edits: [
@@ -75,7 +75,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P44n',
-    title: 'phase 1 asks only those who are to govern last',
+    title: 'phase 1 needs a quorum of the newest configuration only',
     class: 'B',
     breaks: ['I23', 'I24'],
     edits: [
@@ -92,7 +92,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P44o',
-    title: 'a leader needs no promises of new members',
+    title: 'a leader proposes in a new configuration without its promises',
     class: 'B',
     breaks: ['I23', 'I24'],
     edits: [
@@ -109,7 +109,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P44t',
-    title: 'what new members had accepted is not looked at',
+    title: 'ignores the pvalues in promises from a new configuration',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -125,7 +125,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P45',
-    title: 'the newest members decide every slot',
+    title: 'phase 2 uses the newest configuration for every slot',
     class: 'B',
     breaks: ['I23', 'I24'],
     edits: [
@@ -142,7 +142,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P46',
-    title: 'an idle cluster does not reach its new members',
+    title: 'a reconfiguration never takes effect in an idle cluster',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -158,7 +158,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P47',
-    title: 'the operator is told as soon as the change is decided',
+    title: 'acknowledges a reconfiguration as soon as it is decided',
     class: 'B',
     breaks: ['I31', 'I30'],
     edits: [
@@ -174,7 +174,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P47m',
-    title: 'what new members know counts before it is on their disks',
+    title: 'new members report decisions before they are durable',
     class: 'B',
     breaks: ['I31', 'I30'],
     edits: [
@@ -190,7 +190,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P48',
-    title: 'a read asks only those who govern now',
+    title: 'a read needs a quorum of the current configuration only',
     class: 'B',
     breaks: ['I17', 'linearizable'],
     edits: [
@@ -207,7 +207,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P48r',
-    title: 'a read does not ask again when members have changed since',
+    title: 'a read does not repeat its round after a reconfiguration',
     class: 'B',
     breaks: ['I17', 'linearizable'],
     edits: [
@@ -223,7 +223,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P49p',
-    title: 'a snapshot leaves out members that are decided and do not govern yet',
+    title: 'a snapshot omits configurations that are decided but not yet in effect',
     class: 'B',
     breaks: ['I24', 'I23'],
     edits: [
@@ -239,7 +239,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P49a',
-    title: 'a compacted log forgets what was accepted and is not decided',
+    title: 'compaction drops accepted but undecided pvalues',
     class: 'B',
     breaks: ['I9', 'I25', 'I24'],
     edits: [
@@ -255,7 +255,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P49b',
-    title: 'a compacted log forgets the promise',
+    title: 'compaction drops the promised ballot',
     class: 'B',
     breaks: ['I9', 'I26'],
     edits: [
@@ -272,7 +272,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P50',
-    title: 'a node that installs a snapshot keeps the members that it knew',
+    title: 'installing a snapshot keeps the old configuration',
     class: 'B',
     breaks: ['I24', 'I23'],
     edits: [
@@ -288,7 +288,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P51',
-    title: 'a node counts its ballots by its place among the present members',
+    title: 'derives its ballot numbers from its position in the newest configuration',
     class: 'B',
     breaks: ['I1'],
     edits: [
@@ -304,7 +304,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P53o',
-    title: 'old members that missed the change elect a leader among themselves',
+    title: 'old members that missed a reconfiguration elect a leader of their own',
     class: 'L',
     breaks: ['calm-leader-stays'],
     edits: [
@@ -320,7 +320,7 @@ export const paxosMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'P53',
-    title: 'a retired node does not ask before it campaigns',
+    title: 'a removed node campaigns without canvassing',
     class: 'L',
     breaks: ['I31'],
     edits: [

@@ -13,7 +13,7 @@ const recovery = 'src/builtin/consensus/paxos/recovery.ts';
 export const paxosSlots: readonly Mutant[] = [
   {
     id: 'P02',
-    title: 'decides with one acceptor too few',
+    title: 'decides one acceptor short of a quorum',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24'],
@@ -31,7 +31,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P09',
-    title: 'says that it accepted before that is on disk',
+    title: 'sends p2b before the acceptance is durable',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I9', 'I30'],
@@ -51,7 +51,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P09l',
-    title: 'a leader counts its own acceptance before it is on disk',
+    title: 'a leader counts its own acceptance before it is durable',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I9', 'I10', 'I30'],
@@ -96,7 +96,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P15',
-    title: 'a second command takes over the slot of one that is under way',
+    title: 'proposes a second command in a slot that is still in flight',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I27', 'I24'],
@@ -120,7 +120,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P28',
-    title: 'asks one acceptor too few where a read stands',
+    title: 'determines the read index one acceptor short of a quorum',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I17', 'linearizable'],
@@ -139,7 +139,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P28f',
-    title: 'does not fill the slots that a read waits for',
+    title: 'does not fill the slots up to the read index with no-ops',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['I31'],
@@ -153,7 +153,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P31d',
-    title: 'takes what it accepted in any ballot for the decision',
+    title: 'a follower treats a pvalue of any ballot as the decision',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I24', 'I5'],
@@ -171,7 +171,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P31l',
-    title: 'a leader learns slots that it proposed in from others',
+    title: 'a leader learns decisions from other nodes for slots in which it proposed',
     class: 'W',
     algorithm: 'paxos',
     breaks: ['I24', 'I5'],
@@ -189,7 +189,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P33n',
-    title: 'proposes nothing for holes it found',
+    title: 'a new leader does not fill gaps with no-ops',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['I31'],
@@ -207,7 +207,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P37',
-    title: 'never sends proposals again',
+    title: 'never retransmits p2a',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['I31'],
@@ -219,7 +219,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P37s',
-    title: 'never asks for promises again',
+    title: 'never retransmits p1a',
     class: 'P',
     algorithm: 'paxos',
     breaks: ['I31'],
@@ -231,7 +231,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P37g',
-    title: 'followers do not ask for decisions that they missed',
+    title: 'followers do not request missed decisions',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['I31'],
@@ -249,7 +249,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P39r',
-    title: 'recovers its own acceptance instead of the decision that it learnt',
+    title: 'recovery prefers an accepted pvalue to the learnt decision',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I5', 'I24'],
@@ -268,7 +268,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P39p',
-    title: 'does not write down what it learns from others',
+    title: 'does not persist decisions learnt during catch-up',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I5', 'I24'],
@@ -287,7 +287,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P40o',
-    title: 'answers to an older question about reads count for the newer one',
+    title: 'counts responses from an earlier read round',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I17', 'linearizable'],
@@ -305,7 +305,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P40j',
-    title: 'a read joins a round of questions that is already under way',
+    title: 'a read joins a read round that is already in flight',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I17', 'linearizable'],
@@ -325,7 +325,7 @@ export const paxosSlots: readonly Mutant[] = [
   },
   {
     id: 'P41a',
-    title: 'its own acceptances are missing from what a read must wait for',
+    title: 'the read index ignores accepted but undecided slots on all nodes',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I17', 'linearizable'],

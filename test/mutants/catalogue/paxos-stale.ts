@@ -5,7 +5,7 @@ import type { Mutant } from '../mutant.ts';
 export const paxosStale: readonly Mutant[] = [
   {
     id: 'P03o',
-    title: 'its own acceptances are left out of what it adopts',
+    title: 'a new leader omits its own pvalues in phase 1',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I25', 'I24'],
@@ -24,7 +24,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P13o',
-    title: 'acceptances in an older ballot count for the present one',
+    title: 'counts acceptances from an older ballot',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24'],
@@ -43,7 +43,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P13p',
-    title: 'promises for an earlier ballot of its own count for the present one',
+    title: 'counts promises for one of its earlier ballots',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24'],
@@ -62,7 +62,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P40b',
-    title: 'answers to questions of an older ballot of its own count',
+    title: 'counts read responses from one of its earlier ballots',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I17', 'linearizable'],
@@ -81,7 +81,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P09a',
-    title: 'a repeated proposal is acknowledged before the first is on disk',
+    title: 'acknowledges a duplicate p2a before the original is durable',
     class: 'W',
     algorithm: 'paxos',
     breaks: ['I9', 'I30'],
@@ -99,7 +99,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P09s',
-    title: 'the same command in a higher ballot is not accepted anew',
+    title: 'does not re-accept the same command in a higher ballot',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I25'],
@@ -118,7 +118,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P19m',
-    title: 'starts where the slowest of those who promised is',
+    title: 'a new leader starts at the lowest garbage-collection point in its quorum',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I29', 'I24'],
@@ -136,7 +136,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P33c',
-    title: 'counts the slots that it found instead of looking how far they go',
+    title: 'derives the last slot from the number of pvalues, not from the highest one',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I25'],
@@ -154,7 +154,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P31c',
-    title: 'says how many slots are decided, not up to where',
+    title: 'announces the number of decided slots as the decided prefix',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I29', 'I24'],
@@ -173,7 +173,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P38d',
-    title: 'a restarted acceptor has dropped what its learner has forgotten',
+    title: 'recovery garbage-collects pvalues without restoring their decisions',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I9', 'I25'],
@@ -192,7 +192,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P39c',
-    title: 'learns decisions with a gap as if there were none',
+    title: 'catch-up skips no-ops and renumbers the remaining decisions',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I5'],
@@ -221,7 +221,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P40d',
-    title: 'acceptors tell a read what they know to be decided, not what they accepted',
+    title: 'read responses carry the highest decided slot, not the highest accepted one',
     class: 'W',
     algorithm: 'paxos',
     breaks: ['I17', 'linearizable'],
@@ -239,7 +239,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P42',
-    title: 'a leader in a lower ballot than was promised gets no answer',
+    title: 'an acceptor ignores a lower ballot instead of preempting it',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['healed-cluster-serves'],
@@ -257,7 +257,7 @@ export const paxosStale: readonly Mutant[] = [
   },
   {
     id: 'P43',
-    title: 'only a leader tells what is decided',
+    title: 'only a leader responds to catch-up requests',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['healed-cluster-serves'],

@@ -22,7 +22,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF01',
-    title: 'forgets at a view change what it has proofs for',
+    title: 'discards its prepared certificates in a view change',
     class: 'B',
     breaks: ['I24'],
     edits: [
@@ -38,7 +38,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF02',
-    title: 'begins a view that one replica wants',
+    title: 'accepts a new-view message with a single view-change message',
     class: 'B',
     breaks: ['I24', 'I45'],
     edits: [
@@ -70,7 +70,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF04',
-    title: 'one worthless view change makes it drop the others',
+    title: 'one invalid view-change message discards all others',
     class: 'L',
     breaks: ['healed-cluster-serves'],
     edits: [
@@ -87,7 +87,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF05',
-    title: 'does not help who lacks the last stable checkpoint',
+    title: 'sends no state to a replica that is behind the stable checkpoint',
     class: 'L',
     breaks: ['healed-cluster-serves'],
     edits: [
@@ -103,7 +103,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF06',
-    title: 'takes a second batch for a number in the same view',
+    title: 'accepts a second pre-prepare for the same view and sequence number',
     class: 'B',
     breaks: ['I26', 'I45'],
     edits: [
@@ -151,7 +151,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF09',
-    title: 'takes 2f + 1 replicas for a quorum, however many there are',
+    title: 'uses quorums of 2f + 1 even with more than 3f + 1 replicas',
     class: 'B',
     breaks: ['I23'],
     edits: [
@@ -167,7 +167,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF11',
-    title: 'says commit before its proof is on disk',
+    title: 'sends a commit before its prepared certificate is durable',
     class: 'W',
     breaks: ['I9'],
     edits: [
@@ -184,7 +184,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF12',
-    title: 'clients believe the first answer',
+    title: 'clients accept the first reply',
     class: 'B',
     breaks: ['linearizable'],
     edits: [{ file: line, find: 'if (alike >= this.#parts.agreeing)', replace: 'if (alike >= 1)' }],
@@ -194,7 +194,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF13',
-    title: 'does not look whether a client has signed a request',
+    title: 'does not verify client signatures',
     class: 'B',
     breaks: ['linearizable'],
     edits: [
@@ -210,7 +210,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF14',
-    title: 'takes over the order of any view, not of the highest',
+    title: 'a view change selects the first prepared certificate, not that of the highest view',
     class: 'B',
     breaks: ['I24'],
     edits: [
@@ -226,7 +226,8 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF15',
-    title: 'does not work out with which orders a view has to begin',
+    title:
+      'does not verify the pre-prepares of a new-view message against its view-change messages',
     class: 'B',
     breaks: ['I24', 'I45'],
     edits: [
@@ -242,7 +243,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF16',
-    title: 'installs a state without comparing it with what a quorum has',
+    title: 'installs a state without verifying it against the checkpoint digest',
     class: 'B',
     breaks: ['I33', 'I6'],
     edits: [
@@ -258,7 +259,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF17',
-    title: 'takes orders of a view that it has left',
+    title: 'accepts pre-prepares for a view that it has left',
     class: 'W',
     breaks: ['I26'],
     edits: [
@@ -274,7 +275,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF18',
-    title: 'waits for replicas that have gone on to a later view',
+    title: 'does not count view-change messages for later views',
     class: 'L',
     breaks: ['healed-cluster-serves'],
     edits: [
@@ -290,7 +291,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF19',
-    title: 'takes requests for ordered that were executed in an earlier view',
+    title: 'marks pending requests as ordered by a batch executed in an earlier view',
     class: 'L',
     breaks: ['calm-leader-stays', 'healed-cluster-serves'],
     edits: [
@@ -302,7 +303,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF20',
-    title: 'compacts its log without its proofs',
+    title: 'compaction drops prepared certificates',
     class: 'W',
     breaks: ['I9'],
     edits: [
@@ -318,7 +319,7 @@ export const pbftMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'BF22',
-    title: 'answers reads from the state that it has',
+    title: 'serves reads from its local state',
     class: 'B',
     breaks: ['linearizable'],
     edits: [

@@ -17,7 +17,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F01',
-    title: 'elects with one node too few: 3/2 of 5',
+    title: 'the election quorum is one node too small: 3/2 of 5',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I23', 'I19', 'I4'],
@@ -34,7 +34,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F02',
-    title: 'takes the size that elects for the one that decides',
+    title: 'uses the replication quorum size for elections',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I1', 'I23'],
@@ -51,7 +51,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F03',
-    title: 'confirms a read with one node too few',
+    title: 'confirms a read one node short of a replication quorum',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17'],
@@ -69,7 +69,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F04',
-    title: 'a leader that hears no majority steps down, although fewer decide',
+    title: 'CheckQuorum requires an election quorum, not a replication quorum',
     class: 'L',
     algorithm: 'raft',
     breaks: ['liveness'],
@@ -86,7 +86,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F05',
-    title: 'asks as few nodes in advance as decide',
+    title: 'a pre-vote needs only a replication quorum',
     class: 'P',
     algorithm: 'raft',
     breaks: ['liveness'],
@@ -104,7 +104,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F06',
-    title: 'reads ask as few acceptors as decide',
+    title: 'a read queries only a replication quorum',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I17'],
@@ -121,7 +121,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F07',
-    title: 'phase 1 needs as few promises as decide',
+    title: 'phase 1 needs only a replication quorum',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I23', 'I24'],
@@ -143,7 +143,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F08',
-    title: 'a leader that hears no majority gives up, although fewer decide',
+    title: 'a leader steps down without an election quorum, although it has a replication quorum',
     class: 'L',
     algorithm: 'paxos',
     breaks: ['liveness'],
@@ -160,7 +160,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F09',
-    title: 'wants to lead when it hears as few nodes as decide',
+    title: 'campaigns when connected to only a replication quorum',
     class: 'W',
     algorithm: 'omni-paxos',
     breaks: ['I41'],
@@ -177,7 +177,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'F10',
-    title: 'changes the members in one step although quorums need not meet',
+    title: 'skips joint consensus although the old and new quorums need not intersect',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I15'],

@@ -26,7 +26,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R02',
-    title: 'compares term and index of logs one by one',
+    title: 'the up-to-date check compares term and index independently',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -62,7 +62,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R05',
-    title: 'answers a vote request before its vote is on disk',
+    title: 'responds to RequestVote before its vote is durable',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I9', 'I1'],
@@ -80,7 +80,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R05m',
-    title: 'keeps its vote in memory only',
+    title: 'does not persist its vote',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I9', 'I1'],
@@ -98,7 +98,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R05r',
-    title: 'forgets its vote when it recovers',
+    title: 'does not restore its vote on recovery',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I9', 'I1'],
@@ -116,7 +116,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R07t',
-    title: 'adopts a newer term without writing it down',
+    title: 'adopts a higher term without persisting it',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I8', 'I9'],
@@ -181,7 +181,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R10',
-    title: 'takes half of an even cluster for a majority',
+    title: 'treats half of an even-sized cluster as a majority',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I1', 'I30'],
@@ -200,7 +200,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R11',
-    title: 'a leader ignores higher terms in answers',
+    title: 'a leader ignores higher terms in responses',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I12', 'I31'],
@@ -240,7 +240,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R12a',
-    title: 'every message puts off the next election',
+    title: 'every message resets the election timer',
     class: 'P',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -259,7 +259,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R13',
-    title: 'a candidate takes appends of the term before',
+    title: 'a candidate accepts AppendEntries from an older term',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I8', 'I12'],
@@ -278,7 +278,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R15',
-    title: 'does not answer pre-votes of an older term',
+    title: 'does not respond to pre-votes of an older term',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -298,7 +298,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R17',
-    title: 'leads again after a restart if it last voted for itself',
+    title: 'becomes leader after a restart if it last voted for itself',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I1', 'I5'],
@@ -326,7 +326,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R20i',
-    title: 'the longest log wins, whatever its terms',
+    title: 'the up-to-date check compares only log lengths',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I4', 'I30'],
@@ -357,7 +357,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R22q',
-    title: 'a leader that hears one node too few stays',
+    title: 'CheckQuorum passes one node short of a quorum',
     class: 'P',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -375,7 +375,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R23p',
-    title: 'grants pre-votes although it hears a leader',
+    title: 'grants pre-votes despite recent contact with a leader',
     class: 'P',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -393,7 +393,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R57q',
-    title: 'a leader counts only the others when it looks whether it has a majority',
+    title: 'CheckQuorum does not count the leader itself',
     class: 'L',
     algorithm: 'raft',
     breaks: ['calm-leader-stays'],
@@ -412,7 +412,7 @@ export const raftElections: readonly Mutant[] = [
   },
   {
     id: 'R12h',
-    title: 'a leader shows itself once an election timeout',
+    title: 'a leader sends heartbeats only once per election timeout',
     class: 'L',
     algorithm: 'raft',
     breaks: ['calm-leader-stays'],

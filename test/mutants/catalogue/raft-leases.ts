@@ -5,7 +5,7 @@ import type { Mutant } from '../mutant.ts';
 export const raftLeases: readonly Mutant[] = [
   {
     id: 'R44',
-    title: 'a lease runs from when a round is answered',
+    title: 'a lease starts when the heartbeat is acknowledged, not when it is sent',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I18', 'I17'],
@@ -24,7 +24,7 @@ export const raftLeases: readonly Mutant[] = [
   },
   {
     id: 'R44d',
-    title: 'a lease is as long as the election timeout, however much clocks may differ',
+    title: 'a lease lasts a full election timeout, with no margin for clock drift',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I18', 'I17'],
@@ -43,7 +43,7 @@ export const raftLeases: readonly Mutant[] = [
   },
   {
     id: 'R46',
-    title: 'who confirmed a lease votes for others all the same',
+    title: 'a follower votes during a lease that it granted',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I18', 'I17'],
@@ -62,7 +62,7 @@ export const raftLeases: readonly Mutant[] = [
   },
   {
     id: 'R46t',
-    title: 'a newer term ends what was confirmed to the leader of the older one',
+    title: 'adopting a higher term cancels the lease granted to the previous leader',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I18', 'I17'],
@@ -81,7 +81,7 @@ export const raftLeases: readonly Mutant[] = [
   },
   {
     id: 'R46r',
-    title: 'a restarted node does not wait out what it may have promised',
+    title: 'a restarted node does not wait for a lease that it may have granted to expire',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I18', 'I17'],

@@ -17,7 +17,7 @@ const ownTerm = '  if (raft.log.termAt(majorityIndex) !== raft.term) return;';
 export const raftLog: readonly Mutant[] = [
   {
     id: 'R18',
-    title: 'appends wherever there is an entry before, of whatever term',
+    title: "the AppendEntries consistency check ignores the previous entry's term",
     class: 'B',
     algorithm: 'raft',
     breaks: ['I3', 'I5'],
@@ -35,7 +35,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R19',
-    title: 'removes everything behind the previous entry, then appends',
+    title: 'AppendEntries truncates the log even without a conflict',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I30', 'I9'],
@@ -47,7 +47,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R19c',
-    title: 'rewrites whatever it does not know to be committed',
+    title: 'AppendEntries truncates uncommitted entries even without a conflict',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I9', 'I13', 'I30'],
@@ -66,7 +66,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R21',
-    title: 'commits up to its own last index',
+    title: 'a follower bounds its commit index by its last index, not by the last matching entry',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I5'],
@@ -90,7 +90,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R21h',
-    title: 'heartbeats carry the commit index of the leader to everybody',
+    title: 'heartbeats bound the commit index by nextIndex, not by matchIndex',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I5', 'I7'],
@@ -113,7 +113,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R23',
-    title: 'commits entries of older terms by counting copies',
+    title: 'commits entries of older terms by counting replicas',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I4', 'I30'],
@@ -126,7 +126,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R24',
-    title: 'commits nothing while its oldest open entry is of an older term',
+    title: 'commits nothing while its first uncommitted entry is from an older term',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -162,7 +162,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R25',
-    title: 'a leader counts itself before its own disk does',
+    title: 'a leader counts its own entries before they are durable',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I10', 'I30'],
@@ -180,7 +180,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R25d',
-    title: 'what was cut off still counts as being on disk',
+    title: 'truncation does not lower the durable index',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I10', 'I30'],
@@ -198,7 +198,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R26',
-    title: 'a follower acknowledges entries before they are on disk',
+    title: 'a follower acknowledges entries before they are durable',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I9', 'I30'],
@@ -216,7 +216,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R31',
-    title: 'looks back at most fifty entries for where logs part',
+    title: 'log backtracking stops after fifty entries',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -240,7 +240,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R32',
-    title: 'an append that was lost is never asked about',
+    title: 'never retransmits a lost AppendEntries',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -278,7 +278,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R35',
-    title: 'stores an overwriting entry one place too far',
+    title: 'truncates a conflicting suffix one index too late',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I3'],
@@ -296,7 +296,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R36n',
-    title: 'cuts conflicts off in memory but not when it recovers',
+    title: 'recovery does not replay truncations',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I3', 'I9'],
@@ -315,7 +315,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R37q',
-    title: 'commits with one copy too few',
+    title: 'commits one replica short of a quorum',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I10', 'I30'],
@@ -334,7 +334,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R38m',
-    title: 'takes what it sent for what the follower holds',
+    title: 'advances matchIndex to the last entry sent, not the last acknowledged',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I13', 'I10', 'I30'],
@@ -353,7 +353,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R39t',
-    title: 'a leader overwrites the end of its own log',
+    title: 'a new leader truncates its own log to its commit index',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I2', 'I4', 'I30'],
@@ -372,7 +372,7 @@ export const raftLog: readonly Mutant[] = [
   },
   {
     id: 'R39d',
-    title: 'takes whatever stands at the place for what the leader sent',
+    title: 'treats an existing entry as matching, regardless of its term',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I3'],

@@ -20,7 +20,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R50',
-    title: 'members change before the leader has committed anything of its term',
+    title: 'starts a membership change before committing an entry of its own term',
     class: 'B',
     breaks: ['I35', 'I30'],
     edits: [
@@ -36,7 +36,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R51',
-    title: 'the next change does not wait for the last one',
+    title: 'starts a membership change before the previous one is committed',
     class: 'B',
     breaks: ['I35', 'I30'],
     edits: [
@@ -91,7 +91,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R52u',
-    title: 'a joint configuration needs a majority of all together',
+    title: 'a joint configuration needs only a majority of the union of old and new members',
     class: 'B',
     breaks: ['I10', 'I36', 'I23'],
     edits: [
@@ -123,7 +123,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R53c',
-    title: 'a change counts only once it is committed',
+    title: 'a configuration takes effect only once it is committed',
     class: 'B',
     breaks: ['I10', 'I36'],
     edits: [
@@ -141,7 +141,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R53k',
-    title: 'members whose entry was cut off stay in force',
+    title: 'a configuration stays in effect after its entry is truncated',
     class: 'B',
     breaks: ['I36', 'I23', 'I10'],
     edits: [
@@ -157,7 +157,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R53',
-    title: 'a node that only catches up counts for commits',
+    title: 'a non-voting member counts towards the replication quorum',
     class: 'B',
     breaks: ['I10', 'I36'],
     edits: [
@@ -173,7 +173,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R57s',
-    title: 'a leader that is to leave counts itself',
+    title: 'a leader that is being removed counts itself towards quorums',
     class: 'B',
     breaks: ['I10', 'I36'],
     edits: [
@@ -189,7 +189,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R57',
-    title: 'a leader that is to leave steps down before that is committed',
+    title: 'a leader steps down before its removal is committed',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -208,7 +208,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R57c',
-    title: 'a node that is to leave never campaigns',
+    title: 'a node whose removal is uncommitted never campaigns',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -243,7 +243,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R53v',
-    title: 'a node that is no member as far as it knows refuses its vote',
+    title: 'a node that is not in its own configuration refuses to vote',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -260,7 +260,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R53u',
-    title: 'messages of nodes that are no members as far as this one knows are dropped',
+    title: 'drops messages from nodes outside its configuration',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -277,7 +277,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R56',
-    title: 'a node becomes a member before it has the log',
+    title: 'a new member becomes a voter before it has caught up',
     class: 'P',
     breaks: ['I31'],
     edits: [
@@ -293,7 +293,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R59',
-    title: 'a node that has left deposes one leader after the other',
+    title: 'a removed node keeps deposing leaders',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -310,7 +310,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R65',
-    title: 'a leader takes commands while it hands the lead over',
+    title: 'a leader accepts commands during a leadership transfer',
     class: 'W',
     breaks: ['I37'],
     edits: [
@@ -326,7 +326,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R66',
-    title: 'a lease protects reads again after a hand-over that failed',
+    title: 'lease reads resume after a failed leadership transfer',
     class: 'W',
     breaks: ['I37', 'I17'],
     edits: [
@@ -343,7 +343,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R67',
-    title: 'a node is told to take over before it has everything',
+    title: 'sends TimeoutNow before the target has caught up',
     class: 'P',
     breaks: ['I31'],
     edits: [
@@ -359,7 +359,7 @@ export const raftMembers: readonly Mutant[] = [
   {
     ...common,
     id: 'R68',
-    title: 'voters refuse who was told to take over, since they hear the leader',
+    title: 'voters in contact with the leader ignore the target of a leadership transfer',
     class: 'P',
     breaks: ['I31'],
     edits: [

@@ -7,7 +7,7 @@ const reads = 'src/builtin/consensus/raft/reads.ts';
 export const raftReads: readonly Mutant[] = [
   {
     id: 'R40',
-    title: 'a leader answers reads without asking whether it still leads',
+    title: 'a leader serves reads without confirming its leadership',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -26,7 +26,7 @@ export const raftReads: readonly Mutant[] = [
   },
   {
     id: 'R41',
-    title: 'reads at the commit index that the new leader inherited',
+    title: 'a new leader uses its inherited commit index as the read index',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -44,7 +44,7 @@ export const raftReads: readonly Mutant[] = [
   },
   {
     id: 'R42o',
-    title: 'a read is confirmed by a round that began before it',
+    title: 'confirms a read with a heartbeat round that started before it',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -63,7 +63,7 @@ export const raftReads: readonly Mutant[] = [
   },
   {
     id: 'R42q',
-    title: 'a read is confirmed by one node too few',
+    title: 'confirms a read one node short of a quorum',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -83,7 +83,7 @@ export const raftReads: readonly Mutant[] = [
   },
   {
     id: 'R43',
-    title: 'answers a confirmed read before it has applied far enough',
+    title: 'serves a confirmed read before applying up to the read index',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],

@@ -17,7 +17,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R60',
-    title: 'a snapshot takes the place of a log that goes on behind it',
+    title: 'installing a snapshot discards a matching log that extends beyond it',
     class: 'B',
     breaks: ['I9', 'I30'],
     edits: [
@@ -33,7 +33,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R61',
-    title: 'a snapshot is acknowledged before it is on disk',
+    title: 'a snapshot is acknowledged before it is durable',
     class: 'W',
     breaks: ['I9'],
     edits: [
@@ -51,7 +51,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R62b',
-    title: 'a snapshot older than what is committed is installed',
+    title: 'installs a snapshot at or below its commit index',
     class: 'B',
     breaks: ['I21', 'I7'],
     edits: [
@@ -67,7 +67,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R54n',
-    title: 'a snapshot holds the newest members, committed or not',
+    title: 'a snapshot stores the latest configuration, even if it is uncommitted',
     class: 'W',
     breaks: ['I36', 'I23', 'I10'],
     edits: [
@@ -83,7 +83,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R54k',
-    title: 'the members from before a snapshot stay in force behind it',
+    title: 'installing a snapshot keeps the old configuration',
     class: 'B',
     breaks: ['I36', 'I23', 'I10'],
     edits: [
@@ -99,7 +99,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R54r',
-    title: 'a restart does not find the members in its snapshot',
+    title: 'recovery ignores the configuration in the snapshot',
     class: 'B',
     breaks: ['I36', 'I23', 'I10'],
     edits: [{ file: recovery, find: '      configurations.restart(found);\n', replace: '' }],
@@ -109,7 +109,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R54l',
-    title: 'a restart does not find the members in its log',
+    title: 'recovery ignores configuration entries in the log',
     class: 'B',
     breaks: ['I36', 'I23', 'I10'],
     edits: [
@@ -125,7 +125,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R63c',
-    title: 'a compacted log has lost what was behind the snapshot',
+    title: 'compaction drops the entries after the snapshot',
     class: 'B',
     breaks: ['I9', 'I30'],
     edits: [
@@ -141,7 +141,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R63v',
-    title: 'a compacted log has lost the vote',
+    title: 'compaction drops the vote',
     class: 'B',
     breaks: ['I9', 'I26', 'I1'],
     edits: [
@@ -158,7 +158,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R64t',
-    title: 'the term before the first entry that is left is not known',
+    title: "the log does not know the snapshot's last included term",
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -174,7 +174,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R64c',
-    title: 'a lost chunk is not sent again',
+    title: 'never retransmits a lost snapshot chunk',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -207,7 +207,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R64d',
-    title: 'every request for a chunk is answered at once, late and doubled ones too',
+    title: 'responds immediately to stale and duplicate chunk requests',
     class: 'L',
     breaks: ['I31'],
     edits: [
@@ -223,7 +223,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'R64b',
-    title: 'a sender that begins again cannot give the chunk that is wanted',
+    title: 'a restarted snapshot transfer cannot seek to the requested chunk',
     class: 'L',
     algorithm: 'both',
     breaks: ['I31'],
@@ -240,7 +240,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'C11',
-    title: 'a snapshot leaves out the sessions',
+    title: 'a snapshot omits the session table',
     class: 'B',
     algorithm: 'both',
     breaks: ['I20'],
@@ -257,7 +257,7 @@ export const raftSnapshots: readonly Mutant[] = [
   {
     ...common,
     id: 'C11m',
-    title: 'a restored state is mixed with the old one',
+    title: 'restoring a snapshot merges its sessions with the existing ones',
     class: 'W',
     algorithm: 'both',
     breaks: ['I16', 'I6'],

@@ -5,7 +5,7 @@ import type { Mutant } from '../mutant.ts';
 export const raftStale: readonly Mutant[] = [
   {
     id: 'R03f',
-    title: 'following a leader frees the vote of its term',
+    title: 'following a leader clears the vote of the current term',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I26', 'I1'],
@@ -43,7 +43,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R05a',
-    title: 'a repeated request for a vote is answered before the first is on disk',
+    title: 'responds to a duplicate RequestVote before the vote is durable',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I9'],
@@ -67,7 +67,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R26a',
-    title: 'a repeated append is acknowledged before the first is on disk',
+    title: 'acknowledges a duplicate AppendEntries before its entries are durable',
     class: 'W',
     algorithm: 'raft',
     breaks: ['I9', 'I30'],
@@ -86,7 +86,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R38o',
-    title: 'an acknowledgement of an older term of its own counts',
+    title: 'counts AppendEntries responses from an older term',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I13', 'I10'],
@@ -105,7 +105,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R42t',
-    title: 'an answer to a heartbeat of an older term of its own counts',
+    title: 'counts heartbeat responses from an older term',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -124,7 +124,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R42d',
-    title: 'a confirmation that comes twice is credited to a second node',
+    title: 'a duplicate heartbeat response is credited to a second follower',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -144,7 +144,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R42h',
-    title: 'heartbeats of an older term are answered as if it were the current one',
+    title: 'acknowledges heartbeats from an older term',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I17', 'linearizable'],
@@ -163,7 +163,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R32w',
-    title: 'the window never empties',
+    title: 'the in-flight window never drains',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],
@@ -182,7 +182,7 @@ export const raftStale: readonly Mutant[] = [
   },
   {
     id: 'R18p',
-    title: 'a follower that lacks what is to come before says nothing',
+    title: 'a follower that lacks the previous entry ignores AppendEntries instead of rejecting it',
     class: 'L',
     algorithm: 'raft',
     breaks: ['I31'],

@@ -5,7 +5,7 @@ import type { Mutant } from '../mutant.ts';
 export const requestMutants: readonly Mutant[] = [
   {
     id: 'C18r',
-    title: 'a deposed leader answers its clients by index, whoever filled it',
+    title: 'a deposed leader matches results to requests by index alone',
     class: 'B',
     algorithm: 'raft',
     breaks: ['I22', 'I30'],
@@ -36,7 +36,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C18p',
-    title: 'a deposed leader answers its clients by slot, whoever filled it',
+    title: 'a deposed leader matches results to requests by slot alone',
     class: 'B',
     algorithm: 'paxos',
     breaks: ['I22', 'I30'],
@@ -65,7 +65,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C19',
-    title: 'a copy that a restarted node refuses is a definite failure',
+    title: 'a restarted node rejects a duplicate request as a definite failure',
     class: 'B',
     algorithm: 'both',
     breaks: ['I22', 'linearizable'],
@@ -84,7 +84,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C20',
-    title: 'a forwarded request that comes twice is handled twice',
+    title: 'does not deduplicate forwarded requests',
     class: 'B',
     algorithm: 'both',
     breaks: ['I22', 'linearizable'],
@@ -102,7 +102,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C32',
-    title: 'a command that was handed to an earlier incarnation of the leader is carried out',
+    title: 'executes a command that was forwarded to an earlier incarnation of the leader',
     class: 'B',
     algorithm: 'both',
     breaks: ['linearizable'],
@@ -121,7 +121,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C21',
-    title: 'what a client is told is what its last attempt was told',
+    title: 'a client reports only the outcome of its last attempt',
     class: 'B',
     algorithm: 'both',
     breaks: ['linearizable'],
@@ -139,7 +139,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C22',
-    title: 'an older sequence gets the newest result',
+    title: 'a stale sequence number gets the latest cached result',
     class: 'B',
     algorithm: 'both',
     breaks: ['I20', 'I22'],
@@ -158,7 +158,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'D09',
-    title: 'a seal says that the batch before it is on disk although its sync is still under way',
+    title: 'a batch header marks the previous batch as durable before its sync completes',
     class: 'W',
     algorithm: 'both',
     breaks: ['I9'],
@@ -177,7 +177,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'D10',
-    title: 'stops reading at a damaged batch without looking behind it, if that one has no records',
+    title: 'recovery ignores a header that marks exactly the corrupt batch as durable',
     class: 'B',
     algorithm: 'both',
     breaks: ['I9', 'I30'],
@@ -196,7 +196,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C29',
-    title: "a deposed leader forgets its clients' commands",
+    title: 'a deposed leader drops pending requests without responding',
     class: 'L',
     algorithm: 'raft',
     breaks: ['requests-are-answered'],
@@ -214,7 +214,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C30',
-    title: 'a forwarded request has no time limit',
+    title: 'a forwarded request has no timeout',
     class: 'L',
     algorithm: 'both',
     breaks: ['requests-are-answered'],
@@ -232,7 +232,7 @@ export const requestMutants: readonly Mutant[] = [
   },
   {
     id: 'C31',
-    title: 'an answer to a forwarded request is passed on as often as it comes',
+    title: 'a forwarded request stays pending after its response',
     class: 'B',
     algorithm: 'both',
     breaks: ['a node answers a request once'],

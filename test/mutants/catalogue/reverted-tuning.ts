@@ -23,7 +23,7 @@ export const revertedTuning: readonly Mutant[] = [
   },
   {
     id: 'RV02',
-    title: 'a leader keeps an old snapshot for a silent follower',
+    title: 'a leader keeps an old snapshot for an unresponsive follower',
     class: 'P',
     algorithm: 'raft',
     breaks: ['bounded state'],
@@ -131,7 +131,7 @@ export const revertedTuning: readonly Mutant[] = [
   },
   {
     id: 'RV17',
-    title: 'a restarted primary forgets the orders with which its view began',
+    title: 'a restarted primary does not restore the pre-prepares of its new-view message',
     class: 'W',
     algorithm: 'pbft',
     breaks: ['one order per number'],

@@ -19,7 +19,7 @@ const dedupe = {
 export const sessionMutants: readonly Mutant[] = [
   {
     id: 'C01',
-    title: 'a command that is asked for twice happens twice',
+    title: 'a retried command is applied twice',
     class: 'B',
     algorithm: 'both',
     breaks: ['I20'],
@@ -31,7 +31,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C02',
-    title: 'looks for duplicates when proposing, not when applying',
+    title: 'deduplicates when proposing, not when applying',
     class: 'B',
     algorithm: 'both',
     breaks: ['I20'],
@@ -57,7 +57,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C03',
-    title: 'an old sequence is carried out like a new one',
+    title: 'executes a command with a stale sequence number',
     class: 'B',
     algorithm: 'both',
     breaks: ['I20'],
@@ -75,7 +75,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C04',
-    title: 'sessions expire by the clock of the node that applies',
+    title: "sessions expire by each replica's local clock",
     class: 'W',
     algorithm: 'both',
     breaks: ['I6', 'I5'],
@@ -128,7 +128,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C08',
-    title: 'a lost lead is reported as a definite failure',
+    title: 'loss of leadership is reported as a definite failure',
     class: 'B',
     algorithm: 'both',
     breaks: ['linearizable', 'aborted-read'],
@@ -146,7 +146,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C08f',
-    title: 'a forwarded request without an answer is a definite failure',
+    title: 'a forwarding timeout is reported as a definite failure',
     class: 'B',
     algorithm: 'both',
     breaks: ['linearizable', 'aborted-read'],
@@ -165,7 +165,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C09',
-    title: 'the state depends on what a node was asked',
+    title: 'the replicated state depends on the reads that a node has served',
     class: 'W',
     algorithm: 'both',
     breaks: ['I6'],
@@ -223,7 +223,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C14',
-    title: 'takes an answer to an earlier life for its own',
+    title: 'accepts a response addressed to an earlier incarnation',
     class: 'B',
     algorithm: 'both',
     breaks: ['I22', 'linearizable'],
@@ -242,7 +242,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C15',
-    title: 'an expired session is silently opened again',
+    title: 'an expired session is silently reopened',
     class: 'B',
     algorithm: 'both',
     breaks: ['I20', 'I6'],
@@ -263,7 +263,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C16',
-    title: 'an appended list shares its memory with the one before',
+    title: 'an append to a list of sixteen elements overwrites the last one',
     class: 'B',
     algorithm: 'both',
     breaks: ['linearizable', 'I6'],
@@ -283,7 +283,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'C17',
-    title: 'a compare-and-set takes a missing key for any value',
+    title: 'compare-and-set on a missing key matches any expected value',
     class: 'B',
     algorithm: 'both',
     breaks: ['linearizable'],
@@ -306,7 +306,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     id: 'P27',
-    title: 'any node answers reads from what it has applied',
+    title: 'followers serve reads from their local state',
     class: 'B',
     algorithm: 'both',
     breaks: ['I17', 'linearizable'],

@@ -19,7 +19,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T01',
-    title: 'proposes its own value, whatever the promises tell',
+    title: 'proposes its own value and ignores those in the promises',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -34,7 +34,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T02',
-    title: 'takes over the first value told, not that of the highest ballot',
+    title: 'adopts the first reported value, not that of the highest ballot',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -49,7 +49,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T03',
-    title: 'promises without telling what it accepted',
+    title: 'a promise omits the accepted value',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -64,7 +64,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T04',
-    title: 'forgets its promises when it recovers',
+    title: 'does not restore promises on recovery',
     class: 'B',
     breaks: ['I26', 'I24'],
     edits: [{ file: recovery, find: '        acceptor.promise(record.ballot);\n', replace: '' }],
@@ -73,7 +73,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T05',
-    title: 'forgets what it accepted when it recovers',
+    title: 'does not restore the accepted value on recovery',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -88,7 +88,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T06',
-    title: 'promises before the promise is on disk',
+    title: 'sends a promise before it is durable',
     class: 'B',
     breaks: ['I26', 'I24'],
     edits: [
@@ -103,7 +103,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T07',
-    title: 'says that it accepted before that is on disk',
+    title: 'acknowledges an accept before it is durable',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -148,7 +148,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T10',
-    title: 'counts its own acceptance before that is on disk',
+    title: 'counts its own acceptance before it is durable',
     class: 'B',
     breaks: ['I25', 'I24'],
     edits: [
@@ -164,7 +164,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T11',
-    title: 'half of the nodes are a majority',
+    title: 'treats half of an even-sized cluster as a majority',
     class: 'B',
     breaks: ['I23', 'I24'],
     edits: [
@@ -180,7 +180,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T12',
-    title: 'takes for chosen what a single acceptor accepted',
+    title: 'treats a value as chosen after a single acceptance',
     class: 'B',
     breaks: ['I23', 'I24'],
     edits: [
@@ -195,7 +195,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T13',
-    title: 'begins a ballot before its own promise is on disk',
+    title: 'sends a prepare before its own promise is durable',
     class: 'B',
     breaks: ['I27', 'I24'],
     edits: [
@@ -211,7 +211,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T14',
-    title: 'waits for the first write of a key only',
+    title: 'waits only for the first record of a key to be durable',
     class: 'B',
     breaks: ['I26', 'I25', 'I24'],
     edits: [
@@ -227,7 +227,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T15',
-    title: 'asks nobody again',
+    title: 'never retransmits to acceptors',
     class: 'L',
     breaks: ['healed-cluster-serves'],
     edits: [
@@ -243,7 +243,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
   {
     ...common,
     id: 'T16',
-    title: 'does not try again when it was overtaken',
+    title: 'does not retry when preempted',
     class: 'L',
     breaks: ['healed-cluster-serves'],
     edits: [

@@ -22,7 +22,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR01',
-    title: 'removes what it does not know to be committed before it asks for state, as published',
+    title: 'truncates its log to the commit-number before state transfer, as published',
     class: 'B',
     breaks: ['I42', 'I25', 'I4'],
     edits: [
@@ -38,7 +38,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR02',
-    title: 'takes the longest log, not the one of the latest view',
+    title: 'a view change selects the longest log, not that of the latest normal view',
     class: 'B',
     breaks: ['I25', 'I4'],
     edits: [
@@ -54,7 +54,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR03',
-    title: 'begins a view with its own log, whatever the others tell',
+    title: 'a new primary keeps its own log and ignores those in DoViewChange messages',
     class: 'B',
     breaks: ['I25', 'I4'],
     edits: [{ file: viewChange, find: '    holder = one;', replace: '    holder = undefined;' }],
@@ -64,7 +64,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR04',
-    title: 'remembers after a restart only the last view in which it took part',
+    title: 'a restart resets the view-number to the last normal view',
     class: 'B',
     breaks: ['I9', 'I26'],
     edits: [
@@ -81,7 +81,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR05',
-    title: 'tells the next primary its log before the new view is on disk',
+    title: 'sends DoViewChange before the new view-number is durable',
     class: 'W',
     breaks: ['I9'],
     edits: [
@@ -97,7 +97,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR06',
-    title: 'acknowledges operations before they are on disk',
+    title: 'sends PrepareOk before the operations are durable',
     class: 'B',
     breaks: ['I9', 'I10'],
     edits: [
@@ -113,7 +113,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR07',
-    title: 'a restarted primary begins its view a second time',
+    title: 'a restarted primary starts the same view again',
     class: 'B',
     breaks: ['I1', 'I3'],
     edits: [
@@ -130,7 +130,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR08',
-    title: 'commits what one node too few has',
+    title: 'commits one replica short of a quorum',
     class: 'B',
     breaks: ['I10', 'I19'],
     edits: [
@@ -146,7 +146,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR09',
-    title: 'begins a view with one log too few',
+    title: 'starts a view one DoViewChange short of a quorum',
     class: 'B',
     breaks: ['I23', 'I19'],
     edits: [
@@ -162,7 +162,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR10',
-    title: 'counts its own log as that of the view before this is on disk',
+    title: 'a primary counts its own log before its last normal view is durable',
     class: 'W',
     breaks: ['I10'],
     edits: [
@@ -178,7 +178,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR11',
-    title: 'answers reads without asking whether it is still the primary',
+    title: 'serves reads without confirming that it is still the primary',
     class: 'B',
     breaks: ['I17'],
     edits: [
@@ -194,7 +194,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR12',
-    title: 'confirms a read by a round that began before it',
+    title: 'confirms a read with a heartbeat round that started before it',
     class: 'B',
     breaks: ['I17'],
     edits: [
@@ -210,7 +210,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR13',
-    title: 'takes all that it holds for committed',
+    title: 'treats its whole log as committed',
     class: 'B',
     breaks: ['I10', 'I5'],
     edits: [
@@ -226,7 +226,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR14',
-    title: 'takes operations of an earlier view',
+    title: 'accepts Prepare messages from an earlier view',
     class: 'B',
     breaks: ['I3', 'I5'],
     edits: [
@@ -242,7 +242,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR15',
-    title: 'takes two logs for equal up to a place that both have, whatever stands there',
+    title: 'matches log prefixes by op-number, not by viewstamp',
     class: 'B',
     breaks: ['I3', 'I5'],
     edits: [
@@ -258,7 +258,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR16',
-    title: 'a compacted log lacks what follows the snapshot',
+    title: 'compaction drops the operations after the snapshot',
     class: 'B',
     breaks: ['I9'],
     edits: [
@@ -275,7 +275,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR17',
-    title: 'tells only a part of its log, for all of it',
+    title: 'sends only the first operation of its log suffix',
     class: 'B',
     breaks: ['I42', 'I25'],
     edits: [
@@ -291,7 +291,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR18',
-    title: 'committed operations that it is sent make its log one of the new view',
+    title: 'catching up on committed operations advances the last normal view',
     class: 'W',
     breaks: ['I42', 'I4'],
     edits: [
@@ -307,7 +307,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR19',
-    title: 'forgets at a restart in which view its log was in use',
+    title: 'does not restore the last normal view after a restart',
     class: 'B',
     breaks: ['I25', 'I4'],
     edits: [
@@ -324,7 +324,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR20',
-    title: 'does not notice that the primary is gone',
+    title: 'does not detect primary failure',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -341,7 +341,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR21',
-    title: 'waits for ever for a next primary that is gone, too',
+    title: 'a view change never times out',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -358,7 +358,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR22',
-    title: 'asks for a view once',
+    title: 'never retransmits view-change messages',
     class: 'L',
     breaks: ['progress'],
     edits: [
@@ -374,7 +374,7 @@ export const viewstampedMutants: readonly Mutant[] = [
   {
     ...shared,
     id: 'VR23',
-    title: 'does not ask for the last operation when that was lost',
+    title: 'does not request state transfer when the last Prepare is lost',
     class: 'L',
     breaks: ['progress'],
     edits: [
