@@ -73,7 +73,7 @@ export const boundsMutants: readonly Mutant[] = [
         replace: '      out.push(request);\n      this.#abandoned.push(request);',
       },
     ],
-    why: 'It grows only when the leader changes.',
+    why: 'The list grows only when the leader changes.',
   },
   {
     ...common,
@@ -103,7 +103,7 @@ export const boundsMutants: readonly Mutant[] = [
         replace: 'progress.match <= newcomer.targetIndex',
       },
     ],
-    why: 'Under load the next entry hides it. In an idle cluster the change waits for ever.',
+    why: 'Under load the next entry masks the bug. In an idle cluster the membership change never completes.',
   },
   {
     ...common,
@@ -134,7 +134,7 @@ export const boundsMutants: readonly Mutant[] = [
         replace: '',
       },
     ],
-    why: 'A whole old state stays in memory for as long as the processor follows.',
+    why: 'An old copy of the state stays in memory for as long as the processor is a follower.',
   },
   {
     ...common,
@@ -166,7 +166,7 @@ export const boundsMutants: readonly Mutant[] = [
         replace: 'void disk;',
       },
     ],
-    why: 'A whole old state stays in memory while the disk is away.',
+    why: 'An old copy of the state stays in memory while the disk is unreachable.',
   },
   {
     ...common,

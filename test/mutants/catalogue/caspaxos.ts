@@ -25,7 +25,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Paxos Made Simple',
     workloads: ['register', 'counter'],
-    why: 'A majority need not be of one mind. The change begins with an older state, and what was chosen since is lost.',
+    why: 'The acceptors of a quorum may hold different states. The change is applied to a stale one, and the changes chosen since are lost.',
   },
   {
     id: 'K02',
@@ -39,7 +39,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'The newest state told may never be chosen: the next reader can find an older one.',
+    why: 'The newest reported state may never be chosen, so a later read can return an older one.',
   },
   {
     id: 'K03',
@@ -57,7 +57,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Paxos Made Simple',
     workloads: ['register', 'counter'],
-    why: 'Only ballots in which something was accepted survive: an old proposer is let in again.',
+    why: 'Only ballots with an accepted value survive a restart, so the acceptor accepts from a preempted proposer again.',
     needs: { faults: ['kill'] },
   },
   {
@@ -76,7 +76,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Paxos Made Simple',
     workloads: ['register', 'counter'],
-    why: 'A crash takes the promise back after a proposer has counted it.',
+    why: 'A crash loses the promise after a proposer has counted it.',
     needs: { faults: ['kill', 'power-loss'] },
   },
   {
@@ -95,7 +95,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Paxos Made Simple',
     workloads: ['register', 'counter'],
-    why: 'A crash takes back what a client was told is done.',
+    why: 'A crash loses a change that was acknowledged to a client.',
     needs: { faults: ['kill', 'power-loss'] },
   },
   {
@@ -114,7 +114,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'The ballot was promised along with the last change. After a restart the node uses it again, for another state.',
+    why: 'The prepare for this ballot was piggybacked on the previous accept. After a restart the node reuses the ballot for a different state.',
     needs: { faults: ['kill', 'power-loss'] },
   },
   {
@@ -133,7 +133,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'Two halves need not meet.',
+    why: 'Two halves need not intersect.',
     needs: { nodes: [2, 4] },
   },
   {
@@ -152,7 +152,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'A proposer that was overtaken asks again, and its first change had come to life meanwhile.',
+    why: 'A preempted proposer retries, although its first attempt has been chosen in the meantime.',
   },
   {
     id: 'K10',
@@ -184,7 +184,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'A new client gets the answers of an old one.',
+    why: 'A new client receives the cached results of an old one.',
     needs: { faults: ['kill'] },
   },
   {
@@ -197,7 +197,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'One acceptor is no majority: its state can be passed over.',
+    why: 'One acceptor is not a quorum: the next prepare phase can miss its state.',
   },
   {
     id: 'K13',
@@ -215,7 +215,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'Any write that ends counts for the newest one. A crash of the proposer leaves one copy less than it counted.',
+    why: 'Any completed disk write is mistaken for the latest one. A crash of the proposer leaves one copy fewer than it counted.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -234,7 +234,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'Its own acceptor must refuse. The node ends itself.',
+    why: 'Its own acceptor must reject the proposal, and the node crashes.',
   },
   {
     id: 'K15',
@@ -252,7 +252,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'Whoever asked waits for ever, and the proposer goes on with nothing to propose.',
+    why: 'The clients never get a response, and the proposer retries with nothing to propose.',
   },
   {
     id: 'K16',
@@ -270,7 +270,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'One lost message too many, and the register stands still at this node.',
+    why: 'If message loss leaves it short of a quorum, the register stalls at this node.',
     needs: { faults: ['partition', 'loss'] },
   },
   {
@@ -289,7 +289,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Paxos Made Simple',
     workloads: ['register', 'counter'],
-    why: 'Proposers overtake each other in turn.',
+    why: 'Duelling proposers keep preempting each other.',
   },
   {
     id: 'K18',
@@ -347,7 +347,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'Others may have changed the register since.',
+    why: 'Other proposers may have changed the register since.',
   },
   {
     id: 'K21',
@@ -365,7 +365,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Paxos Made Simple',
     workloads: ['register', 'counter'],
-    why: 'The proposer begins with an empty register, or an old state.',
+    why: 'The proposer starts from an empty register or a stale state.',
   },
   {
     id: 'K22',
@@ -383,7 +383,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'counter'],
-    why: 'A state that was passed over has the version of the one that was chosen instead.',
+    why: 'A state that was never chosen has the same version as the one chosen instead.',
   },
   {
     id: 'K23',
@@ -401,7 +401,7 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['counter'],
-    why: 'The client takes it for a refusal and makes the change again in a new session, though it was chosen.',
+    why: 'The change was chosen, but the client treats it as failed and repeats it in a new session.',
   },
   {
     id: 'K24',
@@ -419,6 +419,6 @@ export const casPaxosMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'Another node changes the register in between: its acceptors have promised before, and the read begins afterwards.',
+    why: 'Another proposer changes the register after the acceptors have promised and before the read begins, so the read is stale.',
   },
 ];

@@ -34,7 +34,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Disk Paxos, section 2',
-    why: 'Two processors can read first and write then, and neither finds the other.',
+    why: "Two processors can both read before they write, so neither sees the other's ballot.",
   },
   {
     ...shared,
@@ -55,7 +55,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Jepsen: NATS 2.12.1',
-    why: 'A loss of power takes a command that was counted as chosen.',
+    why: 'A power loss erases a command that was counted as chosen.',
   },
   {
     ...shared,
@@ -71,7 +71,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'sanlock 5a56aa10',
-    why: 'It begins a ballot again in which it has proposed something else.',
+    why: 'It reuses a ballot in which it has proposed a different command.',
     needs: { faults: ['kill'] },
   },
   {
@@ -94,7 +94,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A network may deliver a write late. It takes back a ballot that others have to see.',
+    why: 'The network may delay a write, which then rolls back a ballot that other processors must see.',
   },
   {
     ...shared,
@@ -111,7 +111,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Disk Paxos, section 2',
-    why: 'One disk with blocks of two processors is taken for a majority.',
+    why: 'One disk with the blocks of two processors counts as a majority.',
     needs: { nodes: [4, 5, 7] },
   },
   {
@@ -146,7 +146,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Disk Paxos, section 2',
-    why: 'It goes on deciding after another processor has begun a higher ballot.',
+    why: 'It keeps committing after another processor has started a higher ballot.',
   },
   {
     ...shared,
@@ -163,7 +163,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Disk Paxos, section 2',
-    why: 'A higher ballot may have been there before the blocks were.',
+    why: 'A higher ballot may have reached the disk before the blocks did.',
   },
   {
     ...shared,
@@ -179,7 +179,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'paxosmmc PR#11',
-    why: 'The next leader need not read the disk that has the command.',
+    why: 'The majority that the next leader reads need not include that disk.',
     needs: { nodes: [4, 5, 7] },
   },
   {
@@ -196,7 +196,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'paxosmmc scout.py',
-    why: 'What was chosen may be on the other disks only.',
+    why: 'A chosen command may be only on the unread disks.',
     needs: { nodes: [4, 5, 7] },
   },
   {
@@ -213,7 +213,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Paxos Made Simple',
-    why: 'The last leader may have died between the choice and telling of it.',
+    why: 'The previous leader may have crashed after a command was chosen and before announcing it.',
   },
   {
     ...shared,
@@ -261,7 +261,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'etcd#741',
-    why: 'Another processor may lead by now.',
+    why: 'Another processor may have become leader.',
   },
   {
     ...shared,
@@ -277,7 +277,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Another processor may have begun a ballot in between.',
+    why: 'Another processor may have started a ballot in between.',
   },
   {
     ...shared,
@@ -293,7 +293,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'canonical/raft#199',
-    why: 'After a restart commands are missing that were chosen.',
+    why: 'Chosen commands are missing after a restart.',
     needs: { faults: ['kill'] },
   },
   {
@@ -310,7 +310,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'omnipaxos#67',
-    why: 'A lost message ends the use of that disk.',
+    why: 'After one lost message, the processor never uses that disk again.',
   },
   {
     ...shared,
@@ -326,7 +326,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The others take the lead from each other again and again.',
+    why: 'The processors keep preempting each other.',
   },
   {
     ...shared,
@@ -343,7 +343,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'What a disk held before the restart is taken for what it holds now.',
+    why: 'The contents of a disk before the restart are mistaken for its current contents.',
     needs: { faults: ['kill'] },
   },
   {
@@ -366,7 +366,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A disk that was read too early tells an older command for the slot, or none.',
+    why: 'A disk that was read too early returns an older command for the slot, or none.',
   },
   {
     ...shared,
@@ -382,7 +382,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'What was proposed while the write was under way is taken for written too.',
+    why: 'Commands proposed while the write was in flight count as written too.',
   },
   {
     ...shared,
@@ -398,7 +398,7 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A processor that was cut off comes back with a higher ballot and ends one that works.',
+    why: 'An isolated processor rejoins with a higher ballot and preempts a healthy leader.',
   },
   {
     ...shared,
@@ -430,6 +430,6 @@ export const diskPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'canonical/raft#199',
-    why: 'When all disks have done so, a chosen command is nowhere.',
+    why: 'Once all disks have done so, a chosen command is lost.',
   },
 ];

@@ -28,7 +28,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'mutants of TigerBeetle and SQLite; PACELC of torn writes',
     workloads: ['append', 'register'],
-    why: 'A torn batch is read as far as its lengths go: the node does not start, or it starts with rotten records and replicates them. Power loss in the middle of a large write, or bit rot.',
+    why: 'A torn batch is parsed as far as its length fields allow: the node fails to start, or starts with corrupt records and replicates them. Needs a power loss during a large write, or bit rot.',
     needs: { faults: ['power-loss', 'bit-rot'] },
   },
   {
@@ -47,7 +47,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'NATS 2.12.1 (Jepsen): 49.7 % lost',
     workloads: ['append', 'register'],
-    why: 'The node cuts off everything behind the damage, which it had promised, and votes and leads with what is left. Bit rot on a minority, then a restart.',
+    why: 'The node truncates the acknowledged records after the corruption, then votes and leads with the rest. Needs bit rot on a minority, then a restart.',
     needs: { faults: ['bit-rot', 'kill'] },
   },
   {
@@ -60,7 +60,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'Pillai et al., All File Systems Are Not Created Equal, OSDI 2014',
     workloads: ['append', 'register'],
-    why: 'The name of a new log is lost with the power, and with it all that the node ever promised; it comes back as if it were new. A power loss.',
+    why: 'A power loss erases the directory entry of a new log, and with it all persistent state. The node restarts as if it were new.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -84,7 +84,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'NATS 2.12.1 (lazy flush)',
     workloads: ['append', 'register'],
-    why: 'Promises leave while the bytes are in the page cache: a process that is killed keeps them, a machine that loses power does not. Power loss of a majority.',
+    why: 'Acknowledgements are sent while the data is only in the page cache, which survives a process kill but not a power loss. Needs a power loss on a majority.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -104,7 +104,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'Rebello et al., ATC 2020 (fsync failures)',
     workloads: ['append', 'register'],
-    why: 'After EIO the pages are marked clean and lost at the next power loss. EIO on fsync, then a power loss of the same node.',
+    why: 'After EIO the pages are marked clean and lost at the next power loss. Needs EIO on fsync, then a power loss on the same node.',
     needs: { faults: ['disk-error', 'power-loss'] },
   },
   {
@@ -124,7 +124,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'Right as long as more than one write is in flight, wrong for the last one: its acknowledgement leaves at once. Slow disks and a power loss.',
+    why: 'A message that depends on the only write in flight is sent immediately; with more writes in flight it is held correctly. Needs slow disks and a power loss.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -143,7 +143,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'With two writes in flight the first completion sends the promises of the second too. Slow disks under load, then a power loss.',
+    why: 'With two writes in flight, the first completion also sends the acknowledgements of the second. Needs slow disks under load, then a power loss.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -167,7 +167,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'The process died before its sync, the next one promises what it found, and then the power fails. A kill, then a power loss.',
+    why: 'The process is killed before its fsync, the next incarnation acknowledges the unsynced records, and a power loss then erases them.',
     needs: { faults: ['kill', 'power-loss'] },
   },
   {
@@ -186,7 +186,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'The number of the last start is found empty after a loss of power, and the node does not start any more. Power lost soon after a start.',
+    why: 'The incarnation file is empty after a power loss, and the node no longer starts. Needs a power loss soon after a start.',
   },
   {
     id: 'D13',
@@ -209,7 +209,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'Pillai et al., All File Systems Are Not Created Equal, OSDI 2014',
     workloads: ['append', 'register'],
-    why: 'All that the node ever promised is in the page cache only. Power lost between the rename and the next write to the new file.',
+    why: "All of the node's persistent state is only in the page cache. Needs a power loss between the rename and the next write to the new file.",
     needs: { faults: ['power-loss'] },
   },
   {
@@ -222,7 +222,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'The power takes the rename back: the old log is found, without what was promised since. Power lost before the folder is written for another reason.',
+    why: 'A power loss undoes the rename and restores the old log, without the records acknowledged since. It must occur before anything else syncs the directory.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -241,7 +241,7 @@ export const diskMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'A node that starts from it has forgotten entries and votes that it had confirmed. Any restart after a compaction under load.',
+    why: 'A node that recovers from the compacted log has lost acknowledged entries and votes. Any restart after a compaction under load exposes it.',
     needs: { faults: ['kill'] },
   },
 ];

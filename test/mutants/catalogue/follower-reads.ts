@@ -27,7 +27,7 @@ export const followerReadMutants: readonly Mutant[] = [
       },
     ],
     source: 'etcd#741; Raft dissertation 6.4',
-    why: 'It hears of a commit later than the leader, so a write that was acknowledged just before is missing in its answer.',
+    why: 'It learns of commits later than the leader, so the read misses a write that was just acknowledged.',
   },
   {
     ...shared,
@@ -44,7 +44,7 @@ export const followerReadMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The leader may have answered before the read came. Slow answers, and a write that is acknowledged meanwhile.',
+    why: 'The leader may have responded before the read arrived. Needs a delayed response, and a write that is acknowledged meanwhile.',
   },
   {
     ...shared,
@@ -61,7 +61,7 @@ export const followerReadMutants: readonly Mutant[] = [
       },
     ],
     source: 'Raft dissertation 6.4',
-    why: 'A leader that was replaced does not know what the next one has acknowledged.',
+    why: 'A deposed leader does not know which writes its successor has acknowledged.',
     needs: { options: { reads: 'follower' }, faults: ['partition', 'pause'] },
   },
   {
@@ -79,6 +79,6 @@ export const followerReadMutants: readonly Mutant[] = [
     ],
     reach: 'sim',
     source: 'own',
-    why: 'An answer that was lost is waited for until the node ends, and so are the reads that came with it.',
+    why: 'If the response is lost, the request and its reads stay pending until the node exits.',
   },
 ];

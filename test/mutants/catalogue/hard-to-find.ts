@@ -16,13 +16,13 @@ export const hardToFind = [
   {
     ids: ['P04', 'P04f'],
     needs:
-      'three leaders that each reach another minority for one slot, and a fourth that hears of two of them',
+      'three leaders that each reach a different minority for one slot, and a fourth whose promises report two of their pvalues',
   },
-  { ids: ['P17'], needs: 'a refusal that arrives one leader change late' },
+  { ids: ['P17'], needs: 'a preemption that arrives one leader change late' },
   {
     ids: ['P20l', 'P31l'],
     needs:
-      'decisions learnt from others during an election, or by a leader that does not know that it was replaced',
+      'decisions learnt through catch-up during phase 1, or by a leader that is unaware of being preempted',
   },
   {
     ids: ['P33n'],
@@ -31,22 +31,21 @@ export const hardToFind = [
   },
   {
     ids: ['P35'],
-    needs:
-      'candidates in step: equal clocks, and messages that take as long as the time between two attempts',
+    needs: 'candidates in lockstep: equal clocks, and a message delay equal to the retry interval',
   },
   {
     ids: ['R02', 'R15'],
     needs:
-      "a leader that is down with a longer log than the next one's, which is then lost for good with its last helper; for R15 also a term at least two higher",
+      "a leader that is down with a longer log than its successor's, then the permanent failure of the successor and its last supporter; for R15 also a term at least two higher",
   },
   {
     ids: ['R13'],
     needs:
-      'two candidates, and a node that hears of the newer term from one and gets entries from the other',
+      'two candidates, and a node that learns the higher term from one and receives entries from the other',
   },
   {
     ids: ['R25d'],
-    needs: 'a long tail that is truncated, then the same leader soon again, with a slow disk',
+    needs: 'a leader with a slow disk whose long suffix is truncated, and that is soon re-elected',
   },
   {
     ids: ['R64b'],
@@ -55,7 +54,7 @@ export const hardToFind = [
   {
     ids: ['R46r'],
     needs:
-      'two nodes connected only by a third one, which confirms a lease and restarts at once while the leader is lost',
+      'two nodes connected only by a third one, which grants a lease and restarts immediately while the leader is unreachable',
   },
   {
     ids: ['C14'],
@@ -65,27 +64,27 @@ export const hardToFind = [
   {
     ids: ['C32'],
     needs:
-      'a copy of a forwarded command that arrives after its receiver has restarted, lost leadership and won it again',
+      'a duplicate of a forwarded command that arrives after its receiver has restarted, lost leadership and won it again',
   },
   {
     ids: ['R12a', 'R22q', 'R23p', 'R56', 'R67', 'R68', 'P37s', 'G22'],
-    needs: 'nothing: they only cost time',
+    needs: 'nothing: they only affect performance',
   },
   {
     ids: ['O02', 'VR02'],
     needs:
-      'a leader that is isolated and takes more writes than the others decide meanwhile; a scenario shows it',
+      'an isolated leader that appends more writes than the others decide meanwhile; a scenario shows it',
   },
   {
     ids: ['O07'],
     needs:
-      'a network in which one node alone reaches a majority, for longer than random faults last; a scenario shows it',
+      'a network in which only one node is quorum-connected, for longer than random faults last; a scenario shows it',
   },
   { ids: ['O31'], needs: 'two nodes that send their snapshots to the same one, in small chunks' },
   {
     ids: ['O36'],
     needs:
-      'a leader that was isolated and still reaches one node, which has learnt by then what new members decided',
+      'a leader that was isolated and still reaches one node, which has since learnt decisions of the next configuration',
   },
   {
     ids: ['O24'],
@@ -95,9 +94,9 @@ export const hardToFind = [
   {
     ids: ['P53o'],
     needs:
-      'members that were replaced while they were isolated, and run on after the last fault; a scenario shows it',
+      'members that were replaced while they were isolated, and keep running after the last fault; a scenario shows it',
   },
-  { ids: ['G19'], needs: 'two restarts of a processor within the time that one message takes' },
+  { ids: ['G19'], needs: 'two restarts of a processor within one message delay' },
   {
     ids: ['G20'],
     needs: 'a disk that lacks a whole batch, read together with one that was read too early',
@@ -105,22 +104,22 @@ export const hardToFind = [
   {
     ids: ['BF14'],
     needs:
-      'two pre-prepares for one sequence number, each with a certificate from another view, and a third view that is shown both; a scenario shows it',
+      'two pre-prepares for one sequence number, each with a prepared certificate from a different view, and a view change that collects both; a scenario shows it',
   },
   {
     ids: ['BF15'],
     needs:
-      'a Byzantine node and is the next to lead while a number is committed at some nodes only; a scenario shows it',
+      'a Byzantine replica that becomes primary while a sequence number is committed at only some replicas; a scenario shows it',
   },
   {
     ids: ['BF16'],
     needs:
-      'a Byzantine node and is the first to send its state to a lagging replica; a scenario shows it',
+      'a Byzantine replica that is the first to send its state to a lagging replica; a scenario shows it',
   },
   {
     ids: ['K06', 'K13'],
     needs:
-      "a power loss at the proposer of a register between an response and its own disk's write; a scenario shows K06",
+      'a power loss at the proposer of a register after a response and before its own write is durable; a scenario shows K06',
   },
   {
     ids: ['R54n'],
@@ -129,7 +128,7 @@ export const hardToFind = [
   {
     ids: ['P47', 'P47m'],
     needs:
-      'old members that are lost as soon as their replacement is confirmed, and for P47m a power loss at the new ones',
+      'old members that fail as soon as their replacement is confirmed, and for P47m a power loss at the new ones',
   },
   {
     ids: ['BD07'],
@@ -137,6 +136,7 @@ export const hardToFind = [
   },
   {
     ids: ['P43'],
-    needs: 'a survivor that missed decisions and wins election after election; a scenario shows it',
+    needs:
+      'a surviving node that missed decisions and is repeatedly re-elected; a scenario shows it',
   },
 ];

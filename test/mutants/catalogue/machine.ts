@@ -26,7 +26,7 @@ export const machineMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['bank'],
-    why: 'Money moves although the client is told that there was not enough. Seen only by transactions that write before they look.',
+    why: 'Money is transferred although the client is told that the funds were insufficient. Only transactions that write before they check expose it.',
   },
   {
     id: 'C24',
@@ -44,7 +44,7 @@ export const machineMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['lock'],
-    why: 'A holder that comes too late gives back the lock of somebody else, which is what tokens are for. Seen only where an old token is shown while another one holds it.',
+    why: "A former holder releases another client's lock, which tokens exist to prevent. Needs a release with a stale token while another client holds the lock.",
   },
   {
     id: 'C25',
@@ -62,7 +62,7 @@ export const machineMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A compare-and-set from 0 is refused although 0 is there; reads are right. A refusal changes nothing, so a search for an order of what happened leaves it out: its reason has to be asked for.',
+    why: 'A compare-and-set from 0 fails although the value is 0; reads are correct. A failed operation has no effect, so the search for a linearization omits it: the failed precondition itself must be checked.',
   },
   {
     id: 'C26',
@@ -80,7 +80,7 @@ export const machineMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['lock'],
-    why: 'From then on everybody is refused, which is an answer, and wrong.',
+    why: 'Every later acquire gets a response, but is wrongly rejected.',
   },
   {
     id: 'C27',
@@ -98,7 +98,7 @@ export const machineMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['store'],
-    why: 'Right for numbers and texts, which is all that most workloads write. Values have to be structures, spelt in another order now and then, and the refusal has to be judged.',
+    why: 'Correct for numbers and strings, which are all that most workloads write. Needs structured values, sometimes with reordered keys, and a checker that verifies failed preconditions.',
   },
   {
     id: 'C28',
@@ -117,6 +117,6 @@ export const machineMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['store'],
-    why: 'The state is right, the answer is not: seen only where somebody looks at what a transaction says of its own changes.',
+    why: "The state is correct but the result is not. Only a checker that verifies the results of a transaction's own updates detects it.",
   },
 ];

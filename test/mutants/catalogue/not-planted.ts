@@ -9,37 +9,37 @@ export const notPlanted: readonly NotPlanted[] = [
   {
     ids: ['R06'],
     reason:
-      'Term and vote are one record, and all records of a step are one batch that comes back whole or not at all; two records in it are the same as one.',
+      'Term and vote are one record, and all records of a step form one atomic batch, so splitting the record would change nothing.',
   },
   {
     ids: ['R62', 'R63'],
     reason:
-      'A snapshot and the log behind it are one write that takes the place of the old log: no crash can fall between the two.',
+      'A snapshot and the entries after it replace the old log in one atomic write, so no crash can occur between the two.',
   },
   {
     ids: ['P24'],
     reason:
-      'Duplicates are found by the session table, which both algorithms share: C01 is this bug.',
+      'Duplicates are detected by the session table, which both algorithms share: C01 is this bug.',
   },
   {
     ids: ['P32'],
     reason:
-      'A learnt decision never goes into the acceptor: it goes to the learner, and the acceptor drops the slot.',
+      'A learnt decision is stored by the learner, never by the acceptor, which garbage-collects the slot.',
   },
   {
     ids: ['P34'],
     reason:
-      'Not a bug of ours to plant but a history on which checkers must tell info from fail; it is among the tests of the checkers.',
+      'Not an implementation bug, but a history in which checkers must distinguish `info` from `fail`. The checker tests cover it.',
   },
   {
     ids: ['P36'],
-    reason: 'A limit of the design (partial connectivity), measured by its own table, not a bug.',
+    reason: 'A design limitation under partial connectivity, not a bug. It is measured separately.',
   },
-  { ids: ['V01'], reason: 'There is no EPaxos here.' },
-  { ids: ['V02'], reason: 'Our CASPaxos never deletes a register.' },
+  { ids: ['V01'], reason: 'EPaxos is not implemented.' },
+  { ids: ['V02'], reason: 'The built-in CASPaxos never deletes a register.' },
   {
     ids: ['H01', 'H03', 'H04', 'H05'],
     reason:
-      'Bugs of the harness: no search finds them, the tests of history, checkers and faults do.',
+      'Harness bugs, which hunts cannot find. The history, checker and fault tests cover them.',
   },
 ];

@@ -37,7 +37,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Omni-Paxos, section 4',
-    why: 'Leaders are elected by whom they hear, so one that is behind leads often, and what it lacks is lost.',
+    why: 'Leaders are elected by connectivity, so a lagging node often leads, and the entries that it lacks are lost.',
   },
   {
     ...shared,
@@ -53,7 +53,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'omnipaxos 974b7ff',
-    why: 'A leader that was cut off has a long tail which nobody else accepted. It wins over a shorter log that was decided later.',
+    why: 'An isolated leader has a long suffix that no other node accepted. It overrides a shorter log that was decided later.',
   },
   {
     ...shared,
@@ -69,7 +69,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Paxos Made Simple',
-    why: 'An old leader is let in again after a new one has read the log.',
+    why: 'The node accepts from an old leader again after a new one has read its log.',
     needs: { faults: ['kill'] },
   },
   {
@@ -86,7 +86,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Paxos Made Simple',
-    why: 'A crash takes the promise back after a leader has counted it.',
+    why: 'A crash loses the promise after a leader has counted it.',
   },
   {
     ...shared,
@@ -102,7 +102,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Jepsen: NATS 2.12.1',
-    why: 'A loss of power takes what was decided from a majority.',
+    why: 'A power loss erases decided entries from a majority.',
   },
   {
     ...shared,
@@ -118,7 +118,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Omni-Paxos, section 4',
-    why: 'The end of that log may be of an older ballot, and contradict what the leader has there.',
+    why: "The follower's undecided suffix may be from an older ballot and conflict with the leader's log.",
   },
   {
     ...shared,
@@ -134,7 +134,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Omni-Paxos, section 5',
-    why: 'In the quorum-loss network the only node that could lead hears the old leader, and waits for ever.',
+    why: "In the quorum-loss scenario, the only quorum-connected node still receives the old leader's heartbeats and never takes over.",
     needs: { nodes: [5] },
   },
   {
@@ -152,7 +152,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Omni-Paxos, section 5',
-    why: 'A node that was cut off comes back with a higher ballot and deposes a working leader.',
+    why: 'An isolated node rejoins with a higher ballot and deposes a healthy leader.',
   },
   {
     ...shared,
@@ -173,7 +173,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Paxos Made Simple',
-    why: 'What the old leader then decides is missing in the log that the new one was told.',
+    why: 'The old leader then decides entries that are missing from the log that the new leader adopted.',
   },
   {
     ...shared,
@@ -189,7 +189,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The entries are there, but by an older ballot: after a crash another log may win over it.',
+    why: 'The entries are durable, but under an older ballot: after a crash another log may override them.',
   },
   {
     ...shared,
@@ -205,7 +205,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'paxosmmc PR#11',
-    why: 'The next leader need not meet anybody who has it.',
+    why: "The next leader's quorum need not include a node that has them.",
   },
   {
     ...shared,
@@ -221,7 +221,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'paxosmmc scout.py',
-    why: 'Nobody of those who decided something need be among them.',
+    why: 'The nodes that promised need not intersect the quorum that accepted a decided entry.',
   },
   {
     ...shared,
@@ -237,7 +237,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'etcd#741',
-    why: 'Another leader may have decided something that this one has not heard of.',
+    why: 'Another leader may have decided entries that this one has not seen.',
   },
   {
     ...shared,
@@ -269,7 +269,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'copycat#265',
-    why: 'The end of the log may still be replaced.',
+    why: 'The undecided suffix may still be overwritten.',
   },
   {
     ...shared,
@@ -302,7 +302,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'What was decided looks older than a tail that nobody else has.',
+    why: 'A log with decided entries looks older than one with a suffix that no other node has.',
     needs: { faults: ['kill'] },
   },
   {
@@ -336,7 +336,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The log counts as one of the newest ballot, and what it lacks may have been decided in an older one.',
+    why: 'The partial log counts as accepted in the newest ballot, but the missing entries may have been decided in an older one.',
   },
   {
     ...shared,
@@ -352,7 +352,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'It has only a first part of what the ballot began with.',
+    why: 'The node has only a prefix of the log that the new ballot adopted.',
   },
   {
     ...shared,
@@ -368,7 +368,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'omnipaxos#67',
-    why: 'When the question is lost, all links are whole and nobody asks again.',
+    why: 'If the prepare is lost while the network stays fully connected, nothing triggers another one.',
   },
   {
     ...shared,
@@ -384,7 +384,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Nobody raises a ballot, and so nobody can lead.',
+    why: 'No node raises its ballot, so no new leader is elected.',
     needs: { faults: ['kill'] },
   },
   {
@@ -401,7 +401,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'omnipaxos#101',
-    why: 'When it is lost the follower never accepts in this ballot.',
+    why: 'If the message is lost, the follower never accepts entries in this ballot.',
   },
   {
     ...shared,
@@ -417,7 +417,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'etcd#1837',
-    why: 'What follows it was acknowledged, and may be decided.',
+    why: 'The entries after the snapshot were acknowledged, and may be decided.',
   },
   {
     ...shared,
@@ -433,7 +433,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Everybody hears it and follows it, so nobody else wants to lead.',
+    why: 'All nodes receive its heartbeats and follow it, so none campaigns.',
   },
   {
     ...members,
@@ -449,7 +449,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'Omni-Paxos, section 6',
-    why: 'The next members may decide something else at these places.',
+    why: 'The next configuration may decide different entries at these indexes.',
   },
   {
     ...members,
@@ -465,7 +465,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Two nodes may lead in one ballot, each by the votes of other members.',
+    why: 'Two nodes may lead in one ballot, each elected by a different configuration.',
   },
   {
     ...members,
@@ -481,7 +481,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'camunda#57389',
-    why: 'Those who made the first members elect a leader by themselves.',
+    why: 'The members of the initial configuration elect a leader of their own.',
   },
   {
     ...members,
@@ -497,7 +497,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'omnipaxos#151',
-    why: 'Who begins from it goes by the first members.',
+    why: 'A node that starts from it uses the initial configuration.',
   },
   {
     ...members,
@@ -513,7 +513,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'omnipaxos#101',
-    why: 'Where all members are new, none of them hears that the stop-sign is decided.',
+    why: 'If all members are new, none of them learns that the stop-sign is decided.',
   },
   {
     ...shared,
@@ -529,7 +529,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Each part from one makes it begin again with the other, and no snapshot is ever whole.',
+    why: "Each chunk from one sender restarts the other's transfer, so neither completes.",
   },
   {
     ...members,
@@ -545,7 +545,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Nodes send their pieces at different speeds. The log of a new member then lacks what was in between.',
+    why: "Nodes send their segments at different speeds, so the new member's log lacks the entries in between.",
   },
   {
     ...members,
@@ -567,7 +567,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The new member never has the whole log, and the change never ends.',
+    why: 'The new member never gets the whole log, and the reconfiguration never completes.',
   },
   {
     ...shared,
@@ -601,7 +601,7 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The leader is alive, so nobody else is elected, and nothing is ever decided again.',
+    why: 'The leader is alive, so no other node is elected, and nothing is decided again.',
     needs: { faults: ['transfer'] },
   },
   {
@@ -618,6 +618,6 @@ export const omniPaxosMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A leader that was cut off takes entries of its successor for its own.',
+    why: "A leader that was isolated mistakes its successor's decided entries for its own.",
   },
 ];

@@ -50,7 +50,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'paxosmmc state-reduction/scout.py',
     workloads: ['register', 'append'],
-    why: 'One promise, perhaps its own, tells nothing about what a majority accepted: the new leader proposes over it. Any leader change with commands in flight.',
+    why: 'One promise, possibly its own, does not reveal what a majority accepted, so the new leader overwrites chosen commands. Any leader change with commands in flight exposes it.',
   },
   {
     id: 'P03',
@@ -68,7 +68,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 2.2',
     workloads: ['register', 'append'],
-    why: 'A chosen command that the new leader does not know to be decided is replaced by another or by a no-op. Lose a leader right after an answer.',
+    why: 'A chosen command that the new leader does not know to be decided is replaced by another or by a no-op. Needs a leader failure right after a response.',
   },
   {
     id: 'P04',
@@ -87,7 +87,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'omnipaxos 974b7ff, b67716a',
     workloads: ['register', 'append'],
-    why: 'Shows when two acceptors report different commands for one slot: three ballots and partial acceptances.',
+    why: 'Needs two acceptors that report different commands for one slot, which takes three ballots and partial acceptances.',
   },
   {
     id: 'P04f',
@@ -106,7 +106,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'As P04, but right whenever the acceptor with the higher ballot happens to answer first.',
+    why: 'As P04, but correct whenever the acceptor with the higher ballot responds first.',
   },
   {
     id: 'P06',
@@ -142,7 +142,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'paxosmmc state-reduction/acceptor.py',
     workloads: ['register', 'append'],
-    why: 'A deposed leader still finds a majority for its own command in a slot where another was chosen. Stale p2a after a new leader: delays, pauses, one-way cuts.',
+    why: 'A deposed leader still gets a majority for its command in a slot where another was chosen. Needs a stale p2a after a leader change: delays, pauses or one-way partitions.',
   },
   {
     id: 'P08',
@@ -160,7 +160,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.3; epaxos#28',
     workloads: ['register', 'append'],
-    why: 'An acceptor that restarts answers an older leader again whose ballot it had promised to refuse. Restart between promise and acceptance, with an old leader still sending.',
+    why: 'A restarted acceptor accepts a ballot that it had promised to reject. Needs a restart between promise and acceptance, while an old leader is still sending.',
     needs: { faults: ['kill'] },
   },
   {
@@ -179,7 +179,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'As P08, but only a power loss within one write of the disk shows it to clients; the trace shows it at once.',
+    why: 'As P08, but clients see it only after a power loss during that disk write. The trace shows it immediately.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -203,7 +203,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'phxpaxos#145',
     workloads: ['register', 'append'],
-    why: 'Its own promise is never written, so a scout that crashes early begins again in the same ballot while proposals of its former life are under way: two commands for one ballot and slot.',
+    why: 'Its own promise is never persisted, so a scout that crashes early reuses its ballot while proposals of its previous incarnation are in flight: two commands for one ballot and slot.',
     needs: { faults: ['kill'] },
   },
   {
@@ -227,7 +227,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'single-decree implementations with bare integers',
     workloads: ['register', 'append'],
-    why: 'Two nodes that scout at once choose the same round, and every acceptor takes either for the other. Duelling candidates.',
+    why: 'Two concurrent scouts choose the same round, and acceptors cannot distinguish their ballots. Needs duelling candidates.',
   },
   {
     id: 'P13',
@@ -257,7 +257,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dslabs',
     workloads: ['register', 'append'],
-    why: 'A duplicate, or a question that was asked again, makes one acceptor two. Loss and slow disks cause retransmission even without duplication.',
+    why: 'A duplicated p1b or a retransmitted p1a makes one acceptor count twice. Loss and slow disks cause retransmission even without duplication.',
   },
   {
     id: 'P17',
@@ -280,7 +280,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 2.2 misread',
     workloads: ['register'],
-    why: 'A refusal that was late by one leader change makes the next campaign start below its own promise. The acceptor notices and stops the node.',
+    why: "A preemption that arrives one leader change late makes the next scout start below the node's own promise. The acceptor detects this and crashes the node.",
   },
   {
     id: 'P19',
@@ -298,7 +298,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.2; scylla#6149',
     workloads: ['register', 'append'],
-    why: 'Acceptors keep undecided slots only: a leader that lags takes the empty answers for free slots and decides them once more. Cut off a follower, decide, make it lead.',
+    why: 'Acceptors keep only undecided slots, so a lagging leader treats the missing slots as free and decides them again. Isolate a follower, decide commands, then make it leader.',
   },
   {
     id: 'P18g',
@@ -316,7 +316,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Off by one: the oldest undecided slot is left out, which is the one most likely to be chosen already.',
+    why: 'Off by one: the oldest undecided slot is omitted, which is the one most likely to be chosen already.',
   },
   {
     id: 'P20l',
@@ -334,7 +334,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Slots that it learnt as decided between question and adoption are proposed again from older reports. Needs catch-up during phase 1 and late promises.',
+    why: 'Slots learnt between its p1a and the adoption of its ballot are re-proposed from stale pvalues. Needs catch-up during phase 1 and delayed promises.',
   },
   {
     id: 'P26',
@@ -356,7 +356,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'scylla#6139; omnipaxos docs on flexible quorums',
     workloads: ['register', 'append'],
-    why: 'Q1 + Q2 = N: a scout hears only acceptors that never saw the chosen command.',
+    why: "Q1 + Q2 = N: a scout's quorum may consist of acceptors that never saw the chosen command.",
   },
   {
     id: 'P29q',
@@ -374,7 +374,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'With four nodes cut two to two each half decides.',
+    why: 'With four nodes partitioned into pairs, each pair decides.',
     needs: { nodes: [4, 2, 6], faults: ['partition'] },
   },
   {
@@ -413,7 +413,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.4',
     workloads: ['register', 'append'],
-    why: 'A leader whose own acceptor promises a rival goes on proposing, now in the ballot of the rival: two commands for one ballot and slot.',
+    why: "A leader whose own acceptor promises a rival's ballot keeps proposing, now in that ballot: two commands for one ballot and slot.",
   },
   {
     id: 'P35',
@@ -442,7 +442,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 3',
     workloads: ['register'],
-    why: 'Two candidates preempt each other for ever when messages take about as long as the time between their attempts. Canvassing hides it unless it is switched off or heartbeats are lost.',
+    why: 'Two candidates preempt each other forever when the message delay is close to their retry interval. Canvassing masks this unless it is disabled or heartbeats are lost.',
     needs: { options: { canvass: false } },
   },
   {
@@ -461,7 +461,7 @@ export const paxosBallots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Only ballots in which something was accepted survive a restart: as P08 from the other end, and a scout may use its ballot again.',
+    why: 'Only ballots with an accepted pvalue survive a restart. As P08, but on the recovery path; a scout may also reuse its ballot.',
     needs: { faults: ['kill'] },
   },
 ];

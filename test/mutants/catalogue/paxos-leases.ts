@@ -26,7 +26,7 @@ export const paxosLeases: readonly Mutant[] = [
       },
     ],
     source: 'openraft leader-lease.md',
-    why: 'Acceptors count from when the heartbeat reached them, which may be long before their answers arrive.',
+    why: 'Acceptors time the lease from their receipt of the heartbeat, which may be long before their responses arrive.',
     needs,
   },
   {
@@ -41,7 +41,7 @@ export const paxosLeases: readonly Mutant[] = [
         replace: '  const lengthMs = paxos.config.timing.electionTimeoutMs;',
       },
     ],
-    why: 'On a clock that runs slowly, within what was said, the leader still reads when the others have promised another ballot.',
+    why: 'A leader whose clock is slow, but within the drift bound, still serves reads after the acceptors have promised another ballot.',
     needs: { options: { reads: 'lease', maxClockDrift: 0.7 }, faults: ['clock', 'partition'] },
   },
   {
@@ -56,7 +56,7 @@ export const paxosLeases: readonly Mutant[] = [
         replace: '  if (isGrantedToOther(paxos, message) && message.ballot.round < 0) {',
       },
     ],
-    why: 'A candidate that does not hear the leader is adopted while the lease runs. One-way cuts, without canvass.',
+    why: "A candidate that misses the leader's heartbeats completes phase 1 before the lease expires. Needs one-way partitions, with canvassing disabled.",
     needs: { options: { reads: 'lease', canvass: false }, faults: ['partition'] },
   },
   {
@@ -71,7 +71,7 @@ export const paxosLeases: readonly Mutant[] = [
         replace: "options.reads === 'lease' ? { ballot: undefined, atMs: -1e9 } : undefined,",
       },
     ],
-    why: 'It granted a lease, restarts, and promises a candidate another ballot, while the leader still reads.',
+    why: "It grants a lease, restarts, and promises a candidate's ballot while the leader still serves reads.",
     needs: { options: { reads: 'lease', canvass: false }, faults: ['partition', 'kill'] },
   },
   {
@@ -86,7 +86,7 @@ export const paxosLeases: readonly Mutant[] = [
         replace: '',
       },
     ],
-    why: 'Members of before a change, who do not know of it, elect a leader among themselves. The new members follow it, and then promise it the slots that they govern.',
+    why: 'Old members that missed a reconfiguration elect a leader of their own. The new members follow it, then send it promises for the slots of their configuration.',
     needs: { options: { reads: 'lease' }, faults: ['partition', 'membership'] },
   },
   {
@@ -103,7 +103,7 @@ export const paxosLeases: readonly Mutant[] = [
       },
     ],
     source: 'tikv#1593, etcd#12704',
-    why: 'Acceptors help the next leader at once, whatever they granted to this one.',
+    why: "Acceptors promise the transfer target's ballot immediately, regardless of the lease.",
     needs: { options: { reads: 'lease' }, faults: ['transfer'] },
   },
   {
@@ -119,7 +119,7 @@ export const paxosLeases: readonly Mutant[] = [
         replace: '  const end = Math.min(dueEnd, paxos.learner.slotOut);',
       },
     ],
-    why: 'Kill the leader right after an answer and read at the next one at once.',
+    why: 'Kill the leader right after a response, and immediately read from its successor.',
     needs: { options: { reads: 'lease' }, faults: ['kill'] },
   },
 ];

@@ -37,7 +37,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'PMMC R5',
-    why: 'Who governs a slot there may still be decided: it is proposed to the old members, and a later leader asks the new ones.',
+    why: 'The configuration of such a slot is not yet decided: the command is proposed to the old acceptors, and a later leader runs phase 1 with the new ones.',
   },
   {
     ...common,
@@ -53,7 +53,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'PMMC 3',
-    why: 'Slots in between may be under way with the old members already.',
+    why: 'Slots within the window may already be in flight in the old configuration.',
   },
   {
     ...common,
@@ -70,7 +70,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'PMMC 3',
-    why: 'A node that is restarted with another option has other acceptors for some slots than the rest.',
+    why: 'A node restarted with a different window disagrees with the others on the acceptors of some slots.',
   },
   {
     ...common,
@@ -87,7 +87,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Slots before the change may be decided by old members of whom no majority was asked.',
+    why: 'Slots before the reconfiguration may have been decided by the old configuration, of which no quorum has promised.',
   },
   {
     ...common,
@@ -104,7 +104,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A leader that was replaced may have decided something with the new members: nobody tells this one.',
+    why: 'A deposed leader may have decided commands in the new configuration, and this leader never learns of them.',
   },
   {
     ...common,
@@ -120,7 +120,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'As P44o, with promises that count and say nothing.',
+    why: 'As P44o: the promises are counted, but their pvalues are discarded.',
   },
   {
     ...common,
@@ -137,7 +137,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Slots before the change are decided by nodes of which later leaders ask no majority for them.',
+    why: "Slots before the reconfiguration are decided by a quorum that a later leader's phase 1 quorum for them need not intersect.",
   },
   {
     ...common,
@@ -153,7 +153,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'PMMC 3; paxosmmc#9',
-    why: 'Nobody fills the slots before the change takes effect: the operator waits for ever.',
+    why: 'The slots before the new configuration starts are not filled with no-ops, so the request never completes.',
   },
   {
     ...common,
@@ -169,7 +169,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Old members are turned off while only they know what was decided before the change.',
+    why: 'The operator shuts down the old members while only they hold the earlier decisions.',
   },
   {
     ...common,
@@ -185,7 +185,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The old members are turned off, and the new ones lose their power: nobody knows any more who decides.',
+    why: 'The old members are shut down and the new ones lose power, so no node knows the current configuration.',
   },
   {
     ...common,
@@ -202,7 +202,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'New members may have decided writes already, under a leader that this one has not heard of.',
+    why: 'The next configuration may already have decided writes, under a leader unknown to this one.',
   },
   {
     ...common,
@@ -218,7 +218,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Those who were asked were replaced, and their successors acknowledged writes before the read began.',
+    why: 'The queried acceptors were replaced, and their successors acknowledged writes before the read began.',
   },
   {
     ...common,
@@ -234,7 +234,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The decision that made them members is behind the snapshot: whoever restarts from it never hears of them.',
+    why: 'The snapshot covers the slot of the reconfiguration, so a node that restarts from it never learns of the new members.',
   },
   {
     ...common,
@@ -250,7 +250,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'PMMC 4.2',
-    why: 'After a restart the acceptor tells a scout nothing of a command that it helped to choose.',
+    why: "After a restart, the acceptor's promises omit a command that was chosen with its vote.",
   },
   {
     ...common,
@@ -267,7 +267,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'PMMC 4.3',
-    why: 'After a restart the acceptor accepts from leaders that it had refused.',
+    why: 'After a restart, the acceptor accepts ballots that it had promised to reject.',
   },
   {
     ...common,
@@ -299,7 +299,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'After a change two nodes own the same rounds.',
+    why: 'After a reconfiguration two nodes own the same rounds.',
   },
   {
     ...common,
@@ -315,7 +315,7 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'restate#2495',
-    why: 'Nobody turned them off, and they hear no leader. Theirs deposes the one of the new members.',
+    why: 'They are still running and receive no heartbeats. Their leader preempts that of the new configuration.',
   },
   {
     ...common,
@@ -331,6 +331,6 @@ export const paxosMembers: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 4.2.3',
-    why: 'It hears no leader any more, and its ever higher ballots depose every new one.',
+    why: 'It no longer receives heartbeats, and its ever higher ballots preempt every new leader.',
   },
 ];

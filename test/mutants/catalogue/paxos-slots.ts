@@ -27,7 +27,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'paxosmmc PR#11; dslabs BadProposer',
     workloads: ['register', 'append'],
-    why: '`2 * acks >= n - 1`: with three nodes the leader alone decides. Cut it off or lose it right after an answer.',
+    why: '`2 * acks >= n - 1`: with three nodes the leader decides alone. Isolate or kill it right after a response.',
   },
   {
     id: 'P09',
@@ -46,7 +46,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'sim',
     source: 'PMMC 4.3',
     workloads: ['register', 'append'],
-    why: 'A power loss of a majority right after an acknowledged write forgets it. Slow disks.',
+    why: 'A power loss on a majority right after an acknowledged write erases it. Needs slow disks.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -66,7 +66,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'With one of two followers a slot is decided that only that follower has on disk: power loss of the leader, then phase 1 without that follower.',
+    why: 'With three nodes, a slot is decided while it is durable on only one follower. Needs a power loss on the leader, then phase 1 without that follower.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -91,7 +91,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dslabs',
     workloads: ['register', 'append'],
-    why: 'A duplicated or repeated p2b decides a slot that one acceptor has. Duplication, or retransmission to a slow acceptor while the others are cut off.',
+    why: 'A duplicated or retransmitted p2b makes one acceptor count twice. Needs duplication, or retransmission to a slow acceptor while the others are isolated.',
     needs: { nodes: [5, 3] },
   },
   {
@@ -134,7 +134,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.5',
     workloads: ['register'],
-    why: 'With three nodes the leader asks itself: one that was replaced and does not know it answers from the past.',
+    why: 'With three nodes the leader consults only itself, so a leader that is unaware of being preempted serves stale reads.',
     needs: { faults: ['partition', 'pause'] },
   },
   {
@@ -149,7 +149,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.5',
     workloads: ['register'],
-    why: 'An acceptor outside the promising majority accepted a slot for an earlier leader that the new one never heard of: reads wait for it until somebody writes.',
+    why: 'An acceptor outside the phase 1 quorum accepted a slot from an earlier leader, unknown to the new one. Reads block on that slot until a write fills it.',
   },
   {
     id: 'P31d',
@@ -167,7 +167,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: '"Decided below x" speaks of the ballot of the leader that says it. A follower with a leftover of another leader in that slot applies the leftover.',
+    why: '"Decided below x" applies only to pvalues of the sender\'s ballot. A follower that holds a stale pvalue from another leader in that slot applies it.',
   },
   {
     id: 'P31l',
@@ -185,7 +185,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'A deposed leader that does not know it learns what the next one decided and tells its followers "decided below x" of its own ballot, in which they hold another command.',
+    why: 'A leader that is unaware of being preempted learns its successor\'s decisions and announces "decided below x" in its own ballot, in which its followers accepted different commands.',
   },
   {
     id: 'P33n',
@@ -203,7 +203,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A slot that nobody in the majority accepted, before one that somebody did, stays open for ever, and everything after it waits. Several slots in flight to different acceptors, then a leader change.',
+    why: 'A slot with no pvalue in the phase 1 quorum, below one that has a pvalue, stays undecided and blocks all later slots. Needs several slots in flight to different acceptors, then a leader change.',
   },
   {
     id: 'P37',
@@ -215,7 +215,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC assumes reliable links',
     workloads: ['register'],
-    why: 'A proposal that both followers missed stays undecided as long as the leader stays, and the commands behind it with it; a full window then stops everything.',
+    why: 'A proposal that both followers missed stays undecided until the leader changes, and blocks later commands. Once the window is full, the cluster stalls.',
   },
   {
     id: 'P37s',
@@ -227,7 +227,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A lost question or answer costs the campaign, which starts over after its timeout: slower, not stuck.',
+    why: 'A lost p1a or p1b makes phase 1 time out and restart: elections are slower, but complete.',
   },
   {
     id: 'P37g',
@@ -245,7 +245,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A node that was away never catches up. It shows when that node must lead, or when all are asked how far they are.',
+    why: 'A lagging replica never catches up. This shows when it must lead, or when the replicas are checked for convergence.',
   },
   {
     id: 'P39r',
@@ -263,7 +263,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'A node that accepted one command and later learnt that another was decided applies the first one after a restart. Preempted slot, catch-up, restart.',
+    why: 'A node that accepted one command and later learnt that another was decided applies the first after a restart. Needs a preempted proposal, catch-up, then a restart.',
     needs: { faults: ['kill', 'partition'] },
   },
   {
@@ -282,7 +282,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'The note "decided up to x" is written with the next record and then speaks of slots of which the disk holds another command or none: the node does not start, or starts with the wrong state.',
+    why: 'The "decided up to x" marker is persisted with the next record, and covers slots for which the log holds a different command or none. The node fails to start, or recovers the wrong state.',
     needs: { faults: ['kill', 'partition'] },
   },
   {
@@ -301,7 +301,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A late answer says what was accepted before the read began. With three or more nodes, late answers and another leader in between.',
+    why: 'A delayed response reports the highest accepted slot as of some time before the read began. Needs three or more nodes, delayed responses and another leader in between.',
   },
   {
     id: 'P40j',
@@ -321,7 +321,7 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'The round may have been answered before a write that another leader acknowledged before this read. Slow links and a leader that was replaced.',
+    why: 'The acceptors may have responded before a write that another leader acknowledged before this read. Needs slow links and a deposed leader.',
   },
   {
     id: 'P41a',
@@ -339,6 +339,6 @@ export const paxosSlots: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'Acceptors tell what they know to be decided instead of what they accepted: a write that another leader acknowledged is decided, but nobody in the majority that answers needs to know.',
+    why: 'Acceptors report their highest decided slot instead of their highest accepted one. A write that another leader acknowledged is chosen, but no acceptor in the read quorum need know that.',
   },
 ];

@@ -20,7 +20,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'It heeds what others tell and forgets what it accepted itself, which may be the only copy within its majority.',
+    why: 'It adopts only the pvalues of other acceptors, although its own may be the only copy in the quorum.',
   },
   {
     id: 'P13o',
@@ -39,7 +39,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The slot is the same, the ballot is not: what an acceptor holds for it may be another command. Answers held back until the leader leads again.',
+    why: 'The acceptor may have accepted a different command for the slot in that ballot. Needs responses that are delayed until the same node leads again.',
   },
   {
     id: 'P13p',
@@ -58,7 +58,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'A promise for its last attempt binds nobody in this one, and tells what was accepted by then. Late answers and a second attempt.',
+    why: 'A promise for the previous ballot does not bind the acceptor in this one, and its pvalues are stale. Needs delayed responses and a second attempt at phase 1.',
   },
   {
     id: 'P40b',
@@ -77,7 +77,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Rounds of questions count from 1 in every ballot: a late answer of an earlier ballot says what was accepted long before the read.',
+    why: 'Read rounds restart at 1 in every ballot, so a delayed response from an earlier ballot can match and supply a stale read index.',
   },
   {
     id: 'P09a',
@@ -95,7 +95,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'As R26a: a proposal that was accepted before is acknowledged at once, while its first write is under way. Retransmission or duplicates, and a slow disk.',
+    why: 'As R26a: an already accepted proposal is acknowledged immediately, while its write is still in flight. Needs retransmission or duplication, and a slow disk.',
   },
   {
     id: 'P09s',
@@ -114,7 +114,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The command stays with its old ballot, so a later leader takes a command of a ballot in between for newer than the chosen one.',
+    why: 'The pvalue keeps its old ballot, so a later leader prefers a command from an intermediate ballot to the chosen one.',
   },
   {
     id: 'P19m',
@@ -132,7 +132,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Slots that the fastest of the majority had forgotten are taken for free. As P19, at the other end.',
+    why: "Slots that the most advanced acceptor has garbage-collected are treated as free. As P19, but on the leader's side.",
   },
   {
     id: 'P33c',
@@ -150,7 +150,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Right as long as there is no hole below: then the last slots found are left out and given to other commands.',
+    why: 'Correct only without gaps. With a gap, the highest reported slots are skipped and assigned to other commands.',
   },
   {
     id: 'P31c',
@@ -169,7 +169,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Slots are chosen out of order: while one is open, those behind it make up the number.',
+    why: 'Slots are chosen out of order, so later decisions extend the announced prefix over an undecided slot.',
   },
   {
     id: 'P38d',
@@ -187,7 +187,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'After a restart it neither tells what it accepted below the mark nor that it knows it to be decided.',
+    why: 'After a restart, the node reports the slots below the decided marker as neither accepted nor decided.',
     needs: { faults: ['kill'] },
   },
   {
@@ -217,7 +217,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Catch-up that leaves no-ops out shifts everything behind them by one.',
+    why: 'Each omitted no-op shifts all later decisions by one slot.',
   },
   {
     id: 'P40d',
@@ -235,7 +235,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.5',
     workloads: ['register'],
-    why: 'What a newer leader has just had accepted and answered is not known to be decided there yet: a leader that was replaced reads without it. Clients see it once in thousands of runs, the acceptor itself says it at once.',
+    why: "The acceptors do not yet know that a write just acknowledged by a newer leader is decided, so a deposed leader's read misses it. Clients see this once in thousands of runs; the acceptor's trace shows it immediately.",
   },
   {
     id: 'P42',
@@ -253,7 +253,7 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'Who promised more than the leader knows of follows nobody, and its own campaigns are not welcome where the leader is heard. A campaign that was cut short right after its own promise: the plot `contest`.',
+    why: "An acceptor that promised a ballot above the leader's follows no leader, and nodes in contact with the leader reject its campaigns. Needs a campaign interrupted right after its own promise: the plot `contest`.",
   },
   {
     id: 'P43',
@@ -271,6 +271,6 @@ export const paxosStale: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A new leader that missed decisions waits for somebody to tell them, gives up and is elected again. Served in the end by luck; on a good network a calm majority has no time for that.',
+    why: 'A new leader that missed decisions waits for them, steps down and is re-elected. The cluster recovers only by chance, later than a stable majority on a healthy network should.',
   },
 ];

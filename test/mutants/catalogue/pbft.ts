@@ -33,7 +33,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'raijin#8',
-    why: 'A second view change before the order is agreed on again finds nobody with a proof, and gives the number to another batch.',
+    why: 'If a second view change occurs before the batch is prepared again, no replica has a certificate, and the sequence number is assigned to another batch.',
   },
   {
     ...shared,
@@ -49,7 +49,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'raijin#7',
-    why: 'A lying primary begins its view with what it chooses to show, and committed orders are replaced.',
+    why: 'A Byzantine primary starts its view from view-change messages of its choice, and committed batches are replaced.',
   },
   {
     ...shared,
@@ -65,7 +65,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'raijin#7',
-    why: 'One replica that lies proves to those who are behind what it likes.',
+    why: 'One Byzantine replica can forge any certificate for lagging replicas.',
   },
   {
     ...shared,
@@ -82,7 +82,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'concord-bft#50',
-    why: 'While one replica goes on sending nonsense, no view begins.',
+    why: 'No view change completes while one replica keeps sending invalid messages.',
   },
   {
     ...shared,
@@ -98,7 +98,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'concord-bft#912',
-    why: 'A replica that was away longer than the log reaches never comes back.',
+    why: 'A replica that needs garbage-collected log entries never catches up.',
   },
   {
     ...shared,
@@ -114,7 +114,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'PBFT, section 4.2',
-    why: 'A primary that gives out two orders for a number gets a quorum for both.',
+    why: 'An equivocating primary gets a quorum for both batches.',
   },
   {
     ...shared,
@@ -130,7 +130,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'PBFT, section 4.2',
-    why: 'What the others were told is not looked at: two batches get a proof each.',
+    why: 'Digests are not compared, so two batches each get a prepared certificate for one sequence number.',
   },
   {
     ...shared,
@@ -146,7 +146,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'PBFT, section 4.2',
-    why: 'A replica that lies completes a quorum that nobody else belongs to.',
+    why: 'A Byzantine replica completes a commit quorum for a batch that the other commits do not match.',
   },
   {
     ...shared,
@@ -162,7 +162,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'SmartBFT#83, celo#253',
-    why: 'Of five or six replicas two such quorums share only one, which may be the one that lies.',
+    why: 'Two such quorums may share only the Byzantine replica out of five, and no replica out of six.',
   },
   {
     ...shared,
@@ -179,7 +179,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'After a loss of power nobody may have the proof of what was committed.',
+    why: 'A power loss can erase every prepared certificate of a committed batch.',
   },
   {
     ...shared,
@@ -189,7 +189,7 @@ export const pbftMutants: readonly Mutant[] = [
     breaks: ['linearizable'],
     edits: [{ file: line, find: 'if (alike >= this.#parts.agreeing)', replace: 'if (alike >= 1)' }],
     source: 'PBFT, section 4.1',
-    why: 'The answer may be that of the replica that lies.',
+    why: 'The reply may come from a Byzantine replica.',
   },
   {
     ...shared,
@@ -205,7 +205,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A primary that lies orders writes that no client has asked for.',
+    why: 'A Byzantine primary orders writes that no client requested.',
   },
   {
     ...shared,
@@ -221,7 +221,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'PBFT, section 4.4',
-    why: 'An order that lost to another one in a later view comes back.',
+    why: 'A pre-prepare that was superseded in a later view is reinstated.',
   },
   {
     ...shared,
@@ -238,7 +238,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'PBFT, section 4.4',
-    why: 'A new primary that lies begins without what was committed.',
+    why: 'A Byzantine primary starts its view without the committed batches.',
   },
   {
     ...shared,
@@ -254,7 +254,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Whoever was away gets its state from a replica that lies.',
+    why: 'A lagging replica receives its state from a Byzantine one.',
   },
   {
     ...shared,
@@ -270,7 +270,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'PBFT, section 4.4',
-    why: 'It has told the next primary what it can prove, and agrees to more afterwards.',
+    why: 'It prepares further batches after its view-change message has reported its certificates to the next primary.',
   },
   {
     ...shared,
@@ -286,7 +286,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'One is ahead, and the others take it for one that does not want the view: nobody gives up a view whose primary is dead.',
+    why: 'A replica that is ahead does not count towards the view-change quorum, so the others never time out of a view whose primary has crashed.',
   },
   {
     ...shared,
@@ -298,7 +298,7 @@ export const pbftMutants: readonly Mutant[] = [
       { file: normalCase, find: 'of order.sequence > executed ? batch : []', replace: 'of batch' },
     ],
     source: 'own',
-    why: 'A request that comes again after its answer was forgotten waits for ever, and one view follows the other.',
+    why: 'A request that is retransmitted after its cached reply was evicted stays pending, and causes endless view changes.',
   },
   {
     ...shared,
@@ -314,7 +314,7 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'After a restart it knows nothing of orders that may be committed.',
+    why: 'After a restart, the replica has no certificate for batches that may be committed.',
   },
   {
     ...shared,
@@ -330,6 +330,6 @@ export const pbftMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Two replicas that are behind agree on an old value.',
+    why: 'Two lagging replicas return the same stale value.',
   },
 ];

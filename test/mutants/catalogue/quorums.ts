@@ -29,7 +29,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'Flexible Paxos',
-    why: 'Three nodes elect a leader that lacks what the other two decided.',
+    why: 'Three nodes elect a leader that lacks entries committed by the other two.',
   },
   {
     ...shared,
@@ -46,7 +46,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Two nodes of five elect a leader, and two others another one in the same term.',
+    why: 'Two disjoint pairs out of five nodes each elect a leader in the same term.',
   },
   {
     ...shared,
@@ -64,7 +64,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'With 4/2 a leader alone confirms itself, after four others have elected the next one.',
+    why: 'With 4/2 a leader confirms its leadership alone, after the other four have elected its successor.',
   },
   {
     ...shared,
@@ -81,7 +81,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'tigerbeetle#2077',
-    why: 'With 4/2 of five and three nodes down it could go on, and nobody can take its place.',
+    why: 'With 4/2 of five and three nodes down, the leader steps down although it could still commit, and no successor can be elected.',
   },
   {
     ...shared,
@@ -99,7 +99,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Two nodes that hear no leader raise their term again and again, and depose it when they are back.',
+    why: 'Two nodes that are partitioned from the leader keep raising their term, and depose it when they rejoin.',
   },
   {
     ...shared,
@@ -116,7 +116,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Two acceptors of five need not know what two others have decided for another leader: this question has to meet all that decide.',
+    why: 'Two acceptors of five need not know what two others accepted from another leader: a read quorum must intersect every replication quorum.',
   },
   {
     ...shared,
@@ -138,7 +138,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'Flexible Paxos',
-    why: 'A leader proposes anew for slots that others have decided.',
+    why: 'A leader proposes new commands for slots that are already decided.',
   },
   {
     ...shared,
@@ -155,7 +155,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'tigerbeetle#2077',
-    why: 'With 4/2 of five and three nodes down it could go on, and nobody can take its place.',
+    why: 'With 4/2 of five and three nodes down it could still decide, and no successor can be elected.',
   },
   {
     ...shared,
@@ -172,7 +172,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'It gets too few promises. A leader that does so gives up a ballot in which it could go on.',
+    why: 'It gets too few promises. A leader that does so abandons a ballot in which it could still decide.',
   },
   {
     ...shared,
@@ -189,7 +189,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'From five nodes with 4/2 to six with 4/4 four old ones may elect a leader while two new ones are needed by nobody.',
+    why: 'From five nodes with 4/2 to six with 4/4, two nodes can commit in the old configuration while the other four elect a leader in the new one.',
     needs: { faults: ['membership'], nodes: [4, 5], options: { changes: 'single-server' } },
   },
 ];

@@ -22,7 +22,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Raft 5.4.1',
     workloads: ['register', 'append'],
-    why: 'Neither the vote nor the pre-vote compares logs: a follower that was cut off while entries were committed is elected by others that lag or by chance, and overwrites them. Cut off one follower, commit, lose the leader.',
+    why: 'Neither the vote nor the pre-vote compares logs, so a follower that missed committed entries can be elected and overwrite them. Isolate one follower, commit, then kill the leader.',
   },
   {
     id: 'R02',
@@ -40,7 +40,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'openraft a48a3282',
     workloads: ['register'],
-    why: 'Logs that end at (term 2, index 1) and (term 1, index 2) each refuse the other: with one of three nodes down for good nobody is ever elected. Needs a leader cut off with an uncommitted tail, then the other one lost for good.',
+    why: 'Nodes whose logs end at (term 2, index 1) and (term 1, index 2) reject each other: with the third node permanently down, no leader is elected. Needs an isolated leader with an uncommitted suffix, then the permanent failure of its successor.',
   },
   {
     id: 'R04',
@@ -76,7 +76,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PySyncObj#167, nodedb#161, databend#1051',
     workloads: ['register', 'append'],
-    why: 'A voter that loses power between its answer and its fsync votes once more in the same term. Slow disks, two candidates, a power loss in between.',
+    why: 'A voter that loses power between its response and its fsync votes again in the same term. Needs slow disks, two candidates and a power loss between their requests.',
   },
   {
     id: 'R05m',
@@ -94,7 +94,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The term is written when it is adopted, the vote never: whoever restarts within a term may vote in it again.',
+    why: 'Only the term is persisted, so a node that restarts within a term may vote in it again.',
   },
   {
     id: 'R05r',
@@ -112,7 +112,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The record is there and is read, but the vote in it is left out: a quick restart during an election gives the node a second vote.',
+    why: 'Recovery reads the record but ignores its vote: a quick restart during an election gives the node a second vote.',
   },
   {
     id: 'R07t',
@@ -133,7 +133,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'A follower that adopts a term by an append and restarts is back in the old one: its log then holds entries of a later term than its own, or it votes in a term that it had left.',
+    why: 'A follower that adopts a term from AppendEntries reverts to the old term after a restart. Its log then holds entries above its current term, or it votes in a term that it had left.',
   },
   {
     id: 'R08',
@@ -157,7 +157,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Xraft#33',
     workloads: ['register', 'append'],
-    why: 'A candidate that gave up on an election and started the next one counts what was granted for the former: two leaders in a term if the granter voted for somebody else meanwhile. Late vote replies over two elections.',
+    why: 'A candidate counts votes from its previous election: two leaders in one term if the voter has since voted for another node. Needs vote responses that are delayed into the next election.',
   },
   {
     id: 'R09',
@@ -195,7 +195,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'hashicorp/raft 163a55f, openraft d60f1e85',
     workloads: ['register', 'append'],
-    why: 'With four nodes cut two to two each half elects a leader and commits. Odd clusters are not affected.',
+    why: 'With four nodes partitioned into pairs, each pair elects a leader and commits. Odd-sized clusters are not affected.',
     needs: { nodes: [4, 2, 6], faults: ['partition'] },
   },
   {
@@ -217,7 +217,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Raft 5.1',
     workloads: ['register'],
-    why: 'A deposed leader that hears its followers refuse it goes on leading, and takes the refusals for signs of life. It ends only when the new leader reaches it: cut that one direction.',
+    why: 'A deposed leader does not step down when its followers reject it, and counts the rejections for CheckQuorum. It steps down only when the new leader reaches it, so partition that direction.',
     needs: { faults: ['partition'] },
   },
   {
@@ -236,7 +236,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dissertation 9',
     workloads: ['register'],
-    why: 'Nodes that lost their leader together campaign together and split the vote again and again, as long as their clocks tick alike and the network is even.',
+    why: 'Followers time out together and split the vote repeatedly, as long as clock rates and network delays are uniform.',
   },
   {
     id: 'R12a',
@@ -255,7 +255,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A candidate that cannot win (its log is behind, or it hears nobody) keeps putting off the one that could, with every question it asks: elections take several times as long.',
+    why: 'A candidate that cannot win (its log is behind, or it receives no messages) delays the node that could with each of its requests. Elections take several times as long.',
   },
   {
     id: 'R13',
@@ -274,7 +274,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'nebula#685',
     workloads: ['register', 'append'],
-    why: 'The term it asks votes for and the term it accepts entries in are not the same: an append of the deposed leader makes it follow that leader in the new term, and the real leader of that term is then the second one.',
+    why: 'AppendEntries from the deposed leader makes the candidate follow it in the new term, so the elected leader of that term appears as a second one.',
   },
   {
     id: 'R15',
@@ -294,7 +294,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd d4471b2, 3c7359d',
     workloads: ['register'],
-    why: 'A node with the better log and the lower term never learns the higher one, and the node with the higher term has the worse log: with a third node gone for good nobody is elected.',
+    why: 'The node with the more up-to-date log never learns the higher term, and the node with the higher term cannot win. With the third node permanently down, no leader is elected.',
   },
   {
     id: 'R17',
@@ -322,7 +322,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'openraft ff9a9335',
     workloads: ['register', 'append'],
-    why: 'A vote for oneself is not an election: a candidate that lost and restarts leads the term of another. One that had won and lost its tail in the crash writes other entries in the same places and the same term.',
+    why: 'Its own vote does not prove that it won: a defeated candidate restarts as a second leader of the term. A winner that lost its log suffix in the crash writes different entries with the same index and term.',
   },
   {
     id: 'R20i',
@@ -334,7 +334,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'A deposed leader with a long uncommitted tail is elected over those that committed fewer but newer entries, and removes them. Cut off a leader while it is being written to, commit a little, lose the new leader.',
+    why: 'A deposed leader with a long uncommitted suffix is elected, and overwrites fewer but newer committed entries. Isolate a leader under write load, commit a few entries, then kill the new leader.',
   },
   {
     id: 'R20v',
@@ -352,7 +352,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'What was true when the pre-vote was asked need not hold when the vote is: entries committed in between are lost. Delays, or preVote switched off.',
+    why: 'A log that was up to date at the pre-vote may be behind at the vote: entries committed in between are lost. Needs delays, or preVote disabled.',
     needs: { options: { preVote: false } },
   },
   {
@@ -371,7 +371,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A leader cut off from its majority never gives up. Not unsafe, since it commits and confirms nothing; its clients wait, and whoever hears only it never campaigns.',
+    why: 'A leader that is one node short of a majority never steps down. This is safe, since it commits and confirms nothing, but its clients block and its remaining followers never campaign.',
   },
   {
     id: 'R23p',
@@ -389,7 +389,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'A node that cannot hear the leader gets the term raised although all others are content; where checkQuorum also guards votes, its campaigns fail, and the terms part. One-way cuts.',
+    why: 'A node that misses heartbeats raises its term although the leader is healthy. If checkQuorum also guards votes, its elections fail and the terms diverge. Needs one-way partitions.',
   },
   {
     id: 'R57q',
@@ -407,7 +407,7 @@ export const raftElections: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'With one of three nodes down every leader gives up after one election timeout, and everybody is served in between. Nodes that stay down, and calm.',
+    why: 'With one of three nodes down, every leader steps down after one election timeout, but serves requests until then. Needs a node that stays down, and no further faults.',
     needs: { nodes: [3, 2], faults: ['kill'] },
   },
   {
@@ -426,6 +426,6 @@ export const raftElections: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'As long as clients write, appends and their answers hide it. Nodes that are left alone change their leader all the time.',
+    why: 'While clients write, AppendEntries and its responses mask the bug. An idle cluster changes leader constantly.',
   },
 ];

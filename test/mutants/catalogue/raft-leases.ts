@@ -19,7 +19,7 @@ export const raftLeases: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'openraft leader-lease.md; dissertation 6.4.1',
     workloads: ['register', 'append'],
-    why: 'Followers count from when they heard the round, which may be long before their answers arrive: late answers make the lease outlive their promise. Slow or late messages, and a leader that is cut off.',
+    why: 'Followers withhold votes from their receipt of the heartbeat, so delayed responses make the lease outlast that period. Needs delayed messages and an isolated leader.',
     needs: { options: { reads: 'lease' }, faults: ['partition'] },
   },
   {
@@ -38,7 +38,7 @@ export const raftLeases: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dissertation 6.4.1',
     workloads: ['register', 'append'],
-    why: 'On a clock that runs slowly, within what was said, the leader still reads when the others have elected another. A slow clock, and a cut.',
+    why: 'A leader whose clock is slow, but within the drift bound, still serves reads after its successor is elected. Needs a slow clock and a partition.',
     needs: { options: { reads: 'lease', maxClockDrift: 0.7 }, faults: ['clock', 'partition'] },
   },
   {
@@ -57,7 +57,7 @@ export const raftLeases: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd config guard; raft-rs #141',
     workloads: ['register', 'append'],
-    why: 'A candidate that does not hear the leader, or has just restarted, is elected while the lease runs. One-way cuts, without pre-votes.',
+    why: 'A candidate that misses heartbeats, or has just restarted, is elected before the lease expires. Needs one-way partitions, with preVote disabled.',
     needs: { options: { reads: 'lease', preVote: false }, faults: ['partition'] },
   },
   {
@@ -76,7 +76,7 @@ export const raftLeases: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Whoever hears of the newer term first, from a candidate that failed, votes at once for the next one that asks, while the old leader still reads by its lease.',
+    why: 'A node that learns the higher term from a failed candidate immediately votes for the next one, while the old leader still serves lease reads.',
     needs: { options: { reads: 'lease', preVote: false } },
   },
   {
@@ -95,7 +95,7 @@ export const raftLeases: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'It confirmed a lease, restarts, and votes for a candidate that has not heard the leader for long, while the leader still reads. Needs two nodes that hear each other only through it, and nothing written meanwhile.',
+    why: 'It grants a lease, restarts, and votes for a candidate that has timed out, while the leader still serves reads. Needs two nodes that are connected only through it, and no writes meanwhile.',
     needs: { options: { reads: 'lease' }, faults: ['partition', 'kill'] },
   },
 ];

@@ -31,7 +31,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Raft 5.3',
     workloads: ['append', 'register'],
-    why: "A divergent tail below a new leader's first entry stays and is committed. Cut off a leader while it is written to, elect another, heal.",
+    why: "A divergent suffix before the new leader's first entry survives and is committed. Isolate a leader under write load, elect another, then heal the partition.",
   },
   {
     id: 'R19',
@@ -43,7 +43,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'sim',
     source: 'akka-raft#66, openraft 9540c904, lerna#152',
     workloads: ['append', 'register'],
-    why: 'A delayed or repeated append cuts off what came after it, acknowledged entries included. If they are known to be committed the node notices and stops.',
+    why: 'A delayed or duplicated AppendEntries removes later entries, including acknowledged ones. If it knows them to be committed, the node detects this and crashes.',
   },
   {
     id: 'R19c',
@@ -62,7 +62,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'As R19 without noticing: an old append removes entries that the leader already counted for this node, before the node heard that they are committed. Reordered appends, then the leader lost.',
+    why: 'As R19, but undetected: a stale AppendEntries removes entries that the leader has counted, before the follower learns that they are committed. Needs reordering, then a leader failure.',
   },
   {
     id: 'R21',
@@ -86,7 +86,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'copycat#265, scylla#9965',
     workloads: ['append', 'register'],
-    why: "A follower with a divergent tail applies that tail. Cut off a leader that is written to, let another commit more, heal: the first thing it hears is a heartbeat. (In appends alone it would be harmless here: a leader's first append always contradicts such a tail.)",
+    why: "A follower applies its divergent suffix. Isolate a leader under write load, let another commit more, then heal the partition: a heartbeat arrives first. (In AppendEntries alone it would be harmless here, because a leader's first one always conflicts with such a suffix.)",
   },
   {
     id: 'R21h',
@@ -109,7 +109,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'What is sent is taken for what is held: a follower with a divergent tail, or one whose append is lost, applies what it has there. Etcd warns of it at sendHeartbeat.',
+    why: "Sent entries are treated as replicated: a follower with a divergent suffix, or one whose AppendEntries was lost, applies whatever it holds at those indexes. A comment in etcd's sendHeartbeat warns of this.",
   },
   {
     id: 'R23',
@@ -140,7 +140,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'RaftOS#30',
     workloads: ['register'],
-    why: 'The overdone remedy for figure 8: a leader that takes over an uncommitted tail never commits anything again, nor does any leader after it.',
+    why: 'An overcorrection for figure 8: a leader that inherits an uncommitted suffix never commits again, nor does any later leader.',
   },
   {
     id: 'R24n',
@@ -158,7 +158,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'Until somebody writes, a new leader cannot tell what is committed: reads wait for ever. Shows after a leader change that is followed by reads only.',
+    why: 'A new leader does not know the commit index until a client writes, so reads block. Needs a leader change followed only by reads.',
   },
   {
     id: 'R25',
@@ -176,7 +176,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'sim',
     source: 'dissertation 10.2.1',
     workloads: ['register', 'append'],
-    why: 'With one of two followers an entry is acknowledged that only that follower has on disk: the leader loses power, the other two elect without it. Slow leader disk, power loss right after an answer.',
+    why: 'With three nodes, an entry is acknowledged while it is durable on only one follower. The leader loses power and forms an election quorum with the other follower. Needs a slow leader disk, and a power loss right after a response.',
   },
   {
     id: 'R25d',
@@ -194,7 +194,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: "A node that lost a long tail to another leader and leads later counts its new entries as durable while the disk still writes them: as R25, but only up to the old tail's end. Needs truncation, then lead, then power loss.",
+    why: 'A node whose long suffix was truncated later leads, and counts new entries as durable while they are being written: as R25, but only up to the end of the old suffix. Needs a truncation, an election, then a power loss.',
   },
   {
     id: 'R26',
@@ -212,7 +212,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'sim',
     source: 'NATS 2.12.1 (Jepsen)',
     workloads: ['register', 'append'],
-    why: 'The answer waits for the term and the vote but not for the entries. Power loss of a majority after an acknowledged write, or of one node and a partition of another.',
+    why: 'The response waits for the term and vote to be persisted, but not for the entries. Needs a power loss on a majority after an acknowledged write, or on one node while another is partitioned.',
   },
   {
     id: 'R31',
@@ -236,7 +236,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'openraft 6d53aa12',
     workloads: ['register'],
-    why: 'A follower that is more than fifty entries behind is asked the same question for ever and never catches up: one node less than everybody believes.',
+    why: 'A follower that is more than fifty entries behind is probed at the same index forever and never catches up, so the cluster silently loses a replica.',
   },
   {
     id: 'R32',
@@ -254,7 +254,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd 85e68cf',
     workloads: ['register'],
-    why: 'The follower stays in the optimistic state: without another entry it never gets the lost one, and with a full window it gets nothing more at all.',
+    why: 'Replication to the follower stays pipelined: it gets the lost entry only if another follows, and nothing at all once the in-flight window is full.',
   },
   {
     id: 'R33',
@@ -273,7 +273,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'LogCabin#160',
     workloads: ['append', 'register'],
-    why: 'When more is owed than fits into one message the newest entries are sent as if they followed. Needs a backlog larger than a batch: a small batch limit, or a node that was away for long.',
+    why: 'If the backlog exceeds one message, the newest entries are sent in place of the next ones. Needs a small batch limit, or a follower that is far behind.',
     needs: { limits: { maxBatchEntries: 2 } },
   },
   {
@@ -292,7 +292,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'rafter#34',
     workloads: ['append', 'register'],
-    why: 'The contradicting entry itself survives and everything after it is shifted by one. Any conflict that is cut off does it.',
+    why: 'The conflicting entry survives, and all later entries are shifted by one. Any truncation exposes it.',
   },
   {
     id: 'R36n',
@@ -311,7 +311,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'A node that restarts has the entries again that another leader had overwritten. Conflict, then a restart of the same node, then its vote or its lead.',
+    why: 'A restart restores entries that another leader had overwritten. Needs a conflict, then a restart of the same node, which then votes or leads.',
   },
   {
     id: 'R37q',
@@ -330,7 +330,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: "Sorted descending, the place before the majority's: with three nodes whatever the leader alone has on disk. Lose the leader, or cut it off.",
+    why: 'With three nodes, an entry is committed once it is durable on the leader alone. Kill or isolate the leader.',
   },
   {
     id: 'R38m',
@@ -349,7 +349,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'With several messages in flight the answer to the first one acknowledges all of them. Lose the later ones and the leader.',
+    why: 'With several messages in flight, the response to the first acknowledges them all. Drop the later ones, then kill the leader.',
   },
   {
     id: 'R39t',
@@ -368,7 +368,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Uncommitted here is taken for uncommitted anywhere: a new leader drops what it does not know to be committed, which the old one may have acknowledged. Lose a leader right after an answer, before its followers hear of the commit.',
+    why: "The previous leader may have committed and acknowledged entries beyond this node's commit index. Kill a leader right after a response, before its followers learn of the commit.",
   },
   {
     id: 'R39d',
@@ -386,7 +386,7 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register'],
-    why: 'An entry counts as present if there is any entry at its place: conflicting ones are acknowledged without being replaced.',
+    why: 'Conflicting entries are acknowledged without being replaced.',
   },
   {
     id: 'C06',
@@ -426,6 +426,6 @@ export const raftLog: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dissertation 6; many first implementations',
     workloads: ['register'],
-    why: 'The result of a plain write is known in advance, so it is given at once: lose the leader before a majority has the entry, or read before it is applied.',
+    why: 'The result of a plain write is known in advance, so it is returned before the commit. Kill the leader before a majority has the entry, or read before it is applied.',
   },
 ];

@@ -31,7 +31,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'Ongaro, raft-dev, 10 July 2015',
-    why: 'Two leaders change the same members in different ways, and their majorities need not meet. See the scenario raft-early-change.',
+    why: 'Two leaders make different changes to one configuration, and their majorities need not intersect. See the scenario raft-early-change.',
   },
   {
     ...common,
@@ -53,7 +53,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'Raft 6',
-    why: 'Two changes by one node are a change by two: majorities of the first and of the last members need not meet.',
+    why: 'Two single-server changes amount to a change of two servers: majorities of the first and last configurations need not intersect.',
   },
   {
     ...common,
@@ -86,7 +86,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'camunda#60086',
-    why: 'Those who have not heard of the change still elect by the old members.',
+    why: 'Nodes that have not received the change still hold elections in the old configuration.',
   },
   {
     ...common,
@@ -118,7 +118,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'Raft 6',
-    why: 'The old members may not have heard of the change when the new ones already decide alone.',
+    why: 'The new configuration can commit on its own before the old members have received the change.',
   },
   {
     ...common,
@@ -136,7 +136,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'etcd#12359',
-    why: 'The change itself is committed by the old members.',
+    why: 'The configuration entry itself is committed by a quorum of the old configuration.',
   },
   {
     ...common,
@@ -152,7 +152,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 4.1',
-    why: 'A leader that was cut off changes the members, and comes back: it goes by members whom nobody has agreed on.',
+    why: 'An isolated leader appends a membership change and rejoins. It keeps using a configuration that was never committed.',
   },
   {
     ...common,
@@ -168,7 +168,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'hashicorp#398',
-    why: 'An entry is committed with a copy at a node that no election asks.',
+    why: 'An entry is committed by counting a replica that is in no election quorum.',
   },
   {
     ...common,
@@ -184,7 +184,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 4.2.2',
-    why: 'Its own copy leaves with it.',
+    why: 'Its copy of a committed entry is lost when it leaves.',
   },
   {
     ...common,
@@ -203,7 +203,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'scylla#10618, etcd#12136',
-    why: 'Nobody else may have the entry yet, and who has it needs votes of those who have not.',
+    why: 'It may be the only node with the entry, and a node that has the entry needs votes from nodes that lack it.',
   },
   {
     ...common,
@@ -221,7 +221,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 4.2.2',
-    why: 'Removing 1 from {1,2}: 1 has the entry alone and restarts. 2 cannot win without the vote of 1, whose log is longer.',
+    why: 'Removing 1 from {1,2}: only 1 has the entry, and it restarts. 2 cannot win without the vote of 1, whose log is longer.',
   },
   {
     ...common,
@@ -238,7 +238,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'After a restart, the node counts votes by members that were never committed.',
+    why: 'After a restart, the node counts votes in a configuration that was never committed.',
   },
   {
     ...common,
@@ -255,7 +255,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'etcd#10998, raft-rs#57',
-    why: 'It was made a member and has not heard of it; the leader is lost, and its vote is needed.',
+    why: 'It was added but has not received the entry. The leader fails, and its vote is needed.',
   },
   {
     ...common,
@@ -272,7 +272,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 4.1',
-    why: 'A node that was away while all members were replaced never hears the new ones.',
+    why: 'A node that was unreachable while all other members were replaced ignores the new ones forever.',
   },
   {
     ...common,
@@ -288,7 +288,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'EastGuard#150',
-    why: 'Nothing is committed until it has caught up, or never if it is not there: 3 of 4 are needed, and 2 are alive.',
+    why: 'If 3 of 4 nodes are needed and 2 are up, nothing is committed until it catches up, which is never if it is down.',
   },
   {
     ...common,
@@ -305,7 +305,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 4.2.3',
-    why: 'It hears no heartbeats and has not heard that it left: each of its campaigns has a higher term. Cut off a member while it is removed, without pre-votes.',
+    why: 'It receives no heartbeats and is unaware of its removal, so it campaigns with ever higher terms. Isolate a member during its removal, with preVote disabled.',
   },
   {
     ...common,
@@ -321,7 +321,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'hashicorp 62eaa1c',
-    why: 'Under load the other node never has everything, and the hand-over never ends.',
+    why: 'Under load the target never catches up, and the transfer never completes.',
   },
   {
     ...common,
@@ -337,7 +337,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'tikv#1593, etcd#12704',
-    why: 'The request to take over may still arrive, and elects another leader while the lease runs.',
+    why: 'A delayed TimeoutNow may still arrive, and gets another leader elected before the lease expires.',
     needs: { faults: ['transfer'], options: { reads: 'lease' } },
   },
   {
@@ -354,7 +354,7 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'redpanda#2606',
-    why: 'It cannot win, and neither can anybody else for some time.',
+    why: 'The target cannot win the election, and the cluster is leaderless for some time.',
   },
   {
     ...common,
@@ -370,6 +370,6 @@ export const raftMembers: readonly Mutant[] = [
       },
     ],
     source: 'canonical/raft#203',
-    why: 'No hand-over succeeds.',
+    why: 'No leadership transfer succeeds.',
   },
 ];

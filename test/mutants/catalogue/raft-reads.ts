@@ -21,7 +21,7 @@ export const raftReads: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd#741, consul#54',
     workloads: ['register'],
-    why: 'A leader that is cut off together with a client answers from the past for up to an election timeout after another was elected.',
+    why: 'A leader that is partitioned together with a client serves stale reads for up to an election timeout after its successor is elected.',
     needs: { faults: ['partition', 'pause'] },
   },
   {
@@ -40,7 +40,7 @@ export const raftReads: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd f9382a4; redisraft#18, #22',
     workloads: ['register'],
-    why: 'Before its no-op is committed a leader does not know what was acknowledged last: kill the leader right after an answer and read at the next one at once.',
+    why: 'Until its no-op is committed, a leader does not know the latest acknowledged entry. Kill the leader right after a response, and immediately read from its successor.',
   },
   {
     id: 'R42o',
@@ -58,7 +58,7 @@ export const raftReads: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'The answers to the last heartbeat prove that it led then, not now. A leader that was cut off right after a round answers until it steps down.',
+    why: 'Responses to the previous heartbeat prove only past leadership. A leader that is isolated right after a round serves reads until it steps down.',
     needs: { faults: ['partition', 'pause'] },
   },
   {
@@ -78,7 +78,7 @@ export const raftReads: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'With three nodes the leader confirms itself; with five, two nodes that are cut off confirm each other.',
+    why: 'With three nodes the leader confirms its leadership alone; with five, a minority partition of two is enough.',
     needs: { faults: ['partition', 'pause'] },
   },
   {
@@ -97,6 +97,6 @@ export const raftReads: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd#3879',
     workloads: ['register'],
-    why: 'A new leader whose lead is confirmed before its no-op is committed answers from what it had applied by then. After a restart that is nothing.',
+    why: 'A new leader whose leadership is confirmed before its no-op is committed reads from a stale state machine, which is empty after a restart.',
   },
 ];

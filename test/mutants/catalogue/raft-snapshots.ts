@@ -28,7 +28,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'etcd#1837',
-    why: 'Entries behind the snapshot were acknowledged and count for commits. A late snapshot for a follower that has caught up meanwhile.',
+    why: 'The entries after the snapshot were acknowledged and count towards commits. Needs a delayed snapshot for a follower that has since caught up.',
   },
   {
     ...common,
@@ -46,7 +46,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'redisraft#43',
-    why: 'The leader commits by a copy that a crash takes away. A crash between the last chunk and the rename.',
+    why: 'The leader commits by counting a copy that a crash can erase. Needs a crash between the last chunk and the rename.',
   },
   {
     ...common,
@@ -62,7 +62,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'openraft 2eccb9e1',
-    why: 'The state goes back in time. A chunk that comes late, or twice.',
+    why: 'The state machine is rolled back. Needs a delayed or duplicated chunk.',
   },
   {
     ...common,
@@ -78,7 +78,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'canonical/raft#250',
-    why: 'When the entry of that change is cut off there is no way back to the members of before. A compaction between append and commit of a change that fails.',
+    why: 'If that configuration entry is truncated, the previous configuration cannot be restored. Needs a compaction while a membership change that later fails is uncommitted.',
   },
   {
     ...common,
@@ -94,7 +94,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'openraft#1808',
-    why: 'A follower that missed a change gets it only in the snapshot, and later leads with a quorum that need not meet the real one.',
+    why: 'A follower that missed a membership change receives it only in the snapshot, and later leads with a quorum that need not intersect those of the current configuration.',
   },
   {
     ...common,
@@ -104,7 +104,7 @@ export const raftSnapshots: readonly Mutant[] = [
     breaks: ['I36', 'I23', 'I10'],
     edits: [{ file: recovery, find: '      configurations.restart(found);\n', replace: '' }],
     source: 'etcd e515a67',
-    why: 'After the restart the members are those of the very first start again.',
+    why: 'A restart reverts to the initial configuration.',
   },
   {
     ...common,
@@ -120,7 +120,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'camunda#57389',
-    why: 'After the restart the members are those of the snapshot, or of the very first start.',
+    why: "A restart reverts to the snapshot's configuration, or to the initial one.",
   },
   {
     ...common,
@@ -136,7 +136,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'canonical/raft#199',
-    why: 'Acknowledged entries are gone after a restart. A compaction while entries are not applied yet, then a crash.',
+    why: 'Acknowledged entries are lost after a restart. Needs a compaction with unapplied entries, then a crash.',
   },
   {
     ...common,
@@ -169,7 +169,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'dissertation 5.1',
-    why: 'The first append after a compaction matches nowhere.',
+    why: 'The first AppendEntries after a compaction fails the consistency check.',
   },
   {
     ...common,
@@ -185,7 +185,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'RedisLabs/raft#162',
-    why: 'The follower waits for the rest of the snapshot for ever.',
+    why: 'The follower waits forever for the rest of the snapshot.',
   },
   {
     ...common,
@@ -202,7 +202,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'd-engine#442',
-    why: 'After a change of leader the follower refuses every chunk as old.',
+    why: 'After a leader change, the follower rejects every chunk as stale.',
   },
   {
     ...common,
@@ -218,7 +218,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'RFC 1123 4.2.3.1',
-    why: 'Each copy of a request sets off a chunk, and that another request: one lost answer fills the network.',
+    why: 'Each duplicate request triggers a chunk, which triggers another request: one lost response floods the network.',
   },
   {
     ...common,
@@ -235,7 +235,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A leader that is elected again, or has restarted, sends the first chunk for ever, and is asked for another one for ever.',
+    why: 'A re-elected or restarted leader keeps sending the first chunk, while the follower keeps requesting a later one.',
   },
   {
     ...common,
@@ -252,7 +252,7 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'atomix#1101',
-    why: 'A client that asks again after the restore is told that its session is unknown, or its command happens twice.',
+    why: 'A client that retries after the restore gets an unknown-session error, or its command is applied twice.',
   },
   {
     ...common,
@@ -269,6 +269,6 @@ export const raftSnapshots: readonly Mutant[] = [
       },
     ],
     source: 'jgroups-raft#301',
-    why: 'Sessions that have expired live on, and others expire in another order than elsewhere.',
+    why: 'Expired sessions survive, and the rest expire in a different order than on other replicas.',
   },
 ];

@@ -20,7 +20,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Once a leader is heard the vote is forgotten: a second candidate of the term that asks late is elected by those who elected the first. Delayed requests, or a slow candidate.',
+    why: 'The nodes that elected the first leader can then elect a second candidate in the same term. Needs a delayed RequestVote, or a slow candidate.',
   },
   {
     id: 'R07p',
@@ -39,7 +39,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own; etcd has message types of their own for this reason',
     workloads: ['register', 'append'],
-    why: 'A pre-vote promises nothing and may go to several; the candidate of that very term takes its late answer for a vote.',
+    why: 'A pre-vote is not binding and may be granted to several nodes. A candidate counts a delayed one for its current term as a vote.',
   },
   {
     id: 'R05a',
@@ -63,7 +63,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The vote is not written again, so nothing seems to be waited for, but the first write may still be under way. A repeated request, a slow disk, a loss of power.',
+    why: 'The duplicate causes no write, so its response does not wait, but the original write may still be in flight. Needs a duplicate request, a slow disk and a power loss.',
   },
   {
     id: 'R26a',
@@ -82,7 +82,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'A copy of an append has nothing new, so its answer waits for the hard state only, while the entries of the first one are still on their way to the disk.',
+    why: 'The duplicate has no new entries, so its response waits only for the hard state, while the original entries are still being written.',
   },
   {
     id: 'R38o',
@@ -101,7 +101,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'What matched in an earlier term of the same leader may have been overwritten since. A follower whose answers are held back until its leader leads again.',
+    why: 'Entries that matched in an earlier term of the same leader may since have been overwritten. Needs responses that are delayed until that node leads again.',
   },
   {
     id: 'R42t',
@@ -120,7 +120,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Rounds count from 1 in every term: a late answer to round 57 of an earlier term confirms the first 57 of this one in advance.',
+    why: 'Rounds restart at 1 in every term: a delayed response to round 57 of an earlier term confirms the first 57 rounds of this one in advance.',
   },
   {
     id: 'R42d',
@@ -139,7 +139,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own; read confirmations counted per message',
     workloads: ['register', 'append'],
-    why: 'As R09 for reads: with five nodes two answers of one make a majority. Duplicates.',
+    why: 'As R09, for reads: with five nodes, two responses from one follower complete a majority. Needs duplication.',
     needs: { nodes: [5, 4] },
   },
   {
@@ -159,7 +159,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'A node in a newer term says yes to the old leader instead of telling it: that one reads and never learns.',
+    why: 'A follower echoes the stale term instead of reporting its own, so the deposed leader keeps serving reads and does not step down.',
   },
   {
     id: 'R32w',
@@ -178,7 +178,7 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd: leaked inflight windows',
     workloads: ['register', 'append'],
-    why: 'Answered messages still count as being on their way: after a window of them nothing more is sent.',
+    why: 'Acknowledged messages still count as in flight. Once they fill the window, replication stops.',
   },
   {
     id: 'R18p',
@@ -197,6 +197,6 @@ export const raftStale: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Silence where a refusal is due: the leader goes on asking at the same place. A follower that was away.',
+    why: 'Without a rejection, the leader keeps probing at the same index. Needs a lagging follower.',
   },
 ];

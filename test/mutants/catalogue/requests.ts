@@ -32,7 +32,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'etcd 8ecce32 (replies kept by index alone)',
     workloads: ['register', 'append'],
-    why: 'Another leader filled the place: the client is told the result of a command that is not its own. A leader cut off with writes under way.',
+    why: 'Another leader overwrote the entry, so the client receives the result of a different command. Needs an isolated leader with writes in flight.',
   },
   {
     id: 'C18p',
@@ -79,7 +79,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'It speaks for its earlier life, which may have proposed the first copy. A late copy, and a quick restart of the leader.',
+    why: 'Its previous incarnation may have proposed the original. Needs a delayed duplicate and a quick restart of the leader.',
     needs: { faults: ['kill'] },
   },
   {
@@ -98,7 +98,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The second copy is refused where the first one is under way or was answered, and that answer was lost.',
+    why: 'The duplicate is rejected although the original is in flight, or has completed and its response was lost.',
   },
   {
     id: 'C32',
@@ -116,7 +116,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'That incarnation refused it for good, and a copy comes late, when the next one leads.',
+    why: 'That incarnation reported a definite failure, and a delayed duplicate arrives when the next one leads.',
     needs: { faults: ['power-loss', 'kill'] },
   },
   {
@@ -135,7 +135,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'An earlier attempt had no answer and may have been carried out; that the last one was refused does not undo it.',
+    why: 'An earlier attempt timed out and may have taken effect, so the operation is indeterminate even if the last attempt definitely failed.',
   },
   {
     id: 'C22',
@@ -154,7 +154,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Only the newest result is remembered; given to an older command it is the answer to another question.',
+    why: 'A session caches only its latest result, which belongs to a different command.',
   },
   {
     id: 'D09',
@@ -172,7 +172,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'A loss of power in the middle of that sync leaves a log that looks damaged where it was only never finished: the node refuses it for good.',
+    why: 'A power loss during that sync leaves a torn tail that looks like corruption, so the node permanently refuses to load the log.',
     needs: { faults: ['power-loss'] },
   },
   {
@@ -191,7 +191,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Off by one in what proves that a batch had been on disk: damage to the last but one is taken for a torn end.',
+    why: 'Off by one in the check that a batch was synced: corruption of the second-to-last batch is treated as a torn tail.',
     needs: { faults: ['bit-rot'] },
   },
   {
@@ -210,7 +210,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'Whoever asked waits until he gives up, and takes it for a slow network. Seen only by counting, at the end, what nodes owe.',
+    why: "The client times out, as it would on a slow network. Only counting the nodes' pending requests at the end of the run detects it.",
   },
   {
     id: 'C30',
@@ -228,7 +228,7 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'sim',
     source: 'own',
     workloads: ['register'],
-    why: 'As C29: an answer that was lost on its way back is waited for until the node ends, and the list of such requests grows.',
+    why: 'As C29: if the response is lost, the request stays pending until the node exits, and such requests accumulate.',
   },
   {
     id: 'C31',
@@ -246,6 +246,6 @@ export const requestMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'The first thing that is answered is answered again when its time is up. A node that does that is broken, and ends.',
+    why: 'The first completed request gets a second response when it times out. This violates an assertion, and the node crashes.',
   },
 ];

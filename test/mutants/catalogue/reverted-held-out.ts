@@ -114,7 +114,7 @@ export const revertedHeldOut: readonly Mutant[] = [
     reach: 'sim',
     source: 'fixed in 4f2d0337',
     workloads: ['register'],
-    why: 'A leader that has yet to learn a change reports to the operator that the previous membership is in force.',
+    why: 'A leader that has yet to learn a change reports the previous configuration to the operator as current.',
   },
   {
     id: 'RV12',

@@ -37,7 +37,7 @@ export const revertedTuning: readonly Mutant[] = [
     reach: 'sim',
     source: 'fixed in 293c00e5',
     workloads: ['register'],
-    why: 'The old snapshot stays in memory while the follower is away, and the follower then receives it before the newest one.',
+    why: 'The old snapshot stays in memory while the follower is unreachable, and the follower then receives it before the newest one.',
   },
   {
     id: 'RV04',

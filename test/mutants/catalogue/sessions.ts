@@ -27,7 +27,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dissertation figure 6.2; redisraft#52',
     workloads: ['append', 'counter', 'register'],
-    why: 'A retry after a lost answer is applied again. A leader change with commands in flight and clients that ask again.',
+    why: 'A retry after a lost response is not deduplicated. Needs a leader change with commands in flight, and clients that retry.',
   },
   {
     id: 'C02',
@@ -53,7 +53,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'Raft dissertation 6.3',
     workloads: ['append', 'counter', 'register'],
-    why: 'The same command stands in the log twice when it is asked for again before its first entry is applied: a slow commit and an impatient client, or the logs of an old and a new leader.',
+    why: 'A command is appended twice if it is retried before its first entry is applied. Needs a slow commit and a short client timeout, or entries from both an old and a new leader.',
   },
   {
     id: 'C03',
@@ -71,7 +71,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'register', 'counter'],
-    why: 'A retry that was delayed until its client had gone on with the next command happens a second time. Late or held messages, duplicates, and clients that give up.',
+    why: "A retry that is delayed until after the client's next command is applied a second time. Needs delayed or duplicated messages, and clients that time out.",
   },
   {
     id: 'C04',
@@ -123,7 +123,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'dissertation 6.3',
     workloads: ['append', 'register'],
-    why: 'A node that applies later (it was cut off, paused, restarted) finds sessions expired that were alive elsewhere, or the other way round: states part.',
+    why: 'A replica that applies entries late (after a partition, pause or restart) disagrees with the others on which sessions have expired, so their states diverge.',
     needs: { faults: ['kill', 'pause', 'partition'] },
   },
   {
@@ -142,7 +142,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'nebula#3880; Jepsen redis-raft',
     workloads: ['register', 'append'],
-    why: 'The command was appended and the next leader may commit it: a write that "failed" is read. A client that gives up soon after a leader change.',
+    why: 'The command was appended and the next leader may commit it, so a read observes a failed write. Needs a client that stops retrying soon after a leader change.',
   },
   {
     id: 'C08f',
@@ -160,7 +160,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'The leader got the command and its answer was lost on the way back. Cut the direction from the leader to the follower.',
+    why: 'The leader received the command, but its response was lost. Needs a one-way partition from the leader to the follower.',
     needs: { faults: ['partition'] },
   },
   {
@@ -195,7 +195,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'state machines with clocks, caches and random numbers in them',
     workloads: ['register', 'append'],
-    why: 'Housekeeping after so many operations counts reads too, which only the leader sees: nodes drop different keys. No fault needed.',
+    why: 'A periodic cleanup counts operations, including reads, which only the leader executes, so replicas delete different keys. No fault is needed.',
   },
   {
     id: 'C13',
@@ -237,7 +237,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register', 'append'],
-    why: 'Request numbers start again at 1 after a restart: what the leader answers to a request of the former life is given to whoever asks now. A quick restart of a follower with requests in flight.',
+    why: "Request ids restart at 1, so the leader's response to the previous incarnation is delivered for an unrelated request. Needs a quick restart of a follower with requests in flight.",
     needs: { faults: ['kill'] },
   },
   {
@@ -259,7 +259,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append', 'counter', 'register'],
-    why: 'What the session remembered is gone, so its newest command can happen twice (dissertation 6.3 warns of it). Fewer sessions than there were clients, and a command that comes late.',
+    why: "The session's deduplication state is gone, so its latest command can be applied twice (dissertation 6.3 warns of this). Needs more clients than the session limit, and a delayed command.",
   },
   {
     id: 'C16',
@@ -279,7 +279,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['append'],
-    why: 'Every sixteenth element of a list is lost on all nodes alike: replicas agree, invariants of the log hold, only a client that remembers what was acknowledged can tell.',
+    why: 'All replicas lose the same elements, so they agree and the log invariants hold. Only a check against the acknowledged appends detects it.',
   },
   {
     id: 'C17',
@@ -302,7 +302,7 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'own',
     workloads: ['register'],
-    why: 'All replicas agree on the wrong result. Seen only by a cas that comes before the first write of its key.',
+    why: 'All replicas agree on the wrong result. Needs a compare-and-set before the first write to its key.',
   },
   {
     id: 'P27',
@@ -322,6 +322,6 @@ export const sessionMutants: readonly Mutant[] = [
     reach: 'real+sim',
     source: 'PMMC 4.5',
     workloads: ['register', 'append'],
-    why: 'A follower hears of commits later than the client that wrote. Latency is enough; a cut makes it plain.',
+    why: 'A follower learns of a commit later than the client that wrote. Latency is enough to expose it; a partition makes it obvious.',
   },
 ];

@@ -29,7 +29,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: 'const value = wanted.value;',
       },
     ],
-    why: 'What a majority accepted may be chosen already. The next proposer has another value chosen.',
+    why: 'A reported value may already be chosen, and the proposer gets a second value chosen.',
   },
   {
     ...common,
@@ -59,7 +59,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: 'const reply = promise;',
       },
     ],
-    why: 'The next proposer takes itself for free, and has a second value chosen.',
+    why: 'The next proposer is free to propose its own value, and a second value is chosen.',
   },
   {
     ...common,
@@ -68,7 +68,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
     class: 'B',
     breaks: ['I26', 'I24'],
     edits: [{ file: recovery, find: '        acceptor.promise(record.ballot);\n', replace: '' }],
-    why: 'After a restart an old proposer is let in again, which knows nothing of what was chosen since.',
+    why: 'After a restart, the acceptor accepts from a preempted proposer that is unaware of the value chosen since.',
   },
   {
     ...common,
@@ -83,7 +83,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: 'acceptor.promise(record.ballot);',
       },
     ],
-    why: 'A majority that restarted tells the next proposer that it is free.',
+    why: 'A restarted majority reports no accepted value, so the next proposer proposes its own.',
   },
   {
     ...common,
@@ -98,7 +98,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: 'node.out.send(from, reply, 0);',
       },
     ],
-    why: 'Power fails right after the answer: the acceptor lets an older ballot in, whose proposer does not know of the newer one.',
+    why: 'After a power loss right after the promise, the acceptor accepts an older ballot, whose proposer is unaware of the newer one.',
   },
   {
     ...common,
@@ -113,7 +113,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: "node.out.send(from, { kind: 'accepted', ballot }, 0);",
       },
     ],
-    why: 'Power fails right after the answer: the value was chosen with an acceptor that has forgotten it.',
+    why: 'A power loss right after the response erases the value from an acceptor in the quorum that chose it.',
   },
   {
     ...common,
@@ -128,7 +128,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: '  countPromise',
       },
     ],
-    why: 'A late answer to an earlier ballot of the same proposer keeps nobody out of this one.',
+    why: 'A delayed promise for an earlier ballot of the same proposer does not exclude the ballots between that one and the current one.',
   },
   {
     ...common,
@@ -143,7 +143,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: 'countAccepted(node, from);',
       },
     ],
-    why: 'Two acceptors that accepted in two ballots are no majority for either.',
+    why: 'Acceptances from two different ballots do not form a majority for either.',
   },
   {
     ...common,
@@ -159,7 +159,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
       },
     ],
     needs: { faults: ['power-loss'] },
-    why: 'The proposer loses power after it told that the value is chosen, and comes back without it.',
+    why: 'The proposer loses power after announcing the value as chosen, and restarts without it.',
   },
   {
     ...common,
@@ -190,7 +190,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
         replace: 'if (proposer.accepted.size < 1) return;',
       },
     ],
-    why: 'The next majority need not know of it.',
+    why: 'The next majority need not include that acceptor.',
   },
   {
     ...common,
@@ -206,7 +206,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
       },
     ],
     needs: { faults: ['power-loss'] },
-    why: 'After a loss of power the node uses the ballot again, for another value.',
+    why: 'After a power loss, the node reuses the ballot for a different value.',
   },
   {
     ...common,
@@ -222,7 +222,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Every later promise and acceptance is told before it is on disk.',
+    why: 'Every later promise and acceptance is sent before it is durable.',
   },
   {
     ...common,
@@ -238,7 +238,7 @@ export const singleDecreeMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Questions that the network lost are never answered, and the client waits for ever.',
+    why: 'Lost requests get no response, and the client waits forever.',
   },
   {
     ...common,
@@ -254,6 +254,6 @@ export const singleDecreeMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The proposer that overtook it crashes, and nobody has any value chosen.',
+    why: 'If the preempting proposer crashes, no value is ever chosen.',
   },
 ];

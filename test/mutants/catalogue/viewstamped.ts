@@ -33,7 +33,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'Viewstamped Replication Revisited, section 5.2',
-    why: 'It may have been one of a majority that had it. The shorter log counts as one of the new view, and wins.',
+    why: 'The replica may belong to the quorum that committed a truncated operation. Its shorter log counts as a log of the new view, and wins the next view change.',
   },
   {
     ...shared,
@@ -49,7 +49,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'Viewstamped Replication Revisited, section 4.2',
-    why: 'A primary that was cut off has a long tail which nobody else has. It wins over a shorter log that was committed later.',
+    why: 'An isolated primary has a long suffix that no other replica has. It overrides a shorter log that was committed later.',
   },
   {
     ...shared,
@@ -59,7 +59,7 @@ export const viewstampedMutants: readonly Mutant[] = [
     breaks: ['I25', 'I4'],
     edits: [{ file: viewChange, find: '    holder = one;', replace: '    holder = undefined;' }],
     source: 'Viewstamped Replication Revisited, section 4.2',
-    why: 'The next primary is whoever has its turn, so one that is behind leads often, and what it lacks is lost.',
+    why: 'Primaries are chosen round-robin, so a lagging replica often becomes primary, and the operations that it lacks are lost.',
   },
   {
     ...shared,
@@ -75,7 +75,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'tapir#15',
-    why: 'It acknowledges operations of a primary whose successor has read its log already.',
+    why: 'It acknowledges operations from an old primary after sending its log to the new one.',
     needs: { faults: ['kill'] },
   },
   {
@@ -92,7 +92,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'A crash takes it back into the old view after the new one has begun.',
+    why: 'A crash returns the replica to the old view after the new one has started.',
   },
   {
     ...shared,
@@ -108,7 +108,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'Jepsen: NATS 2.12.1',
-    why: 'A loss of power takes what was committed from a majority.',
+    why: 'A power loss erases committed operations from a majority.',
   },
   {
     ...shared,
@@ -124,7 +124,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'It may have given places to operations that its disk does not hold, and gives them to others.',
+    why: 'It may have assigned op-numbers to operations that it had not persisted, and reassigns them to others.',
     needs: { faults: ['kill'] },
   },
   {
@@ -141,7 +141,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'paxosmmc PR#11',
-    why: 'Nobody who has it need be among those who tell the next primary their logs.',
+    why: 'The next view-change quorum need not include a replica that has the operation.',
   },
   {
     ...shared,
@@ -157,7 +157,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'paxosmmc scout.py',
-    why: 'None of those who committed something need have told theirs.',
+    why: 'The senders need not intersect the quorum that committed an operation.',
   },
   {
     ...shared,
@@ -173,7 +173,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The operations are there, but of an older view: after a crash another log may win over it.',
+    why: 'The operations are durable, but under an older view: after a crash another log may override them.',
   },
   {
     ...shared,
@@ -189,7 +189,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'etcd#741',
-    why: 'A later view may have committed something that this node has not heard of.',
+    why: 'A later view may have committed operations that this replica has not seen.',
   },
   {
     ...shared,
@@ -221,7 +221,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'copycat#265',
-    why: 'The end of the log may still be replaced.',
+    why: 'The uncommitted suffix may still be overwritten.',
   },
   {
     ...shared,
@@ -237,7 +237,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'Viewstamped Replication Revisited, section 4.1',
-    why: 'A message of the old primary that is late takes the place of one of the new primary.',
+    why: 'A delayed operation from the old primary takes the op-number of one from the new primary.',
   },
   {
     ...shared,
@@ -253,7 +253,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'The operation there may be of another view. That is what viewstamps tell.',
+    why: 'The operation with that op-number may be from another view, which only the viewstamp reveals.',
   },
   {
     ...shared,
@@ -286,7 +286,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'It counts as the log of the latest view, and what it lacks may have been committed in an older one.',
+    why: 'The partial log counts as that of the latest view, but the missing operations may have been committed in an older one.',
   },
   {
     ...shared,
@@ -302,7 +302,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'It has only a first part of what the view began with.',
+    why: 'The replica has only a prefix of the log with which the view started.',
   },
   {
     ...shared,
@@ -318,7 +318,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'What was committed looks older than a tail that nobody else has.',
+    why: 'A log with committed operations looks older than one with a suffix that no other replica has.',
     needs: { faults: ['kill'] },
   },
   {
@@ -335,7 +335,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'Nobody wants another view.',
+    why: 'No replica starts a view change.',
     needs: { faults: ['kill'] },
   },
   {
@@ -352,7 +352,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'Viewstamped Replication Revisited, section 4.2',
-    why: 'Whoever has its turn may be dead. Then it is the turn of the one after it.',
+    why: 'The next primary may be down too, and the replicas must then move on to the following view.',
     needs: { faults: ['kill'] },
   },
   {
@@ -369,7 +369,7 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'When the question is lost, all links are whole and nobody asks again.',
+    why: 'If a message is lost while the network stays fully connected, nothing triggers another one.',
   },
   {
     ...shared,
@@ -385,6 +385,6 @@ export const viewstampedMutants: readonly Mutant[] = [
       },
     ],
     source: 'own',
-    why: 'No later one shows that there is a gap.',
+    why: 'No later Prepare reveals the gap.',
   },
 ];
