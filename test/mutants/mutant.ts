@@ -61,8 +61,8 @@ export function applyEdits(mutant: Mutant, file: string, text: string): string {
     const count = out.split(edit.find).length - 1;
     if (count !== 1) {
       throw new MutantRotten(
-        `mutant ${mutant.id} (${mutant.title}) cannot be planted in ${file}: this text stands there ${count} times, ` +
-          `it has to be there once:\n${edit.find}\n  next: look at what became of it and mend test/mutants/catalogue`,
+        `mutant ${mutant.id} (${mutant.title}) cannot be applied to ${file}: this text occurs ${count} times, ` +
+          `but must occur once:\n${edit.find}\n  next: update the edit in test/mutants/catalogue`,
       );
     }
     // A function, so that `$` in the replacement is literal.

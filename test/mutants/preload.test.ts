@@ -59,7 +59,7 @@ describe('loading a mutant', () => {
     };
     assert.throws(
       () => plant(rotten),
-      /mutant rotten .* cannot be planted in src\/builtin\/consensus\/hash\.ts: .* 0 times/,
+      /mutant rotten .* cannot be applied to src\/builtin\/consensus\/hash\.ts: .* 0 times/,
     );
   });
 });

@@ -26,7 +26,7 @@ export const diskMutants: readonly Mutant[] = [
       },
     ],
     reach: 'sim',
-    source: 'mutants of TigerBeetle and SQLite; PACELC of torn writes',
+    source: 'mutants of TigerBeetle and SQLite',
     workloads: ['append', 'register'],
     why: 'A torn batch is parsed as far as its length fields allow: the node fails to start, or starts with corrupt records and replicates them. Needs a power loss during a large write, or bit rot.',
     needs: { faults: ['power-loss', 'bit-rot'] },

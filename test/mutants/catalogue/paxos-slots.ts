@@ -79,8 +79,12 @@ export const paxosSlots: readonly Mutant[] = [
       {
         file: leader,
         find: '    commander.acks.add(by);',
-        // biome-ignore lint/suspicious/noTemplateCurlyInString: source text.
-        replace: '    commander.acks.add(`${by}#${commander.acks.size}`);',
+        replace: '    commander.acks.add(commander.acks.has(by) ? by + "#" : by);',
+      },
+      {
+        file: leader,
+        find: '    if (!commander.quorum.isReachedBy(commander.acks)) continue;',
+        replace: '    if (2 * commander.acks.size <= paxos.config.members.length) continue;',
       },
       {
         file: leader,

@@ -169,8 +169,12 @@ export const raftElections: readonly Mutant[] = [
       {
         file: election,
         find: '  raft.role.votes.add(voter);',
-        // biome-ignore lint/suspicious/noTemplateCurlyInString: source text.
-        replace: '  raft.role.votes.add(`${voter}#${raft.role.votes.size}`);',
+        replace: '  raft.role.votes.add(raft.role.votes.has(voter) ? voter + "#" : voter);',
+      },
+      {
+        file: election,
+        find: '  if (raft.quorums.elect.isReachedBy(raft.role.votes)) startLeading(raft);',
+        replace: '  if (2 * raft.role.votes.size > raft.peers.length + 1) startLeading(raft);',
       },
     ],
     reach: 'sim',
