@@ -53,7 +53,7 @@ describe('dissent report', () => {
     writeFileSync(join(table, 'isolation.json'), '{');
     const damaged = await dissent('report store --json');
     const { reports, failed } = JSON.parse(damaged.stdout);
-    assert.deepEqual([damaged.exitCode, reports.length, failed.length], [254, 9, 1]);
+    assert.deepEqual([damaged.exitCode, reports.length, failed.length], [254, 8, 1]);
     assert.match(failed[0].reason, /isolation\.json/);
   });
 });

@@ -3,13 +3,19 @@
 import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { pagesInBrowser } from '../../reports/support/browser.ts';
 
-/** The tutorial's store without peers. It replicates nothing, so every run fails, whatever its faults. */
+/** The tutorial's store, changed to send its peers empty messages. It replicates nothing, so every run fails, whatever its faults. */
+const server = readFileSync('examples/tutorial/notes.mjs', 'utf8').replace(
+  'JSON.stringify(question)',
+  "'{}'",
+);
+
 const adapter = `name: notes
-command: node ${resolve('examples/tutorial/notes.mjs')} --name={node} --port={client.port} --peer-port={peer.port}
+command: node notes.mjs --name={node} --port={client.port} --peer-port={peer.port} {peers}
+peers: --peer={node}={host}:{port}
 client:
   read: { GET: '/kv/{key}', missing: 404 }
   write: { PUT: '/kv/{key}', body: '{value}' }
@@ -25,6 +31,7 @@ describe('the headline of a failure @nightly', function () {
   beforeEach(() => {
     store = mkdtempSync(join(tmpdir(), 'dissent-headlines-'));
     writeFileSync(join(store, 'notes.yaml'), adapter);
+    writeFileSync(join(store, 'notes.mjs'), server);
   });
   afterEach(() => rmSync(store, { recursive: true, force: true }));
 
@@ -60,7 +67,7 @@ describe('the headline of a failure @nightly', function () {
     it(`is the same in a hunt, its page and its replay (${world})`, async () => {
       const once = world === 'real' ? '--runs-per-candidate 1 --workers 1' : '--workers 1';
       const hunted = await dissent(
-        `hunt ${subject()} --nodes 3 --nemesis pause --runs 20 --time-budget 600 --shrink-budget 1 ${once}`,
+        `hunt ${subject()} --nodes 3 --nemesis pause --runs 3 --time-budget 600 --shrink-budget 1 ${once}`,
       );
       const [{ headline, page, repro }] = hunted.result.failures;
       const kept = globSync(join(store, 'runs', '*', '2*'));
