@@ -5,7 +5,7 @@
  *
  * A subject may also be any other system or adapter file. Tests run three nodes for 10 s at 20 operations/s, with kills and partitions.
  * Rates cover the worker, the nodes and the checkers, after `--warm-up` tests. `--hunt-seeds` runs the tests that a hunt would generate,
- * each in two workers, and compares their hashes; `--time` and `--rate` apply to them too. A count of 0 skips that measurement.
+ * each in two workers, and compares their hashes. A count of 0 skips that measurement.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -96,7 +96,10 @@ async function huntSeeds(subject: HuntSubject, tests: number): Promise<string> {
   let equal = 0;
   for (const seed of seeds(tests)) {
     try {
-      const spec = drawTest({ ...subject, ...load, isNative: true }, seed);
+      const spec = drawTest(
+        { ...subject, workload: load.workload, nodes: load.nodes, isNative: true },
+        seed,
+      );
       const { run, verdict } = await runInMemory(spec);
       if (verdict.kind !== 'passed')
         console.log(`  seed ${seed}: ${JSON.stringify(verdict).slice(0, 300)}`);
