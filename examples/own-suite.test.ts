@@ -1,4 +1,4 @@
-/** A mocha suite of one's own around Dissent: run with `npx mocha --no-config examples/own-suite.test.ts`. */
+/** A mocha suite that uses Dissent as a library: run with `npx mocha --no-config examples/own-suite.test.ts`. */
 
 import assert from 'node:assert/strict';
 import { buildSpec, runTest } from 'dissent';
@@ -6,7 +6,7 @@ import { buildSpec, runTest } from 'dissent';
 describe('raft under kills', function () {
   this.timeout(60_000);
 
-  it('stays linearizable and is never away for longer than three seconds', async () => {
+  it('stays linearizable, and every outage lasts less than three seconds', async () => {
     const spec = buildSpec({ system: 'raft', nemesis: ['kill'], nodes: 3, time: 8 }, 42);
     const { results, folder } = await runTest(spec, { store: 'store' });
     assert.equal(results.valid, true, `see ${folder}/report.html`);

@@ -1,5 +1,5 @@
 /**
- * A program of one's own: runs a simulated test, and asks of its history something that no checker asks. Prints one line.
+ * A custom check: runs a simulated test, and prints a metric computed from its history.
  *
  *     node examples/library/own-checker.ts
  */
@@ -7,7 +7,7 @@
 import { buildSpec } from 'dissent';
 import { simulate } from 'dissent/sim';
 
-/** How long the slowest write took that succeeded, in ms; undefined when none did. */
+/** The highest latency of a successful write, in ms; undefined if no write succeeded. */
 export async function slowestWriteMs(seed: number): Promise<number | undefined> {
   const spec = buildSpec(
     { system: 'paxos', world: 'sim', nemesis: ['slow-link'], nodes: 3, time: 8 },

@@ -1,5 +1,5 @@
 /**
- * A mocha suite of one's own around the simulated world: a second of it is minutes of a cluster's life, and the same every time.
+ * A mocha suite that uses deterministic simulation: a second covers minutes of virtual time, and every run is reproducible.
  *
  *     npx mocha --no-config examples/library/simulated-suite.test.ts
  */
@@ -21,20 +21,20 @@ describe('raft, simulated', function () {
     42,
   );
 
-  it('keeps its promise while leaders are cut off and killed', async () => {
+  it('stays linearizable under partitions and crashes', async () => {
     const { results, folder } = await runTest(spec, { store });
     assert.equal(results.valid, true, `see ${folder}/report.html`);
     assert.ok(results.faults.some(({ outcome }) => outcome.kind === 'installed'));
     assert.ok(results.availability.longestOutageMs < 5000);
   });
 
-  it('does the same again, message by message', async () => {
+  it('produces the same trace from the same seed', async () => {
     const first = await simulate(spec, { hash: true });
     const second = await simulate(spec, { hash: true });
     assert.equal(second.traceHash, first.traceHash);
   });
 
-  it('answers from old leaders are found out when nothing keeps leaders from answering', async () => {
+  it('detects stale reads when a deposed leader serves reads locally', async () => {
     const unsafe = { reads: 'local-leader', checkQuorum: false };
     const failures: string[] = [];
     for (let seed = 1; seed <= 20 && failures.length === 0; seed += 1) {

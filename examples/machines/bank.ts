@@ -18,7 +18,7 @@ type Command = {
 };
 type Query = { readonly f: 'balances'; readonly accounts: readonly string[] };
 
-/** What is in an account that nobody has used yet. */
+/** The opening balance of every account. */
 const initial = 10;
 
 export function createBank(): StateMachine<Command, Query> {
@@ -26,7 +26,7 @@ export function createBank(): StateMachine<Command, Query> {
   const balanceOf = (account: string): number => balances.get(account) ?? initial;
   return {
     apply({ from, to, amount }) {
-      // Look at everything first: a command that throws must have changed nothing.
+      // Validate first: a command that throws must leave the state unchanged.
       if (typeof from !== 'string' || typeof to !== 'string') throw new Error('name two accounts');
       if (!Number.isSafeInteger(amount) || amount < 1) throw new Error('move 1 or more');
       if (balanceOf(from) < amount) throw new Error('there is not enough');
@@ -42,7 +42,7 @@ export function createBank(): StateMachine<Command, Query> {
   };
 }
 
-/** People have names of all kinds. */
+/** Unusual names exercise edge cases in encoding and key handling. */
 const accounts = ['Ann', 'Zoë', '東京', '🏦', ' ', 'null', '__proto__', 'x'.repeat(300)];
 
 const options = z.strictObject({ amountMax: z.number().int().min(1).default(5) });

@@ -1,5 +1,5 @@
 /**
- * A chat: rooms in which everybody reads the same messages in the same order.
+ * A replicated chat: each room is a totally ordered log of messages.
  *
  *     npx dissent test paxos --machine ./chat.ts --nemesis all --world sim
  */
@@ -15,7 +15,7 @@ type Query = { readonly f: 'messages'; readonly room: string; readonly from: num
 export function createChat(): StateMachine<Command, Query> {
   let rooms = new Map<string, string[]>();
   return {
-    /** Gives the number of the message in its room. */
+    /** Returns the message's offset in its room. */
     apply({ room, text }) {
       if (typeof room !== 'string' || typeof text !== 'string') throw new Error('say something');
       const messages = rooms.get(room) ?? [];
@@ -23,7 +23,7 @@ export function createChat(): StateMachine<Command, Query> {
       return messages.push(text) - 1;
     },
     query: ({ room, from }) => rooms.get(room)?.slice(from) ?? [],
-    // Copies: these lists go on growing, and a snapshot must stay as it is.
+    // Copy the lists, because later appends must not change the snapshot.
     snapshot: () => [...rooms].map(([room, messages]) => [room, [...messages]]),
     restore(snapshot) {
       rooms = new Map((snapshot as [string, string[]][]).map(([room, all]) => [room, [...all]]));
@@ -31,7 +31,7 @@ export function createChat(): StateMachine<Command, Query> {
   };
 }
 
-/** What people say. The number behind it tells messages apart. */
+/** Message bodies. The generator appends a sequence number to make each message unique. */
 const words = [
   'hello',
   '',

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /**
- * Challenge 3: new messages are gathered for a while and sent in one batch, and each batch is sent again until it is acknowledged, so that
- * none is lost in a partition. The first node is the hub: the others send to it, and it sends to all.
+ * Challenge 3: broadcast over a star topology, with the first node as the hub. New messages are batched, and each batch is
+ * retransmitted until it is acknowledged, so that a partition loses none.
  *
- *     BATCH_MS=0    every message at once      (3a to 3c)
- *     BATCH_MS=50   fewer messages, but later  (3d, 3e)
+ *     BATCH_MS=0    no batching delay               (3a to 3c)
+ *     BATCH_MS=50   fewer messages, higher latency  (3d, 3e)
  */
 
 import { ask, node, on } from './node.js';
@@ -13,7 +13,7 @@ const batchMs = Number(process.env.BATCH_MS ?? 50);
 const retryMs = 1000;
 
 const seen = new Set();
-/** By neighbour: what it is not known to have. */
+/** The next batch for each neighbour. */
 const pending = new Map();
 
 const hub = () => [node.id, ...node.others].sort()[0];

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Challenge 1: sends back what it gets. */
+/** Challenge 1: echoes the payload of each request. */
 
 import { on } from './node.js';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Workload g-set: every node sends all it has to all others, again and again. */
+/** Workload g-set: a state-based CRDT. Every node periodically sends its whole set to all peers. */
 
 import { node, on, send } from './node.js';
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Challenge 5: each log belongs to one node, which the others ask. */
+/** Challenge 5: logs are sharded by key. Each has one owner, to which the other nodes forward requests. */
 
 import { ask, node, on } from './node.js';
 
@@ -11,7 +11,7 @@ const ownerOf = (key) => {
   return nodes[Number(key) % nodes.length];
 };
 
-/** Answers here, or asks the owner. */
+/** Handles the request locally if this node owns the key, and forwards it otherwise. */
 const atOwner = (key, body, answer) =>
   ownerOf(key) === node.id ? answer() : ask(ownerOf(key), body);
 

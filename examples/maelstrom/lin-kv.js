@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Workload lin-kv: passes every request on to a service that does the work, `lin-kv` unless another one is named. */
+/** Workload lin-kv: forwards every request to the service named in the first argument, by default `lin-kv`. */
 
 import { ask, on } from './node.js';
 

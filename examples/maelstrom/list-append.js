@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Workload txn-list-append: all lists are one value in a service, `lin-kv` unless another one is named. A transaction changes it if nobody
- * else did meanwhile, and begins again otherwise.
+ * Workload txn-list-append, with optimistic concurrency control. All lists are stored as one value in a service, by default `lin-kv`.
+ * A transaction commits with a compare-and-set, and retries on a conflict.
  */
 
 import { ask, on } from './node.js';

@@ -2,7 +2,7 @@
 
 import { createInterface } from 'node:readline';
 
-/** An answer that refuses. The codes are Maelstrom's; see docs/maelstrom.md. */
+/** An error response. The codes are Maelstrom's; see docs/maelstrom.md. */
 export class Refused extends Error {
   constructor(code, text) {
     super(text);
@@ -16,14 +16,14 @@ const handlers = new Map();
 const waiting = new Map();
 let lastId = 0;
 
-/** `handle(body, src)` gives the body of the answer; undefined: there is none. */
+/** Registers a handler. `handle(body, src)` returns the response body, or undefined to send no response. */
 export const on = (type, handle) => handlers.set(type, handle);
 
 export function send(dest, body) {
   process.stdout.write(`${JSON.stringify({ src: node.id, dest, body })}\n`);
 }
 
-/** Resolves with the answer. Rejects with `Refused`, and after `timeoutMs` with code 0. */
+/** Sends a request and resolves with the response. Rejects with `Refused` on an error response, or with code 0 on a timeout. */
 export function ask(dest, body, timeoutMs = 1000) {
   lastId += 1;
   const id = lastId;
@@ -41,7 +41,7 @@ export function ask(dest, body, timeoutMs = 1000) {
   });
 }
 
-/** Asks again until there is an answer. */
+/** Like `ask`, but retries after every timeout. */
 export async function askUntilAnswered(dest, body) {
   for (;;) {
     try {

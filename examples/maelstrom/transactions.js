@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Challenge 6: every node answers by itself and tells the others later, again until they answer, so that partitions stop nobody. All
- * writes of a transaction have one time, and the last write wins: no node sees a part of a transaction, or two of them in another order.
+ * Challenge 6: nodes commit locally and replicate asynchronously with retries, so they stay available in a partition. A transaction's
+ * writes share one Lamport timestamp and the last write wins, so all nodes apply transactions atomically and agree on their order.
  */
 
 import { askUntilAnswered, node, on } from './node.js';

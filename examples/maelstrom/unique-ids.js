@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** Challenge 2: the node's own name makes its numbers unique, so that nobody has to be asked. */
+/** Challenge 2: the node ID plus a local counter is unique without any coordination. */
 
 import { node, on } from './node.js';
 

@@ -1,4 +1,4 @@
-# The store of kv-server.js, each node in a container of Docker, on Linux. With Podman, write podman in both places.
+# The store of kv-server.js, with one Docker container per node, on Linux. For Podman, replace docker in `engine` and `command`.
 name: kv-docker
 engine: docker                                # kills and pauses go through it
 command: >-

@@ -1,13 +1,13 @@
 /**
- * A replicated key-value store over HTTP, in plain Node. Each key is a Paxos register of its own (CASPaxos): a change is prepared at a
- * majority, computed from the newest value that was seen there, and accepted by a majority. Who leads is a matter of speed only.
+ * A replicated key-value store over HTTP, in plain Node. Each key is an independent CASPaxos register: a proposer collects promises from
+ * a majority, applies the change to the value with the highest ballot, and has a majority accept it. The leader is only an optimization.
  *
  *     node kv-server.js --name n1 --port 8001 --peer-port 9001 --data DIR --peer n2=127.0.0.1:9002 --peer n3=127.0.0.1:9003
  *
- * It listens at 127.0.0.1, or at --host.
+ * It listens on --host, by default 127.0.0.1.
  *
  *     GET /kv/KEY   PUT /kv/KEY   POST /kv/KEY {"from": ..., "to": ...}   GET /status
- *     421 or 503: nothing happened.   409: the value was another one.   500: it may have happened.
+ *     421 or 503: definite failure.   409: precondition failed.   500: indeterminate.
  */
 
 import { mkdir, open, readFile, rename, writeFile } from 'node:fs/promises';
@@ -30,7 +30,7 @@ const peers = new Map((options.peer ?? []).map((peer) => peer.split('=')));
 const names = [me, ...peers.keys()].sort();
 const majority = Math.floor(names.length / 2) + 1;
 
-/** What this node promised and accepted, by key, and the highest ballot that it knows. */
+/** The acceptor state of each key, and the highest known ballot. */
 const registers = new Map();
 let highest = 0;
 await mkdir(options.data, { recursive: true });
@@ -51,7 +51,7 @@ for (const line of whole.split('\n').slice(0, -1)) {
   highest = Math.max(highest, register.promised);
 }
 
-/** Resolves when the line is on disk, with all others that came meanwhile. */
+/** Group commit: `saved` resolves when the line is durable. Lines that arrive during a sync share the next one. */
 let waiting = '';
 let flushed = Promise.resolve();
 let next;
@@ -66,7 +66,7 @@ function saved(line) {
   return next;
 }
 
-/** Answers a proposer: with what was accepted before, or with the ballot that it has to go beyond. */
+/** The acceptor: handles a prepare or accept request. Returns its previous state or, to reject, only the promised ballot. */
 async function vote({ key, ballot, accept, value }) {
   const register = registers.get(key) ?? { promised: 0, accepted: 0, value: null };
   if (accept ? ballot < register.promised : ballot <= register.promised)
@@ -85,7 +85,7 @@ const ask = async (node, path, body) => {
   return answer.json();
 };
 
-/** The votes for this ballot, as soon as they are a majority; fewer when no more come. */
+/** Runs one phase. Resolves with the votes once a majority has granted them, or with fewer once all requests have settled. */
 function votes(proposal) {
   const { promise, resolve } = Promise.withResolvers();
   const given = [];
@@ -102,7 +102,7 @@ function votes(proposal) {
   return promise;
 }
 
-/** Gives the status and the value that it answers with. `change` computes the new value, or gives undefined to leave it. */
+/** The proposer: returns the HTTP status and the previous value. `change` returns the new value, or undefined if its precondition fails. */
 async function perform(key, change) {
   highest = (Math.floor(highest / 100) + 1) * 100 + names.indexOf(me);
   const ballot = highest;
@@ -120,7 +120,7 @@ async function perform(key, change) {
   return [next === undefined ? 409 : 200, value];
 }
 
-/** One change of a key at a time, so that a node does not outbid itself. */
+/** Serializes the operations on each key, so that a node does not preempt its own ballots. */
 const queues = new Map();
 function inTurn(key, work) {
   const turn = (queues.get(key) ?? Promise.resolve()).then(work);
@@ -131,7 +131,7 @@ function inTurn(key, work) {
   return turn;
 }
 
-/** The first node that reaches a majority takes the changes, so that nodes do not outbid each other either. */
+/** The leader is the first node, by name, that reaches a majority. Only it proposes, which avoids duelling proposers. */
 const sound = new Set();
 let reached = 0;
 const leader = () => names.find((node) => (node === me ? reached >= majority : sound.has(node)));
@@ -154,7 +154,7 @@ const changes = {
       isDeepStrictEqual(value, from) ? to : undefined,
 };
 
-/** For a client that is gone nothing is begun: what waits behind it is answered sooner. */
+/** Skips a queued request whose client has disconnected, so that it does not delay the requests behind it. */
 async function answerClient({ method, url }, body, isGone) {
   if (url === '/status') return [200, { leader: leader() }];
   if (leader() !== me) return [421, { leader: leader() }];

@@ -1,10 +1,10 @@
 /**
- * A store for notes. Every node has all of them, and any node can be asked.
+ * A replicated store for notes. Every node holds a full replica and accepts client requests.
  *
  *     node notes.mjs --name=n1 --port=8001 --peer-port=9001 --peer=n2=127.0.0.1:9002 --peer=n3=127.0.0.1:9003
  *
  *     PUT /kv/KEY   writes a note, any JSON
- *     GET /kv/KEY   reads it; 404: there is none
+ *     GET /kv/KEY   reads it; 404 if it does not exist
  */
 
 import { createServer } from 'node:http';
@@ -20,13 +20,13 @@ const { values: options } = parseArgs({
 });
 const peers = options.peer.map((peer) => peer.split('=')[1]);
 
-/** By key: `{ value, version, writer }`. The higher version is the newer one; of two alike the writer decides. */
+/** Maps each key to `{ value, version, writer }`. The higher version wins, and the writer's name breaks ties. */
 const notes = new Map();
 const none = { value: null, version: 0, writer: '' };
 const isNewer = (a, b) => a.version > b.version || (a.version === b.version && a.writer > b.writer);
 let lastVersion = 0;
 
-/** What a node does when another one asks it: it takes a note, if that is newer than its own, and shows what it has. */
+/** Handles a replication request: stores the note if it is newer than the local copy, and returns the newer of the two. */
 function exchange({ key, note = none }) {
   const own = notes.get(key) ?? none;
   if (!isNewer(note, own)) return own;
@@ -34,7 +34,7 @@ function exchange({ key, note = none }) {
   return note;
 }
 
-/** Nodes that did not answer last time. Nobody waits for them as long again. */
+/** Peers whose last request failed. They get a shorter timeout, so that they delay operations less. */
 const silent = new Set();
 
 async function ask(peer, question) {
@@ -51,14 +51,14 @@ async function ask(peer, question) {
   }
 }
 
-/** Asks all nodes. One that does not answer is down: the others go on without it. */
+/** Sends a request to all nodes, including this one. A node that does not respond is assumed to be down, and is ignored. */
 async function askAll(question) {
   const asked = peers.map((peer) => ask(peer, question));
   const answers = [exchange(question), ...(await Promise.all(asked))];
   return answers.filter((answer) => answer !== undefined);
 }
 
-/** The newest note that any node has. */
+/** The newest version among the nodes that respond. */
 async function newest(key) {
   const found = await askAll({ key });
   return found.reduce((a, b) => (isNewer(b, a) ? b : a));
@@ -66,7 +66,7 @@ async function newest(key) {
 
 async function read(key) {
   const note = await newest(key);
-  // Whoever reads next must not see an older one.
+  // Write the note back, so that no later read returns an older version.
   await askAll({ key, note });
   return note.value;
 }
