@@ -1,5 +1,5 @@
 /**
- * What a report of a long run costs: time of `dissent analyze`, size of the page, and how long a browser takes from opening it until
+ * Measures the HTML report of a long run: the time of `dissent analyze`, the file size, and the browser's load time until
  * its charts are drawn.
  *
  *     npm run bench:report [-- operations ...]

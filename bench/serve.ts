@@ -27,7 +27,7 @@ const starts = 8;
 interface Shown {
   /** Since the command was started, s. */
   readonly sinceStart: number;
-  /** Since the browser asked for the page, s. */
+  /** Since the page request, s. */
   readonly sinceAsked: number;
   /** CPU time until then, s. */
   readonly cpu: number;

@@ -35,7 +35,7 @@ interface Route {
 
 interface Sample {
   readonly measured: Measured;
-  /** What the server used meanwhile, ms. */
+  /** The server's CPU time during the measurement. */
   readonly cpuMs: number;
 }
 

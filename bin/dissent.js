@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Plain JavaScript that Node 14 can read: an older Node must get as far as saying which one is needed, or as handing over to
-// the one that `npm ci` brings to the repository.
+// Plain JavaScript that Node 14 can parse, so that an older Node can still report the required version, or delegate to
+// the Node that `npm ci` installs in the repository.
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import module from 'node:module';
@@ -12,7 +12,7 @@ const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 const bundled = path('../node_modules/.bin/node');
 const harnessFailure = 255;
 
-// Node's own exit code for an exception nobody caught is 1, which is our word for "a violation was found".
+// Node exits with 1 on an uncaught exception, but Dissent reserves that code for a violation.
 function fail(error) {
   // An exception of an adapter's driver ends only its run; see src/adapter/driver-errors.ts.
   const handled = process[Symbol.for('dissent.handledError')];
@@ -24,8 +24,8 @@ function fail(error) {
 if (Number(process.versions.node.split('.')[0]) >= 24) {
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
-  // Compiled once instead of by each of the nodes of every cluster again, which takes two thirds off the time of a start. Who installs
-  // a package for everybody is often the only one who may write to its folder.
+  // All nodes of all clusters share a compile cache, which cuts start-up time by two thirds. The home directory is the fallback,
+  // because a global installation is often writable only by its owner.
   const { NODE_COMPILE_CACHE: chosen } = process.env;
   const cache = [chosen, path('../.cache/compiled'), join(homedir(), '.cache', 'dissent')].find(
     (folder) => folder && module.enableCompileCache(folder).directory,
@@ -38,14 +38,14 @@ if (Number(process.versions.node.split('.')[0]) >= 24) {
 } else if (existsSync(bundled)) {
   const args = [path('./dissent.js'), ...process.argv.slice(2)];
   const child = spawn(bundled, args, { stdio: 'inherit' });
-  // The child decides when it is done: it takes a signal that reaches it twice for one.
+  // Forward signals and wait for the child to exit. It ignores the duplicate if the terminal has signalled it too.
   const passedOn = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   for (const signal of passedOn) process.on(signal, () => child.kill(signal));
   child.on('error', fail);
   child.on('exit', (status, signal) => {
     process.exitCode = status === null ? harnessFailure : status;
     if (!passedOn.includes(signal)) return;
-    // What ended the child ends this process, as if there were only one.
+    // Re-raise the child's signal, so that the caller sees the same exit status as without this wrapper.
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);
   });

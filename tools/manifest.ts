@@ -32,7 +32,7 @@ const built = (file: string, extension: string): string =>
 const exported = (target: unknown): unknown =>
   isSource(target) ? { types: built(target, '.d.ts'), default: built(target, '.js') } : target;
 
-/** Here TypeScript finds the types by itself, and conditions could not be combined with patterns in older versions. */
+/** No `types` condition: TypeScript finds these declarations without one, and older versions cannot combine conditions with patterns. */
 const compiled = (target: unknown): unknown => (isSource(target) ? built(target, '.js') : target);
 
 const mapped = (
@@ -82,7 +82,7 @@ function publish(): void {
 
 function restore(): void {
   rmSync('dist', { recursive: true, force: true });
-  // Last, because this file says that there is something to restore.
+  // Last, because the backup marks the restore as unfinished.
   if (existsSync(backupFile)) renameSync(backupFile, manifestFile);
 }
 

@@ -1,6 +1,6 @@
-// npm runs this in four cases. `npm ci` and `npm install` in the repository need nothing: its sources run as they are. For a git URL
-// npm packs a clone of its own, without `prepack`, and tells by this variable that it does: only then the package is built here.
-// For the first `npx dissent` in the repository, which links the repository as it is, the variable is the word null.
+// npm's `prepare` hook. It builds the package only for an install from a git URL, where npm packs a temporary clone without running
+// `prepack`, and sets `npm_package_resolved`. `npm ci` and `npm install` in the repository need no build, as the sources run directly.
+// Nor does the first `npx dissent` there, which links the repository and sets the variable to the string "null".
 // Plain JavaScript, because npm may run on a Node that does not read TypeScript.
 import { execSync } from 'node:child_process';
 

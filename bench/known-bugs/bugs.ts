@@ -1,4 +1,4 @@
-/** Published bugs in released servers. A hunt is told only the server's path; the rest serves to recognize what it finds. */
+/** Published bugs in released servers. A hunt receives only the server's path; the other fields classify its failures. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -64,7 +64,7 @@ const widths = [38, 30, 17, 9, 11, 9, 9];
 export const heading = (graph: string): string =>
   [graph, ...columns].map((text, i) => text.padEnd(widths[i] ?? 0)).join('');
 
-/** One line: medians over the seeds, and what differs between them in words. */
+/** A table row: medians over the seeds, with a count of each outcome if the seeds disagree. */
 export function row({ subject, published, runs, isUnanimous, outcome }: Cell): string {
   const outcomeText = isUnanimous
     ? outcome

@@ -1,11 +1,11 @@
 // Command porcupine-go runs Porcupine on recorded histories and times it, for bench/porcupine.ts.
 //
-// It reads one request a line from standard input and answers each with one line of JSON:
+// It reads one request per line from standard input, and responds to each with one line of JSON:
 //
 //	MODE MODEL TIMEOUT_MS PATH
 //
 // MODE is "check" (CheckEventsTimeout) or "verbose" (CheckEventsVerbose, which diagnoses every partition). MODEL is "register" or
-// "kv". The models do what those of Porcupine's own tests do: an unknown outcome is a return at the end whose output the model
+// "kv". The models match those in Porcupine's own tests: an indeterminate operation returns at the end, with an output that the model
 // accepts in any state, the store is partitioned by key and has a hash, the register has none. Only the check is timed.
 package main
 
@@ -25,7 +25,7 @@ type answer struct {
 	Verdict    porcupine.CheckResult `json:"verdict"`
 	Ns         int64                 `json:"ns"`
 	Operations int                   `json:"operations"`
-	// The most memory that this process ever had.
+	// The peak resident memory of this process.
 	PeakBytes int64  `json:"peakBytes"`
 	Error     string `json:"error,omitempty"`
 }
@@ -78,7 +78,7 @@ func (h *history) run(line string) (answer, error) {
 	return answer{Verdict: verdict, Ns: ns, Operations: len(h.events) / 2, PeakBytes: peakBytes()}, nil
 }
 
-// peakBytes is the high-water mark of resident memory; 0 where the system does not tell.
+// peakBytes is the high-water mark of resident memory, or 0 if the OS does not report it.
 func peakBytes() int64 {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {

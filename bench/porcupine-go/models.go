@@ -14,8 +14,8 @@ const (
 
 type registerInput struct {
 	op   uint8
-	arg1 int // what a write writes, what a cas expects
-	arg2 int // what a cas leaves
+	arg1 int // the value of a write, or the expected value of a cas
+	arg2 int // the new value of a cas
 }
 
 type registerOutput struct {
@@ -66,7 +66,7 @@ type kvOutput struct {
 	value string
 }
 
-// byKey splits a history of a store; returns have no key of their own.
+// byKey partitions a key-value history. A return event has no key, so it takes that of its call.
 func byKey(history []porcupine.Event) [][]porcupine.Event {
 	parts := make(map[string][]porcupine.Event)
 	keys := make(map[int]string)

@@ -12,7 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// builder numbers operations and closes what was never answered at the end.
+// builder assigns operation IDs, and completes pending operations at the end of the history.
 type builder struct {
 	events []porcupine.Event
 	open   map[int]int // process -> id
@@ -104,7 +104,7 @@ func registerEvent(b *builder, process int, kind, f string, values []int) error 
 	case kind == "fail" && f == "read":
 		b.ret(process, registerOutput{unknown: true})
 	case kind == "info":
-		// Stays open to the end.
+		// Indeterminate: stays pending until the end of the history.
 	default:
 		return fmt.Errorf("%s of %s with %v", kind, f, values)
 	}

@@ -20,7 +20,7 @@ export interface Summary {
   readonly files: number;
   readonly goMs: number;
   readonly oursMs: number;
-  /** Go / ours; above 1 ours is faster. */
+  /** The speedup of porcupine-ts over Go. */
   readonly totalRatio: number;
   readonly geometricMean: number;
   readonly slower: readonly string[];
@@ -53,7 +53,7 @@ function timed(subject: Subject, options: CheckOptions, verdicts: Set<string>): 
   return best;
 }
 
-/** Round by round, file by file: Go, ours, ours with an opaque model. Throws when they disagree. */
+/** Each round checks every file with Go, porcupine-ts, and porcupine-ts with an opaque model. Throws if their verdicts differ. */
 export async function compare(
   files: readonly File[],
   go: Go | undefined,

@@ -10,7 +10,7 @@ const script = fileURLToPath(new URL('cold.ts', import.meta.url));
 export interface Fresh {
   readonly verdict: string;
   readonly ms: number;
-  /** Of the check alone; on a busy machine more telling than `ms`. */
+  /** Covers only the check. Less sensitive to other load than `ms`. */
   readonly cpuMs: number;
   readonly operations: number;
   readonly undecided: number;

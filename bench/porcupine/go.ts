@@ -8,7 +8,7 @@ import { execa } from 'execa';
 
 const repository = fileURLToPath(new URL('../..', import.meta.url));
 const binary = join(repository, '.cache', 'bin', 'porcupine-go');
-/** Where Go is when it is not in the path. */
+/** The fallback if Go is not on the PATH. */
 const usualPlace = '/usr/local/go/bin';
 
 export interface GoAnswer {
@@ -18,7 +18,7 @@ export interface GoAnswer {
   readonly peakBytes: number;
 }
 
-/** Builds the driver from bench/porcupine-go. Undefined, with a message, when there is no Go and nothing built. */
+/** Builds the driver from bench/porcupine-go. Prints an error and returns undefined if that fails and no earlier build exists. */
 export async function buildGo(): Promise<string | undefined> {
   const env = { PATH: `${process.env['PATH'] ?? ''}:${usualPlace}` };
   const cwd = join(repository, 'bench', 'porcupine-go');

@@ -40,7 +40,7 @@ export const etcdFiles = filesIn('porcupine/jepsen', 'register', '.log');
 export const kvFiles = filesIn('porcupine/kv', 'kv', '.txt');
 export const syntheticFiles = filesIn('synthetic', 'register', '.jsonl');
 
-/** A history that is ready to be checked again and again. */
+/** A parsed history that can be checked repeatedly. */
 export interface Subject {
   readonly file: File;
   readonly operations: number;

@@ -38,7 +38,7 @@ interface Planned {
   readonly f: 'get' | 'put' | 'append';
   readonly key: number;
   readonly part: string;
-  /** What a get saw. */
+  /** The result of a get. */
   seen: string;
 }
 

@@ -50,7 +50,7 @@ describe('an adapter without root', () => {
     assert.ok(!existsSync(join(folder.path, 'store')));
   });
 
-  it('gets no disk faults from `all`, and is told so', async () => {
+  it('gets a warning instead of disk faults from `all`', async () => {
     const { exitCode, stdout, stderr } = await run(
       'test ./memory.yaml --nemesis all --time 90 --dry-run',
     );
@@ -60,7 +60,7 @@ describe('an adapter without root', () => {
     assert.match(stderr, /the fault power-loss is omitted on this machine/);
   });
 
-  it('is told by doctor what the machine and the adapter lack', async () => {
+  it('gets a list of the unsupported faults from doctor', async () => {
     const { faults } = JSON.parse((await run('doctor ./memory.yaml --json')).stdout);
     const lacking = faults.filter(({ works, name }) => !works && name !== 'clock');
     assert.deepEqual(lacking.map(({ name }) => name).sort(), [

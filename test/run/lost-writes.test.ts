@@ -214,7 +214,7 @@ describe('lost writes', () => {
     assert.ok(lost > 5 && anomalyCounts['lost-write'] === lost, JSON.stringify(anomalyCounts));
   });
 
-  it('a counter that may be stale: reads may lag, but must count every add in the end', async () => {
+  it('a counter that may be stale: reads may lag, but must eventually count every add', async () => {
     const workloadOptions = { operationsPerKey: 6, mayBeStale: true };
     const verdict = async (sees) =>
       (await run({ workload: 'counter', workloadOptions }, sees)).results['counter-bounds'].valid;
@@ -222,7 +222,7 @@ describe('lost writes', () => {
     assert.equal(await verdict(crash), false);
   });
 
-  it('bank at snapshot isolation: balances may lag, but must hold every transfer in the end', async () => {
+  it('bank at snapshot isolation: balances may lag, but must eventually reflect every transfer', async () => {
     const request = { workload: 'bank', workloadOptions: {}, consistencyModels: ['SI'] };
     assert.equal((await run(request, lagging(2000))).results.bank.valid, true);
     assert.equal((await run(request, crash)).results.bank.valid, false);

@@ -2,7 +2,7 @@
 
 export const code = (text: string): string => `\`${text}\``;
 
-/** One line, with what Markdown would take for a cell border or, outside code, for HTML escaped. */
+/** Joins the text into one line, and escapes table delimiters and, outside code spans, HTML. */
 const cell = (text: string): string =>
   text
     .replace(/\s+/g, ' ')

@@ -58,7 +58,7 @@ describe('eventual consistency', () => {
     assert.ok(Math.min(...Object.values(tally)) > 20, JSON.stringify(tally));
   });
 
-  it('tells a loss from a divergence and from an invented value', () => {
+  it('distinguishes a loss from a divergence and from a value that was never written', () => {
     const found = (a, b) =>
       check(historyOf(write(1), write(2), read('n1', a), read('n2', b))).anomalyCounts;
     assert.deepEqual(found(1, 1), { 'lost-write': 1 });

@@ -92,7 +92,7 @@ for (const network of networkKinds) {
       await cluster.links.heal('narrow');
     });
 
-    it('shares the bandwidth among the connections of a link, whoever opened them', async () => {
+    it('shares the bandwidth among the connections of a link, whichever node opened them', async () => {
       await cluster.links.degrade('narrow', [link('n1', 'n2')], { bytesPerSecond: 100_000 });
       const startMs = performance.now();
       const pairs = [

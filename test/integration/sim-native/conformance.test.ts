@@ -44,7 +44,7 @@ describe('system calls of a native program', function () {
 
   it('are all exercised by a program', () => {
     const traced = matches(readFileSync(join(directory.path, 'trace'), 'utf8'), / (\w+)\(/g);
-    // What the shim completes by itself is not traced, so the sources must name it.
+    // System calls that the shim handles locally are not traced, so look for them in the test programs' sources.
     const inShim = matches(textOf('../../../packages/syscall-shim/source/*.c'), /case SYS_(\w+)/g);
     const named = matches(textOf('programs/*.c'), /((?<=RAW\()\w+|\w+(?=\())/g);
     const missing = [...inShim.union(new Set(Object.keys(implementedCalls)))].filter(

@@ -196,7 +196,7 @@ describe('a simulated native program', function () {
     }
     worker.kill('SIGKILL');
     await worker;
-    // A survivor would end by itself after 10 s of CPU time.
+    // A surviving process would exit after 10 s of CPU time.
     const ticks = () => Math.max(...pids.map(ticksOf));
     for (const limit = ticks() + 500; pids.some(isAlive); await delay(50))
       assert.ok(ticks() < limit, 'a process is still computing');

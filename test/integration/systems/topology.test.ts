@@ -50,7 +50,7 @@ describe('the topology of an adapter', function () {
       ...more,
     });
 
-  it('tells a first start from a restart, and waits for a node to join after each', async () => {
+  it('distinguishes a first start from a restart, and waits for a node to join after each', async () => {
     const starts = [];
     await using system = await start({
       env: (at) => void (at.node === 'n1' && starts.push(at.hasStarted)),

@@ -65,7 +65,7 @@ describe('the cluster of a YAML adapter', () => {
     assert.throws(() => adapter({ form: [{ ...form, for: 'rest' }] }), /form\[0\]\.for is "rest"/);
   });
 
-  it('sends writes only to the leader with `leaderOnly`, and asks again after an error', async () => {
+  it('sends writes only to the leader with `leaderOnly`, and rediscovers it after an error', async () => {
     let leader = 'n1';
     const all = await nodes(() => [200, { leader }]);
     const system = adapter({

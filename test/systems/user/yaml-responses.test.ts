@@ -100,7 +100,7 @@ describe('the responses to a YAML client', () => {
     assert.equal(await client.read('a.b[0]'), 4);
   });
 
-  it('are alike if they differ only in the encoded key', async () => {
+  it('have the same shape if they differ only in the encoded key', async () => {
     const client = await store({ read: { field: '{key|hex}', decode: 'json' } });
     assert.equal(await client.next(200, { 61: '' }).read('a'), null);
     assert.equal(await client.next(200, { 62: '' }).read('b'), null);

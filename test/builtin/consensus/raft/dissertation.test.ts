@@ -170,7 +170,7 @@ describe('dissertation 6.4: linearizable reads', () => {
     assert.deepEqual(bench.readsReady(), [5]);
   });
 
-  it('reads that come during a round share the next one', () => {
+  it('reads that arrive during a round share the next one', () => {
     const bench = new Bench().leadAndCommit().read(1).read(2).read(3);
     assert.equal(bench.sent('heartbeat').length, 2, 'one message to each of two');
     bench.clear().receive('n2', heartbeatReply(1, 1));
@@ -353,7 +353,7 @@ describe('client requests at a leader', () => {
     );
   });
 
-  it('a command that a later leader commits is not answered twice', () => {
+  it('a command that a later leader commits gets no second response', () => {
     const bench = new Bench().leadAndCommit().propose(9).clear();
     bench.append('n3', { term: 2, prevIndex: 2, prevTerm: 1, entries: [{ term: 2 }], commit: 3 });
     assert.deepEqual(bench.committed(), [2, 3]);

@@ -28,7 +28,7 @@ describe('raft paper 5.1: terms', () => {
     assert.deepEqual([candidate.status().role, candidate.status().term], ['follower', 5]);
   });
 
-  it('"if a server receives a request with a stale term number, it rejects the request", and says its own', () => {
+  it('"if a server receives a request with a stale term number, it rejects the request", and replies with its current term', () => {
     const bench = new Bench({ disk: diskWith([1, 3], 3) });
     bench.append('n2', { term: 2, entries: entries(1, [2]), commit: 1 });
     bench.receive('n2', { kind: 'heartbeat', term: 2, commit: 2, round: 4 });
