@@ -1,10 +1,10 @@
 /**
- * What an object can have held at first, by the operations that can have found it so. Whatever else it may have held makes a history no
- * more possible: either some operation found it, or it made no difference.
+ * The candidate initial values of an object: those observed by operations that may precede every write. Other values need not be
+ * tried, because an initial value that no operation observed does not affect linearizability.
  *
  *     write 1          |-------------|
- *     read   |--[7]--|                    was over before anything was written: it was 7
- *     read                |--[1]--|       may have come after the write
+ *     read   |--[7]--|                    completed before any write began, so the initial value is 7
+ *     read                |--[1]--|       may be linearized after the write
  */
 
 import type { Pair } from '#packages/core/history/pairs';

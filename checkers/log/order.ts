@@ -165,7 +165,7 @@ export class OrderCheck {
     if (from !== undefined && via === undefined) this.#seekers.add(pair.invoke.process);
     if (at === undefined || first === undefined) return;
     const isAborted = pair.completion?.type === 'fail';
-    // An aborted poll consumes nothing, but shows that its consumer stood just before its first message.
+    // An aborted poll consumes nothing, but shows that the consumer's position was just before its first message.
     if (from === undefined && !(isAborted && polled.has(key)))
       this.#advance(key, isAborted ? first[0] - 0.5 : at, pair);
     polled.set(key, { offset: at, pair });

@@ -44,7 +44,7 @@ const notValidMax = 4;
 const cell = (row: ComparedMetric | undefined, system: string): string =>
   `${estimateInWords(row, system)}${isBetter(row, system) ? ' *' : ''}`;
 
-/** A line per system; the difference in downtime stands below the name of the fault. */
+/** One row per system, with the difference in downtime below the name of the fault. */
 const faultTable = ({ systems, table }: Overview): string[][] => [
   ['fault, and difference in downtime', '', 'downtime', 'p50 latency', 'p99 latency', ''],
   ...mainRows(table).flatMap((row) => {

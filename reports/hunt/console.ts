@@ -72,7 +72,7 @@ export const guidanceLines = ({ guidance = [] }: HuntSummary): string[] =>
       : `guided by ${plural(features, 'feature')}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`,
   );
 
-/** What limits the worth of a hunt's verdict. */
+/** Caveats to a hunt's verdict. */
 export function huntNotes(result: HuntSummary): string[] {
   const { undecided } = result;
   return [

@@ -138,7 +138,7 @@ function protocolSteps(events: readonly RunEvent[], toMs: number): EvidenceStep[
   }));
 }
 
-/** That no message can have told the second node of the first event. Only a complete record of the messages can show it. */
+/** Evidence that no message can have propagated the first event to the second node. It requires a complete message trace. */
 function messageSteps(
   { before, observed }: Harm,
   { list, hasEveryMessage }: RunEvents,

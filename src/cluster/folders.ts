@@ -44,7 +44,7 @@ export async function startFolders(
   const folders = new Map<Node, FaultyFolder>();
   const starts = await Promise.allSettled(
     locations.map(async (location) => {
-      // What the adapter has initialized moves behind the mount point.
+      // The files that the adapter has initialized become the mount's backing directory.
       if (existsSync(location.dataDir)) await rename(location.dataDir, backingDirOf(location));
       const folder = await startFaultyFolder({
         mountPoint: location.dataDir,

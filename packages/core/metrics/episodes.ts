@@ -282,7 +282,7 @@ function nodeFigures({ evidence, attempts }: View, span: Span): EpisodeFigures {
     leaderChanges: traced ? changes.length : null,
     ...counted,
     ...(total && {
-      // The network counts alike for every system, which their own counters do not.
+      // Prefer the network's byte count: unlike the systems' own counters, it is comparable across systems.
       bytesPerOp: total.peerBytesPerOp ?? counted.bytesPerOp,
       cpuMsPerOp: total.cpuMsPerOp,
     }),

@@ -140,7 +140,7 @@ class DescribedConnection {
     }
   }
 
-  /** A value of a type that nobody wrote is either corrupt, or still in its envelope. */
+  /** A value of a type that no client wrote is either corrupt, or still in its envelope. */
   async #verifyEncoding(beside: string): Promise<void> {
     const { response, value } = await this.#roundTrip(beside);
     if (value === probeValue) {

@@ -59,7 +59,7 @@ export class Observations {
     );
   }
 
-  /** For responses that mean "written" or "no value" only by default. Throws unless all of them are alike. */
+  /** For responses that mean "written" or "no value" only by default. Throws unless they all have the same shape. */
   requireAlike(f: 'read' | 'write', response: Response, key: string): void {
     const shape = shapeOf(response, key);
     const first = this.#shapes.get(f) ?? shape;

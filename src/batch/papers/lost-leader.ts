@@ -1,4 +1,4 @@
-/** How long a cluster is without a leader when its leader is killed, again and again. */
+/** Measures how long a cluster is leaderless, over repeated leader kills. */
 
 import type { Node } from '#nemesis/world/world';
 import { fraction, pick, type Random, shuffle, stream } from '#packages/core/random/random';

@@ -1,8 +1,8 @@
 /**
- * Sets whose elements reach all nodes in the end. A read may miss an element that is under way; the last reads must have all that were
- * acknowledged or read before, each of them:
+ * Eventually consistent sets. A read may miss an element that is still propagating, but every final read must contain all elements
+ * that were acknowledged or read earlier:
  *
- *     add 3  |--|     reads may miss 3      faults over, rest     last reads: 3 is in every one
+ *     add 3  |--|     reads may miss 3      heal, quiet period     every final read contains 3
  */
 
 import type { Anomaly, CheckContext, Checker, CheckResult } from '#checkers/checker';

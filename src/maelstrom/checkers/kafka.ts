@@ -1,6 +1,6 @@
 /**
- * Logs as in Kafka. While the test goes on, consumers may lag behind, but leave nothing out. The final polls read each log to its
- * last acknowledged message. One that comes back empty counts only when it is not repeated:
+ * Kafka-style logs. During the test, consumers may lag but must not skip messages. The final polls read each log up to its
+ * last acknowledged message. An empty final poll counts as a loss only if it is not retried:
  *
  *     offset          0    1    2    3
  *     acknowledged    a    b         c
@@ -67,7 +67,7 @@ function lostMessage(sent: Sent, poll: Pair, instead: string): Anomaly {
   };
 }
 
-/** Acknowledged messages that a final poll passed over or never got, each once. */
+/** Acknowledged messages that a final poll skipped or never received, without duplicates. */
 function lostIn(sent: Logs, finalPolls: readonly Pair[]): readonly Anomaly[] {
   const lost = new Map<Sent, Anomaly>();
   for (const polls of Map.groupBy(finalPolls, ({ invoke }) => invoke.process).values()) {

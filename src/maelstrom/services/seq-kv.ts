@@ -1,6 +1,6 @@
 /**
- * `seq-kv`: sequentially consistent keys. What changes nothing may see any of the last states, but never an older one than this node saw
- * before; what changes something acts on the newest. So a node that only reads may stay behind for ever.
+ * `seq-kv`: a sequentially consistent key-value store. A request without effect may observe any recent state, monotonically for each
+ * node, whereas updates apply to the latest state. A node that only reads may therefore see stale values indefinitely.
  *
  *     state     0   1   2   3   4 (newest)
  *     n1 saw            ^            its next read sees 2, 3 or 4
@@ -10,7 +10,7 @@ import type { Random } from '#packages/core/random/random';
 import { type Cell, serveKv } from './kv.ts';
 import type { Service } from './service.ts';
 
-/** States that can still be seen. */
+/** The number of recent states that reads can observe. */
 const statesMax = 32;
 
 interface Version extends Cell {

@@ -1,4 +1,4 @@
-/** `g-counter` and `pn-counter`: a number that is added to; the second one goes down as well. */
+/** `g-counter` and `pn-counter`: a grow-only counter, and one that also supports decrements. */
 
 import { z } from 'zod';
 import type { WorkloadKind } from '#workloads/workload';

@@ -1,4 +1,4 @@
-/** `g-set`: a set that only grows. */
+/** `g-set`: a grow-only set. */
 
 import { z } from 'zod';
 import { numbered } from '#packages/core/generator/index';

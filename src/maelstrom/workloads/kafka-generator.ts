@@ -1,5 +1,5 @@
 /**
- * Clients of logs: they choose the logs that they read, begin where was committed, and then poll, commit what they polled, and send.
+ * Generates the operations of log clients: each assigns itself logs, resumes at their committed offsets, then polls, commits and sends.
  *
  *     assign [2] -> {2: 7}      poll {2: 7} -> ...      commit {2: 11}
  */

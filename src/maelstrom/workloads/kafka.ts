@@ -1,4 +1,4 @@
-/** `kafka`: logs that are appended to, and polled by consumers that commit how far they are. */
+/** `kafka`: append-only logs, with consumers that poll them and commit their offsets. */
 
 import { z } from 'zod';
 import { activeKeysOption, writesPerKeyOption } from '#workloads/key-options';
@@ -15,7 +15,7 @@ const options = withRest.extend({
   writesPerKey: writesPerKeyOption(16, 1_000_000),
 });
 
-/** Empty final polls are repeated for as long as the rest, up to Maelstrom's 10 s, which fits into the recovery timeout. */
+/** Empty final polls are retried for the length of the quiet period, up to Maelstrom's 10 s, which fits into the recovery timeout. */
 const patienceMs = (restSeconds: number): number => 1000 * Math.min(restSeconds, 10);
 
 const offsetsSchema = z.record(z.string(), z.number().int());

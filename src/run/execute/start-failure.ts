@@ -1,4 +1,4 @@
-/** Tells the error of a cluster that did not start from later ones. Its class stays, because that decides the exit code. */
+/** Marks errors from cluster start-up. They are not wrapped, because an error's class determines the exit code. */
 
 const startFailures = new WeakSet<object>();
 

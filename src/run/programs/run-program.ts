@@ -18,7 +18,7 @@ async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramR
   return (await worker.run(job, observers)) as ProgramRun;
 }
 
-/** A worker that waits for its debugger, or stands at a breakpoint, cannot be asked to stop. */
+/** A worker that is waiting for its debugger or paused at a breakpoint cannot handle a stop request. */
 async function runInspected(
   job: ProgramJob,
   options: Observers & WorkerOptions,

@@ -32,7 +32,7 @@ export async function simulateProgram(
   };
 }
 
-/** What only a running system can tell. Starts the cluster of this test once, unless its adapter ships. */
+/** Probes the capabilities that are known only at run time, by starting the test's cluster once. Shipped adapters need no probe. */
 export async function simulatedTrial(
   spec: TestSpec,
 ): Promise<Pick<ProgramRun, 'supported' | 'isNative'>> {

@@ -12,7 +12,7 @@ export interface MarkedRead {
 type Found = Promise<readonly StoredMsg[] | undefined>;
 
 export function unbatchedReads(manager: JetStreamManager, stream: string) {
-  /** An element's message never changes. Whether it still exists is asked at every read. */
+  /** An element's message is immutable, so it is cached. Every read still checks that it exists. */
   const fetched = new Map<string, StoredMsg>();
 
   /** The last value may come from a lagging replica, but every replica has a prefix of the stream, so a successor is always right. */

@@ -56,11 +56,11 @@ export class Channel {
       this.#down = openSync(`/proc/${realPid}/fd/${down}`, 'w');
       this.#up = openSync(`/proc/${realPid}/fd/${up}`, 'r');
     } catch (error) {
-      // Otherwise it would wait for ever, and so would the launcher for it.
+      // Otherwise the process would block forever, and so would the launcher that waits for it.
       host.kill(realPid, 'SIGKILL');
       throw lost(error);
     }
-    // While the shim has them too, it would not notice that ours are closed.
+    // Close the shim's copies of these descriptors, or it would not notice when the simulator closes its own.
     for (const fd of [down, up]) this.realCall('close', [fd]);
   }
 
