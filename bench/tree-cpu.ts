@@ -31,11 +31,12 @@ function sample(pid: number, ticks: Map<number, number>): void {
 const secondsIn = (ticks: ReadonlyMap<number, number>): number =>
   [...ticks.values()].reduce((sum, one) => sum + one, 0) / ticksPerSecond;
 
-/** Of this process and its running descendants. */
+const ownTicks = new Map<number, number>();
+
+/** Of this process and its descendants. One that has exited keeps its last sample, so that the total never decreases. */
 export function ownCpuSeconds(): number {
-  const ticks = new Map<number, number>();
-  sample(process.pid, ticks);
-  return secondsIn(ticks);
+  sample(process.pid, ownTicks);
+  return secondsIn(ownTicks);
 }
 
 /** The signal interrupts the command. */
