@@ -91,3 +91,15 @@ export function panicsIn(lines: readonly string[]): Panic[] {
   }
   return panics;
 }
+
+/** An exception that more lines than these follow was handled. */
+const shutdownLines = 5;
+
+/** The panic that explains the exit of a process whose log ends with these lines. */
+export function fatalPanicIn(lines: readonly string[]): Panic | undefined {
+  const panic = panicsIn(lines).at(-1);
+  const later = lines
+    .slice((panic?.to ?? 0) + 1)
+    .filter((line) => /^\S/.test(line) && !isStackFrame(line));
+  return later.length <= shutdownLines ? panic : undefined;
+}

@@ -3,10 +3,20 @@
  * lacks the change. That is no crash, and the operator starts them again.
  */
 
+import { troublePattern } from '#checkers/log-pattern';
 import type { Node } from '#nemesis/world/world';
+import { fatalPanicIn, isStackFrame } from '#packages/core/panic';
 
 /** Panics and aborts have other codes. */
 const errorExitCode = 1;
+
+const fatalPrefix = /^\W*fatal\b/i;
+
+/** Python, Java and Node exit with the error code after one. An error that `main` returns has no stack trace. */
+function endsInException(lines: readonly string[]): boolean {
+  const panic = fatalPanicIn(lines);
+  return panic !== undefined && lines.slice(panic.from).some(isStackFrame);
+}
 
 export class Joins {
   readonly #states = new Map<Node, 'started' | 'exited'>();
@@ -26,9 +36,11 @@ export class Joins {
   /** Returns the explanation if the exit is a failed join. `lines` is the tail of the node's log. */
   onExit(node: Node, code: number | null, lines: readonly string[]): string | undefined {
     if (code !== errorExitCode || !this.#states.has(node)) return undefined;
-    this.#states.set(node, 'exited');
     const last = lines.findLast((line) => line.trim() !== '') ?? 'no output';
-    // The log checker skips a line that equals the explanation. It must still see a failed assertion.
-    return /^\W*fatal\b/i.test(last) ? last : `it could not join: ${last}`;
+    if (endsInException(lines) || troublePattern.test(last.replace(fatalPrefix, '')))
+      return undefined;
+    this.#states.set(node, 'exited');
+    // The log checker skips a line that equals the explanation.
+    return fatalPrefix.test(last) ? last : `it could not join: ${last}`;
   }
 }

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { type LogMatch, type LogPatternResult, logsInFolder } from '#checkers/log-pattern';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
-import { isStackFrame, type Panic, panicsIn } from '#packages/core/panic';
+import { fatalPanicIn, isStackFrame, type Panic, panicsIn } from '#packages/core/panic';
 import { stableText } from '#packages/core/stable-text';
 import type { Crash, Results } from '#reports/run/results';
 import { crashStart, framesIn, programFrames } from '../../sim/runtime/go/traces.ts';
@@ -12,9 +12,6 @@ import { readTimedLines } from '../folder/log-lines.ts';
 import type { FinishedRun } from './check.ts';
 import { isCrash } from './findings.ts';
 import { type Excerpt, excerptBefore, excerptsAround } from './log-excerpts.ts';
-
-/** An exception that more lines than these follow was handled, and does not explain the exit. */
-const shutdownLines = 5;
 
 /** The lines after a message that are searched for the program's innermost frame. */
 const traceLines = 40;
@@ -116,13 +113,9 @@ async function exited(
   { node = '', time, error = 'no reason known' }: Operation,
 ): Promise<SignedCrash> {
   const excerpt = await excerptBefore(logOf(run, node), error);
-  const panic = panicsIn(excerpt.lines).at(-1);
-  const later = excerpt.lines
-    .slice((panic?.to ?? 0) + 1)
-    .filter((line) => /^\S/.test(line) && !isStackFrame(line));
-  const isCause = panic !== undefined && later.length <= shutdownLines;
+  const panic = fatalPanicIn(excerpt.lines);
   const bare = { crash: { node, message: error }, signature: crashSignature(causeOf(error)) };
-  const found = isCause ? quoted(node, panic, excerpt) : bare;
+  const found = panic ? quoted(node, panic, excerpt) : bare;
   // The simulator has already extracted the error and its place.
   const { crash } = run.logs !== undefined && error.includes(found.crash.message) ? bare : found;
   const reason = `node ${node} ended by itself: ${error}`;

@@ -7,7 +7,7 @@ const get = async ({ host, port }, path) => (await fetch(`http://${host}:${port}
 
 export default {
   name: 'joining',
-  options: { exits: 2, code: 1, line: 'FATAL no peer responds' },
+  options: { exits: 2, code: 1, throws: false, line: 'FATAL no peer responds' },
   command: ({ node, dir, listen, joins, peer, options }) => [
     process.execPath,
     import.meta.filename,
@@ -32,6 +32,7 @@ async function serve({ node, dir, listen, options, primary }) {
   if (primary) {
     appendFileSync(`${dir}/starts`, '.');
     if (statSync(`${dir}/starts`).size <= options.exits) {
+      if (options.throws) throw new RangeError(options.line);
       console.error(options.line);
       process.exit(options.code);
     }

@@ -35,9 +35,27 @@ describe('a new node that exits while it joins', function () {
     assert.match(JSON.stringify(faults), /did not confirm/);
   });
 
-  it('fails the run with the exit code of a panic, or a failed assertion', async () => {
-    for (const options of [{ code: 101, line: 'no peer' }, { line: 'AssertionError' }]) {
-      assert.equal((await addNode('sim', options)).valid, false, options.line);
-    }
+  it("is started again after an error that Rust's main returns", async () => {
+    assert.equal((await addNode('sim', { line: 'Error: ConnectionRefused' })).valid, true);
   });
+
+  const crashes = {
+    'the exit code of a panic': { code: 101, line: 'no peer' },
+    'a failed assertion': { line: 'AssertionError' },
+    'a failed assertion in its fatal line': { line: 'FATAL assertion failed: term > 0' },
+    'an exception in Node': { throws: true, line: 'no entry 3' },
+    'an exception in Python': {
+      line: 'Traceback (most recent call last):\n  File "kv.py", line 9, in join\nKeyError: 3',
+    },
+    'an exception in Java': {
+      line: 'Exception in thread "main" java.lang.NullPointerException\n\tat Kv.join(Kv.java:9)',
+    },
+  };
+  for (const [name, options] of Object.entries(crashes)) {
+    for (const world of options.throws ? ['real', 'sim'] : ['sim']) {
+      it(`fails the run with ${name}: ${world}`, async () => {
+        assert.equal((await addNode(world, options)).valid, false);
+      });
+    }
+  }
 });
