@@ -170,7 +170,10 @@ const answerPeer = async ({ url }, body) => [
 
 function listen(port, answer) {
   const server = createServer(async (request, response) => {
-    const body = (await request.toArray()).join('');
+    // A connection may break in the middle of a large body.
+    const chunks = await request.toArray().catch(() => undefined);
+    if (chunks === undefined) return;
+    const body = Buffer.concat(chunks).toString();
     const [status, value] = await answer(request, body, () => response.destroyed);
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(value));
   });

@@ -87,7 +87,9 @@ async function answerClient({ method, url }, body) {
 
 function listen(port, answer) {
   const server = createServer(async (request, response) => {
-    const body = (await request.toArray()).join('');
+    const chunks = await request.toArray().catch(() => undefined);
+    if (chunks === undefined) return;
+    const body = Buffer.concat(chunks).toString();
     const [status, value = null] = await answer(request, body).catch((error) => [
       500,
       error.message,
