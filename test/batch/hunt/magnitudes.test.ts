@@ -5,6 +5,7 @@ import { measure } from '#packages/core/metrics/measure';
 import { stream } from '#packages/core/random/random';
 import { describedSystem } from '#src/adapter/described';
 import { goSourceOf } from '#src/adapter/go/source';
+import { costOf } from '#src/batch/hunt/generate/cost';
 import { declaredSpace, variedOptions } from '#src/batch/hunt/generate/declared';
 import { withMagnitudes } from '#src/batch/hunt/generate/magnitudes';
 import { realStrategy } from '#src/batch/hunt/generate/real';
@@ -46,6 +47,12 @@ describe('the magnitudes of hunts', () => {
     assert.ok(sizes.flat().some((size) => size > 0 && size < 500));
     assert.ok(sizes.flat().some((size) => size > 500_000));
     assert.ok(sizes.every((one) => one.reduce((a, b) => a + b) < 12e6));
+  });
+
+  it('add little to the mean cost of simulated tests', () => {
+    const costs = tests({}, 500).map((spec) => costOf(spec) / costOf(base));
+    assert.ok(Math.max(...costs) > 1.5);
+    assert.ok(costs.reduce((a, b) => a + b) / costs.length < 1.2);
   });
 
   it('keep what the user has fixed', () => {

@@ -3,13 +3,20 @@
  * one node. Requests cost CPU time and idle time hardly does, so a test gets the time that its faults need and the requests that it can afford.
  */
 
+import { meanLength } from '#workloads/value-size';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 
 /** Heartbeats and status requests, per node. */
 const perSecond = 3;
 
-export const costOf = ({ nodes, time, rate }: TestSpec): number =>
-  nodes * time * (rate + perSecond);
+/** Encoding, replicating and storing this much of a value costs as much as an operation. */
+const bytesPerUnit = 20_000;
+
+export function costOf({ nodes, time, rate, workloadOptions }: TestSpec): number {
+  const { valueSize = 0, paddedShare } = workloadOptions;
+  const share = paddedShare === undefined ? 1 : Number(paddedShare) * meanLength;
+  return nodes * time * (rate * (1 + (Number(valueSize) * share) / bytesPerUnit) + perSecond);
+}
 
 /** What a test of scale 1 may cost. */
 const baseCost = 180;

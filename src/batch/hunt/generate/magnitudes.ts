@@ -5,14 +5,19 @@ import { fraction, independentStream, pick, type Random } from '#packages/core/r
 import { type Magnitude, shippedWorkloads, workloads } from '#workloads/index';
 import { meanLength } from '#workloads/value-size';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
+import { scaleOf } from './cost.ts';
 
 /** `bytes`: of padded values in one test. `rate`: small requests per second, for which a slower test may have larger ones. */
 const budgets = {
   real: { bytes: 24e6, rate: 1500 },
   sim: { bytes: 4e6, rate: 200 },
 } as const;
+
+/** The part of its budget that a simulated test of scale 1 writes, unless it needs more for `paddedMin` values. */
+const smallTestShare = 1 / 16;
 
 const closedLoopRate = 1000;
 const finalReadsMax = 3000;
@@ -105,9 +110,13 @@ const largeValues: Variation = (spec, random, subject) => {
   const writes = (operationsOf(spec) * (1 + steps)) / 4;
   const bytes = budgets[spec.world].bytes / copiesOf(spec) / meanLength;
   const most = Math.min(8e6, bytes / paddedMin);
-  // A large value also exceeds every smaller limit.
-  const valueSize = Math.max(logUniform(random, 256, most), logUniform(random, 256, most));
-  const paddedShare = Number(Math.min(0.5, bytes / valueSize / writes).toPrecision(2));
+  const isReal = worldKindOf(spec).hasHosts;
+  const size = (): number => logUniform(random, 256, most);
+  // A real hunt has few tests, and a large value also exceeds every smaller limit.
+  const valueSize = isReal ? Math.max(size(), size()) : size();
+  const share = isReal ? 1 : Math.min(1, smallTestShare * scaleOf(spec.seed));
+  const padded = Math.max(Math.min(paddedMin, bytes / valueSize), (share * bytes) / valueSize);
+  const paddedShare = Number(Math.min(0.5, padded / writes).toPrecision(2));
   const workloadOptions = { valueSize, paddedShare, ...options };
   const fits = shippedWorkloads.get(workload)?.options.safeParse(workloadOptions).success;
   return fits === true ? { workloadOptions, oddValues: false } : {};
