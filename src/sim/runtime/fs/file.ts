@@ -82,16 +82,22 @@ export class Contents {
   extents(start: number, end: number): Extent[] {
     const first = Math.floor(start / pageBytes);
     const count = start < end ? Math.ceil(end / pageBytes) - first : 0;
-    const numbers =
-      count > this.#pages.size
-        ? [...this.#pages.keys()].filter((number) => number >= first && number < first + count)
-        : Array.from({ length: count }, (_, i) => first + i);
-    return numbers.flatMap((number) => {
+    const extents: Extent[] = [];
+    const add = (number: number): void => {
       const base = number * pageBytes;
       const offset = Math.max(start, base);
-      const bytes = this.#pages.get(number)?.subarray(offset - base, end - base);
-      return bytes === undefined ? [] : { offset, bytes };
-    });
+      const page = this.#pages.get(number);
+      if (page === undefined) return;
+      const isWhole = offset === base && end >= base + pageBytes;
+      extents.push({ offset, bytes: isWhole ? page : page.subarray(offset - base, end - base) });
+    };
+    if (count > this.#pages.size) {
+      for (const number of this.#pages.keys())
+        if (number >= first && number < first + count) add(number);
+    } else {
+      for (let number = first; number < first + count; number += 1) add(number);
+    }
+    return extents;
   }
 
   #store(offset: number, bytes: Uint8Array): void {
