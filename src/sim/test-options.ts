@@ -97,6 +97,10 @@ export const simOptionsSchema = z.strictObject({
     .min(10)
     .exactOptional()
     .describe("time between two status requests to a program's node; 250 by default"),
+  shortFinalPhase: z
+    .boolean()
+    .exactOptional()
+    .describe('whether the final phase omits redundant reads and waits; hunts of programs set it'),
   startMs: spread
     .default({ min: 20, mean: 60 })
     .describe('time from the start of a process until it is ready'),

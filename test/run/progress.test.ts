@@ -36,14 +36,17 @@ interface Behaviour {
 }
 
 /** Runs the liveness check on three scripted nodes. Returns any stall and the end time. */
-async function checkLiveness({
-  latencyMs = () => 5,
-  commitIndex = () => 7,
-  reportsStatus = () => true,
-  owing = [],
-  leader = () => 'n1',
-  left,
-}: Behaviour): Promise<{ readonly stall: Stall | undefined; readonly endMs: number }> {
+async function checkLiveness(
+  {
+    latencyMs = () => 5,
+    commitIndex = () => 7,
+    reportsStatus = () => true,
+    owing = [],
+    leader = () => 'n1',
+    left,
+  }: Behaviour,
+  wakesOnResponse = false,
+): Promise<{ readonly stall: Stall | undefined; readonly endMs: number }> {
   const timeline = new SimTimeline(nodeTurns);
   const nowMs = (): number => timeline.nowNs() / 1e6;
   const { signal } = new AbortController();
@@ -79,7 +82,7 @@ async function checkLiveness({
     clock: timeline,
     signal,
   };
-  const stall = await timeline.until(findStall(core, request), 1e12);
+  const stall = await timeline.until(findStall(core, { ...request, wakesOnResponse }), 1e12);
   return { stall, endMs: nowMs() };
 }
 
@@ -88,6 +91,12 @@ describe('the liveness check', () => {
     const { stall, endMs } = await checkLiveness({});
     assert.equal(stall, undefined);
     assert.ok(endMs < 25 * electionTimeoutMs);
+  });
+
+  it('wakes only at the last response to its probes', async () => {
+    assert.ok((await checkLiveness({}, true)).endMs < (await checkLiveness({})).endMs);
+    const latencyMs = (node: string) => (node === 'n3' ? Infinity : 5);
+    assert.equal((await checkLiveness({ latencyMs }, true)).stall?.rule, 'healed-cluster-serves');
   });
 
   it('requires a response to every request type on every node within 30 election timeouts', async () => {

@@ -1,5 +1,6 @@
 /** The recorded part of a test, in either world: everything between the first and the last line of the history. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { replicasRemark } from '#checkers/replicas';
 import type { FaultRecord } from '#nemesis/schedule/player';
 import {
@@ -10,6 +11,7 @@ import {
   stagger,
   timeLimit,
 } from '#packages/core/generator/index';
+import type { Invocation } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import { canMakeProgress } from '#packages/core/roles';
 import type { Workload } from '#workloads/workload';
@@ -209,6 +211,13 @@ function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Ge
   return spec.inTurn === true ? unless(nemesis.isOver, timed) : timed;
 }
 
+/** Whether the sweep sends this read to every node anyway. */
+const isSwept = (op: Invocation, { finalReads, finalFollowUp }: Workload<unknown>): boolean =>
+  finalFollowUp === undefined &&
+  op.key !== undefined &&
+  isReadOnly(op) &&
+  isDeepStrictEqual(op, finalReads?.read(op.key));
+
 /** Every client retries until it is served again; then the workload's final reads cover every key. `pool`: the clients that an open loop used. */
 function finalOperations(run: Performance, pool: ClientPool | undefined): Generator {
   const { spec, workload, recorder, stage } = run;
@@ -222,7 +231,10 @@ function finalOperations(run: Performance, pool: ClientPool | undefined): Genera
   const isLost = (thread: number, isServed: boolean): boolean =>
     stage.isLost?.(nodeOf(run, thread), isServed) === true;
   const { finalReads: reads } = workload;
-  const operations = workload.finalOperations?.(history) ?? [];
+  const isShort = spec.sim?.shortFinalPhase === true;
+  const operations = (workload.finalOperations?.(history) ?? []).filter(
+    (op) => !(isShort && isSwept(op, workload)),
+  );
   // The same reads by hundreds of clients would overload a slow system.
   const isOnePerServer = pool && reads && !workload.finalFollowUp && operations.every(isReadOnly);
   const recovery = finalPhase(
@@ -243,6 +255,7 @@ function finalOperations(run: Performance, pool: ClientPool | undefined): Genera
         nodeOf: (thread) => nodeOf(run, thread),
         isLost: (thread) => isLost(thread, true),
         patienceNs,
+        skipsRedirecting: isShort,
         mark: (phase) => markPhase(recorder, timeline.nowNs(), phase),
       },
       timeline.nowNs(),
@@ -271,6 +284,7 @@ async function checkLiveness(
     requests: stage.system.requests ?? kind.requests ?? [],
     hasLog: stage.system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
     isStrict: stage.isStrict === true,
+    wakesOnResponse: spec.sim?.shortFinalPhase === true,
   });
   const found = stall ?? (await stage.finalChecks?.(core));
   if (found === undefined) return;

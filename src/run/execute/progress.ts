@@ -45,6 +45,8 @@ export interface ProgressRequest {
   readonly hasLog: boolean;
   /** As in `Stage`. On a busy machine, healthy nodes are slow and change their leader. */
   readonly isStrict: boolean;
+  /** Whether the last response ends the wait for the probes at once, instead of at the next poll. */
+  readonly wakesOnResponse?: boolean;
 }
 
 /** The first violated rule; undefined if there is none, or if the signal is aborted. */
@@ -67,17 +69,22 @@ async function unanswered(
   const fromNs = core.clock.nowNs();
   const limit = limitOf(request, electionTimeouts);
   const open = new Set<{ readonly name: string; readonly node: string }>();
+  const answered = new AbortController();
   const connections = core.nodes.flatMap((node) =>
     request.requests.map((call) => {
       const connection = core.connect(node);
       const probe = { name: `${call.f} at ${node}`, node };
       open.add(probe);
-      void connection.call(call, 2 * limit.totalMs).then(() => open.delete(probe));
+      void connection.call(call, 2 * limit.totalMs).then(() => {
+        open.delete(probe);
+        if (open.size === 0) answered.abort();
+      });
       return connection;
     }),
   );
   const pending = () => [...open].filter(({ node }) => core.nodes.includes(node));
-  const isDone = await untilStall(core, limit, () => pending().length);
+  const wake = request.wakesOnResponse ? answered.signal : undefined;
+  const isDone = await untilStall(core, limit, () => pending().length, wake);
   if (!isDone) await core.learnMembers();
   const silent = pending()
     .map(({ name }) => name)
@@ -176,13 +183,15 @@ const limitOf = ({ electionTimeoutMs, isStrict }: ProgressRequest, stall: number
   totalMs: progressLimits.total * electionTimeoutMs,
 });
 
-/** Polls until `countLeft` is 0 or the signal is aborted (true), or until the core has stalled for too long (false). */
+/** Polls until `countLeft` is 0 or a signal is aborted (true), or until the core has stalled for too long (false). */
 async function untilStall(
   core: Core,
   { stallMs, totalMs }: Limit,
   countLeft: (statuses: readonly NodeStatus[]) => number,
+  done?: AbortSignal,
 ): Promise<boolean> {
-  const { clock, signal, pollMs = usualPollMs } = core;
+  const { clock, pollMs = usualPollMs } = core;
+  const signal = done ? AbortSignal.any([core.signal, done]) : core.signal;
   const fromNs = clock.nowNs();
   const stalledNs = stallTimer(clock);
   let fewest = { left: Number.POSITIVE_INFINITY, sinceNs: fromNs };
@@ -196,5 +205,6 @@ async function untilStall(
     const idleNs = Math.min(stalledNs(indices), nowNs - fewest.sinceNs);
     if (idleNs >= stallMs * 1e6 || nowNs - fromNs >= totalMs * 1e6) return false;
     await clock.sleepUntil(nowNs + pollMs * 1e6, signal);
+    if (done?.aborted) return true;
   }
 }

@@ -21,6 +21,8 @@ export interface SweepPlan {
   isLost(thread: number): boolean;
   /** How long a read may keep failing, and how long stale replicas may take to converge. */
   readonly patienceNs: number;
+  /** Whether to stop reading through a node that keeps redirecting to another, which reads every key itself. */
+  readonly skipsRedirecting?: boolean;
   mark(phase: 'sweep' | 'settled'): void;
 }
 
@@ -31,6 +33,7 @@ const pauseMaxNs = 2e9;
 const pollNs = 5e6;
 /** After this many consecutive failures, a node is skipped until the next round. */
 const failuresMax = 3;
+const redirectsMax = 2;
 
 interface NodeWork {
   /** Keys that it has yet to read successfully. */
@@ -38,6 +41,9 @@ interface NodeWork {
   /** The keys that this round has yet to send, the next one last. */
   queue: Key[];
   failures: number;
+  isSkipped?: true;
+  /** The reads that another node has served for it; undefined once it has served one itself. */
+  redirects: number | undefined;
 }
 
 /** The keys that the run used, and by node those that its clients have already read in the final phase. */
@@ -125,7 +131,21 @@ class Sweep implements Generator {
     if (event.type !== 'ok') return this;
     read.work.owed.delete(read.key);
     this.#lastOkNs = context.timeNs;
+    if (this.#plan.skipsRedirecting)
+      this.#countRedirect(read.work, this.#nodes.get(event.node ?? ''));
     return this;
+  }
+
+  #countRedirect(work: NodeWork, responder: NodeWork | undefined): void {
+    if (responder === work) work.redirects = undefined;
+    // A key that lacks a write is read again on every node.
+    if (work.redirects === undefined || this.#settlesNs !== undefined) return;
+    work.redirects += 1;
+    const isCovered = responder !== undefined && !responder.isSkipped;
+    if (work.redirects < redirectsMax || !isCovered) return;
+    work.isSkipped = true;
+    work.owed.clear();
+    work.queue = [];
   }
 
   /** The wait is over: the keys that still lack a write are read one last time. */
@@ -171,7 +191,7 @@ export function sweepKeys(plan: SweepPlan, nowNs: number): Generator {
   const nodes = new Map(
     [...readOn].map(([node, read]): [string, NodeWork] => {
       const owed = keys.difference(read);
-      return [node, { owed, queue: [...owed].reverse(), failures: 0 }];
+      return [node, { owed, queue: [...owed].reverse(), failures: 0, redirects: 0 }];
     }),
   );
   if (nodes.size > 0) plan.mark('sweep');

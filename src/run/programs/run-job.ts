@@ -153,6 +153,9 @@ class ProgramTest {
       timeline,
       clock: timeline,
       chooseCore: () => world.nodes.filter((node) => !isGone(node)),
+      isLost: (node) =>
+        sim?.shortFinalPhase === true &&
+        system.nodes.some(({ id, isDown, end }) => id === node && isDown && end?.isForGood),
       watchEvents: this.#watchEvents(system, timeline),
       outlastsScript: true,
       isWaitingCostly: true,

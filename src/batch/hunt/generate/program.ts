@@ -59,8 +59,11 @@ function drawGoroutines(random: Random) {
   };
 }
 
-/** A status request or a refused attempt costs a Go server as much as an operation. */
-const goPolling = { statusMs: 1000, clients: { retryPauseMs: 400 } };
+/** A status request costs about as much as an operation. */
+const statusMs = 1000;
+
+/** So does a refused attempt, in a Go or native server. */
+const slowRetries = { retryPauseMs: 400 };
 
 export const isGo = ({ system }: HuntSubject): boolean => adapterOf(system)?.go !== undefined;
 
@@ -76,9 +79,11 @@ function drawSimulation(subject: HuntSubject, random: Streams) {
     checkTimeoutMs: 120_000,
     sim: {
       ...drawEnvironment(random('environment')),
+      statusMs,
+      shortFinalPhase: true,
       ...(hasThreads(subject) && {
         goroutines: drawGoroutines(random('goroutines')),
-        ...goPolling,
+        clients: slowRetries,
       }),
     },
   };
