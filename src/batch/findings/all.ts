@@ -15,6 +15,7 @@ export { mariadbUndurableRead } from './entries/mariadb-undurable-read.ts';
 export { mongodbRollback } from './entries/mongodb-rollback.ts';
 export { natsCorruption } from './entries/nats-corruption.ts';
 export { natsPowerLoss } from './entries/nats-power-loss.ts';
+export { natsRejectedWrite } from './entries/nats-rejected-write.ts';
 export { natsStalledConsumer } from './entries/nats-stalled-consumer.ts';
 export { natsStreamDeletion } from './entries/nats-stream-deletion.ts';
 export { natsStuckLeader } from './entries/nats-stuck-leader.ts';
@@ -26,4 +27,5 @@ export { redisSentinelLostWrites } from './entries/redis-sentinel-lost-writes.ts
 export { zookeeperLaggingFollower } from './entries/zookeeper-lagging-follower.ts';
 export { zookeeperLogGap } from './entries/zookeeper-log-gap.ts';
 export { zookeeperPurgedSnapshots } from './entries/zookeeper-purged-snapshots.ts';
+export { zookeeperStaleEpoch } from './entries/zookeeper-stale-epoch.ts';
 export { zookeeperStaleReads } from './entries/zookeeper-stale-reads.ts';

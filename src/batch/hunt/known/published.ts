@@ -9,10 +9,12 @@ import type { ConditionName, KnownFailure } from './match.ts';
 function finding(
   source: string,
   signatures: readonly string[],
-  required: Partial<Record<ConditionName, string>>,
+  required: Partial<Record<ConditionName, string | readonly string[]>>,
 ): KnownFailure[] {
   const all = { system: source.replace(/-.*/, ''), ...required };
-  const conditions = Object.entries(all) as [ConditionName, string][];
+  const conditions = Object.entries(all).flatMap(([name, patterns]) =>
+    [patterns].flat().map((pattern) => [name as ConditionName, pattern] as const),
+  );
   return signatures.map((signature) => ({ source, signature, conditions }));
 }
 
@@ -59,6 +61,15 @@ export const publishedFailures: readonly KnownFailure[] = [
     fault: 'damage',
     disk: 'streams/*/msgs/*.blk',
   }),
+  finding(
+    'nats-rejected-write',
+    ['checker linearizable: nonlinearizable', 'checker linearizable: refused-swap'],
+    {
+      workload: 'register',
+      fault: 'partition',
+      log: 'Detected another leader with higher term',
+    },
+  ),
   finding('nats-stalled-consumer', ['checker ack-queue: stalled-delivery'], writeError),
   finding('nats-stream-deletion', stalls, { version: '2.10.22', fault: 'kill' }),
   finding('nats-stuck-leader', stalls, { version: '2.12.1', ...writeError }),
@@ -85,4 +96,10 @@ export const publishedFailures: readonly KnownFailure[] = [
     ],
     { fault: 'power-loss', log: 'Removing file: *snapshot.' },
   ),
+  // Recovery falls back to a snapshot whose logs were just purged.
+  finding('zookeeper-purged-snapshots', anomalies, {
+    fault: 'power-loss',
+    log: ['Removing file: *log.', 'problem reading snap file', '[main] *First digest mismatch'],
+  }),
+  finding('zookeeper-stale-epoch', ['crash: *is older than the last zxid*'], {}),
 ].flat();
