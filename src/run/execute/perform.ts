@@ -1,6 +1,5 @@
 /** The recorded part of a test, in either world: everything between the first and the last line of the history. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { replicasRemark } from '#checkers/replicas';
 import type { FaultRecord } from '#nemesis/schedule/player';
 import {
@@ -11,7 +10,6 @@ import {
   stagger,
   timeLimit,
 } from '#packages/core/generator/index';
-import type { Invocation } from '#packages/core/history/operation';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import { canMakeProgress } from '#packages/core/roles';
 import type { Workload } from '#workloads/workload';
@@ -25,7 +23,7 @@ import { processClient, reconnecting } from '../interpreter/client.ts';
 import { type Interpreted, interpret, type Progress } from '../interpreter/interpreter.ts';
 import { finalPhase, gate, lazily, once, pause, unless } from '../interpreter/phases.ts';
 import type { Recorder } from '../interpreter/recorder.ts';
-import { sweepKeys } from '../interpreter/sweep-keys.ts';
+import { sweepKeys, unswept } from '../interpreter/sweep-keys.ts';
 import { type ClientPool, onPool } from '../load/client-pool.ts';
 import { openLoopOf } from '../load/open-loop.ts';
 import type { SteppedLoad } from '../load/stepped-load.ts';
@@ -211,13 +209,6 @@ function mainPhase({ spec, workload, stage }: Performance, nemesis: Nemesis): Ge
   return spec.inTurn === true ? unless(nemesis.isOver, timed) : timed;
 }
 
-/** Whether the sweep sends this read to every node anyway. */
-const isSwept = (op: Invocation, { finalReads, finalFollowUp }: Workload<unknown>): boolean =>
-  finalFollowUp === undefined &&
-  op.key !== undefined &&
-  isReadOnly(op) &&
-  isDeepStrictEqual(op, finalReads?.read(op.key));
-
 /** Every client retries until it is served again; then the workload's final reads cover every key. `pool`: the clients that an open loop used. */
 function finalOperations(run: Performance, pool: ClientPool | undefined): Generator {
   const { spec, workload, recorder, stage } = run;
@@ -232,9 +223,9 @@ function finalOperations(run: Performance, pool: ClientPool | undefined): Genera
     stage.isLost?.(nodeOf(run, thread), isServed) === true;
   const { finalReads: reads } = workload;
   const isShort = spec.sim?.shortFinalPhase === true;
-  const operations = (workload.finalOperations?.(history) ?? []).filter(
-    (op) => !(isShort && isSwept(op, workload)),
-  );
+  const all = workload.finalOperations?.(history) ?? [];
+  const operations =
+    isShort && reads && !workload.finalFollowUp ? unswept(all, reads, history) : all;
   // The same reads by hundreds of clients would overload a slow system.
   const isOnePerServer = pool && reads && !workload.finalFollowUp && operations.every(isReadOnly);
   const recovery = finalPhase(

@@ -3,11 +3,13 @@
  * read again, at growing intervals, until they converge or their time is up; that is what separates a lost write from a stale read.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { keysOf } from '#checkers/lost-writes/accesses';
 import type { Context, Generator, Next, Thread } from '#packages/core/generator/generator';
 import { emit, pending } from '#packages/core/generator/source';
-import type { History, Key, Operation } from '#packages/core/history/operation';
+import type { History, Invocation, Key, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
+import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { FinalReads } from '#workloads/workload';
 
 export interface SweepPlan {
@@ -183,6 +185,18 @@ class Sweep implements Generator {
     this.#pauseNs = Math.min(2 * this.#pauseNs, pauseMaxNs);
     return true;
   }
+}
+
+/** The operations, without the reads that the sweep of this history sends anyway. */
+export function unswept(
+  operations: readonly Invocation[],
+  reads: FinalReads,
+  history: History,
+): readonly Invocation[] {
+  const used = new Set(history.map(({ key }) => key));
+  const isSwept = (op: Invocation): boolean =>
+    op.key !== undefined && used.has(op.key) && isDeepStrictEqual(op, reads.read(op.key));
+  return operations.filter((op) => !(isReadOnly(op) && isSwept(op)));
 }
 
 /** Does nothing if no node served a client in the final phase: such a run fails or is inconclusive for that reason. */

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
-import { buildSpec } from '#src/run/spec/build-spec';
-import { loadSystemFile } from '#src/run/spec/system-files';
+import { buildSpec, loadSystemFile } from '#src/index';
+import { loadWorkloadFile } from '#src/run/spec/workload-files';
 
 async function run(mode, shortFinalPhase, schedule = []) {
   const system = await loadSystemFile(join(import.meta.dirname, 'fixtures', 'primary.yaml'));
@@ -36,6 +36,13 @@ describe('a short final phase', function () {
     const [short, whole] = [await run('refuses', true), await run('refuses', false)];
     assert.equal(short.unreadOn('n1'), 0);
     assert.ok(short.reads < 0.6 * whole.reads, `${short.reads} of ${whole.reads}`);
+  });
+
+  it('keeps the final read of a key that the run has not used', async () => {
+    const workload = await loadWorkloadFile(join(import.meta.dirname, 'fixtures', 'summary.ts'));
+    const sim = { shortFinalPhase: true };
+    const spec = buildSpec({ system: 'raft', world: 'sim', time: 1, workload, sim }, 1);
+    assert.ok((await runSimulated(spec)).history.some(({ key }) => key === 'summary'));
   });
 
   it('does not wait for a node that refuses to start after corruption', async () => {
