@@ -63,7 +63,7 @@ export const publishedFailures: readonly KnownFailure[] = [
   }),
   finding(
     'nats-rejected-write',
-    ['checker linearizable: nonlinearizable', 'checker linearizable: refused-swap'],
+    ['checker linearizable: nonlinearizable', 'checker refusals: refused-swap'],
     {
       workload: 'register',
       fault: 'partition',
