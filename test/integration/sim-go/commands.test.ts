@@ -42,6 +42,15 @@ describe('commands on a Go server', function () {
     assert.match(broken.stdout, /not linearizable/i);
   });
 
+  it('recovers from a disk that was slower than its timers', async () => {
+    const file = join(store, 'slow.json');
+    const fault = { kind: 'disk', mode: 'slow', fsyncMs: 500 };
+    writeFileSync(file, JSON.stringify([{ at: 500, for: 1000, fault, target: 'n1' }]));
+    const flags = `--nodes 1 --time 15 --rate 10 --seed 1 --schedule ${file}`;
+    const { exitCode, stdout, stderr } = await run('test', 'frequent-sync', flags);
+    assert.equal(exitCode, 0, stdout + stderr);
+  });
+
   it('finds a race between two locks only with stalls @nightly', async () => {
     const flags = (stalls: number) =>
       `--nodes 1 --clients 8 --time 1 --rate 300 --seed 1 --nemesis none --workload-options {"activeKeys":1} --sim-options {"goroutines":{"yields":0,"stalls":${stalls}}}`;

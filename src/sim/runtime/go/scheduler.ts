@@ -27,6 +27,12 @@ const stackGuard = { offset: 16, failing: -1314n } as const;
 const freeClockReads = 20_000;
 const clockReadNs = 10_000;
 
+/**
+ * A write with O_SYNC blocks the whole process. If timers expire faster than their writes complete, a turn would never end, and the slow
+ * disk would never heal. After this much virtual time in one turn, every goroutine sleeps at its next lock or channel operation.
+ */
+const turnNsMax = 10e9;
+
 const realTime = 0;
 
 const threshold = (share: number): number => Math.min(2 ** 32 - 1, Math.round(share * 2 ** 32));
@@ -40,11 +46,12 @@ export class GoScheduler {
   readonly #sites: StallSites;
   readonly #loggedSites = new Set<number>();
   readonly #polling = new ClockPolling();
-  /** The next lock or channel operation stalls, because the program polls the clock. */
+  /** The next lock or channel operation stalls, because the program polls the clock or its turn is too long. */
   #isSleepDue = false;
   #state: number | undefined;
   #clockReads = 0;
   #lastNs = 0;
+  #turnStartNs = 0;
 
   constructor(process: VirtualProcess, memory: Memory) {
     this.#process = process;
@@ -65,6 +72,7 @@ export class GoScheduler {
   beforeTurn(): void {
     this.#polling.beforeTurn(this.#clockReads, this.#lastNs, this.#machineNs());
     this.#clockReads = 0;
+    this.#turnStartNs = this.#process.nowNs();
     if (this.#state === undefined) return;
     this.#setStalls(false);
     this.#memory.set32(this.#state + field.random, this.#process.bits('goroutines'));
@@ -83,8 +91,9 @@ export class GoScheduler {
 
   stall(): bigint {
     if (this.#isSleepDue) {
-      this.#setStalls(false);
-      return pollingSleepNs;
+      this.#setStalls(this.#overdueNs > 0);
+      // The sleeps grow until they outlast the writes of the other goroutines.
+      return pollingSleepNs + BigInt(this.#overdueNs);
     }
     return BigInt(Math.ceil(draw(this.#goroutines.stallMs, this.#process.bits('stall')) * 1e6));
   }
@@ -103,11 +112,15 @@ export class GoScheduler {
 
   clock_time_get(id: number, _precision: bigint, out: number): number {
     if (++this.#clockReads > freeClockReads) this.#process.block(clockReadNs);
-    if (this.#polling.shouldSleep(this.#clockReads)) this.#setStalls(true);
+    if (this.#polling.shouldSleep(this.#clockReads) || this.#overdueNs > 0) this.#setStalls(true);
     this.#lastNs = Math.max(this.#lastNs + 1, this.#machineNs());
     if (id !== realTime) return this.#memory.set64(out, this.#lastNs);
     const ns = this.#process.machine.wallNsAt(this.#lastNs);
     return this.#memory.setBig(out, BigInt(epochMs) * 1_000_000n + BigInt(ns));
+  }
+
+  get #overdueNs(): number {
+    return Math.max(0, Math.ceil(this.#process.nowNs() - this.#turnStartNs - turnNsMax));
   }
 
   #machineNs(): number {

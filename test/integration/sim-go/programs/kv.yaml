@@ -4,7 +4,7 @@ command: kv -node={node} -dir={dir} -listen={client.host}:{client.port},{peer.ho
 lists:
   all: { each: '{host}:{port}' }
 options:
-  bug: [none, no-sync, race, panic, loop, tight-loop]
+  bug: [none, no-sync, race, panic, loop, tight-loop, frequent-sync]
 client:
   read: { GET: '/{key}' }
   write: { PUT: '/{key}', body: '{value}' }

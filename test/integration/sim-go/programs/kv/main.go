@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 )
 
 var (
@@ -21,7 +22,7 @@ var (
 	listen = flag.String("listen", "", "the addresses of the listeners, separated by commas")
 	peers  = flag.String("peers", "", "the addresses of all nodes, separated by commas")
 	dir    = flag.String("dir", "", "the data directory")
-	bug    = flag.String("bug", "none", "no-sync, race, panic, loop or tight-loop")
+	bug    = flag.String("bug", "none", "no-sync, race, panic, loop, tight-loop or frequent-sync")
 )
 
 type entry struct{ Key, Value string }
@@ -119,12 +120,26 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// syncPeriodically never waits for its ticker while the disk is slower than that.
+func syncPeriodically(path string) {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_SYNC, 0o600)
+	check(err)
+	for range time.Tick(100 * time.Millisecond) {
+		_, err = file.WriteString("1")
+		check(err)
+	}
+}
+
 func main() {
 	flag.Parse()
 	primary, _, _ := strings.Cut(*peers, ",")
 	var handler http.Handler = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: primary})
 	if *node == "n1" {
 		handler = open(filepath.Join(*dir, "log"))
+	}
+	if *bug == "frequent-sync" {
+		go syncPeriodically(filepath.Join(*dir, "term"))
+		go syncPeriodically(filepath.Join(*dir, "vote"))
 	}
 	for address := range strings.SplitSeq(*listen, ",") {
 		go func() { log.Fatal(http.ListenAndServe(address, handler)) }()
