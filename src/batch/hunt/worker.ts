@@ -1,6 +1,7 @@
 /** A worker thread of a simulated hunt. It handles one job at a time. */
 
 import { parentPort, workerData } from 'node:worker_threads';
+import { Undecided } from '#packages/core/errors';
 import { toSentError } from '../../run/execute/sent-error.ts';
 import { loadParts } from '../../run/spec/parts.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -9,7 +10,7 @@ import type { Attempt, HuntJob, HuntResponses, Origin, WorkerData } from './jobs
 import { newSymptoms } from './known/match.ts';
 import { failurePage } from './repro/explain.ts';
 import { originOf, type Repro, reproOf } from './repro/repro.ts';
-import { runSimulated } from './run-simulated.ts';
+import { runSimulated, type SimulatedOutcome } from './run-simulated.ts';
 import type { Run } from './runner.ts';
 import { shrinkTest } from './shrink/shrink-simulated.ts';
 import { drawTest } from './strategies.ts';
@@ -32,11 +33,26 @@ async function unshrunkOf({ spec, outcome }: Run, seed: number): Promise<Repro> 
   return reproOf(run, { ...originOf(run), seed });
 }
 
+/** A rare path that cannot be simulated must not end a night's hunt. */
+function inconclusive(error: unknown): SimulatedOutcome {
+  if (!(error instanceof Undecided)) throw error;
+  const reason = error.message.replace(/\n\s*/g, '; ');
+  return {
+    verdict: { kind: 'undecided', reason },
+    history: [],
+    faults: [],
+    endNs: 0,
+    coverage: {},
+  };
+}
+
 async function attempt(origin: Origin, isGuided: boolean): Promise<Attempt> {
   const [{ seed }, spec] = [origin, testOf(origin)];
   const isVerified = subject.isNative === true && seed % verifiedEvery === 0;
   const options = { features: isGuided, findsPoints, isVerified, knownFailures };
-  const outcome = await runSimulated(spec, options);
+  const running = runSimulated(spec, options);
+  // If a program is not deterministic, no later result counts either.
+  const outcome = await (isVerified ? running : running.catch(inconclusive));
   const { verdict, endNs, coverage, features } = outcome;
   const run = { spec, outcome };
   const facts = factsOf(run, subject);

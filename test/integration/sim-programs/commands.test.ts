@@ -145,6 +145,14 @@ describe('commands on simulated programs', function () {
     );
   });
 
+  it('a hunt continues after a test that cannot be simulated, and names its seed', async () => {
+    const flags = '--runs 5 --time 1 --nemesis kill --workers 1';
+    const { stdout, stderr, exitCode } = await dissent(`${probe('hunt', 'spawn-on-n5')} ${flags}`);
+    assert.equal(exitCode, 2, stdout + stderr);
+    assert.match(stdout, /^5 seeds in /m);
+    assert.match(stdout, /seed \d: n5 uses child_process/);
+  });
+
   it('a busy loop is stopped and named', async () => {
     const { stderr, exitCode } = await dissent(`${probe('test', 'spin')} ${small}`, {
       DISSENT_SIM_BUSY_SECONDS: '2',
