@@ -95,11 +95,7 @@ export function panicsIn(lines: readonly string[]): Panic[] {
 /** An exception that more lines than these follow was handled. */
 const shutdownLines = 5;
 
-/** The panic that explains the exit of a process whose log ends with these lines. */
-export function fatalPanicIn(lines: readonly string[]): Panic | undefined {
-  const panic = panicsIn(lines).at(-1);
-  const later = lines
-    .slice((panic?.to ?? 0) + 1)
-    .filter((line) => /^\S/.test(line) && !isStackFrame(line));
-  return later.length <= shutdownLines ? panic : undefined;
-}
+/** Whether an exception at this index explains the exit of a process whose log ends with these lines. */
+export const precedesExit = (lines: readonly string[], index: number): boolean =>
+  lines.slice(index + 1).filter((line) => /^\S/.test(line) && !isStackFrame(line)).length <=
+  shutdownLines;

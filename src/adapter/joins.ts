@@ -5,17 +5,20 @@
 
 import { troublePattern } from '#checkers/log-pattern';
 import type { Node } from '#nemesis/world/world';
-import { fatalPanicIn, isStackFrame } from '#packages/core/panic';
+import { isStackFrame, precedesExit } from '#packages/core/panic';
 
 /** Panics and aborts have other codes. */
 const errorExitCode = 1;
 
 const fatalPrefix = /^\W*fatal\b/i;
 
-/** Python, Java and Node exit with the error code after one. An error that `main` returns has no stack trace. */
+/** Python, Java and Node exit with the error code after one. Its frames decide, because its first line may be before the tail. */
 function endsInException(lines: readonly string[]): boolean {
-  const panic = fatalPanicIn(lines);
-  return panic !== undefined && lines.slice(panic.from).some(isStackFrame);
+  // A Go panic has another exit code, so Go's frames are a logger's.
+  const frame = lines.findLastIndex(
+    (line) => isStackFrame(line) && !/\.go:\d|^goroutine /.test(line),
+  );
+  return frame >= 0 && precedesExit(lines, frame);
 }
 
 export class Joins {

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { type LogMatch, type LogPatternResult, logsInFolder } from '#checkers/log-pattern';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
-import { fatalPanicIn, isStackFrame, type Panic, panicsIn } from '#packages/core/panic';
+import { isStackFrame, type Panic, panicsIn, precedesExit } from '#packages/core/panic';
 import { stableText } from '#packages/core/stable-text';
 import type { Crash, Results } from '#reports/run/results';
 import { crashStart, framesIn, programFrames } from '../../sim/runtime/go/traces.ts';
@@ -113,9 +113,10 @@ async function exited(
   { node = '', time, error = 'no reason known' }: Operation,
 ): Promise<SignedCrash> {
   const excerpt = await excerptBefore(logOf(run, node), error);
-  const panic = fatalPanicIn(excerpt.lines);
+  const panic = panicsIn(excerpt.lines).at(-1);
+  const isCause = panic !== undefined && precedesExit(excerpt.lines, panic.to);
   const bare = { crash: { node, message: error }, signature: crashSignature(causeOf(error)) };
-  const found = panic ? quoted(node, panic, excerpt) : bare;
+  const found = isCause ? quoted(node, panic, excerpt) : bare;
   // The simulator has already extracted the error and its place.
   const { crash } = run.logs !== undefined && error.includes(found.crash.message) ? bare : found;
   const reason = `node ${node} ended by itself: ${error}`;

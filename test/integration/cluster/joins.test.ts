@@ -47,6 +47,9 @@ describe('a new node that exits while it joins', function () {
     'an exception in Python': {
       line: 'Traceback (most recent call last):\n  File "kv.py", line 9, in join\nKeyError: 3',
     },
+    'a stack trace that is longer than the tail of its log': {
+      line: `Exception in thread "main" java.lang.StackOverflowError${'\n\tat Kv.join(Kv.java:9)'.repeat(300)}`,
+    },
     'an exception in Java': {
       line: 'Exception in thread "main" java.lang.NullPointerException\n\tat Kv.join(Kv.java:9)',
     },
