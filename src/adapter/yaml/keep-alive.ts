@@ -11,14 +11,35 @@ import { fetchClient, type HttpClient, type HttpRequest } from './http.ts';
 import type { Response } from './responses.ts';
 
 /** The package's entry point would replace the dispatcher of every `fetch` in this process. */
-const Client = createRequire(import.meta.resolve('undici'))(
-  './lib/dispatcher/client.js',
-) as typeof Undici.Client;
+const load = createRequire(import.meta.resolve('undici'));
+const Client = load('./lib/dispatcher/client.js') as typeof Undici.Client;
+const buildConnector = load('./lib/core/connect.js') as typeof Undici.buildConnector;
+const { kParser } = load('./lib/core/symbols.js') as { readonly kParser: symbol };
+
+interface Parser {
+  onHeadersComplete(code: number, ...flags: boolean[]): number;
+}
+
+const openSocket = buildConnector({ timeout: 0 });
+
+/**
+ * A client must skip any interim response (RFC 9110, 15.2). Undici skips 102, but closes the
+ * connection at 100 Continue, and has no option for that.
+ */
+const connect: Undici.buildConnector.connector = (target, attach) =>
+  openSocket(target, (...result) => {
+    attach(...result);
+    const parser: Parser | undefined = Object(result[1])[kParser];
+    if (!parser) return;
+    const complete = parser.onHeadersComplete.bind(parser);
+    parser.onHeadersComplete = (code, ...flags) => complete(code === 100 ? 102 : code, ...flags);
+  });
 
 /** The operation has its own timeout. */
 const options: Undici.Client.Options = {
   pipelining: 1,
-  connectTimeout: 0,
+  connect,
+  useMilo: false,
   headersTimeout: 0,
   bodyTimeout: 0,
   keepAliveTimeoutThreshold: 1000,

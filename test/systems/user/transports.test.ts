@@ -153,6 +153,23 @@ describe('client transports', () => {
     assert.deepEqual([sockets.length, new Set(sockets).size], [3, 1]);
   });
 
+  it('HTTP: skips interim responses that it did not ask for', async () => {
+    const sockets = [];
+    const { port } = await listening(
+      createServer(({ socket }, response) => {
+        response.writeContinue();
+        response.end(String(sockets.push(socket)));
+      }),
+    );
+    const client = closing(keepAliveClient());
+    const request = { method: 'PUT', headers: {}, body: '1' };
+    for (const count of ['1', '2']) {
+      const response = await client.send(`http://127.0.0.1:${port}/`, request);
+      assert.deepEqual([response.code, response.text], [200, count]);
+    }
+    assert.equal(new Set(sockets).size, 1);
+  });
+
   it('HTTP: sends bodies and follows redirects as fetch does', async () => {
     const urlOf = async (serve) =>
       `http://127.0.0.1:${(await listening(createServer(serve))).port}`;
