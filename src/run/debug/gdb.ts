@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
+import { startGuardian } from '../../cluster/guardian.ts';
 import type { GdbTarget } from '../../sim/runtime/native/debug/session.ts';
 import type { ProgramRun } from '../programs/jobs.ts';
 import type { SimWorker } from '../programs/worker.ts';
@@ -62,12 +63,15 @@ export async function runGdb(
 ): Promise<void> {
   const all = process.stdin.isTTY ? settings : [...settings, 'set confirm off'];
   const options = ['-q', ...all.flatMap((line) => ['-iex', line])];
+  await using guardian = await startGuardian();
+  signal.throwIfAborted();
   const gdb = spawn(file, [...options, ...args], { stdio: ['inherit', stream, 'inherit'] });
+  const guarded = gdb.pid === undefined ? Promise.resolve() : guardian.guard(gdb.pid);
   // gdb can miss SIGTERM while it talks to its target. Node restores the terminal at exit.
   const end = (): void => void gdb.kill('SIGKILL');
   signal.addEventListener('abort', end);
   try {
-    await once(gdb, 'exit');
+    await Promise.all([once(gdb, 'exit'), guarded]);
   } catch (error) {
     throw new HarnessFailure(`cannot start ${file}: ${messageOf(error)}`);
   } finally {

@@ -271,6 +271,20 @@ describe('debugging a replay', function () {
       while (processes.some((pid) => parentOf(pid) !== undefined)) await delay(10);
     });
 
+    it('leaves no process behind when it is killed', async () => {
+      const command = cli('panic --gdb n1');
+      const next = reader(command.all);
+      await next(/where n1 panics.*\(gdb\) /s);
+      // An idle gdb would exit anyway, at the end of its input.
+      command.stdin.write('shell echo busy; exec sleep 60\n');
+      await next(/busy/);
+      const processes = descendantsOf(command.pid);
+      const left = () => processes.filter((pid) => parentOf(pid) !== undefined);
+      process.kill(command.pid, 'SIGKILL');
+      for (let polls = 0; polls < 300 && left().length > 0; polls += 1) await delay(100);
+      assert.deepEqual(left(), []);
+    });
+
     it('serves one debugger on a port, which can interrupt the run but not write', async () => {
       const command = cli('lost --gdb n1 --gdb-port 0 --at 400');
       const started = /n1 starts \(it is down at 400 ms\).*on 127\.0\.0\.1:(\d+):/s;
