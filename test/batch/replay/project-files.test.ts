@@ -103,6 +103,16 @@ describe('the files of a repro', () => {
     assert.equal((await loadRepro(repro, { adapter: 'kv.yaml' })).spec.systemFile, 'kv.yaml');
   });
 
+  it('come from another project of the repository only on request, or after a move', async () => {
+    const other = put('b/other/kv.yaml', adapter('kv'));
+    const repro = hunted('a/crate', 'kv.yaml', 'b/other/repros');
+    await assert.rejects(loadRepro(repro, {}), /recorded with crate\/kv.yaml.*--adapter/s);
+    await loadRepro(repro, { adapter: other });
+    await loadRepro(hunted('a/crate', 'kv.yaml', 'b/crate/repros'), {});
+    rmSync(at('b/crate'), { recursive: true });
+    assert.equal(relative(top, (await loadRepro(repro, {})).spec.systemFile), 'b/other/kv.yaml');
+  });
+
   it('define another system only on request', async () => {
     const [repro, other] = [hunted('a', 'kv.yaml'), put('b/kv.yaml', adapter('queue'))];
     await assert.rejects(loadRepro(repro, {}), /tests "kv", but .* defines "queue"/);

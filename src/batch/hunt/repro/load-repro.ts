@@ -1,7 +1,7 @@
 /** Prepares a stored test for a replay: decides which adapter or program it tests, and loads it. */
 
 import { existsSync, realpathSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { shortPath } from '#packages/core/short-path';
@@ -14,7 +14,7 @@ import { pathInTest } from '../../../run/spec/user-module.ts';
 import { withWorkBudget } from '../../../run/spec/work-budget.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
-import { isResultsFolder, repositoryOf } from './project-files.ts';
+import { isResultsFolder, type ProjectPaths, repositoryOf } from './project-files.ts';
 import { type Repro, readRepro } from './repro.ts';
 
 /** What a replay may change in a stored test. */
@@ -84,14 +84,30 @@ export async function loadStoredTest(
   };
 }
 
-/** A clone that lacks its adapter or program must not pass with that of another. */
-function refuseOtherClone({ spec, projectPaths }: Repro, path: string): void {
+/** The recorded path of `file`, if that is elsewhere in the repository and has not been moved. */
+function recordedElsewhere(root: string, file: string, paths: ProjectPaths): string | undefined {
+  const recorded = Object.values(paths).filter((one) => basename(one) === basename(file));
+  if (recorded.includes(relative(root, file))) return undefined;
+  // A program may not be built yet, so its top folder decides.
+  return recorded.find((one) => existsSync(join(root, one.split(sep)[0] ?? '')));
+}
+
+/** A repro must not pass with the adapter or program of another clone or project. */
+function refuseOtherProject({ spec, projectPaths }: Repro, path: string): void {
   const [file, folder] = [testedFile(spec), realpathSync(dirname(path))];
   // Repros of earlier releases have always followed the working directory.
   if (file === undefined || projectPaths === undefined || isResultsFolder(folder)) return;
   const [own, other] = [repositoryOf(folder), repositoryOf(file)];
-  if (!own || !other || !existsSync(file) || !relative(own, other).startsWith('..')) return;
+  if (!own || !other || !existsSync(file)) return;
   const flag = spec.systemFile === undefined ? '--bin' : '--adapter';
+  const recorded = own === other && recordedElsewhere(own, file, projectPaths);
+  if (recorded) {
+    throw new BadInput(
+      `${path} was recorded with ${recorded}, but is nearer to ${relative(own, file)}.\n` +
+        `next: name the one to test with ${flag}`,
+    );
+  }
+  if (!relative(own, other).startsWith('..')) return;
   throw new BadInput(
     `${path} is in ${own}, but would test ${resolve(file)} of another repository.\n` +
       `next: build or restore that file in this repository, or name one with ${flag}`,
@@ -101,7 +117,7 @@ function refuseOtherClone({ spec, projectPaths }: Repro, path: string): void {
 /** Throws BadInput for a repro that cannot be run. */
 export async function loadRepro(path: string, overrides: Overrides): Promise<Repro> {
   const repro = readRepro(path);
-  if ((overrides.adapter ?? overrides.bin) === undefined) refuseOtherClone(repro, path);
+  if ((overrides.adapter ?? overrides.bin) === undefined) refuseOtherProject(repro, path);
   return { ...repro, spec: await loadStoredTest(repro.spec, path, overrides) };
 }
 
