@@ -94,7 +94,7 @@ export async function huntIn(
 }
 
 /** If a hunt has election tests, one is among this many of its first. */
-const seedsSearched = 6;
+const seedsSearched = 16;
 
 const firstTests = (
   subject: HuntSubject,

@@ -115,20 +115,15 @@ export type FocusName = keyof typeof table;
 
 export const foci: Readonly<Record<FocusName, Focus>> = table;
 
-/** How consecutive seeds take turns. */
-export interface Rotation {
-  /** Every so many seeds, one is an election test. */
-  readonly electionsOneIn: number;
-  /** The foci of the other seeds, beginning with that of seed 1. */
-  readonly turns: readonly FocusName[];
-}
-
-/** `sizes`: the cluster sizes that the hunt may use. */
+/**
+ * `sizes`: the cluster sizes that the hunt may use. The turns that do not fit are skipped, so a
+ * system with few features spends more of its tests on each.
+ */
 export function focusOf(
   seed: number,
   kinds: readonly string[],
   sizes: readonly number[],
-  { electionsOneIn, turns }: Rotation,
+  turns: readonly FocusName[],
 ): FocusName {
   const fits = (name: FocusName): boolean => {
     const { needs = [], needsReplicas } = foci[name];
@@ -137,8 +132,6 @@ export function focusOf(
       (!needsReplicas || Math.max(...sizes) > 2)
     );
   };
-  if (fits('elections') && seed % electionsOneIn === 0) return 'elections';
-  const turn = fits('elections') ? seed - Math.floor(seed / electionsOneIn) : seed;
   const fitting = turns.filter(fits);
-  return fitting.at((turn - 1) % fitting.length) ?? 'anything';
+  return fitting.at((seed - 1) % fitting.length) ?? 'anything';
 }

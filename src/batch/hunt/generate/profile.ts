@@ -4,10 +4,12 @@ import type { Random } from '#packages/core/random/random';
 import type { TestRequest } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { HuntSubject } from '../subject.ts';
-import type { Focus, Rotation } from './focus.ts';
+import type { Focus, FocusName } from './focus.ts';
 import type { FaultSpace } from './space.ts';
 
-export interface Profile extends Rotation {
+export interface Profile {
+  /** The foci of consecutive seeds, beginning with that of seed 1. */
+  readonly turns: readonly FocusName[];
   /** The duration in seconds, unless a test may last as long as its faults need. */
   fixedSeconds(subject: HuntSubject, draft: TestSpec): number | undefined;
   /** Whether disk operations can trigger faults in a hunt with these kinds. */

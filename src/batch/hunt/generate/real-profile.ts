@@ -15,17 +15,18 @@ const lowRate = { min: 3, max: 12 };
 const clients = { open: [5, 10, 15], closed: [10, 15, 20] };
 
 export const realProfile: Profile = {
-  electionsOneIn: 4,
   turns: [
     'recovery',
     'durability',
     'races',
     'log-catch-up',
+    'elections',
     'maintenance',
     'disk-errors',
     'long-outage',
     'other-kinds',
     'anything',
+    'elections',
   ],
   fixedSeconds: (_, { time }) => time,
   // Only the fault-injecting file system reports them.

@@ -31,20 +31,22 @@ const volumeScale = 1;
 const paceOf = ({ pace }: Focus) => paces[pace === 'closed' ? 'closed' : 'open'];
 
 export const simulatedProfile: Profile = {
-  electionsOneIn: 3,
   // A durability test has the smallest cluster, and a maintenance test only one of the operations.
   turns: [
     'recovery',
     'durability',
     'races',
+    'elections',
     'maintenance',
     'installed-state',
     'disk-errors',
     'durability',
     'quorums',
+    'elections',
     'maintenance',
     'other-kinds',
     'anything',
+    'elections',
   ],
   fixedSeconds: ({ time }) => time,
   seesDisks: () => true,

@@ -129,7 +129,7 @@ export const focusFor = (subject: HuntSubject, world: TestSpec['world'], seed: n
     seed,
     kindsOf(subject, world),
     clusterSizes(subject, declaredSpace(subject) ?? {}),
-    profiles[world],
+    profiles[world].turns,
   );
 
 /** `settings`: the world, and the parts of the test that only it has. */
