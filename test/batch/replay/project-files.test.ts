@@ -46,7 +46,7 @@ describe('the files of a repro', () => {
   });
 
   /** Saves a repro of a hunt in `cwd`. */
-  function hunted(cwd: string, file: string, to = 'b/repros'): string {
+  function hunted(cwd: string, file: string, to = 'b/repros', more = {}): string {
     process.chdir(at(cwd));
     const subject = file.endsWith('.yaml')
       ? { system: 'kv', systemFile: file, systemOptions: {} }
@@ -58,7 +58,7 @@ describe('the files of a repro', () => {
         };
     const text = serializeRepro({
       kind: 'dissent-repro',
-      spec: { ...buildSpec({ system: 'raft', world: 'sim' }, 1), ...subject },
+      spec: { ...buildSpec({ system: 'raft', world: 'sim' }, 1), ...subject, ...more },
       failure: { by: 'checker', name: 'linearizable', explanation: '' },
       traceHash: '0',
       operations: 0,
@@ -111,6 +111,18 @@ describe('the files of a repro', () => {
     await loadRepro(hunted('a/crate', 'kv.yaml', 'b/crate/repros'), {});
     rmSync(at('b/crate'), { recursive: true });
     assert.equal(relative(top, (await loadRepro(repro, {})).spec.systemFile), 'b/other/kv.yaml');
+  });
+
+  it('follow a project that was renamed within its parent folder', async () => {
+    for (const file of ['a/crates/old/kv.yaml', 'b/crates/new/kv.yaml']) put(file, adapter('kv'));
+    const { spec } = await loadRepro(hunted('a/crates/old', 'kv.yaml', 'b/crates/new/repros'), {});
+    assert.equal(relative(top, spec.systemFile), 'b/crates/new/kv.yaml');
+  });
+
+  it('do not include the workload of another project', async () => {
+    for (const folder of ['a/crate', 'b/crate', 'b/other']) put(`${folder}/load.ts`);
+    const repro = hunted('a', 'kv.yaml', 'b/other/repros', { workloadFile: 'crate/load.ts' });
+    await assert.rejects(loadRepro(repro, {}), /recorded with crate\/load.ts.*other\/load.ts/);
   });
 
   it('define another system only on request', async () => {

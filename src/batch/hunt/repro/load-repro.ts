@@ -1,7 +1,7 @@
 /** Prepares a stored test for a replay: decides which adapter or program it tests, and loads it. */
 
 import { existsSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { shortPath } from '#packages/core/short-path';
@@ -14,7 +14,7 @@ import { pathInTest } from '../../../run/spec/user-module.ts';
 import { withWorkBudget } from '../../../run/spec/work-budget.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
-import { isResultsFolder, type ProjectPaths, repositoryOf } from './project-files.ts';
+import { isResultsFolder, mistakenFile, repositoryOf } from './project-files.ts';
 import { type Repro, readRepro } from './repro.ts';
 
 /** What a replay may change in a stored test. */
@@ -84,29 +84,22 @@ export async function loadStoredTest(
   };
 }
 
-/** The recorded path of `file`, if that is elsewhere in the repository and has not been moved. */
-function recordedElsewhere(root: string, file: string, paths: ProjectPaths): string | undefined {
-  const recorded = Object.values(paths).filter((one) => basename(one) === basename(file));
-  if (recorded.includes(relative(root, file))) return undefined;
-  // A program may not be built yet, so its top folder decides.
-  return recorded.find((one) => existsSync(join(root, one.split(sep)[0] ?? '')));
-}
-
-/** A repro must not pass with the adapter or program of another clone or project. */
+/** A repro must not pass with the files of another clone or project. */
 function refuseOtherProject({ spec, projectPaths }: Repro, path: string): void {
   const [file, folder] = [testedFile(spec), realpathSync(dirname(path))];
   // Repros of earlier releases have always followed the working directory.
-  if (file === undefined || projectPaths === undefined || isResultsFolder(folder)) return;
-  const [own, other] = [repositoryOf(folder), repositoryOf(file)];
-  if (!own || !other || !existsSync(file)) return;
+  if (projectPaths === undefined || isResultsFolder(folder)) return;
+  const [own, other] = [repositoryOf(folder), file && repositoryOf(file)];
   const flag = spec.systemFile === undefined ? '--bin' : '--adapter';
-  const recorded = own === other && recordedElsewhere(own, file, projectPaths);
-  if (recorded) {
+  const mistaken = own && mistakenFile(own, spec, projectPaths);
+  if (mistaken) {
+    const option = mistaken.file === file ? `, or name the file to test with ${flag}` : '';
     throw new BadInput(
-      `${path} was recorded with ${recorded}, but is nearer to ${relative(own, file)}.\n` +
-        `next: name the one to test with ${flag}`,
+      `${path} was recorded with ${mistaken.recorded}, but is nearer to ${relative(own, mistaken.file)}.\n` +
+        `next: move the repro into its project${option}`,
     );
   }
+  if (!own || !file || !other || !existsSync(file)) return;
   if (!relative(own, other).startsWith('..')) return;
   throw new BadInput(
     `${path} is in ${own}, but would test ${resolve(file)} of another repository.\n` +

@@ -4,7 +4,7 @@
  */
 
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { isCommandFault } from '../../../run/spec/command-fault.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { campaignFile } from '../../file-names.ts';
@@ -45,15 +45,48 @@ function mapFiles(spec: TestSpec, map: (path: string) => string): TestSpec {
   };
 }
 
-/** Undefined if no file of the test is in a repository. */
-export function projectPathsOf(spec: TestSpec): ProjectPaths | undefined {
-  const paths = new Map<string, string>();
+function filesOf(spec: TestSpec): readonly string[] {
+  const paths: string[] = [];
   mapFiles(spec, (path) => {
-    const root = isFile(path) ? repositoryOf(path) : undefined;
-    if (root !== undefined) paths.set(path, relative(root, path));
+    paths.push(path);
     return path;
   });
-  return paths.size === 0 ? undefined : Object.fromEntries(paths);
+  return paths.filter(isFile);
+}
+
+/** Undefined if no file of the test is in a repository. */
+export function projectPathsOf(spec: TestSpec): ProjectPaths | undefined {
+  const paths = filesOf(spec).flatMap((path) => {
+    const root = repositoryOf(path);
+    return root === undefined ? [] : [[path, relative(root, path)] as const];
+  });
+  return paths.length === 0 ? undefined : Object.fromEntries(paths);
+}
+
+/**
+ * The part of `path` before the names that it shares with the end of `other`; at least one name.
+ */
+const distinctPart = (path: string, other: string): string =>
+  basename(path) === basename(other) && dirname(path) !== '.'
+    ? distinctPart(dirname(path), dirname(other))
+    : path;
+
+/**
+ * A file that was found in one project of the repository, but recorded in another that still
+ * exists. The folder decides, because a program may not be built yet.
+ */
+export function mistakenFile(
+  root: string,
+  spec: TestSpec,
+  paths: ProjectPaths,
+): { file: string; recorded: string } | undefined {
+  for (const file of filesOf(spec).filter((one) => repositoryOf(one) === root)) {
+    const found = relative(root, file);
+    const named = Object.values(paths).filter((one) => basename(one) === basename(file));
+    const recorded = named.find((one) => existsSync(join(root, distinctPart(one, found))));
+    if (recorded !== undefined && !named.includes(found)) return { file, recorded };
+  }
+  return undefined;
 }
 
 /** Whether a hunt or a campaign wrote its results here. */
