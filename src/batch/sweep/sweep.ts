@@ -151,6 +151,7 @@ export async function sweep(
     },
     warnings: [
       ...checkWarnings(points),
+      ...throttleWarnings(request),
       ...(failure === undefined ? [] : [`The sweep ended early: ${failure.message}`]),
     ],
     report: shortPath(join(folder, runFiles.report)),
@@ -159,6 +160,13 @@ export async function sweep(
   writeWhole(folder, runFiles.report, renderSweepHtml(result));
   return { folder, result, exitCode };
 }
+
+const throttleWarnings = ({ nodeCpu }: SweepRequest): string[] =>
+  typeof nodeCpu === 'number'
+    ? [
+        `Each node was limited to ${nodeCpu} cores. The threshold holds only at that allowance, and an overload counts against the fault.`,
+      ]
+    : [];
 
 interface Scale extends Pick<SweepResult, 'unit'> {
   /** `place` runs from 0 to 1 on a logarithmic scale. */

@@ -8,6 +8,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually, hasProc, isAlive, isStopped } from '#packages/process-clock/proc';
+import { sweep } from '#src/batch/sweep/sweep';
 import { startGuardian } from '#src/cluster/guardian';
 import { launch } from '#src/cluster/launch';
 import { Throttle } from '#src/cluster/throttle/throttle';
@@ -147,6 +148,16 @@ describe('--node-cpu', function () {
       'the restarted node was not throttled',
     );
     assert.match(stderr, /Used of 0.03 cores per node: n1 \d+ %/);
+  });
+
+  it('is stated with the threshold of a sweep', async () => {
+    const request = { system: 'raft', fault: 'slow-link', from: '1ms', to: '2ms', runs: 1 };
+    const small = { world: 'real', nodes: 3, rate: 10, nodeCpu: 0.2 };
+    const { result } = await sweep(
+      { ...request, ...small },
+      { store: store.path, toxiproxy: 'auto' },
+    );
+    assert.match(result.warnings.join(), /limited to 0.2 cores/);
   });
 
   it('leaves no stopped node behind when Dissent is killed', async () => {
