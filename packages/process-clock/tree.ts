@@ -32,7 +32,7 @@ export const newMark = (): string | undefined =>
 
 /** Identifies a tree to another process. */
 export interface TreeRoot {
-  /** The root leads its own session: spawn it with `detached`. */
+  /** Spawn it with `detached`, or its orphans are found only by `mark`. */
   readonly pid: number;
   readonly startTime: string | undefined;
   readonly mark: string | undefined;

@@ -39,6 +39,7 @@ const connect: Undici.buildConnector.connector = (target, attach) =>
 const options: Undici.Client.Options = {
   pipelining: 1,
   connect,
+  // Selects the parser that `connect` wraps.
   useMilo: false,
   headersTimeout: 0,
   bodyTimeout: 0,

@@ -76,6 +76,7 @@ export async function runGdb(
     throw new HarnessFailure(`cannot start ${file}: ${messageOf(error)}`);
   } finally {
     signal.removeEventListener('abort', end);
+    end();
   }
 }
 
