@@ -31,10 +31,7 @@ describe('election tests', () => {
     addSystem({ name: 'opaque', command: () => ['kv'], connect: () => ({}) }, 'opaque.ts');
   });
 
-  for (const [world, share] of [
-    ['sim', 40],
-    ['real', 30],
-  ]) {
+  for (const world of ['sim', 'real']) {
     it(`use only the events and targets that a system offers (${world})`, () => {
       for (const [subject, events] of [
         [{ system: 'elect' }, ['becomeLeader', 'voteGranted']],
@@ -43,7 +40,7 @@ describe('election tests', () => {
         [{ system: 'maelstrom', systemOptions: { bin: './node' } }, []],
       ]) {
         const tests = electionTests(subject, world);
-        assert.equal(tests.length, share);
+        assert.ok(tests.length >= 30 && tests.length <= 45, `${tests.length} of 120`);
         for (const spec of tests) refuseUnobservable(spec);
         const entries = entriesOf(tests);
         assert.deepEqual(new Set(entries.flatMap(({ on }) => on?.event ?? [])), new Set(events));
@@ -59,6 +56,26 @@ describe('election tests', () => {
       }
     });
   }
+
+  it('leave most seeds to the storage of a system with disk faults and maintenance', () => {
+    assert.equal(electionTests({ system: 'etcd' }, 'sim', 14).length, 3);
+    assert.equal(electionTests({ system: 'elect' }, 'sim', 9).length, 3);
+  });
+
+  it('have fewer sequences if the election timeout is long', () => {
+    const sequencesAt = (electionTimeoutMs) =>
+      electionTests({ system: 'opaque', electionTimeoutMs }, 'sim', 30).map(
+        ({ schedule }) => new Set(schedule.flatMap(({ sequence }) => sequence ?? [])).size,
+      );
+    assert.ok(Math.min(...sequencesAt(1000)) > 1);
+    assert.equal(Math.max(...sequencesAt(10_000)), 1);
+  });
+
+  it('vary the contention on the keys of Maelstrom nodes', () => {
+    const subject = { system: 'maelstrom', systemOptions: { bin: './node' }, workload: 'lin-kv' };
+    const keys = electionTests(subject).map(({ workloadOptions }) => workloadOptions.activeKeys);
+    assert.deepEqual(new Set(keys), new Set([1, 2, 4, 12]));
+  });
 
   it('need three nodes and partitions, and use no other kinds than the allowed ones', () => {
     assert.deepEqual(electionTests({ system: 'kv', nodes: 2 }, 'sim', 6), []);

@@ -32,7 +32,7 @@ const downtimePerTimeout = 1.5;
 /** Coarse, so that repeated measurements of a real cluster mostly generate the same tests. */
 const stepsMs = [100, 150, 200, 300, 500, 700, 1000, 1500, 2000, 3000, 5000, 7000, 10_000];
 
-/** Runs a test, whatever its verdict. */
+/** Runs a test. The history is empty if the harness could not finish it. */
 export type HistoryOf = (spec: TestSpec) => Promise<History>;
 
 /** If the leader is unknown, each node is isolated in turn. */
@@ -56,10 +56,10 @@ function failoverTest(subject: HuntSubject, like: TestSpec, isolationMs: number)
     closedLoop: false,
     rate: (1000 * requestsPerIsolation) / isolationMs,
     opTimeoutMs: Math.max(minRequestTimeoutMs, isolationMs / 10),
-    recoveryTimeoutMs: isolationMs,
+    recoveryTimeoutMs: like.recoveryTimeoutMs,
     time: endMs / 1000,
     nemesis: [],
-    schedule: compose(slots, space, { endMs }),
+    schedule: compose(slots, space, endMs),
   };
 }
 

@@ -136,7 +136,8 @@ describe('simulated tests of an adapter', () => {
       .map((seed) => drawTest({ system: 'etcd' }, seed))
       .filter(({ focus }) => focus !== 'elections');
     const costs = tests.map(costOf).sort((a, b) => a - b);
-    assert.ok(costs[50] < 400 && costs[99] > 8 * costs[50]);
+    const median = costs[costs.length >> 1];
+    assert.ok(median < 400 && costs.at(-1) > 8 * median);
     assert.ok(tests.every(({ schedule }) => schedule.every(({ sequence }) => sequence)));
   });
 });

@@ -10,10 +10,10 @@ const testsOf = (subject, count = 60) =>
 const triggeredIn = (tests) => tests.flatMap(({ schedule }) => schedule.filter(({ on }) => on));
 
 describe('triggered faults of random tests', () => {
-  it('are in about half of the tests, and wait for rare events as often as for common ones', () => {
+  it('are in most tests, and wait for rare events as often as for common ones', () => {
     const tests = testsOf({ system: 'raft' }, 200);
     const armed = tests.filter(({ schedule }) => schedule.some(({ on }) => on));
-    assert.ok(armed.length > 70 && armed.length < 130, `${armed.length} of 200`);
+    assert.ok(armed.length > 100 && armed.length < 180, `${armed.length} of 200`);
     const names = new Set(triggeredIn(tests).map(({ on }) => on.event ?? on.disk));
     for (const name of ['configCutOff', 'snapshotInstalled', 'rename', 'apply']) {
       assert.ok(names.has(name), name);

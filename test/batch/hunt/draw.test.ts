@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { addFault, drawnKinds, faults, removeFault } from '#nemesis/index';
-import { stream } from '#packages/core/random/random';
-import { familyOf, sequences } from '#src/batch/hunt/generate/sequences';
+import { familyOf } from '#src/batch/hunt/generate/sequences';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { algorithms } from '#src/builtin/consensus/algorithms';
 import { streamIn } from '#src/run/spec/spec';
@@ -38,7 +37,7 @@ describe('swarm test generation', () => {
     }
   });
 
-  it('covers all fault kinds, cluster sizes and transports, quiet endings and fault-free runs', () => {
+  it('covers all fault kinds, cluster sizes and transports, and quiet endings', () => {
     const specs = Array.from({ length: 400 }, (_, seed) => drawTest(subject('raft'), seed));
     const kinds = new Set(specs.flatMap(({ schedule }) => schedule.map(({ fault }) => fault.kind)));
     // Raft supports neither Byzantine nor maintenance faults.
@@ -46,14 +45,26 @@ describe('swarm test generation', () => {
     assert.deepEqual([...kinds].sort(), possible.toSorted());
     assert.deepEqual([...new Set(specs.map(({ nodes }) => nodes))].sort(), [1, 2, 3, 4, 5, 7]);
     assert.equal(new Set(specs.map(({ sim }) => sim?.network.transport)).size, 2);
-    // Fewer than one test in a hundred has no fault.
-    const isFaultFree = (seed) => drawTest(subject('raft'), seed).schedule.length === 0;
-    assert.ok(Array(5000).keys().some(isFaultFree));
     assert.ok(
       specs.some(({ schedule, time }) =>
         schedule.every(({ at, for: lasts }) => at + lasts < 0.6 * time * 1000),
       ),
     );
+  });
+
+  it('uses the election sequences of adapters, and permanent crashes that a quorum survives', () => {
+    const specs = Array.from({ length: 200 }, (_, seed) => drawTest(subject('raft'), seed));
+    const used = specs.flatMap(({ schedule }) => schedule.map(({ sequence }) => sequence));
+    assert.deepEqual(
+      familyOf('election').filter((name) => !used.includes(name)),
+      [],
+    );
+    assert.ok(used.includes('minority-lost'));
+    for (const { schedule, nodes, time } of specs) {
+      const lost = schedule.filter(({ sequence }) => sequence === 'minority-lost');
+      assert.ok(lost.length < nodes / 2);
+      for (const crash of lost) assert.equal(crash.at + crash.for, Math.round(time * 1000));
+    }
   });
 
   it('chooses the targets of different faults independently', () => {
@@ -142,27 +153,4 @@ describe('swarm test generation', () => {
     }
     assert.throws(() => drawTest(subject('raftt'), 1), /unknown system "raftt"; there are: .*raft/);
   });
-});
-
-describe('fault schedule patterns', () => {
-  for (const name of [...familyOf('timing'), ...familyOf('protocol')]) {
-    it(`${name} stays within its window`, () => {
-      const options = {
-        fromMs: 200,
-        untilMs: 3000,
-        endMs: 4000,
-        t: 100,
-        nodes: ['n1', 'n2', 'n3'],
-        spare: 1,
-      };
-      for (let seed = 0; seed < 100; seed += 1) {
-        const slots = sequences[name].generate(stream(seed, name), options);
-        assert.ok(slots.length > 0);
-        for (const { at, for: lasts } of slots) {
-          const last = sequences[name].hasLosses ? 4001 : 3001;
-          assert.ok(at >= 200 && lasts >= 1 && at + lasts <= last, `${at} for ${lasts}`);
-        }
-      }
-    });
-  }
 });

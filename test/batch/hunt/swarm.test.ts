@@ -140,7 +140,10 @@ describe('swarm tests', () => {
           (outer) =>
             outer.fault.kind === kind &&
             spec.schedule.some(
-              (one) => isCrash(one) && one.target === outer.target && startsDuring(one, outer),
+              (one) =>
+                isCrash(one) &&
+                ['all', outer.target].includes(one.target) &&
+                startsDuring(one, outer),
             ),
         );
       const features: Record<string, (spec: TestSpec) => boolean> = {
@@ -209,6 +212,14 @@ describe('swarm tests', () => {
         for (const wanted of ['crash-on-slow-disk 1', 'crash-in-maintenance 3'])
           assert.ok(firsts.includes(wanted), `${wanted} from seed ${from}`);
       }
+    });
+
+    it('let each node draw its own maintenance operation before a crash', () => {
+      const { schedule } = specs.find(({ focus }) => focus === 'maintenance');
+      assert.deepEqual(
+        schedule.slice(0, 3).map(({ fault, target }) => `${fault.kind} ${target}`),
+        ['maintenance n1', 'maintenance n2', 'maintenance n3'],
+      );
     });
 
     it('retire keys only as early as the final reads can afford', () => {

@@ -7,7 +7,7 @@
 import type { Trigger } from '#nemesis/schedule/trigger';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { dense, someFaults } from '../generate/layouts.ts';
+import { dense, withFewKinds } from '../generate/layouts.ts';
 import type { HuntSubject } from '../subject.ts';
 import { drawUnsizedTest, faultSpace } from './draw.ts';
 import { withCanary, withNewFinalChecks, withSmallRetention } from './draw-final-checks.ts';
@@ -51,7 +51,7 @@ export function drawDenseTest(
   const random = independentStream(seed, 'dense');
   const plain = withSmallLogs(drawUnsizedTest(subject, seed), random);
   const whole = faultSpace(subject, plain);
-  const space = { ...whole, faults: someFaults(random, whole.faults) };
+  const space = withFewKinds(random, whole);
   const triggers = Array.from({ length: random.below(5) }, () =>
     chooseTrigger ? chooseTrigger(random) : pick(random, whole.triggers),
   ).filter((on) => on !== undefined);

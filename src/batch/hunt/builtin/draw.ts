@@ -4,7 +4,7 @@
  * find more than tests that mix all of them (Groce et al., Swarm Testing, ISSTA 2012).
  */
 
-import { changesClocks, drawnKinds, faultsOf, isOffered } from '#nemesis/index';
+import { drawnKinds, faultsOf, isOffered } from '#nemesis/index';
 import { independentStream, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { longestRttMs } from '#packages/core/regions';
@@ -15,9 +15,6 @@ import { known } from '../../../run/spec/known.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
 import { buildTest, fittingNodes, takesOddValues } from '../generate/build.ts';
-import { drawProtocolSequence, layered, triggered } from '../generate/layouts.ts';
-import type { Window } from '../generate/sequence.ts';
-import { type SequenceName, sequences } from '../generate/sequences.ts';
 import { diskTriggers, type FaultSpace, faultSpaceOf } from '../generate/space.ts';
 import { drawWorkload } from '../generate/workload.ts';
 import { type HuntSubject, loadFields } from '../subject.ts';
@@ -30,6 +27,7 @@ import {
   drawOptions,
   fillsUp,
 } from './conditions.ts';
+import { drawFaults } from './draw-faults.ts';
 import { withFinalChecks } from './draw-final-checks.ts';
 import { withSizes } from './draw-sizes.ts';
 
@@ -65,21 +63,6 @@ export function faultSpace(subject: HuntSubject, spec: TestSpec): FaultSpace {
   return faultSpaceOf(spec, subject.nemesis ?? drawnKinds, t, triggers);
 }
 
-/**
- * Leases that the hunt chose get only clock faults that they tolerate. Those that the user chose
- * get all.
- */
-function allowedFaults(subject: HuntSubject, { systemOptions: options }: TestSpec) {
-  const { nemesis, systemOptions } = subject;
-  const isLeased = systemOptions === undefined && options['reads'] === 'lease';
-  return {
-    faults: faultsOf(nemesis ?? defaultKinds(subject)).filter(
-      ({ kind }) => !(isLeased && changesClocks(kind)),
-    ),
-    maxClockDrift: isLeased && nemesis === undefined ? Number(options['maxClockDrift']) : undefined,
-  };
-}
-
 /** A test of a built-in algorithm, before its sizes, internal limits and final checks are drawn. */
 export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
   const random = (name: string): Random => independentStream(seed, `swarm/${name}`);
@@ -100,8 +83,6 @@ export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
     // Otherwise retries would fill the cluster with more than it can do.
     ...(fillsUp(sim) ? { maxBatchEntries: 256 } : {}),
   };
-  const main = drawProtocolSequence(random('plot'), systemOptions['reads'] === 'lease');
-  const shape = fitted(drawWindow(sizes, main, t), subject.time);
   const batch = Number(systemOptions['maxBatchEntries'] ?? 256);
   const load = drawLoad(sizes, nodes, t, costOf(subject, sim, batch));
   const oddValues =
@@ -123,7 +104,6 @@ export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
     oddValues,
     nodes,
     ...load,
-    time: shape.endMs / 1000,
     recoveryTimeoutMs: recoveryTimeouts * t,
     checkTimeoutMs,
     world: 'sim',
@@ -131,10 +111,8 @@ export function drawUnsizedTest(subject: HuntSubject, seed: number): TestSpec {
     sim,
     schedule: [],
   });
-  const space = faultSpace(subject, draft);
-  const allowed = { ...space, ...allowedFaults(subject, draft), t, fillsEverySlot: true };
-  const timed = layered(seed, allowed, shape, main, subject.nemesis !== undefined);
-  return { ...draft, schedule: [...timed, ...triggered(random('triggers'), space, shape.untilMs)] };
+  const kinds = subject.nemesis ?? defaultKinds(subject);
+  return { ...draft, ...drawFaults(subject, draft, faultSpace(subject, draft), kinds) };
 }
 
 function drawNodes({ system }: HuntSubject, random: Random): number {
@@ -147,32 +125,6 @@ function drawNodes({ system }: HuntSubject, random: Random): number {
     [1, 1],
   ] as const);
   return Math.max(drawn, algorithmOf(system)?.fewestNodes ?? 1);
-}
-
-function drawWindow(random: Random, main: SequenceName | undefined, t: number): Window {
-  const lengthMs = (8 + random.below(25)) * t;
-  const drawnMs = weighted(random, [
-    [0, 2],
-    [quiet.afterFaults * t, 1],
-  ] as const);
-  const calmMs = main && sequences[main].hasLosses ? quiet.afterLosses * t : drawnMs;
-  return {
-    fromMs: random.below(4 * t),
-    untilMs: lengthMs,
-    endMs: lengthMs + calmMs,
-  };
-}
-
-/** The window within a duration that the user has set, in seconds. */
-function fitted(window: Window, time: number | undefined): Window {
-  if (time === undefined) return window;
-  const endMs = Math.ceil(time * 1000);
-  return {
-    ...window,
-    fromMs: Math.min(window.fromMs, Math.floor(endMs / 4)),
-    untilMs: endMs,
-    endMs,
-  };
 }
 
 /**
@@ -248,12 +200,6 @@ function drawLoad(
   );
   return { clients, rate: drawnRate / (broadcastsRequests ? 4 : 1), opTimeoutMs };
 }
-
-/**
- * How long the workload continues after the last fault and after permanent crashes, in election
- * timeouts. It is short, because the liveness check covers later progress.
- */
-const quiet = { afterFaults: 4, afterLosses: 8 } as const;
 
 /**
  * Histories of these sizes are checked in a fraction of a second. The limit is far above that, so

@@ -52,20 +52,18 @@ function failedCall(random: Random, anchor: Anchor, space: FaultSpace): readonly
   const restart = afterwards(anchor, durationMs + 1);
   return [
     { ...anchor, for: durationMs, fault, sequence: 'failed-call' },
-    ...place(name, random, space, unbounded, restart),
+    ...place(name, random, { ...space, anchor: restart }),
   ];
 }
-
-const unbounded = { fromMs: 0, untilMs: Infinity, endMs: Infinity };
 
 function aimedSlots(random: Random, { aim, route, space }: Derivation): readonly Slot[] {
   const anchor = { at: route.sinceMs + armingMs, on: aim.point.on, target: triggerTarget };
   if (aim.kind === 'disk') return failedCall(random, anchor, space);
   if (aim.kind === promotion && fits('lead-after-catch-up', space)) {
-    return place('lead-after-catch-up', random, space, unbounded, anchor);
+    return place('lead-after-catch-up', random, { ...space, anchor });
   }
   const name = chooseSequence(random, 'exposure', space);
-  return place(name, random, space, { ...unbounded, fault: crashOf(random, aim) }, anchor);
+  return place(name, random, { ...space, anchor, fault: crashOf(random, aim) });
 }
 
 /**
@@ -106,6 +104,6 @@ export function deriveTest(random: Random, derivation: Derivation): TestSpec {
       ),
       sequence: 'crash-point',
     }));
-  const schedule = [...prefixOf(route, t), ...compose([...slots, ...further], space, { endMs })];
+  const schedule = [...prefixOf(route, t), ...compose([...slots, ...further], space, endMs)];
   return { ...route.spec, focus: 'crash-point', time: endMs / 1000, schedule };
 }

@@ -5,10 +5,9 @@ import { independentStream, pick, type Random } from '#packages/core/random/rand
 import type { HuntSpace } from '../../../adapter/system.ts';
 import { nodesOf } from '../../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { isDiskError } from './sequence.ts';
 
 const isDamage = ({ fault }: ScheduleEntry): boolean => fault.kind === 'damage';
-const isDiskError = ({ fault }: ScheduleEntry): boolean =>
-  fault.kind === 'disk' && fault['mode'] !== 'slow';
 
 /** On one node, in the last third of the test, when its files are full. */
 function lateDamage(spec: TestSpec, count: number, random: Random): readonly ScheduleEntry[] {

@@ -7,7 +7,6 @@ import type { FaultSpec } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
-import { elected, seesElections } from './reactions.ts';
 import {
   type Anchor,
   afterwards,
@@ -28,6 +27,11 @@ const commits = ['apply', 'chosen', 'commit'];
 
 const eventAmong = (names: readonly string[], { triggers }: FaultSpace): Trigger | undefined =>
   triggers.find(({ event = '' }) => names.includes(event));
+
+const elected: Trigger = { event: 'becomeLeader' };
+
+export const seesElections = (space: FaultSpace): boolean =>
+  !space.isLeaderless && space.triggers.some(({ event }) => event === elected.event);
 
 /** A fault that waits for an election ends after this many timeouts if none comes. */
 const longestWait = 7;
@@ -120,8 +124,9 @@ export const contestedCommit: Generate = (random, placement) => {
   const { anchor, t, nodes, hopMs = 1 } = placement;
   const cut = { ...isolate, shape: nodes.length > 3 ? 'halves' : 'isolate' };
   const commit = eventAmong(commits, placement);
+  // In some systems a follower applies an entry before the leader does.
   const third = commit
-    ? { at: anchor.at + t, on: commit, target: triggerTarget }
+    ? { at: anchor.at + t, on: commit, target: 'leader' }
     : election(random, placement, 2, between(random, 2 * hopMs, 7 * hopMs));
   const { count: _, ...ends } = third.on ?? {};
   return [

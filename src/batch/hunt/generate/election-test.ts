@@ -9,10 +9,10 @@ import { hasSimulatedSockets } from '../../../run/spec/sockets.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
-import { compose, inTimeOrder, place } from './compose.ts';
-import { expectedEndOf } from './election-sequences.ts';
+import { compose, inTimeOrder } from './compose.ts';
+import { chain } from './layouts.ts';
 import { hasLightClients } from './magnitudes.ts';
-import { between, type Slot } from './sequence.ts';
+import { between } from './sequence.ts';
 import { chooseSequence } from './sequences.ts';
 import {
   allows,
@@ -48,30 +48,21 @@ const threadDelaysOneIn = 3;
 
 const minRequestTimeoutMs = 300;
 const maxRate = 50;
-
-function slotsUntil(random: Random, space: FaultSpace, untilMs: number) {
-  const { t } = space;
-  const slots: Slot[] = [];
-  let at = between(random, t, 2 * t);
-  do {
-    const window = { fromMs: at, untilMs: Infinity, endMs: Infinity };
-    // Shrinking tells consecutive sequences apart by their names.
-    const name = chooseSequence(random, 'election', space, slots.at(-1)?.sequence);
-    const placed = place(name, random, space, window);
-    slots.push(...placed);
-    at = expectedEndOf(placed, space) + between(random, t, 2.5 * t);
-  } while (at < untilMs);
-  return { slots, endMs: at };
-}
+/** Polls and periodic tasks cost by the second, so a long timeout gets fewer sequences. */
+const maxDurationMs = 26_000;
 
 function scheduleOf(random: Random, given: FaultSpace, fixedMs: number | undefined) {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
   const space = { ...given, hopMs };
-  const placed = slotsUntil(random, space, fixedMs ?? duration * space.t);
+  const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
+  const window = [between(random, space.t, 2 * space.t), untilMs] as const;
+  // Shrinking tells consecutive sequences apart by their names.
+  const next = (previous?: string) => chooseSequence(random, 'election', space, previous);
+  const placed = chain(random, space, window, next);
   const endMs = fixedMs ?? placed.endMs;
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
   const slow: ScheduleEntry = { at: 0, for: endMs, fault, target: 'all' };
-  const schedule = inTimeOrder(compose([slow, ...placed.slots], space, { endMs }));
+  const schedule = inTimeOrder(compose([slow, ...placed.slots], space, endMs));
   return { schedule, time: endMs / 1000 };
 }
 
@@ -84,12 +75,13 @@ function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random)
   const opTimeoutMs = isFixed
     ? spec.opTimeoutMs
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
-  const keys = { activeKeys: pick(random, activeKeys), operationsPerKey: 150, readShare: 0.5 };
+  const keys = { activeKeys: pick(random, activeKeys), operationsPerKey: 150 };
   return {
-    ...(spec.workload === 'register' && {
+    ...(['register', 'lin-kv'].includes(spec.workload) && {
       workloadOptions: {
         ...spec.workloadOptions,
         ...keys,
+        ...(spec.workload === 'register' && { readShare: 0.5 }),
         ...defaults?.workloadOptions?.[spec.workload],
         ...subject.workloadOptions,
       },

@@ -1,72 +1,65 @@
 /**
- * Layouts decide which sequences a short test gets, and where: layered over each other, densely
+ * Layouts decide which sequences a short test gets, and where: one after another, densely
  * packed, or waiting for events.
  */
 
-import type { Fault } from '#nemesis/index';
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { type Trigger, triggerTarget } from '#nemesis/schedule/trigger';
-import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
-import { weighted } from '#packages/core/random/weighted';
+import { pick, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { compose, inTimeOrder, place } from './compose.ts';
-import { type Anchor, between, logUniform, type Slot, type Window } from './sequence.ts';
-import { chooseSequence, familyOf, type SequenceName } from './sequences.ts';
+import { expectedEndOf } from './election-sequences.ts';
+import { type Anchor, between, type FaultSequence, logUniform, type Slot } from './sequence.ts';
+import { chooseSequence, familyOf, fits, type SequenceName } from './sequences.ts';
 import type { FaultSpace } from './space.ts';
 
-/** Sequences in which a leader's lease may expire without its noticing. */
-const aboutLeases: readonly SequenceName[] = [
-  'deposed-leader',
-  'bridge-restarts',
-  'quick-restarts',
-  'delayed-replies',
-];
-
-/** Two of three layered schedules have a protocol sequence. */
-export function drawProtocolSequence(random: Random, isLeased: boolean): SequenceName | undefined {
-  if (random.below(3) === 0) return undefined;
-  return pick(random, isLeased && random.below(2) === 0 ? aboutLeases : familyOf('protocol'));
-}
-
-function drawKinds(random: Random, all: readonly Fault[]): readonly Fault[] {
-  const some = shuffle(random, all).slice(0, pick(random, [1, 1, 2, 2, 2, 3, 3, all.length]));
-  const first = shuffle(random, all).find(({ isGrave }) => isGrave);
-  return first !== undefined && random.below(2) === 0 ? [first, ...some] : some;
+/**
+ * One sequence after another, each aimed at the leader and starting before `untilMs`. `next` gets
+ * the name of the previous one.
+ */
+export function chain(
+  random: Random,
+  space: FaultSpace,
+  [fromMs, untilMs]: readonly [number, number],
+  next: (previous?: string) => SequenceName,
+): { slots: readonly Slot[]; endMs: number } {
+  const slots: Slot[] = [];
+  let at = fromMs;
+  do {
+    const anchor = { at, target: 'leader' };
+    const placed = place(next(slots.at(-1)?.sequence), random, { ...space, anchor });
+    slots.push(...placed);
+    at = Math.max(at, expectedEndOf(placed, space)) + between(random, space.t, 2.5 * space.t);
+  } while (at < untilMs);
+  return { slots, endMs: at };
 }
 
 /**
- * The main sequence, or a few fault kinds in up to two timing patterns, or both. Unless
- * `isRequested`, there may be no fault at all.
+ * Up to three chains at once: of election or recovery sequences, of a few fault kinds, and of
+ * administrative operations. In some tests the disks are slow, so that responses arrive after a
+ * restart and a new leader finds its disk busy.
  */
-export function layered(
-  seed: number,
-  space: FaultSpace,
-  window: Window,
-  main: SequenceName | undefined,
-  isRequested = true,
-): ScheduleEntry[] {
-  const random = independentStream(seed, 'swarm/schedule');
-  const kinds = drawKinds(random, space.faults);
-  const layers = weighted(random, [
-    [1, main ? 1 : 4],
-    [2, main ? 0 : 2],
-    [0, main ? 4 : isRequested ? 0 : 1],
-  ] as const);
-  const slots = main ? [...place(main, random, space, window)] : [];
-  for (let i = 0; i < layers; i += 1) {
-    slots.push(...place(chooseSequence(random, 'timing', space), random, space, window));
-  }
-  const operations = independentStream(seed, 'swarm/operations');
-  if (operations.below(4) < (isRequested ? 2 : 1))
-    slots.push(...place('operations', operations, space, window));
-  return compose(slots, space, { endMs: window.endMs, fill: { kinds, seed } });
+export function layered(random: Random, space: FaultSpace, fromMs: number, endMs: number) {
+  const layer = (family: FaultSequence['family'], faults = space.faults): readonly Slot[] => {
+    const some = { ...space, faults };
+    if (!familyOf(family).some((name) => fits(name, some))) return [];
+    return chain(random, some, [fromMs, endMs], () => chooseSequence(random, family, some)).slots;
+  };
+  const slots = [...layer(pick(random, ['election', 'election', 'recovery', 'reaction'] as const))];
+  const few = shuffle(random, space.faults).slice(0, between(random, 1, 3));
+  if (slots.length === 0 || random.below(2) === 0) slots.push(...layer('reaction', few));
+  const operations = space.faults.filter(({ onRequest }) => onRequest);
+  if (random.below(4) === 0) slots.push(...layer('reaction', operations));
+  const fsyncMs = logUniform(random, space.t / 20, space.t / 2);
+  const fault = { kind: 'disk', mode: 'slow', fsyncMs };
+  if (random.below(4) === 0) slots.push({ at: fromMs, for: endMs, fault, target: 'all' });
+  return compose(slots, space, endMs);
 }
 
 /** One or a few faults at an event or a time; none if no fault is allowed. */
 export function reactionAt(random: Random, anchor: Anchor, space: FaultSpace): readonly Slot[] {
   if (space.faults.length === 0) return [];
-  const window = { fromMs: anchor.at, untilMs: Infinity, endMs: Infinity };
-  return place(chooseSequence(random, 'reaction', space), random, space, window, anchor);
+  return place(chooseSequence(random, 'reaction', space), random, { ...space, anchor });
 }
 
 /**
@@ -83,23 +76,23 @@ export function triggered(
     const anchor = { at: random.below(endMs), on: pick(random, space.triggers) };
     return reactionAt(random, { ...anchor, target: triggerTarget }, space);
   });
-  return compose(slots, space, { endMs });
+  return compose(slots, space, endMs);
 }
 
 /**
  * Each kind that stops a node or changes the cluster is in half of the tests, each other kind in an
  * eighth.
  */
-export function someFaults(random: Random, all: readonly Fault[]): readonly Fault[] {
-  const some = all.filter(
+export function withFewKinds(random: Random, space: FaultSpace): FaultSpace {
+  const faults = space.faults.filter(
     ({ isGrave, onRequest }) => random.below(isGrave || onRequest ? 2 : 8) === 0,
   );
-  return some.length > 0 ? some : all;
+  return faults.length > 0 ? { ...space, faults } : space;
 }
 
 /** One membership change in three overlaps with a leadership transfer. */
 function overlapped(random: Random, entry: Slot): Slot {
-  if (entry.fault?.kind !== 'membership' || random.below(3) > 0) return entry;
+  if (entry.fault.kind !== 'membership' || random.below(3) > 0) return entry;
   return { ...entry, fault: { ...entry.fault, transfer: true } };
 }
 
@@ -129,5 +122,5 @@ export function dense(
         : { at, target: pick(random, ['leader', 'leader', 'follower', 'one']) };
     entries.push(...reactionAt(random, anchor, space).map((one) => overlapped(random, one)));
   }
-  return { time: endMs / 1000, schedule: inTimeOrder(compose(entries, space, { endMs })) };
+  return { time: endMs / 1000, schedule: inTimeOrder(compose(entries, space, endMs)) };
 }

@@ -5,7 +5,6 @@
 
 import type { Fault } from '#nemesis/index';
 import type { FaultSpec } from '#nemesis/schedule/schedule';
-import type { Trigger } from '#nemesis/schedule/trigger';
 import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import {
@@ -17,7 +16,7 @@ import {
   type Placement,
   type Slot,
 } from './sequence.ts';
-import { allowedOf, type FaultSpace } from './space.ts';
+import { allowedOf } from './space.ts';
 
 /** Faults that stop a node or change the cluster matter most at a precise moment. */
 function weightOf({ isGrave, onRequest, group }: Fault): number {
@@ -93,45 +92,4 @@ export function crashInFlight(random: Random, { anchor, ...space }: Placement): 
     { ...anchor, for: (count * slowMs) / 2 + 1, fault: pick(random, slowdowns) },
     ...restarts,
   ];
-}
-
-/** Ways to end a leader's term that leave it able to lead again. */
-const depositions: readonly FaultSpec[] = [
-  { kind: 'transfer' },
-  { kind: 'pause' },
-  { kind: 'kill' },
-  { kind: 'partition', shape: 'isolate', direction: 'in', style: 'drop' },
-  { kind: 'partition', shape: 'isolate', direction: 'both', style: 'drop' },
-];
-
-export const elected: Trigger = { event: 'becomeLeader' };
-
-export const seesElections = ({ isLeaderless, triggers }: FaultSpace): boolean =>
-  !isLeaderless && triggers.some(({ event }) => event === elected.event);
-
-/**
- * Holds the messages of the anchor's node while the leader is deposed once or twice, and releases
- * them when the next one is elected.
- */
-export function holdAcrossElection(
-  random: Random,
-  { anchor, ...space }: Placement,
-): readonly Slot[] {
-  const { t } = space;
-  const elections = 1 + random.below(2);
-  const direction = pick(random, ['out', 'out', 'in']);
-  const delay = random.below(2) === 0 ? 0 : logUniform(random, 1, t);
-  const hold = {
-    ...anchor,
-    for: 6 * elections * t,
-    until: { ...elected, count: elections, delay },
-    fault: { kind: 'partition', shape: 'isolate', direction, style: 'hold' },
-  };
-  const depose = Array.from({ length: elections }, (_, i) => ({
-    ...(i === 0 ? delayed(random, anchor, t / 2) : afterwards(anchor, between(random, t, 3 * t))),
-    for: between(random, t, 2 * t),
-    fault: pick(random, allowedOf(depositions, space)),
-    target: 'leader',
-  }));
-  return [hold, ...depose];
 }

@@ -23,10 +23,6 @@ const relative =
   (random, placement) =>
     generate(random, placement).map((slot) => ({ ...slot, at: slot.at + placement.anchor.at }));
 
-/** A target that resolves to the same nodes twice in a row. */
-const stableTarget = (random: Random, { nodes, isLeaderless }: FaultSpace): string =>
-  pick(random, [pick(random, nodes), 'all', ...(isLeaderless ? [] : ['leader', 'leader'])]);
-
 /**
  * In most tests, so that no write replaces a lost one before the final reads. It also makes the
  * wait for an election cheap.
@@ -144,23 +140,25 @@ export const staggered = relative((random, space) => {
   return [outage, ...restarts, { at, for: t, fault: crash(random), target: 'all' }];
 });
 
-/** A crash during or just after a maintenance operation. */
-export const maintenanceCrash = relative((random, space) => {
-  const { t } = space;
-  const target = stableTarget(random, space);
+/**
+ * A crash during or just after maintenance. Each node draws its own operation, so that one test
+ * tries several, and the replicas cannot all be wrong in the same way.
+ */
+export const maintenanceCrash = relative((random, { t, nodes }) => {
   const at = between(random, t / 2, 2 * t);
-  const fault = { kind: 'maintenance', ...(random.below(3) > 0 && { everyMs: 1 }) };
-  return [
-    { at: 0, for: at + t, fault, target },
-    { at, for: logUniform(random, 10, t), fault: crash(random), target },
-  ];
+  const operations = nodes.map((target) => {
+    const fault = { kind: 'maintenance', ...(random.below(3) > 0 && { everyMs: 1 }) };
+    return { at: 0, for: at + t, fault, target };
+  });
+  const target = pick(random, ['all', 'all', 'all', 'leader']);
+  return [...operations, { at, for: logUniform(random, 10, t), fault: crash(random), target }];
 });
 
 /**
  * The others discard the log that the node lacks, so it installs a snapshot. It keeps running, and
  * its clients stay connected.
  */
-export const longOutage = relative((random, { t, nodes, endMs }) => {
+export const longOutage = relative((random, { t, nodes, endMs = 0 }) => {
   const target = pick(random, nodes);
   const outageMs = Math.max(4 * t, between(random, endMs / 2, 0.7 * endMs));
   // A restarted node has only the log since its last snapshot, however much it retained in memory.

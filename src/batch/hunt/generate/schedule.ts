@@ -4,15 +4,14 @@
  */
 
 import { faults, faultsOf, shippedKinds } from '#nemesis/index';
-import { independentStream, pick, type Random, shuffle } from '#packages/core/random/random';
+import { independentStream, type Random, shuffle } from '#packages/core/random/random';
 import { known } from '../../../run/spec/known.ts';
 import { isExcluded, needsPeers, possibleKinds } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
 import type { HuntSubject } from '../subject.ts';
-import { dense, layered, someFaults } from './layouts.ts';
+import { dense, layered, withFewKinds } from './layouts.ts';
 import { between } from './sequence.ts';
-import { familyOf, fits, sequences } from './sequences.ts';
 import type { FaultSpace } from './space.ts';
 
 /** The fault kinds that need no privileges, and that every system must tolerate. */
@@ -39,33 +38,18 @@ export const shuffledKinds = (subject: HuntSubject, random: Random): readonly st
     faultsOf(subject.nemesis ?? usualKindsOf(subject)).map(({ kind }) => kind),
   );
 
-/** A protocol sequence in two of three tests, and otherwise any that fits. */
-function withMainSequence(random: Random, { seed, time }: TestSpec, space: FaultSpace) {
-  const recovery =
-    random.below(3) === 0 ? familyOf('recovery').filter((one) => fits(one, space)) : [];
-  const name = pick(random, [...familyOf('protocol'), ...recovery]);
-  const endMs = Math.floor(time * 1000);
-  const fromMs = between(random, 0, Math.min(3 * space.t, endMs / 4));
-  const untilMs = sequences[name].hasLosses ? Math.ceil(0.7 * endMs) : endMs;
-  return layered(seed, space, { fromMs, untilMs, endMs }, name);
-}
-
-function withFewKinds(random: Random, { time }: TestSpec, space: FaultSpace) {
-  const few = { ...space, faults: someFaults(random, space.faults) };
-  return dense(random, few, space.triggers, time * 1000).schedule;
-}
-
 /**
  * Half of the tests keep the schedule that `dissent test` would generate. A quarter get a layered
  * schedule, and a quarter a dense one.
  */
 export function withScheduleStyle(spec: TestSpec, space: FaultSpace): TestSpec {
   const random = independentStream(spec.seed, 'schedule-style');
-  const schedule = pick(random, [() => [], () => [], withMainSequence, withFewKinds])(
-    random,
-    spec,
-    space,
-  );
+  const endMs = Math.floor(spec.time * 1000);
+  if (random.below(2) === 0) return spec;
+  const schedule =
+    random.below(2) === 0
+      ? layered(random, space, between(random, 0, Math.min(3 * space.t, endMs / 4)), endMs)
+      : dense(random, withFewKinds(random, space), space.triggers, endMs).schedule;
   // With `nemesis`, the workload would continue until every kind has taken effect.
   return schedule.length === 0 ? spec : { ...spec, nemesis: [], schedule };
 }

@@ -7,25 +7,17 @@ import type { FaultSpec, ScheduleEntry } from '#nemesis/schedule/schedule';
 import { pick, type Random } from '#packages/core/random/random';
 import type { FaultSpace } from './space.ts';
 
-/** A schedule entry whose fault or target may be left to the composer. */
-export type Slot = Omit<ScheduleEntry, 'fault' | 'target'> &
-  Partial<Pick<ScheduleEntry, 'fault' | 'target'>>;
+/** A schedule entry whose fault may not be allowed, and which may exceed the test. */
+export type Slot = ScheduleEntry;
 
 /** When a fault starts, and the node that it is aimed at. */
 export type Anchor = Pick<ScheduleEntry, 'at' | 'on' | 'target'>;
 
-/** Times are in ms after the start of the workload. */
-export interface Window {
-  readonly fromMs: number;
-  /** Sequences that repeat end by then. */
-  readonly untilMs: number;
-  /** The end of the workload. Permanent faults last until then. */
-  readonly endMs: number;
-}
-
 /** Where in a test a sequence is placed. */
-export interface Placement extends FaultSpace, Window {
+export interface Placement extends FaultSpace {
   readonly anchor: Anchor;
+  /** The end of the test's faults, if it is known. */
+  readonly endMs?: number;
   /** For an exposure: the crash at its anchor. Default: any. */
   readonly fault?: FaultSpec;
 }
@@ -34,21 +26,12 @@ export interface Placement extends FaultSpace, Window {
 export type Generate = (random: Random, placement: Placement) => readonly Slot[];
 
 export interface FaultSequence {
-  /**
-   * `protocol` and `timing` sequences fill their window; the others start at their anchor and have
-   * a length of their own.
-   */
-  readonly family: 'protocol' | 'timing' | 'reaction' | 'election' | 'recovery' | 'exposure';
+  readonly family: 'reaction' | 'election' | 'recovery' | 'exposure';
   readonly generate: Generate;
   /** Without these, it would lose its purpose. */
   readonly needs?: readonly ((space: FaultSpace) => boolean)[];
   /** Within its family. Default: 1. */
   readonly weight?: number;
-  /**
-   * It may end with permanent crashes, so the workload must go on for the survivors to show
-   * progress.
-   */
-  readonly hasLosses?: true;
 }
 
 export const crashKinds: readonly FaultSpec[] = [
@@ -67,6 +50,9 @@ export const isolate: FaultSpec = {
   direction: 'both',
   style: 'drop',
 };
+
+export const isDiskError = ({ fault }: ScheduleEntry): boolean =>
+  fault.kind === 'disk' && fault['mode'] !== 'slow';
 
 /** The anchor, this much later. */
 export const afterwards = (anchor: Anchor, ms: number): Anchor =>
@@ -87,10 +73,3 @@ export function logUniform(random: Random, min: number, max: number): number {
 /** A uniformly random integer in this range. */
 export const between = (random: Random, min: number, max: number): number =>
   Math.round(min) + random.below(Math.max(1, Math.round(max - min) + 1));
-
-/** Clips the slots to the window, and to at least 1 ms. */
-export const within = ({ untilMs }: Window, slots: readonly Slot[]): Slot[] =>
-  slots
-    .filter(({ at }) => at < untilMs)
-    .map((slot) => ({ ...slot, at: Math.max(0, Math.round(slot.at)) }))
-    .map((slot) => ({ ...slot, for: Math.max(1, Math.min(slot.for, untilMs - slot.at)) }));

@@ -7,12 +7,10 @@ import type { Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import * as election from './election-sequences.ts';
 import * as exposure from './exposures.ts';
-import * as protocol from './protocol-sequences.ts';
 import * as reaction from './reactions.ts';
 import * as recovery from './recovery-sequences.ts';
 import type { FaultSequence } from './sequence.ts';
 import { allows, canCrash, type FaultSpace } from './space.ts';
-import * as timing from './timing-patterns.ts';
 
 const has = (kind: string) => (space: FaultSpace) => allows(space, kind);
 const hasReplicas = ({ nodes }: FaultSpace): boolean => nodes.length > 2;
@@ -22,34 +20,12 @@ const hasOperations = (space: FaultSpace): boolean =>
 
 // biome-ignore format: one line per entry
 const table = {
-  'uncommitted-tails': { family: 'protocol', generate: protocol.tails },
-  'partial-replication': { family: 'protocol', generate: protocol.partial },
-  'crash-in-catch-up': { family: 'protocol', generate: protocol.comeback },
-  'quick-restarts': { family: 'protocol', generate: protocol.restarts },
-  'faulty-disk': { family: 'protocol', generate: protocol.faultyDisk },
-  blackout: { family: 'protocol', generate: protocol.blackout },
-  'deposed-leader': { family: 'protocol', generate: protocol.deposed },
-  'minority-lost': { family: 'protocol', generate: protocol.minorityLost, hasLosses: true },
-  'competing-logs': { family: 'protocol', generate: protocol.competingLogs, hasLosses: true },
-  'delayed-replies': { family: 'protocol', generate: protocol.delayedReplies },
-  'faults-at-the-end': { family: 'protocol', generate: protocol.faultsAtTheEnd },
-  'bridge-restarts': { family: 'protocol', generate: protocol.bridgeRestarts, hasLosses: true },
-  'interrupted-elections': { family: 'protocol', generate: protocol.interruptedElections, hasLosses: true },
-
-  churn: { family: 'timing', generate: timing.churn, weight: 5 },
-  scatter: { family: 'timing', generate: timing.scatter, weight: 4 },
-  overlap: { family: 'timing', generate: timing.overlap, weight: 3 },
-  storm: { family: 'timing', generate: timing.storm, weight: 2 },
-  rolling: { family: 'timing', generate: timing.rolling },
-  operations: { family: 'timing', generate: timing.operations, weight: 0 },
-
   'single-fault': { family: 'reaction', generate: reaction.singleFault, weight: 4 },
   'several-kinds': { family: 'reaction', generate: reaction.severalKinds, weight: 0 },
-  'hold-across-election': { family: 'reaction', generate: reaction.holdAcrossElection, needs: [has('partition'), reaction.seesElections] },
   'crash-in-flight': { family: 'reaction', generate: reaction.crashInFlight, needs: [canCrash] },
 
   'successive-leaders': { family: 'election', generate: election.successiveLeaders, weight: 4 },
-  'contested-commit': { family: 'election', generate: election.contestedCommit, needs: [reaction.seesElections], weight: 2 },
+  'contested-commit': { family: 'election', generate: election.contestedCommit, needs: [election.seesElections], weight: 2 },
   'split-vote': { family: 'election', generate: election.splitVote, needs: [canCrash], weight: 2 },
   'slow-elections': { family: 'election', generate: election.slowElections, needs: [has('slow-link')] },
   'shifting-quorums': { family: 'election', generate: election.shiftingQuorums, weight: 2 },
@@ -85,8 +61,12 @@ export const sequences: Readonly<Record<SequenceName, FaultSequence>> = table;
 
 const names = Object.keys(table) as readonly SequenceName[];
 
-export const fits = (name: SequenceName, space: FaultSpace): boolean =>
-  sequences[name].needs?.every((isMet) => isMet(space)) ?? true;
+export function fits(name: SequenceName, space: FaultSpace): boolean {
+  const { family, needs = [] } = sequences[name];
+  if (family === 'election' && !(allows(space, 'partition') && space.nodes.length > 1))
+    return false;
+  return space.faults.length > 0 && needs.every((isMet) => isMet(space));
+}
 
 export const familyOf = (family: FaultSequence['family']): readonly SequenceName[] =>
   names.filter((name) => sequences[name].family === family && sequences[name].weight !== 0);

@@ -29,12 +29,6 @@ export interface FaultSpace {
   readonly spare: number;
   /** The only style of partition, if the system supports no other. */
   readonly cutStyle?: CutStyle | undefined;
-  /** For a system with leases: a schedule may contain one clock fault within this drift. */
-  readonly maxClockDrift?: number | undefined;
-  /**
-   * Whether any allowed kind may stand in for one that is not. That suits tests that cost little.
-   */
-  readonly fillsEverySlot?: boolean;
 }
 
 export const diskTriggers: readonly Trigger[] = [

@@ -10,7 +10,7 @@ import { pick, type Random, shuffle } from '#packages/core/random/random';
 import { compose, inTimeOrder, place } from './compose.ts';
 import type { Focus } from './focus.ts';
 import { reactionAt } from './layouts.ts';
-import { between, endOf, type Slot } from './sequence.ts';
+import { between, endOf, isDiskError, type Slot } from './sequence.ts';
 import { familyOf, fits, type SequenceName } from './sequences.ts';
 import { allows, type FaultSpace } from './space.ts';
 
@@ -33,7 +33,10 @@ function stepsOf(random: Random, space: FaultSpace, focus: Focus, endMs: number)
   const named = (names: readonly SequenceName[]): readonly Step[] =>
     names
       .filter((name) => fits(name, space))
-      .map((name) => (fromMs) => place(name, random, space, { fromMs, untilMs: endMs, endMs }));
+      .map(
+        (name) => (at) =>
+          place(name, random, { ...space, endMs, anchor: { at, target: 'leader' } }),
+      );
   const others = halfOf(space.triggers.length > 0 ? [timed, waiting] : [timed]);
   const main =
     focus.sequences === undefined
@@ -68,9 +71,6 @@ function concatenate(
   return slots;
 }
 
-const isDiskError = ({ fault }: ScheduleEntry): boolean =>
-  fault.kind === 'disk' && fault['mode'] !== 'slow';
-
 /**
  * A quarter of the tests leave the disks alone, and so run without the slower fault-injecting file
  * system.
@@ -98,13 +98,13 @@ function attempt(
     focus.sequences?.length === 0 ? 20 : pick(random, focus.sequences ? [2, 4] : [2, 4, 10]);
   const lastMs = hasErrors ? Math.floor(0.7 * untilMs) : untilMs;
   const slots = concatenate(random, stepsOf(random, space, focus, lastMs), space.t, gap, lastMs);
-  const entries = compose(slots, space, { endMs: hasErrors ? lastMs : endMs }).filter(
+  const entries = compose(slots, space, hasErrors ? lastMs : endMs).filter(
     (entry) => !isDiskError(entry),
   );
   if (!hasErrors) return inTimeOrder(entries);
   const anchor = { at: lastMs + 2 * space.t, target: focus.disks === 'errors' ? 'leader' : 'one' };
-  const errors = place('disk-errors', random, space, { fromMs: anchor.at, untilMs, endMs }, anchor);
-  return inTimeOrder([...entries, ...compose(errors, space, { endMs })]);
+  const errors = place('disk-errors', random, { ...space, anchor });
+  return inTimeOrder([...entries, ...compose(errors, space, endMs)]);
 }
 
 /** Sequences start until `untilMs`, and are cut short at `endMs`. */

@@ -13,7 +13,7 @@ import { weighted } from '#packages/core/random/weighted';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { Feature } from '../../../sim/feature.ts';
 import { compose, inTimeOrder } from '../generate/compose.ts';
-import { drawProtocolSequence, layered, reactionAt } from '../generate/layouts.ts';
+import { layered, reactionAt } from '../generate/layouts.ts';
 import { type Anchor, between, logUniform } from '../generate/sequence.ts';
 import type { FaultSpace } from '../generate/space.ts';
 import { strategyOf } from '../strategies.ts';
@@ -51,23 +51,7 @@ function reactions(mutation: Mutation): readonly ScheduleEntry[] {
   const slots = [anchorAt(feature, space), ...later].flatMap((anchor) =>
     reactionAt(random, anchor, space),
   );
-  return compose(slots, space, { endMs: Infinity });
-}
-
-/** A new random schedule from the feature on. */
-function continuation(
-  { random, space, feature }: Mutation,
-  untilMs: number,
-): readonly ScheduleEntry[] {
-  if (space.faults.length === 0) return [];
-  const window = { fromMs: Math.ceil(feature.ms), untilMs, endMs: untilMs };
-  const seed = random.below(2 ** 30);
-  return layered(
-    seed,
-    { ...space, fillsEverySlot: true },
-    window,
-    drawProtocolSequence(random, false),
-  );
+  return compose(slots, space, Infinity);
 }
 
 /** In some mutants, the faults that are active at the feature end there. */
@@ -89,7 +73,7 @@ function drawEnding(mutation: Mutation, spec: TestSpec): Ending {
   return weighted<() => Ending>(random, [
     [() => ({ entries: reactions(mutation), endMs }), 6],
     [() => ({ entries: [...reactions(mutation), ...former], endMs }), 5],
-    [() => ({ entries: continuation(mutation, endMs), endMs }), 3],
+    [() => ({ entries: layered(random, space, Math.ceil(feature.ms), endMs), endMs }), 3],
     // The cluster has to recover from this very state.
     [() => ({ entries: [], endMs: Math.ceil(feature.ms) + 1 }), 1],
   ])();

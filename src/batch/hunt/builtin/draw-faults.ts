@@ -1,0 +1,67 @@
+/** The schedule and the duration of a simulated test of a built-in algorithm. */
+
+import { faultsOf } from '#nemesis/index';
+import { independentStream, pick, type Random } from '#packages/core/random/random';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import { compose } from '../generate/compose.ts';
+import { layered, triggered } from '../generate/layouts.ts';
+import { between, crash, isolate, type Slot } from '../generate/sequence.ts';
+import type { FaultSpace } from '../generate/space.ts';
+import type { HuntSubject } from '../subject.ts';
+
+/**
+ * How long the workload continues after the last fault and after permanent crashes, in election
+ * timeouts. It is short, because the liveness check covers later progress.
+ */
+const quiet = { afterFaults: 4, afterLosses: 8 } as const;
+
+/** The survivors must make progress, whatever the earlier faults have left in their logs. */
+const permanentCrashes = (random: Random, { t, spare }: FaultSpace, untilMs: number): Slot[] =>
+  Array.from({ length: spare }, () => ({
+    at: between(random, Math.max(0, untilMs - 2 * t), untilMs),
+    for: Infinity,
+    fault: crash(random),
+    target: pick(random, ['leader', 'follower', 'one']),
+    sequence: 'minority-lost',
+  }));
+
+/** An isolated leader with a slow clock trusts its lease for too long. */
+function slowLeader(random: Random, { t }: FaultSpace, at: number, minRate: number): Slot[] {
+  const rate = Math.max(minRate, pick(random, [0.1, 0.3, 0.5]));
+  const leader = { target: 'leader', sequence: 'slow-leader' };
+  return [
+    { ...leader, at, for: 5 * t, fault: { kind: 'clock', mode: 'drift', rate } },
+    { ...leader, at: at + t / 2, for: between(random, 2 * t, 4 * t), fault: isolate },
+  ];
+}
+
+/** `given` lacks the clock faults among `kinds` if the test has leases. */
+export function drawFaults(
+  { time, systemOptions }: HuntSubject,
+  { seed, sim, systemOptions: options }: TestSpec,
+  given: FaultSpace,
+  kinds: readonly string[],
+): Pick<TestSpec, 'time' | 'schedule'> {
+  const random = independentStream(seed, 'swarm/schedule');
+  const space = { ...given, hopMs: Math.ceil(sim?.network.latencyMs.mean ?? 1) };
+  const untilMs = time ? Math.ceil(time * 1000) : between(random, 8, 32) * space.t;
+  const fromMs = between(random, 0, Math.min(4 * space.t, untilMs / 4));
+  const hasLosses = random.below(5) === 0;
+  const quietMs =
+    space.t * (hasLosses ? quiet.afterLosses : pick(random, [0, 0, quiet.afterFaults]));
+  const endMs = time ? untilMs : untilMs + quietMs;
+  const withClocks = { ...space, faults: faultsOf(kinds) };
+  // Leases that the hunt chose get only the drift that they tolerate. The user's get any fault.
+  const minRate = systemOptions ? 0 : 1 - Number(options['maxClockDrift']);
+  const hasDrift = options['reads'] === 'lease' && random.below(2) === 0;
+  const others = [
+    ...(hasDrift ? slowLeader(random, space, between(random, fromMs, untilMs / 2), minRate) : []),
+    ...(hasLosses ? permanentCrashes(random, space, untilMs) : []),
+  ];
+  const schedule = [
+    ...layered(random, systemOptions ? withClocks : space, fromMs, untilMs),
+    ...compose(others, withClocks, endMs),
+    ...triggered(random, space, untilMs),
+  ];
+  return { time: time ?? endMs / 1000, schedule };
+}
