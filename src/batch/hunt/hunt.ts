@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { expandKinds, faults } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
+import type { History } from '#packages/core/history/operation';
 import { simulatedTrial } from '../../run/programs/simulate-program.ts';
 import type { Trial } from '../../run/spec/abilities.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -13,9 +14,10 @@ import { Stopwatch, seedsOf } from '../run-batch.ts';
 import { startsJvms } from './generate/costly-clients.ts';
 import { isGo, programStrategy } from './generate/program.ts';
 import type { Strategy } from './generate/strategy.ts';
-import { measuredMs, planProtocol } from './protocol-depth.ts';
+import { type Measurement, measuredMs, planProtocol } from './protocol-depth.ts';
 import { openReal, type RealSettings, realHistory } from './real.ts';
-import { type HuntLimits, runHunt } from './run-hunt.ts';
+import { type HuntLimits, type HuntWorld, runHunt } from './run-hunt.ts';
+import type { Run } from './runner.ts';
 import { openSimulated, type SimulatedSettings, simulatedHistory } from './simulated.ts';
 import { unlessAborted } from './simulated-tests.ts';
 import { strategyOf } from './strategies.ts';
@@ -32,13 +34,27 @@ export const huntDefaults = {
   toxiproxy: 'auto',
 } as const;
 
-/** Shrinking gets more time where every run takes seconds. */
-const worlds = {
+type Settings = HuntLimits & SimulatedSettings & RealSettings;
+
+interface WorldSetup {
+  open(
+    subject: HuntSubject,
+    options: Settings,
+    measurement: Measurement,
+  ): Promise<HuntWorld & AsyncDisposable>;
+  /** Runs a test that belongs to no seed, and adds it to `failed` if it has a new failure. */
+  historyOf(spec: TestSpec, options: Settings, failed: Run[]): Promise<History>;
+  readonly workers: number;
+  /** Shrinking gets more time where every run takes seconds. */
+  shrinkSeconds(subject: HuntSubject): number;
+}
+
+const worlds: Readonly<Record<World, WorldSetup>> = {
   sim: {
     open: openSimulated,
     historyOf: simulatedHistory,
     workers: availableParallelism(),
-    shrinkSeconds: (of: HuntSubject) => (isGo(of) || of.isNative ? 180 : 60),
+    shrinkSeconds: (of) => (isGo(of) || of.isNative ? 180 : 60),
   },
   real: { open: openReal, historyOf: realHistory, workers: 1, shrinkSeconds: () => 300 },
 };
@@ -82,14 +98,18 @@ export async function huntIn(
   const tests = firstTests(probed, strategy, given);
   // Guided search generates its tests ahead, and real clusters would disturb the measurement.
   const canDefer = strategy === programStrategy && !request.guided && request.corpus === undefined;
+  const failed: Run[] = [];
   const { protocol, deferredTimeout } = await planProtocol(
     { ...probed, electionTimeoutMs: request.electionTimeoutMs },
     tests,
-    (spec) => historyOf(spec, options),
+    async (spec) => (failed.length > 0 ? [] : historyOf(spec, options, failed)),
     canDefer,
   );
   const electionTimeoutMs = measuredMs(protocol?.electionTimeout) ?? request.electionTimeoutMs;
-  await using opened = await open({ ...probed, electionTimeoutMs }, options, deferredTimeout);
+  await using opened = await open({ ...probed, electionTimeoutMs }, options, {
+    deferredTimeout,
+    failed,
+  });
   return await runHunt({ ...options, ...subject, protocol }, opened, watch.seconds);
 }
 

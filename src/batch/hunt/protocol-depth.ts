@@ -5,6 +5,7 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
+import type { Outcome, Run } from './runner.ts';
 import type { HuntSubject } from './subject.ts';
 
 const offerFor = ({ system, systemOptions }: TestSpec) =>
@@ -60,6 +61,15 @@ export type ElectionTimeout = ProtocolDepth['electionTimeout'];
 
 /** Measures the election timeout when it is first called. */
 export type DeferredTimeout = () => Promise<ElectionTimeout>;
+
+/** What the world of a hunt gets from the measurement of the election timeout. */
+export interface Measurement<O extends Outcome = Outcome> {
+  readonly deferredTimeout?: DeferredTimeout | undefined;
+  /**
+   * Its runs with a new failure. The world removes each, and reports it in place of a seed's test.
+   */
+  readonly failed: Run<O>[];
+}
 
 /** Not a declared timeout, which may be an option that varies between tests. */
 export const measuredMs = (timeout: ElectionTimeout): number | undefined =>

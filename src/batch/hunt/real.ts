@@ -18,8 +18,9 @@ import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
 import { readKnown } from './known/file.ts';
-import { showing } from './known/match.ts';
+import { newSymptoms, showing } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
+import type { Measurement } from './protocol-depth.ts';
 import { runRealInProcess } from './real-process.ts';
 import { briefOf, pageFrom, reproReport } from './repro/explain.ts';
 import { unshrunkRepro } from './repro/repro.ts';
@@ -134,17 +135,22 @@ function runnerOf(
 }
 
 /** Empty if the run was interrupted, or the harness failed. */
-export async function realHistory(spec: TestSpec, options: Options): Promise<History> {
-  const { out, network, toxiproxy, signal } = options;
-  const running = { store: join(out, 'runs'), toxiproxy, signal };
-  const outcome = await runReal({ ...spec, ...(network && { network }) }, running).catch(
-    (error: unknown) => {
-      if (isHarnessError(error)) return undefined;
-      throw error;
-    },
-  );
-  if (outcome !== undefined) discard(outcome);
-  return outcome?.history ?? [];
+export async function realHistory(
+  planned: TestSpec,
+  options: Options,
+  failed: Run<RealOutcome>[],
+): Promise<History> {
+  const { out, network, toxiproxy, signal, known } = options;
+  const spec = { ...planned, ...(network && { network }) };
+  const running = { store: join(out, 'runs'), toxiproxy, signal, knownFailures: readKnown(known) };
+  const outcome = await runReal(spec, running).catch((error: unknown) => {
+    if (isHarnessError(error)) return undefined;
+    throw error;
+  });
+  if (outcome === undefined) return [];
+  if (newSymptoms(outcome.verdict).length > 0) failed.push({ spec, outcome });
+  else discard(outcome);
+  return outcome.history;
 }
 
 /** A test that the harness cannot finish keeps its run folder, and becomes a result of the hunt. */
@@ -176,6 +182,7 @@ function seedTester(
 export async function openReal(
   subject: HuntSubject,
   options: Options,
+  { failed }: Measurement<RealOutcome>,
 ): Promise<HuntWorld & AsyncDisposable> {
   const { out, signal, workers } = options;
   const store = join(out, 'runs');
@@ -189,8 +196,10 @@ export async function openReal(
   const space = searchSpace(subject, realStrategy);
 
   /** An interrupted run has no verdict, unless it had failed by then. */
-  async function testSpec(spec: TestSpec): Promise<TestedSeed | undefined> {
-    const outcome = await runTest(spec);
+  async function testSpec(planned: TestSpec): Promise<TestedSeed | undefined> {
+    const earlier = failed.shift();
+    const spec = earlier ? { ...earlier.spec, seed: planned.seed } : planned;
+    const outcome = earlier?.outcome ?? (await runTest(spec));
     if (outcome === undefined) return undefined;
     const { verdict } = outcome;
     const logged = await logCoverage({ ...outcome, spec });

@@ -6,7 +6,6 @@
 import { join } from 'node:path';
 import { HarnessFailure, SeedFailure } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
-import { simulate } from '../../run/execute/simulate.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { Pool } from '../pool.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
@@ -18,9 +17,11 @@ import { Guide, type GuideOptions } from './guided/guide.ts';
 import type { Attempt, HuntJob, WorkerData } from './jobs.ts';
 import { readKnown } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
-import { type DeferredTimeout, measuredMs } from './protocol-depth.ts';
+import { type DeferredTimeout, type Measurement, measuredMs } from './protocol-depth.ts';
 import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits, HuntWorld } from './run-hunt.ts';
+import { runSimulated } from './run-simulated.ts';
+import type { Run } from './runner.ts';
 import { type Request, SimulatedTests, unlessAborted } from './simulated-tests.ts';
 import { requireNative } from './source-coverage.ts';
 import { drawTest, strategyOf } from './strategies.ts';
@@ -58,7 +59,7 @@ const guidedSeedsPerJob = (before: number): number => Math.min(16, seedsPerJob(b
 export async function openSimulated(
   subject: HuntSubject,
   options: HuntLimits & SimulatedSettings,
-  deferredTimeout?: DeferredTimeout,
+  { deferredTimeout, failed }: Measurement,
 ): Promise<HuntWorld & AsyncDisposable> {
   const { workers, seed, shard, signal } = options;
   if (options.coverage && !signal?.aborted) requireNative(subject);
@@ -107,7 +108,7 @@ export async function openSimulated(
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
       const attempts = await (searched(seeds) ?? generated(seeds));
-      return attempts.map((one) => ({
+      return (await withFailed(attempts, failed, runner)).map((one) => ({
         ...one,
         save: (wanted) => save(one, wanted, request, options),
       }));
@@ -137,10 +138,31 @@ async function runSeeds(
   return attempts.map((one) => ({ ...one, electionTimeout }));
 }
 
+/** Failed runs of the measurement take the place of tests that found nothing. */
+const withFailed = (attempts: readonly Attempt[], failed: Run[], runner: SimulatedTests) =>
+  Promise.all(
+    attempts.map(async (attempt): Promise<Attempt> => {
+      const { seed, verdict, electionTimeout } = attempt;
+      const run = newSymptoms(verdict).length > 0 ? undefined : failed.shift();
+      if (run === undefined) return attempt;
+      const [again = attempt] = await runner.run({
+        kind: 'attempt',
+        tests: [{ seed, spec: run.spec }],
+      });
+      return { ...again, electionTimeout };
+    }),
+  );
+
 /** Empty if the test cannot be simulated, which the hunt's own tests will report. */
-export async function simulatedHistory(spec: TestSpec, { signal }: HuntLimits): Promise<History> {
+export async function simulatedHistory(
+  spec: TestSpec,
+  { signal, known }: HuntLimits,
+  failed: Run[],
+): Promise<History> {
   try {
-    return (await simulate(spec, { core: 'some', ...(signal && { signal }) })).history;
+    const outcome = await runSimulated(spec, { signal, knownFailures: readKnown(known) });
+    if (newSymptoms(outcome.verdict).length > 0) failed.push({ spec, outcome });
+    return outcome.history;
   } catch (error) {
     if (error instanceof HarnessFailure || error instanceof SeedFailure || signal?.aborted)
       return [];

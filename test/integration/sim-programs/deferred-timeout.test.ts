@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hunt } from '#src/batch/hunt/hunt';
+import { focusFor } from '#src/batch/hunt/generate/swarm';
+import { hunt, huntIn } from '#src/batch/hunt/hunt';
 import { openSimulated } from '#src/batch/hunt/simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { loadSystemFile } from '#src/run/spec/system-files';
@@ -36,10 +37,12 @@ describe('an election timeout that is not declared', function () {
   it('is asked for by election tests only, which then have its time scale', async () => {
     const subject = { system, systemFile, ...fixed };
     let calls = 0;
-    await using world = await openSimulated(subject, { ...limits, out }, async () => {
+    const deferredTimeout = async () => {
       calls += 1;
       return { ms: 150, source: 'measured' };
-    });
+    };
+    const measurement = { deferredTimeout, failed: [] };
+    await using world = await openSimulated(subject, { ...limits, out }, measurement);
     await world.attempt([1]);
     assert.equal(calls, 0);
     const [attempt] = await world.attempt([3]);
@@ -59,4 +62,27 @@ describe('an election timeout that is not declared', function () {
     });
     assert.ok(protocol?.electionTimeout && protocol.needs);
   });
+
+  for (const world of ['sim', 'real']) {
+    it(`is measured in a run whose violation fails the hunt (${world})`, async () => {
+      // Only the measurement runs with the default options, and so with the stale cache.
+      const file = join(out, `cached-${world}.yaml`);
+      const adapter = readFileSync(systemFile, 'utf8')
+        .replace('described-shelf', `cached-${world}`)
+        .replace('{ cache: false }', '{ cache: true }\nhunt: { options: { cache: [false] } }');
+      writeFileSync(file, adapter);
+      const subject = {
+        system: await loadSystemFile(file),
+        ...fixed,
+        nemesis: ['partition'],
+        time: 2,
+      };
+      const seed = [1, 2, 3, 4].find((one) => focusFor(subject, world, one) === 'elections');
+      const { failures } = await huntIn(world, { ...subject, ...limits, out, seed, runs: 1 });
+      assert.deepEqual(
+        failures.map(({ invariant }) => invariant),
+        ['linearizable'],
+      );
+    });
+  }
 });
