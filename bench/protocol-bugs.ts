@@ -93,15 +93,14 @@ function print(
   console.log(padded.join('  ').trimEnd());
 }
 
-function failureCells({ repro, result }: Hunted): (string | number)[] {
+function failureCells({ repro, shrunk }: Hunted): (string | number)[] {
   if (repro === undefined) return [];
   const { spec, origin, failure } = repro;
-  const shrunk = count(values['shrink-budget']) > 0 ? result?.failures?.[0] : undefined;
   return [
     origin.seed,
-    shrunk ? `${origin.faults} > ${shrunk.faults}` : origin.faults,
+    shrunk ? `${origin.faults} > ${shrunk.spec.schedule.length}` : origin.faults,
     (failure.signature ?? failure.name).slice(0, columns.failure),
-    generatorParts(spec),
+    generatorParts(shrunk?.spec ?? spec),
   ];
 }
 

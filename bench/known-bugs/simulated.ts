@@ -127,6 +127,8 @@ async function otherName(repro: Failure): Promise<string> {
   const { failure, spec } = repro;
   // A read-only transaction whose client has gone makes etcd 3.5.0 panic.
   if (failure.explanation.includes('unexpected error during txn')) return 'etcd-14110';
+  // etcd 3.5.0 reads its index from the closed database after recovering another from a snapshot.
+  if (failure.explanation.includes('assertion failed: tx closed')) return 'etcd-closed-backend';
   // etcd 3.6.18 can panic in an election after a restart. The likely cause is a compaction before
   // Raft knows that the log is applied.
   if (failure.explanation.includes('error scanning unapplied')) return 'etcd-restart-panic';

@@ -29,6 +29,8 @@ export interface Hunted {
   readonly cpuSeconds: number;
   /** The failing test before shrinking. */
   readonly repro?: Repro | undefined;
+  /** The same after shrinking, if it had a budget. */
+  readonly shrunk?: Repro | undefined;
   /** Undefined if the hunt did not print one. */
   readonly result: HuntResult | undefined;
 }
@@ -98,5 +100,6 @@ export async function hunt(request: HuntRequest): Promise<Hunted> {
     if (end === undefined) return 'error';
     return bug === undefined ? 'clean' : 'missed';
   };
-  return { outcome: outcome(), cpuSeconds, repro, result };
+  const shrunk = request.shrinkSeconds > 0 ? reproIn(out) : undefined;
+  return { outcome: outcome(), cpuSeconds, repro, shrunk, result };
 }
