@@ -151,10 +151,6 @@ describe('swarm tests', () => {
           schedule.some((one) => isCrash(one) && one.at < 3000),
         'a crash on a slow disk': crashesDuring('disk'),
         'a crash during maintenance': crashesDuring('maintenance'),
-        'two restarts during one outage': ({ schedule }) => {
-          const crashes = schedule.filter(isCrash);
-          return crashes.some((all) => crashes.filter((one) => startsDuring(one, all)).length > 1);
-        },
         'a disk error': ({ schedule }) => schedule.some(({ fault }) => fault['mode'] === 'error'),
         'a disk trigger': ({ schedule }) => schedule.some(({ on }) => on?.disk !== undefined),
         'one node': ({ nodes }) => nodes === 1,
@@ -174,7 +170,6 @@ describe('swarm tests', () => {
       const has = ({ schedule }, mode) => schedule.some(({ fault }) => fault['mode'] === mode);
       const foci = {
         durability: (spec) => spec.nodes === 1 && has(spec, 'slow') && spec.schedule.some(isCrash),
-        'catch-up': (spec) => spec.nodes === 5 && spec.rate <= 20 && spec.schedule.some(isCrash),
         'a crash loop under full load': (spec) =>
           spec.closedLoop && spec.nodes === 3 && repeats(spec, 'loop'),
         'a crash of all nodes': ({ schedule }) =>

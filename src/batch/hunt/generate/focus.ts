@@ -15,7 +15,7 @@ export interface Focus {
   /** Most sequences of the test are one of these. An empty list means few faults. */
   readonly sequences?: readonly SequenceName[];
   /** `replicated`: the smallest that survives the loss of a node, if there is one. */
-  readonly size?: 'smallest' | 'replicated' | 'largest';
+  readonly size?: 'smallest' | 'replicated';
   readonly pace?: 'low' | 'steady' | 'closed';
   readonly hasShortKeys?: true;
   readonly limits?: Limits;
@@ -72,18 +72,6 @@ const table = {
     pace: 'closed',
     hasShortKeys: true,
     workload: 'sensitive',
-    disks: 'plain',
-  },
-  // The others must keep a quorum while one node is absent and another restarts.
-  'log-catch-up': {
-    needs: [crash],
-    needsReplicas: true,
-    sequences: ['staggered-outages'],
-    size: 'largest',
-    pace: 'low',
-    hasShortKeys: true,
-    limits: 'default',
-    workload: 'default',
     disks: 'plain',
   },
   // A comparison of the replicas shows an entry that was skipped or applied twice.

@@ -19,7 +19,6 @@ export const realProfile: Profile = {
     'recovery',
     'durability',
     'races',
-    'log-catch-up',
     'elections',
     'maintenance',
     'disk-errors',

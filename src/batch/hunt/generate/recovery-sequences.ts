@@ -97,50 +97,6 @@ export const crashOnSlowDisk = relative((random, { t, nodes }) => {
 });
 
 /**
- * Each restart waits for the previous one, however long a node needs to start. Whichever node leads
- * afterwards has caught up itself.
- */
-function rollingRestart(random: Random, { t, nodes }: FaultSpace): readonly Slot[] {
-  const pauses = { downMs: between(random, t / 8, t / 2), upMs: between(random, t / 2, t) };
-  const rollingMs = nodes.length * between(random, 2 * t, 3 * t);
-  const fault = { kind: 'kill', pattern: 'rolling', ...pauses };
-  return [
-    { at: t, for: rollingMs, fault, target: 'all' },
-    { at: rollingMs + 3 * t, for: 2 * t, fault: { kind: 'kill' }, target: 'leader' },
-  ];
-}
-
-function someRestarts(random: Random, { t }: FaultSpace, others: readonly string[]) {
-  let endMs = 0;
-  return Array.from({ length: 1 + random.below(3) }, (): Slot => {
-    const at = endMs + between(random, t / 2, 3.5 * t);
-    const target = random.below(2) === 0 ? 'leader' : pick(random, others);
-    const slot = { at, for: between(random, t / 4, 3 * t), fault: crash(random), target };
-    endMs = at + slot.for;
-    return slot;
-  });
-}
-
-/**
- * One node stays down while others restart, and returns to peers whose logs, terms and caches have
- * all changed.
- */
-export const staggered = relative((random, space) => {
-  const { t } = space;
-  const [absent = '', ...others] = shuffle(random, space.nodes);
-  const restarts =
-    random.below(3) > 0 ? rollingRestart(random, space) : someRestarts(random, space, others);
-  const endMs = endOf(restarts);
-  // It returns during the last restart, or after it.
-  const downMs = Math.max(1, between(random, endMs - t, endMs + 2 * t));
-  const outage = { at: 0, for: downMs, fault: crash(random), target: absent };
-  if (random.below(3) > 0) return [outage, ...restarts];
-  // What it has just received may not be durable yet.
-  const at = Math.max(downMs, endMs) + between(random, t / 2, 2 * t);
-  return [outage, ...restarts, { at, for: t, fault: crash(random), target: 'all' }];
-});
-
-/**
  * A crash during or just after maintenance. Each node draws its own operation, so that one test
  * tries several, and the replicas cannot all be wrong in the same way.
  */

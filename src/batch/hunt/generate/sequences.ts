@@ -38,7 +38,6 @@ const table = {
   crashes: { family: 'recovery', generate: recovery.crashes, needs: [canCrash] },
   'crash-loop': { family: 'recovery', generate: recovery.crashLoop, needs: [has('kill'), hasReplicas] },
   'crash-on-slow-disk': { family: 'recovery', generate: recovery.crashOnSlowDisk, needs: [canCrash, has('disk')] },
-  'staggered-outages': { family: 'recovery', generate: recovery.staggered, needs: [canCrash, hasReplicas] },
   'crash-in-maintenance': { family: 'recovery', generate: recovery.maintenanceCrash, needs: [canCrash, has('maintenance')] },
   'long-outage': { family: 'recovery', generate: recovery.longOutage, needs: [canIsolate] },
   'catch-up-and-lead': { family: 'recovery', generate: recovery.catchUpAndLead, needs: [canIsolate] },

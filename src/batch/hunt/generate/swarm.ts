@@ -84,8 +84,7 @@ function generateNodes(
       sizes.filter((count) => count > 2 || !needsReplicas),
     );
   if (size === 'smallest') return Math.min(...sizes);
-  const replicated = size === 'replicated' ? sizes.filter((count) => count > 2) : [];
-  return Math.min(...replicated, Math.max(...sizes));
+  return Math.min(...sizes.filter((count) => count > 2), Math.max(...sizes));
 }
 
 /**
