@@ -5,7 +5,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { huntSummary } from '#reports/hunt/console';
 import { huntResultSchema, merge } from '#src/batch/formats/hunt-result';
-import { electionTimeoutFor } from '#src/batch/hunt/election-timeout';
+import { electionTimeoutFor, isUnsafe } from '#src/batch/hunt/election-timeout';
 import { familyOf } from '#src/batch/hunt/generate/sequences';
 import { hunt } from '#src/batch/hunt/hunt';
 import { runSimulated } from '#src/batch/hunt/run-simulated';
@@ -185,6 +185,25 @@ describe('the election timeout of a system that declares none', () => {
       assert.ok(Math.max(ms / electionTimeoutMs, electionTimeoutMs / ms) <= 1.5, `${ms} ms`);
     });
   }
+
+  it('is measured with the guarantee and the options of the hunt', async () => {
+    const options = { options: { cache: true }, hunt: { options: { cache: [false] } } };
+    addSystem({ name: 'weak', command: () => ['kv'], connect: () => ({}), ...options }, 'weak.ts');
+    const subject = { system: 'weak', workload: 'register', consistencyModels: ['eventual'] };
+    const specs = [];
+    await electionTimeoutFor(subject, drawTest(subject, 1), async (spec) => {
+      specs.push([spec.consistencyModels, spec.systemOptions.cache]);
+      return [];
+    });
+    assert.deepEqual(specs, [[['eventual'], false]]);
+  });
+
+  it('is measured in a run whose timeouts count only beside a safety violation', () => {
+    const failed = (...symptoms) => ({ kind: 'failed', symptoms });
+    const slow = [{ by: 'liveness' }, { by: 'checker', name: 'availability' }];
+    assert.equal(isUnsafe(failed(...slow)), false);
+    assert.equal(isUnsafe(failed(...slow, { by: 'checker', name: 'linearizable' })), true);
+  });
 
   it('is assumed if no isolation interrupts the writes', async () => {
     assert.equal((await measured('caspaxos', {})).source, 'assumed');

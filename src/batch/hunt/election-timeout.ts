@@ -6,15 +6,19 @@
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { isReadOnly } from '#packages/core/metrics/read-only';
+import { independentStream } from '#packages/core/random/random';
+import type { Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { adapterOf } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { buildTest, fittingNodes } from './generate/build.ts';
 import { compose } from './generate/compose.ts';
+import { declaredSpace, variedOptions } from './generate/declared.ts';
 import { clientsPerNode } from './generate/election-test.ts';
 import { isolate } from './generate/sequence.ts';
 import { electionTimeoutOf, faultSpaceOf } from './generate/space.ts';
 import { usualWorkload } from './generate/workload.ts';
+import { newSymptoms } from './known/match.ts';
 import type { HuntSubject } from './subject.ts';
 
 /** How long a node is isolated. The next is tried if writes did not resume in time. */
@@ -35,11 +39,31 @@ const stepsMs = [100, 150, 200, 300, 500, 700, 1000, 1500, 2000, 3000, 5000, 700
 /** Runs a test. The history is empty if the harness could not finish it. */
 export type HistoryOf = (spec: TestSpec) => Promise<History>;
 
+/**
+ * Whether a run of the measurement must be reported. Its load and its short timeouts are not the
+ * user's, so it is no evidence against liveness or availability.
+ */
+export const isUnsafe = (verdict: Verdict): boolean =>
+  newSymptoms(verdict).some(({ by, name }) => by !== 'liveness' && name !== 'availability');
+
 /** If the leader is unknown, each node is isolated in turn. */
 function failoverTest(subject: HuntSubject, like: TestSpec, isolationMs: number): TestSpec {
-  const { system, systemOptions = {} } = subject;
+  const { system, consistencyModels } = subject;
+  const declared = declaredSpace(subject) ?? {};
+  const systemOptions = variedOptions(
+    subject,
+    declared,
+    independentStream(1, 'options'),
+    'default',
+  );
   const nodes = fittingNodes(subject, 3);
-  const request = { systemOptions, workload: usualWorkload(subject), nodes, world: like.world };
+  const request = {
+    systemOptions,
+    consistencyModels,
+    workload: usualWorkload(subject),
+    nodes,
+    world: like.world,
+  };
   const { check: _, ...draft } = buildTest(subject, 1, { ...request, name: `failover-${system}` });
   const space = faultSpaceOf(draft, ['partition'], isolationMs, []);
   const targets = space.isLeaderless ? space.nodes : Array<string>(isolations).fill('leader');

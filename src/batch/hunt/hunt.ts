@@ -42,7 +42,7 @@ interface WorldSetup {
     options: Settings,
     measurement: Measurement,
   ): Promise<HuntWorld & AsyncDisposable>;
-  /** Runs a test that belongs to no seed, and adds it to `failed` if it has a new failure. */
+  /** Runs a test that belongs to no seed, and adds it to `failed` if it violates safety. */
   historyOf(spec: TestSpec, options: Settings, failed: Run[]): Promise<History>;
   readonly workers: number;
   /** Shrinking gets more time where every run takes seconds. */

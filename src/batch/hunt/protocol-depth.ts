@@ -66,7 +66,8 @@ export type DeferredTimeout = () => Promise<ElectionTimeout>;
 export interface Measurement<O extends Outcome = Outcome> {
   readonly deferredTimeout?: DeferredTimeout | undefined;
   /**
-   * Its runs with a new failure. The world removes each, and reports it in place of a seed's test.
+   * Its runs that violated safety. The world removes each, and reports it in place of a seed's
+   * test.
    */
   readonly failed: Run<O>[];
 }

@@ -14,11 +14,12 @@ import { isStartFailure } from '../../run/execute/start-failure.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
+import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
 import { readKnown } from './known/file.ts';
-import { newSymptoms, showing } from './known/match.ts';
+import { showing } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
 import type { Measurement } from './protocol-depth.ts';
 import { runRealInProcess } from './real-process.ts';
@@ -148,7 +149,7 @@ export async function realHistory(
     throw error;
   });
   if (outcome === undefined) return [];
-  if (newSymptoms(outcome.verdict).length > 0) failed.push({ spec, outcome });
+  if (isUnsafe(outcome.verdict)) failed.push({ spec, outcome });
   else discard(outcome);
   return outcome.history;
 }

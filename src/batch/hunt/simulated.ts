@@ -9,6 +9,7 @@ import type { History } from '#packages/core/history/operation';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { Pool } from '../pool.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
+import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { isGo } from './generate/program.ts';
 import { focusFor } from './generate/swarm.ts';
@@ -161,7 +162,7 @@ export async function simulatedHistory(
 ): Promise<History> {
   try {
     const outcome = await runSimulated(spec, { signal, knownFailures: readKnown(known) });
-    if (newSymptoms(outcome.verdict).length > 0) failed.push({ spec, outcome });
+    if (isUnsafe(outcome.verdict)) failed.push({ spec, outcome });
     return outcome.history;
   } catch (error) {
     if (error instanceof HarnessFailure || error instanceof SeedFailure || signal?.aborted)

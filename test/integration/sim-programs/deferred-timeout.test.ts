@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { focusFor } from '#src/batch/hunt/generate/swarm';
 import { hunt, huntIn } from '#src/batch/hunt/hunt';
+import { readRepro } from '#src/batch/hunt/repro/repro';
 import { openSimulated } from '#src/batch/hunt/simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import { loadSystemFile } from '#src/run/spec/system-files';
@@ -63,26 +64,18 @@ describe('an election timeout that is not declared', function () {
     assert.ok(protocol?.electionTimeout && protocol.needs);
   });
 
+  /** Reads are stale, but only the measurement has enough requests to show that. */
+  async function failuresWithCache(world) {
+    const small = { nemesis: ['partition'], time: 0.5, rate: 1 };
+    const subject = { system, systemOptions: { cache: true }, ...fixed, ...small };
+    const seed = [1, 2, 3, 4].find((one) => focusFor(subject, world, one) === 'elections');
+    const { failures } = await huntIn(world, { ...subject, ...limits, out, seed, runs: 1 });
+    return failures.map(({ invariant, repro }) => `${invariant} in ${readRepro(repro).spec.name}`);
+  }
+
   for (const world of ['sim', 'real']) {
     it(`is measured in a run whose violation fails the hunt (${world})`, async () => {
-      // Only the measurement runs with the default options, and so with the stale cache.
-      const file = join(out, `cached-${world}.yaml`);
-      const adapter = readFileSync(systemFile, 'utf8')
-        .replace('described-shelf', `cached-${world}`)
-        .replace('{ cache: false }', '{ cache: true }\nhunt: { options: { cache: [false] } }');
-      writeFileSync(file, adapter);
-      const subject = {
-        system: await loadSystemFile(file),
-        ...fixed,
-        nemesis: ['partition'],
-        time: 2,
-      };
-      const seed = [1, 2, 3, 4].find((one) => focusFor(subject, world, one) === 'elections');
-      const { failures } = await huntIn(world, { ...subject, ...limits, out, seed, runs: 1 });
-      assert.deepEqual(
-        failures.map(({ invariant }) => invariant),
-        ['linearizable'],
-      );
+      assert.deepEqual(await failuresWithCache(world), [`linearizable in failover-${system}`]);
     });
   }
 });

@@ -39,7 +39,12 @@ export function chain(
  * administrative operations. In some tests the disks are slow, so that responses arrive after a
  * restart and a new leader finds its disk busy.
  */
-export function layered(random: Random, space: FaultSpace, fromMs: number, endMs: number) {
+export function layered(
+  random: Random,
+  space: FaultSpace,
+  fromMs: number,
+  endMs: number,
+): ScheduleEntry[] {
   const layer = (family: FaultSequence['family'], faults = space.faults): readonly Slot[] => {
     const some = { ...space, faults };
     if (!familyOf(family).some((name) => fits(name, some))) return [];
