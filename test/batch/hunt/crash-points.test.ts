@@ -7,7 +7,9 @@ import { globSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { validateSchedule } from '#nemesis/schedule/validate';
+import { stream } from '#packages/core/random/random';
 import { callName } from '#packages/faulty-folder/model/calls';
+import { Catalog, cheapest } from '#src/batch/hunt/crash-points/catalog';
 import { crashPointSearchOf } from '#src/batch/hunt/crash-points/search';
 import { costOf } from '#src/batch/hunt/generate/cost';
 import { drawTest } from '#src/batch/hunt/strategies';
@@ -127,6 +129,31 @@ describe('the name of a disk call', () => {
     assert.throws(check({ before: 'open log' }), /an operation \(create/);
     assert.throws(check({ log: 'x', after: 'start' }), /only with "before"/);
     assert.throws(check({ before: 'write log', count: 2 }), /first matching call/);
+  });
+});
+
+describe('the order of crash points', () => {
+  const base = { nodes: 3, rate: 50, workloadOptions: {} };
+  const [election, recovery] = ['elections', 'recovery'].map((focus) => ({ ...base, focus }));
+  const [rare, common] = sightingsOf({ schedule: [] });
+
+  it('postpones those that only election tests reach', () => {
+    const catalog = new Catalog(['kill']);
+    catalog.add(rare, election);
+    catalog.add(common, recovery);
+    const tried = seeds(2).map((seed) => catalog.take(stream(seed, 'aim')).point.name);
+    assert.deepEqual(tried, [common.name, rare.name]);
+  });
+
+  it('begins with those that few tests reach, however often', () => {
+    const catalog = new Catalog(['kill']);
+    for (const sighting of [rare, rare, { ...common, count: 100 }]) catalog.add(sighting, recovery);
+    assert.equal(catalog.take(stream(1, 'aim')).point.name, common.name);
+  });
+
+  it('prefers any other route to an election test', () => {
+    const routes = [election, recovery].map((spec) => ({ spec, ms: 900 }));
+    assert.equal(cheapest(routes).spec, recovery);
   });
 });
 

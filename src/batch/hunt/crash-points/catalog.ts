@@ -79,6 +79,12 @@ function postponement({ name, on: { before } }: CrashPoint, kind: string): numbe
   return (before.startsWith('fsync ') === (kind === 'kill') ? 3 : 0) + (kind === 'disk' ? 1 : 0);
 }
 
+/** Election tests are long and have hardly any data to lose, but reach many rare points. */
+const isElection = ({ spec }: Route): boolean => spec.focus === 'elections';
+
+/** The points that only they reach wait until the others have had about one try. */
+const electionPostponement = 7;
+
 /** An earlier crash has too few writes to lose. */
 const minOperations = 12;
 
@@ -86,11 +92,11 @@ const minOperations = 12;
  * What a test costs until a few seconds after the point. Smaller clusters count as three nodes, or
  * no point would be tried with replicas.
  */
-function costAlong({ spec, ms }: Route): number {
-  const isEarly = (spec.rate * ms) / 1000 < minOperations;
-  return (
-    costOf({ ...spec, nodes: Math.max(3, spec.nodes), time: ms / 1000 + 3 }) * (isEarly ? 10 : 1)
-  );
+function costAlong(route: Route): number {
+  const { spec, ms } = route;
+  const hasFewWrites = isElection(route) || (spec.rate * ms) / 1000 < minOperations;
+  const cost = costOf({ ...spec, nodes: Math.max(3, spec.nodes), time: ms / 1000 + 3 });
+  return cost * (hasFewWrites ? 10 : 1);
 }
 
 export const cheapest = (routes: readonly Route[]): Route =>
@@ -99,6 +105,8 @@ export const cheapest = (routes: readonly Route[]): Route =>
 export class Catalog {
   readonly points = new Map<string, CrashPoint>();
   readonly #kinds: readonly string[];
+  /** By point: how many tests of this hunt have reached it. */
+  readonly #tests = new Map<string, number>();
 
   /** Selects the sightings of a test that another test can reach. */
   readonly reachable: (sightings: readonly Sighting[]) => readonly Sighting[];
@@ -129,6 +137,7 @@ export class Catalog {
     const point = this.points.get(name);
     if (point === undefined) return;
     point.seen += count;
+    this.#tests.set(name, (this.#tests.get(name) ?? 0) + 1);
     point.misses = 0;
     point.covered = [...new Set([...point.covered, ...faults])];
     if (spec === undefined) return;
@@ -176,6 +185,8 @@ export class Catalog {
       return (point: CrashPoint): number => Math.min(...totals.map((of) => of(point)));
     };
     const [tried, seen] = [ofCalls(triesOf), ofCalls((point) => point.seen)];
+    // A loop in one test repeats its calls more often than all tests repeat those of a start.
+    const tests = ofCalls(({ name }) => this.#tests.get(name) ?? 0);
     const aims = kinds.flatMap((kind) => {
       const fitting = points.filter((point) =>
         kind === promotion ? hasReturned(point) : this.kindsAt(point).includes(kind),
@@ -184,9 +195,18 @@ export class Catalog {
       const triedSo = ofCalls(({ tries }) => tries[kind] ?? 0);
       return fitting.map((point) => {
         const rank = 4 * (point.tries[kind] ?? 0) + 2 * triedSo(point) + tried(point);
-        return { point, kind, rank: rank + postponement(point, kind), seen: seen(point) };
+        const late = point.routes.every(isElection) ? electionPostponement : 0;
+        return {
+          point,
+          kind,
+          rank: rank + late + postponement(point, kind),
+          tests: tests(point),
+          seen: seen(point),
+        };
       });
     });
-    return shuffle(random, aims).toSorted((a, b) => a.rank - b.rank || a.seen - b.seen);
+    return shuffle(random, aims).toSorted(
+      (a, b) => a.rank - b.rank || a.tests - b.tests || a.seen - b.seen,
+    );
   }
 }
