@@ -86,15 +86,15 @@ export async function huntIn(
     throw new BadInput('a hunt needs a limit: specify --runs, --time-budget, or both');
   }
   const watch = new Stopwatch();
-  const { open, historyOf, workers, shrinkSeconds } = worlds[world];
-  const defaults = { ...huntDefaults, workers };
+  const setup = worlds[world];
+  const defaults = { ...huntDefaults, workers: setup.workers };
   const given = { ...defaults, ...withoutUndefined(request) };
   const strategy = strategyOf(request.system, world);
   const subject = await subjectOf(request, strategy);
   // Refuses an invalid subject now: in a worker, that would look like a failure of the harness.
   strategy.generate(subject, given.seed);
   const probed = { ...subject, ...(await probe(subject, strategy, given)) };
-  const options = { shrinkBudgetMs: 1000 * shrinkSeconds(probed), ...given };
+  const options = { shrinkBudgetMs: 1000 * setup.shrinkSeconds(probed), ...given };
   const tests = firstTests(probed, strategy, given);
   // Guided search generates its tests ahead, and real clusters would disturb the measurement.
   const canDefer = strategy === programStrategy && !request.guided && request.corpus === undefined;
@@ -102,11 +102,11 @@ export async function huntIn(
   const { protocol, deferredTimeout } = await planProtocol(
     { ...probed, electionTimeoutMs: request.electionTimeoutMs },
     tests,
-    async (spec) => (failed.length > 0 ? [] : historyOf(spec, options, failed)),
+    async (spec) => (failed.length > 0 ? [] : setup.historyOf(spec, options, failed)),
     canDefer,
   );
   const electionTimeoutMs = measuredMs(protocol?.electionTimeout) ?? request.electionTimeoutMs;
-  await using opened = await open({ ...probed, electionTimeoutMs }, options, {
+  await using opened = await setup.open({ ...probed, electionTimeoutMs }, options, {
     deferredTimeout,
     failed,
   });
