@@ -12,6 +12,12 @@ import { dissent, latest, processesWith, temporaryStore } from '../../safety/sup
 
 const isInstalled = spawnSync('redis-server', ['--version']).status === 0;
 
+/**
+ * Two Sentinels may split their votes. They retry after twice the failover timeout and up to a
+ * second more, so the outage must outlast a second election.
+ */
+const outageMs = 12_000;
+
 describe('Redis with Sentinel', function () {
   this.timeout(240_000);
   const store = temporaryStore();
@@ -21,6 +27,17 @@ describe('Redis with Sentinel', function () {
     if (isInstalled && process.platform === 'linux') return;
     skip(this, 'needs Linux and redis-server (Debian: apt-get install redis-server)');
   });
+
+  async function failOver(fault, flags) {
+    const file = join(store.path, 'outage.json');
+    writeFileSync(file, JSON.stringify([{ at: 500, for: outageMs, fault, target: 'leader' }]));
+    const schedule = ['--schedule', file, '--time', `${outageMs / 1000 + 3}`];
+    const args = ['--nodes', '3', '--workload', 'set-full', ...schedule, ...flags];
+    const run = await dissent(['test', 'redis', ...args, '--out', store.path, '--json']);
+    const log = readFileSync(join(latest(store.path), 'nodes', 'n2', 'log'), 'utf8');
+    assert.ok(log.includes('+switch-master'), `no failover:\n${run.stderr}\n${log}`);
+    return run;
+  }
 
   it('waits for a Sentinel that starts after its server', async () => {
     const binary = join(store.path, 'slow-sentinel');
@@ -58,10 +75,7 @@ describe('Redis with Sentinel', function () {
   });
 
   it('sends no writes to a primary that restarts after a failover', async () => {
-    const file = join(store.path, 'restart.json');
-    writeFileSync(file, '[{"at": 500, "for": 5000, "fault": "kill", "target": "n1"}]');
-    const args = ['--nodes', '3', '--workload', 'set-full', '--rate', '30', '--time', '7'];
-    const run = await dissent(['test', 'redis', ...args, '--schedule', file, '--out', store.path]);
+    const run = await failOver('kill', ['--rate', '30']);
     // Replication is asynchronous, so the kill itself may lose a write.
     assert.ok(run.exitCode === 0 || run.exitCode === 1, String(run.stderr));
     const history = readFileSync(join(latest(store.path), 'history.jsonl'), 'utf8')
@@ -73,17 +87,15 @@ describe('Redis with Sentinel', function () {
       .slice(healed)
       .filter(({ type, process }) => type === 'ok' && process !== 'nemesis');
     assert.ok(healed > 0 && served.length > 0);
-    assert.deepEqual(
-      served.filter(({ node }) => node === 'n1'),
-      [],
+    assert.equal(
+      served.find(({ node }) => node === 'n1'),
+      undefined,
     );
   });
 
   it('loses acknowledged writes when its primary is isolated and a replica is promoted', async () => {
-    const schedule = ['--schedule', 'examples/schedules/leader-cut-off.json', '--time', '9'];
-    const lightLoad = ['--nodes', '3', '--clients', '6', '--rate', '60', '--seed', '1'];
-    const args = ['--workload', 'set-full', ...schedule, ...lightLoad];
-    const run = await dissent(['test', 'redis', ...args, '--out', store.path, '--json']);
+    const lightLoad = ['--clients', '6', '--rate', '60', '--seed', '1'];
+    const run = await failOver({ kind: 'partition', shape: 'isolate' }, lightLoad);
     assert.equal(run.exitCode, 1, String(run.stderr));
     const results = JSON.parse(String(run.stdout)) as Results;
     assert.deepEqual(
