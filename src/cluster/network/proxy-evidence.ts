@@ -24,10 +24,11 @@ const identityOf = ({ local, remote }: TcpSocket): string =>
  * stay in the kernel's table for a minute, so those of earlier runs are excluded.
  */
 function connectionCounts(proxies: ClusterPlan['proxies']): Counts {
-  const earlier = new Set(socketTable()?.map(identityOf));
+  const table = () => socketTable('self', { withClosed: true });
+  const earlier = new Set(table()?.map(identityOf));
   const used = new Map<string, ByteCounts>();
   return async () => {
-    const sockets = socketTable();
+    const sockets = table();
     if (sockets === undefined) return undefined;
     const listening = new Set(sockets.flatMap((one) => (one.isListening ? [one.local.port] : [])));
     const dialled = new Set(

@@ -46,18 +46,29 @@ const socketsIn = (table: string): readonly TcpSocket[] =>
       return { local: addressOf(local), remote: addressOf(remote), ...is, inode };
     });
 
-function tableOf(file: string): readonly TcpSocket[] | undefined {
+/** The fourth column is the state. */
+const timeWaitLines = /^ *\d+: \S+ \S+ 06 .*\n/gm;
+
+function tableOf(file: string, withClosed: boolean): readonly TcpSocket[] | undefined {
   try {
-    return socketsIn(readFileSync(file, 'latin1'));
+    const table = readFileSync(file, 'latin1');
+    return socketsIn(withClosed ? table : table.replace(timeWaitLines, ''));
   } catch {
     return undefined;
   }
 }
 
-/** All sockets in the network namespace of a process; undefined where there is no such table. */
-export function socketTable(pid: number | 'self' = 'self'): readonly TcpSocket[] | undefined {
-  const ipv4 = tableOf(`/proc/${pid}/net/tcp`);
-  return ipv4 && [...ipv4, ...(tableOf(`/proc/${pid}/net/tcp6`) ?? [])];
+/**
+ * The sockets in the network namespace of a process; undefined where there is no such table.
+ * `withClosed` includes those in TIME-WAIT. A busy host has thousands, and parsing them stalls the
+ * clients.
+ */
+export function socketTable(
+  pid: number | 'self' = 'self',
+  { withClosed = false } = {},
+): readonly TcpSocket[] | undefined {
+  const ipv4 = tableOf(`/proc/${pid}/net/tcp`, withClosed);
+  return ipv4 && [...ipv4, ...(tableOf(`/proc/${pid}/net/tcp6`, withClosed) ?? [])];
 }
 
 /**
