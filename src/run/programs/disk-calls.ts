@@ -73,6 +73,10 @@ export class DiskCalls {
     const reached = [...this.#breakpoints].filter(
       (one) => !one.isReached && one.matches(machine.name, gap),
     );
+    if (reached.length === 0) return undefined;
+    // A kill must keep the stores to mapped files up to this call, and no later ones.
+    const { mappings } = machine.volume;
+    for (const mapping of mappings) mapping.collect();
     for (const one of reached) {
       one.isReached = true;
       process.effect({
@@ -80,7 +84,12 @@ export class DiskCalls {
         undo: () => (one.isReached = false),
       });
     }
-    if (reached.length > 0) process.block(postponedNs);
+    process.block(postponedNs);
+    process.effect({
+      undo() {
+        for (const mapping of mappings) mapping.discard();
+      },
+    });
     return reached.find(({ error }) => error !== undefined)?.error;
   }
 }

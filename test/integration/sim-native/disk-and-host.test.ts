@@ -38,6 +38,13 @@ const afterPowerLoss = {
 
 const failingSyncs = ['fsync', 'O_DSYNC', 'mapped, msync', 'AIO, RWF_DSYNC'];
 
+/** Stores are collected after 5 s. */
+const kills = {
+  'before a removal': [{ before: 'remove first' }, 'a'],
+  'before a read of the stores': [{ before: 'remove second' }, 'b'],
+  'during a collection': [{ atMs: 5005 }, 'd'],
+};
+
 const refusals = {
   flag: /sendto with the flags 0x1\b/,
   option: /setsockopt with the option 18 of level 1\b/,
@@ -80,6 +87,9 @@ describe('the disk and the host of a native program', function () {
         afterPowerLoss: sh('for f in *; do read text < $f; echo $f $text; done'),
       };
     }
+    const stores = await compile('fixtures/mapped-stores.c', programs.path);
+    for (const [when, [kill]] of Object.entries(kills))
+      cases[when] = { words: [stores], fault: { kill }, afterKill: sh("tr -s 'a-z\\0' < f") };
     const troubles = [{ kind: 'error', code: 'EIO', only: 'fsync' }];
     for (const how of failingSyncs)
       cases[`failing ${how}`] = { words: [durability, how], troubles };
@@ -93,6 +103,12 @@ describe('the disk and the host of a native program', function () {
     const found = Object.keys(afterPowerLoss).map((how) => [how, results[how].stdout.trim()]);
     assert.deepEqual(Object.fromEntries(found), afterPowerLoss);
   });
+
+  for (const [when, [, expected]] of Object.entries(kills)) {
+    it(`a kill ${when} keeps exactly the earlier stores to a mapping`, () => {
+      assert.equal(results[when].stdout, expected);
+    });
+  }
 
   it('an injected error fails every kind of sync', () => {
     for (const how of failingSyncs)

@@ -3,6 +3,7 @@
  * `simulate` in `support.ts`.
  */
 
+import { DiskCalls } from '#src/run/programs/disk-calls';
 import { environmentSchema } from '#src/sim/options';
 import { rescheduleTimers } from '#src/sim/runtime/globals/timers';
 import { installRuntime } from '#src/sim/runtime/install';
@@ -29,10 +30,23 @@ function inject({ jumpMs = 0, rate = 1, pauseMs }, program) {
   }, 1000);
 }
 
+/** At a time, or before a disk call. */
+function killAt({ atMs, ...trigger }, program) {
+  const kill = () => {
+    program.kill();
+    program.onExit({ code: 137 });
+  };
+  if (atMs !== undefined) return setTimeout(kill, atMs);
+  const calls = new DiskCalls();
+  calls.attach(program.machine, Infinity);
+  calls.watch(trigger, kill);
+}
+
 function execute(simulation, machine, args, cwd, result, fault, variables) {
   const program = simulation.spawn(machine);
   program.cwd = cwd;
-  if (fault) inject(fault, program);
+  if (fault?.kill) killAt(fault.kill, program);
+  else if (fault) inject(fault, program);
   program.onOutput = (stream, text) => {
     result[stream] += text;
   };
@@ -66,6 +80,7 @@ for (const one of JSON.parse(host.argv[2])) {
     beside,
     hasEchoServer,
     afterPowerLoss,
+    afterKill,
     ...environment
   } = one;
   const result = { stdout: '', stderr: '', diskEvents: [] };
@@ -85,6 +100,7 @@ for (const one of JSON.parse(host.argv[2])) {
     if (beside) void execute(simulation, machine, beside, cwd, result);
     result.code = await execute(simulation, machine, words, cwd, result, fault, env);
     result.endMs = simulation.timeline.nowNs() / 1e6;
+    if (afterKill) await execute(simulation, machine, afterKill, cwd, result);
     if (afterPowerLoss) {
       machine.volume.crash('lost');
       await execute(simulation, machine, afterPowerLoss, cwd, result);

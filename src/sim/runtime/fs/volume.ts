@@ -41,7 +41,7 @@ export class Volume implements ProcessDisk {
   /** Private to its owner, as databases demand. */
   readonly data: Directory = Object.assign(new Directory(), { mode: constants.S_IFDIR | 0o700 });
   /** Writable mappings, whose stores the volume learns of only when they are collected. */
-  readonly mappings = new Set<{ collect(): unknown }>();
+  readonly mappings = new Set<{ collect(): unknown; discard(): void }>();
   fsyncs = 0;
   writtenBytes = 0;
   powerLosses = 0;

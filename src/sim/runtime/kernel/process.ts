@@ -58,6 +58,8 @@ export class VirtualProcess {
   cwd = '/';
   /** Otherwise stdout is a channel to the harness, and only stderr is the log. */
   logsToStdout = false;
+  /** Whether many clock reads in one event block the process. */
+  mayPollClock = true;
   /** Called when the process exits, not when it is killed. */
   onExit: (exit: Exit) => void = () => undefined;
   onOutput: (stream: 'stdout' | 'stderr', text: string) => void;
@@ -277,7 +279,11 @@ export class VirtualProcess {
   #readClock(): number {
     this.#clockReads += 1;
     // The harness runs events without entering them, and must not fall behind its timeline.
-    if (this.#clockReads > freeClockReads && this !== this.simulation.harness) {
+    if (
+      this.#clockReads > freeClockReads &&
+      this.mayPollClock &&
+      this !== this.simulation.harness
+    ) {
       this.block(clockReadNs);
     }
     return this.nowNs();

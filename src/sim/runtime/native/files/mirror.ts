@@ -1,7 +1,7 @@
 /**
  * A real, unnamed copy of a simulated file, which programs map. Changes of the file are copied to
  * it at once. Stores through a mapping are found by comparing pages, whenever they could be
- * observed: at a read, a sync or the end of the last process.
+ * observed: at a read, a sync, a crash point or the end of the last process.
  */
 
 import {
@@ -113,34 +113,45 @@ export class Mirror {
   /** Turns the stores in a range into writes to the file. Returns whether there were any. */
   collect(from = 0, to = this.#size): boolean {
     if (!this.#isWritable) return false;
-    const [first, last] = [pageFloor(from), Math.min(pageCeil(to), this.#size)];
-    // Databases map gigabytes of holes.
-    const ranges = last - first > chunkBytes ? dataRanges(this.hostPath) : [[first, last] as const];
+    const { machine, simulation, key } = this.#process;
     let hasChanged = false;
-    for (const [start, end] of ranges) {
-      const stop = Math.min(end, last);
-      for (let at = Math.max(start, first); at < stop; at += chunkBytes) {
-        if (this.#collectChunk(at, Math.min(chunkBytes, stop - at))) hasChanged = true;
-      }
+    this.#isCollecting = true;
+    for (const [at, page] of this.#changedPages(from, to)) {
+      if (this.file.isVolatile) this.file.contents.write(at, page);
+      else machine.volume.store(this.file, at, page);
+      simulation.note(key, page);
+      hasChanged = true;
     }
+    this.#isCollecting = false;
     return hasChanged;
   }
 
-  #collectChunk(at: number, size: number): boolean {
+  /** Undoes the stores that have not been collected. */
+  discard(): void {
+    for (const [at, page] of this.#changedPages(0, this.#size)) this.#copy(at, page.length);
+  }
+
+  /** Each page is valid until the next. */
+  *#changedPages(from: number, to: number): Generator<readonly [offset: number, page: Buffer]> {
+    const [first, last] = [pageFloor(from), Math.min(pageCeil(to), this.#size)];
+    // Databases map gigabytes of holes.
+    const ranges = last - first > chunkBytes ? dataRanges(this.hostPath) : [[first, last] as const];
+    for (const [start, end] of ranges) {
+      const stop = Math.min(end, last);
+      for (let at = Math.max(start, first); at < stop; at += chunkBytes) {
+        yield* this.#changedInChunk(at, Math.min(chunkBytes, stop - at));
+      }
+    }
+  }
+
+  *#changedInChunk(at: number, size: number): Generator<readonly [offset: number, page: Buffer]> {
     onHost(() => readSync(this.#fd, mapped, 0, size, at));
     this.file.contents.read(at, known.subarray(0, size));
-    if (mapped.compare(known, 0, size, 0, size) === 0) return false;
-    const { machine, simulation, key } = this.#process;
-    this.#isCollecting = true;
+    if (mapped.compare(known, 0, size, 0, size) === 0) return;
     for (let start = 0; start < size; start += pageBytes) {
       const page = mapped.subarray(start, Math.min(size, start + pageBytes));
-      if (page.compare(known, start, start + page.length) === 0) continue;
-      if (this.file.isVolatile) this.file.contents.write(at + start, page);
-      else machine.volume.store(this.file, at + start, page);
-      simulation.note(key, page);
+      if (page.compare(known, start, start + page.length) !== 0) yield [at + start, page];
     }
-    this.#isCollecting = false;
-    return true;
   }
 
   #collectLater(): void {
