@@ -121,7 +121,7 @@ export async function runHunt(
   preparedSeconds = 0,
 ): Promise<HuntResult> {
   const { timeBudgetSeconds: seconds, signal, command, onTrouble } = options;
-  const hunt = new Hunt(options, where);
+  const hunt = new Hunt(options, where, preparedSeconds);
   const folder = folderOf(options);
   const stored = { asked: hunt.identity, command, schema: huntCountsSchema, onTrouble };
   const results = folder === undefined ? undefined : await ResultsFile.open({ ...stored, folder });
@@ -140,7 +140,7 @@ export async function runHunt(
   const guidance = await where.guide?.finish();
   const { omittedFaults } = where;
   const found = {
-    ...hunt.result(preparedSeconds),
+    ...hunt.result(),
     ...(guidance && { guidance: [guidance] }),
     ...(omittedFaults && { omittedFaults }),
   };
@@ -181,6 +181,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   readonly errors: HarnessErrors;
   readonly #options: Options;
   readonly #where: HuntWorld;
+  readonly #preparedSeconds: number;
   readonly #seeds: Iterator<number, undefined>;
   #started = 0;
   #counts: HuntCounts;
@@ -189,7 +190,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
   #storedSource: SourceCoverage | undefined;
   readonly #triage: Triage;
 
-  constructor(options: Options, where: HuntWorld) {
+  constructor(options: Options, where: HuntWorld, preparedSeconds: number) {
     const { system, seed, shard, runs, protocol } = options;
     const asked = {
       ...askedOf(options, fixedPartsOf(options)),
@@ -199,6 +200,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     this.identity = { ...worldField(where.world), system, seed, shard, asked };
     this.#options = options;
     this.#where = where;
+    this.#preparedSeconds = preparedSeconds;
     this.errors = new HarnessErrors(options.onTrouble);
     this.#seeds = seedsOf(seed, shard, runs);
     const space = {
@@ -263,10 +265,10 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     });
   }
 
-  result(preparedSeconds: number): HuntResult {
+  result(): HuntResult {
     const interrupted = this.#options.signal?.aborted === true;
     return resultOf(this.identity, this.#counts, {
-      seconds: preparedSeconds + this.watch.seconds,
+      seconds: this.#preparedSeconds + this.watch.seconds,
       interrupted,
     });
   }
@@ -304,7 +306,7 @@ class Hunt implements Batch<readonly number[], HuntCounts> {
     const counters = Object.values(coverage);
     this.#options.onProgress?.({
       runs,
-      seconds: this.watch.seconds,
+      seconds: this.#preparedSeconds + this.watch.seconds,
       virtualSeconds,
       undecided,
       failures: this.#triage.found,

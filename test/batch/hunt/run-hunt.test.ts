@@ -116,6 +116,16 @@ describe('a hunt', () => {
     assert.deepEqual(last.tried, [9, 10, 11, 12]);
   });
 
+  it('counts its preparation, which runs the first test, towards the rate in its progress', async () => {
+    const reported = [];
+    await runHunt(
+      { ...limits(), onProgress: ({ seconds }) => reported.push(seconds) },
+      world(),
+      90,
+    );
+    assert.ok(reported[0] >= 90);
+  });
+
   it('stops only when the harness fails in many tests in a row, and throws if it finished none', async () => {
     const failingFrom = (first: number) => {
       const usual = world();
