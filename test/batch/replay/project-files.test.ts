@@ -122,7 +122,12 @@ describe('the files of a repro', () => {
   it('do not include the workload of another project', async () => {
     for (const folder of ['a/crate', 'b/crate', 'b/other']) put(`${folder}/load.ts`);
     const repro = hunted('a', 'kv.yaml', 'b/other/repros', { workloadFile: 'crate/load.ts' });
-    await assert.rejects(loadRepro(repro, {}), /recorded with crate\/load.ts.*other\/load.ts/);
+    for (const overrides of [{}, { adapter: at('b/kv.yaml') }]) {
+      await assert.rejects(
+        loadRepro(repro, overrides),
+        /recorded with crate\/load.ts.*other\/load.ts/,
+      );
+    }
   });
 
   it('define another system only on request', async () => {

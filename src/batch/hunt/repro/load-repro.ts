@@ -14,7 +14,7 @@ import { pathInTest } from '../../../run/spec/user-module.ts';
 import { withWorkBudget } from '../../../run/spec/work-budget.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
-import { isResultsFolder, mistakenFile, repositoryOf } from './project-files.ts';
+import { isResultsFolder, mistakenFiles, repositoryOf } from './project-files.ts';
 import { type Repro, readRepro } from './repro.ts';
 
 /** What a replay may change in a stored test. */
@@ -84,14 +84,22 @@ export async function loadStoredTest(
   };
 }
 
-/** A repro must not pass with the files of another clone or project. */
-function refuseOtherProject({ spec, projectPaths }: Repro, path: string): void {
+/**
+ * A repro must not pass with the files of another clone or project. `isReplaced`: the user has
+ * named the file to test.
+ */
+function refuseOtherProject(
+  { spec, projectPaths }: Repro,
+  path: string,
+  isReplaced: boolean,
+): void {
   const [file, folder] = [testedFile(spec), realpathSync(dirname(path))];
   // Repros of earlier releases have always followed the working directory.
   if (projectPaths === undefined || isResultsFolder(folder)) return;
   const [own, other] = [repositoryOf(folder), file && repositoryOf(file)];
   const flag = spec.systemFile === undefined ? '--bin' : '--adapter';
-  const mistaken = own && mistakenFile(own, spec, projectPaths);
+  const mistaken =
+    own && mistakenFiles(own, spec, projectPaths).find((one) => !isReplaced || one.file !== file);
   if (mistaken) {
     const option = mistaken.file === file ? `, or name the file to test with ${flag}` : '';
     throw new BadInput(
@@ -99,7 +107,7 @@ function refuseOtherProject({ spec, projectPaths }: Repro, path: string): void {
         `next: move the repro into its project${option}`,
     );
   }
-  if (!own || !file || !other || !existsSync(file)) return;
+  if (isReplaced || !own || !file || !other || !existsSync(file)) return;
   if (!relative(own, other).startsWith('..')) return;
   throw new BadInput(
     `${path} is in ${own}, but would test ${resolve(file)} of another repository.\n` +
@@ -110,7 +118,7 @@ function refuseOtherProject({ spec, projectPaths }: Repro, path: string): void {
 /** Throws BadInput for a repro that cannot be run. */
 export async function loadRepro(path: string, overrides: Overrides): Promise<Repro> {
   const repro = readRepro(path);
-  if ((overrides.adapter ?? overrides.bin) === undefined) refuseOtherProject(repro, path);
+  refuseOtherProject(repro, path, (overrides.adapter ?? overrides.bin) !== undefined);
   return { ...repro, spec: await loadStoredTest(repro.spec, path, overrides) };
 }
 

@@ -72,21 +72,21 @@ const distinctPart = (path: string, other: string): string =>
     : path;
 
 /**
- * A file that was found in one project of the repository, but recorded in another that still
+ * The files that were found in one project of the repository, but recorded in another that still
  * exists. The folder decides, because a program may not be built yet.
  */
-export function mistakenFile(
+export function mistakenFiles(
   root: string,
   spec: TestSpec,
   paths: ProjectPaths,
-): { file: string; recorded: string } | undefined {
-  for (const file of filesOf(spec).filter((one) => repositoryOf(one) === root)) {
+): { file: string; recorded: string }[] {
+  const files = filesOf(spec).filter((one) => repositoryOf(one) === root);
+  return files.flatMap((file) => {
     const found = relative(root, file);
     const named = Object.values(paths).filter((one) => basename(one) === basename(file));
     const recorded = named.find((one) => existsSync(join(root, distinctPart(one, found))));
-    if (recorded !== undefined && !named.includes(found)) return { file, recorded };
-  }
-  return undefined;
+    return recorded === undefined || named.includes(found) ? [] : [{ file, recorded }];
+  });
 }
 
 /** Whether a hunt or a campaign wrote its results here. */
