@@ -234,6 +234,7 @@ export const register: WorkloadKind<Options> = {
       ? { cas: false }
       : {},
   fixedMix: { dedicatedReaders: false },
+  traits: { hasRegisters: true },
   sharpness: 2,
   consistency: { scope: 'objects', needs: 'eventual' },
   magnitudes: {

@@ -128,6 +128,8 @@ export interface WorkloadTraits {
   readonly hasStatefulConnections?: boolean;
   /** Every client keeps reading every key, so the cost grows with their product. */
   readonly pollsAllKeys?: boolean;
+  /** Each key is a register, and `activeKeys` and `operationsPerKey` set the contention. */
+  readonly hasRegisters?: boolean;
 }
 
 export interface WorkloadKind<Options = unknown, Request = Call> {

@@ -62,6 +62,24 @@ describe('election tests', () => {
     assert.equal(electionTests({ system: 'elect' }, 'sim', 9).length, 3);
   });
 
+  it('occur in each of two shards', () => {
+    for (const system of ['etcd', 'elect']) {
+      const shards = electionTests({ system }, 'sim', 14).map(({ seed }) => seed % 2);
+      assert.equal(new Set(shards).size, 2, system);
+    }
+  });
+
+  it('contest the first commit of the leader, even if a follower logs it first', () => {
+    const events = { leader: /leads (?<term>\d+)/, apply: /applied (?<index>\d+) (?<value>.+)/ };
+    addSystem(
+      { name: 'applies', command: () => ['kv'], connect: () => ({}), events },
+      'applies.ts',
+    );
+    const entries = entriesOf(electionTests({ system: 'applies' }));
+    const targets = entries.filter(({ on }) => on?.event === 'apply').map(({ target }) => target);
+    assert.deepEqual(new Set(targets), new Set(['leader']));
+  });
+
   it('have fewer sequences if the election timeout is long', () => {
     const sequencesAt = (electionTimeoutMs) =>
       electionTests({ system: 'opaque', electionTimeoutMs }, 'sim', 30).map(
@@ -186,16 +204,16 @@ describe('the election timeout of a system that declares none', () => {
     });
   }
 
-  it('is measured with the guarantee and the options of the hunt', async () => {
-    const options = { options: { cache: true }, hunt: { options: { cache: [false] } } };
+  it('is measured with the guarantee, the options and a cluster size of the hunt', async () => {
+    const options = { options: { cache: true }, hunt: { options: { cache: [false] }, nodes: [5] } };
     addSystem({ name: 'weak', command: () => ['kv'], connect: () => ({}), ...options }, 'weak.ts');
     const subject = { system: 'weak', workload: 'register', consistencyModels: ['eventual'] };
     const specs = [];
     await electionTimeoutFor(subject, drawTest(subject, 1), async (spec) => {
-      specs.push([spec.consistencyModels, spec.systemOptions.cache]);
+      specs.push([spec.consistencyModels, spec.systemOptions.cache, spec.nodes]);
       return [];
     });
-    assert.deepEqual(specs, [[['eventual'], false]]);
+    assert.deepEqual(specs, [[['eventual'], false, 5]]);
   });
 
   it('is measured in a run whose timeouts count only beside a safety violation', () => {

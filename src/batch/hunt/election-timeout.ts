@@ -56,7 +56,7 @@ function failoverTest(subject: HuntSubject, like: TestSpec, isolationMs: number)
     independentStream(1, 'options'),
     'default',
   );
-  const nodes = fittingNodes(subject, 3);
+  const nodes = fittingNodes(subject, declared.nodes?.includes(3) === false ? like.nodes : 3);
   const request = {
     systemOptions,
     consistencyModels,

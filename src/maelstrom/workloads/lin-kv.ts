@@ -44,6 +44,7 @@ export const linKv: WorkloadKind<z.infer<typeof options>, Body> = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-sets; each key is one linearizable register',
   options,
+  traits: { hasRegisters: true },
   create({ availability, ...keys }, settings) {
     const { setup: _, ...registers } = register.create(register.options.parse(keys), settings);
     return {

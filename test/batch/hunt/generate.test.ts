@@ -45,6 +45,12 @@ describe('the tests of a hunt', () => {
     assert.ok(testsOf('sim', fixed).every(({ systemOptions }) => systemOptions.pieceSize === 5000));
   });
 
+  it('scale a long outage with a layered test', () => {
+    const subject = { system: 'raft', systemOptions: { electionTimeoutMs: 300 }, time: 20 };
+    const entries = testsOf('sim', subject).flatMap(({ schedule }) => schedule);
+    assert.ok(entries.some((entry) => entry.sequence === 'long-outage' && entry.for >= 10_000));
+  });
+
   it('use only the partition style that the system supports', () => {
     const subject = { system: 'maelstrom', systemOptions: { bin: './node' } };
     const entries = testsOf('sim', subject).flatMap(({ schedule }) => schedule);

@@ -11,7 +11,7 @@ import type { SimOptions } from '../../../sim/test-options.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { chain } from './layouts.ts';
-import { hasLightClients } from './magnitudes.ts';
+import { hasLightClients, traitsOf } from './magnitudes.ts';
 import { between } from './sequence.ts';
 import { chooseSequence } from './sequences.ts';
 import {
@@ -77,11 +77,11 @@ function loadOf(spec: TestSpec, subject: HuntSubject, t: number, random: Random)
     : Math.max(minRequestTimeoutMs, Math.ceil(requestTimeout * t));
   const keys = { activeKeys: pick(random, activeKeys), operationsPerKey: 150 };
   return {
-    ...(['register', 'lin-kv'].includes(spec.workload) && {
+    ...(traitsOf(spec).hasRegisters && {
       workloadOptions: {
         ...spec.workloadOptions,
         ...keys,
-        ...(spec.workload === 'register' && { readShare: 0.5 }),
+        ...('readShare' in spec.workloadOptions && { readShare: 0.5 }),
         ...defaults?.workloadOptions?.[spec.workload],
         ...subject.workloadOptions,
       },

@@ -27,7 +27,8 @@ export function chain(
   let at = fromMs;
   do {
     const anchor = { at, target: 'leader' };
-    const placed = place(next(slots.at(-1)?.sequence), random, { ...space, anchor });
+    const name = next(slots.at(-1)?.sequence);
+    const placed = place(name, random, { ...space, anchor, endMs: untilMs });
     slots.push(...placed);
     at = Math.max(at, expectedEndOf(placed, space)) + between(random, space.t, 2.5 * space.t);
   } while (at < untilMs);

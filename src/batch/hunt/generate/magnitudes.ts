@@ -9,6 +9,7 @@ import { type Magnitude, shippedWorkloads, workloads } from '#workloads/index';
 import { oddValueSizeMax } from '#workloads/odd-values';
 import { meanLength, valueSizeWithin } from '#workloads/value-size';
 import type { WorkloadTraits } from '#workloads/workload';
+import { workloadsOf } from '../../../run/spec/known.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { adapterOf, systems } from '../../../systems/index.ts';
@@ -42,7 +43,8 @@ const paddedMin = 6;
 /** Returns the changed fields. */
 type Variation = (spec: TestSpec, random: Random, subject: HuntSubject) => Partial<TestSpec>;
 
-const traitsOf = ({ workload }: TestSpec): WorkloadTraits => workloads.get(workload)?.traits ?? {};
+export const traitsOf = ({ system, workload }: TestSpec): WorkloadTraits =>
+  workloadsOf(system).get(workload)?.traits ?? {};
 const rateOf = ({ closedLoop, rate }: TestSpec): number => (closedLoop ? closedLoopRate : rate);
 const operationsOf = (spec: TestSpec): number => rateOf(spec) * spec.time;
 const finalReadsOf = (spec: TestSpec): number => Math.min(finalReadsMax, operationsOf(spec));

@@ -32,6 +32,7 @@ const paceOf = ({ pace }: Focus) => paces[pace === 'closed' ? 'closed' : 'open']
 
 export const simulatedProfile: Profile = {
   // A durability test has the smallest cluster, and a maintenance test only one of the operations.
+  // A repeated focus has odd and even turns, so that each of two shards gets it.
   turns: [
     'recovery',
     'durability',
@@ -40,10 +41,10 @@ export const simulatedProfile: Profile = {
     'maintenance',
     'installed-state',
     'disk-errors',
-    'durability',
     'quorums',
     'elections',
     'maintenance',
+    'durability',
     'other-kinds',
     'anything',
     'elections',
