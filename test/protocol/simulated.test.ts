@@ -138,11 +138,16 @@ describe('protocol events in simulation', function () {
   });
 
   it('finds a new leader promptly with `leads` alone, and reports only real terms', async () => {
-    for (const term of ['', ', term: term']) {
+    // After a kill, the new leader has only one peer to write to.
+    const afterKill = [{ ...twoElections[0], fault: 'kill' }, twoElections[1]];
+    for (const [term, schedule] of [
+      ['', twoElections],
+      [', term: term', afterKill],
+    ]) {
       const system = await load((text) =>
         text.replace(/events:.*/s, leads.replace(' }', `${term} }`)),
       );
-      const run = await runTest(specOf(system, 'correct', twoElections), { store: folder });
+      const run = await runTest(specOf(system, 'correct', schedule), { store: folder });
       const { resolved = [], startMs = 0 } = run.results.faults[1] ?? {};
       const read = (name: string) =>
         readFileSync(join(run.folder, 'nodes', `${resolved[0]}`, name), 'utf8');

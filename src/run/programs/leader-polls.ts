@@ -1,6 +1,6 @@
 /**
  * Finds a new leader promptly while a trigger waits for one, in a system that logs none. A new
- * leader writes to its disk or to several peers, so a node is asked for its status after either.
+ * leader writes to its disk or to a follower, so a node is asked for its status after either.
  * Log lines are no such sign, or the log level would change the run.
  */
 
@@ -12,16 +12,16 @@ import type { SimulatedSystem } from '../../system-kind/simulated-system.ts';
 /** Between two requests to a node. A leader is asked only to notice that it was deposed. */
 const pauseMs = { follower: 2, leader: 50 };
 
-/** A follower keeps writing to the same peer. Returns a function that ends the watch. */
-function watchBroadcasts(
+/** Ignores what followers send to a leader. Returns a function that ends the watch. */
+function watchSends(
   simulation: Simulation,
   nodes: readonly string[],
+  leaders: ReadonlySet<string>,
   listener: (node: string) => void,
 ): () => void {
-  const lastPeers = new Map<string, string>();
   simulation.onSend = ({ from, to }) => {
-    if (!nodes.includes(from) || !nodes.includes(to) || lastPeers.get(from) === to) return;
-    if (nodes.length > 2) lastPeers.set(from, to);
+    if (!nodes.includes(from) || !nodes.includes(to)) return;
+    if (leaders.has(to) && !leaders.has(from)) return;
     simulation.harness.at(0, () => listener(from));
   };
   return () => {
@@ -35,13 +35,16 @@ export function withLeaderPolls(
   simulation: Simulation,
   nodes: readonly string[],
 ): WatchEvents {
-  const [asking, active] = [new Set<string>(), new Set<string>()];
+  const [asking, active, leaders] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const ask = async (node: string): Promise<void> => {
     active.add(node);
     if (asking.has(node)) return;
     asking.add(node);
-    while (active.delete(node))
-      await delay((await leads(node)) ? pauseMs.leader : pauseMs.follower);
+    while (active.delete(node)) {
+      if (await leads(node)) leaders.add(node);
+      else leaders.delete(node);
+      await delay(leaders.has(node) ? pauseMs.leader : pauseMs.follower);
+    }
     asking.delete(node);
   };
   let waiting = 0;
@@ -52,7 +55,7 @@ export function withLeaderPolls(
     if (waiting++ === 0) {
       const signs = [{ disk: 'write' }, { disk: 'fsync' }] as const;
       ends = signs.map((sign) => watch(sign, ({ node }) => void ask(node)));
-      ends.push(watchBroadcasts(simulation, nodes, (node) => void ask(node)));
+      ends.push(watchSends(simulation, nodes, leaders, (node) => void ask(node)));
     }
     let isWaiting = true;
     return () => {
