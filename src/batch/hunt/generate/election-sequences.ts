@@ -157,40 +157,51 @@ export const splitVote: Generate = (random, placement) => {
   ];
 };
 
-/** While no client writes, the first sync after the loss of a leader is that of a candidate. */
-export const campaignOf = (space: FaultSpace): Trigger | undefined =>
-  eventAmong(campaigns, space) ?? space.triggers.find(({ disk }) => disk === 'fsync');
+/**
+ * The leader is down during the next election, whose winner is silenced. It restarts before the
+ * voters do, and so is the first to time out: it asks them for a second vote in the same term.
+ */
+export const secondVote: Generate = (random, placement) => {
+  const { anchor, t } = placement;
+  const won = election(random, placement, 1, 0);
+  const voters = { target: 'followers', except: 'faulty' };
+  return [
+    { ...anchor, ...untilElection(placement, statusMs), fault: { kind: 'kill' } },
+    { ...won, ...voters, for: between(random, t / 4, 0.7 * t), fault: crash(random) },
+    {
+      ...afterwards(won, statusMs),
+      ...untilElection(placement, tenureMs(random, placement)),
+      fault: isolate,
+    },
+  ];
+};
 
 /**
- * A candidate is isolated between its requests and their responses, and the old leader returns to
- * nodes that have just voted against it. The votes arrive during a later candidacy.
+ * A candidate is isolated between its requests and their responses, and the votes arrive during a
+ * later candidacy.
  */
 export const lateVotes: Generate = (random, placement) => {
-  const { anchor, t, hopMs = 1 } = placement;
+  const { anchor, t, nodes, hopMs = 1 } = placement;
   const hold = { ...isolate, style: 'hold' };
-  const on = campaignOf(placement) ?? elected;
-  const campaign = { at: anchor.at + 0.6 * t, on, target: triggerTarget };
+  const heldMs = between(random, 3 * t, 5 * t);
+  const held = (start: Anchor, sendsMs: number): Slot[] => [
+    { ...start, for: sendsMs + heldMs, fault: { ...hold, direction: 'in' } },
+    { ...afterwards(start, sendsMs), for: heldMs, fault: { ...hold, direction: 'out' } },
+  ];
+  const on = eventAmong(campaigns, placement);
+  if (on === undefined || random.below(2) === 0) {
+    // A node that receives nothing campaigns. Without clients, its log stays up to date.
+    const start = { at: anchor.at + t / 4 + 2 * hopMs, target: pick(random, nodes) };
+    const quiet = { ...anchor, for: 2.5 * t, fault: { kind: 'client-cut' }, target: 'all' };
+    return [quiet, ...held(start, 2 * t + 2 * hopMs)];
+  }
   // It may have to connect first, or to win a pre-vote.
-  const readyMs = pick(random, [0, between(random, 2 * hopMs, 7 * hopMs)]);
-  const [sentMs, heldMs] = [readyMs + 2 * hopMs + syncMs, between(random, 3 * t, 5 * t)];
-  // The isolated leader gets requests, unless its syncs would be taken for a campaign.
-  const untilCampaign = { for: 3 * t, until: { ...on, delay: sentMs } };
-  const quiet = {
-    at: anchor.at + t / 2,
-    ...untilCampaign,
-    fault: { kind: 'client-cut' },
-    target: 'all',
-  };
+  const delay = pick(random, [0, between(random, 2 * hopMs, 7 * hopMs)]);
+  const sendsMs = 2 * hopMs + syncMs;
   return [
-    ...(on.disk
-      ? [{ ...anchor, for: between(random, 1.2 * t, 2.5 * t), fault: hold }, quiet]
-      : [{ ...anchor, ...untilCampaign, fault: hold }]),
-    {
-      ...afterwards(campaign, readyMs),
-      for: sentMs - readyMs + heldMs,
-      fault: { ...hold, direction: 'in' },
-    },
-    { ...afterwards(campaign, sentMs), for: heldMs, fault: { ...hold, direction: 'out' } },
+    // The old leader returns to nodes that have just voted against it.
+    { ...anchor, for: 3 * t, until: { ...on, delay: delay + sendsMs }, fault: hold },
+    ...held({ at: anchor.at + 0.6 * t, on: { ...on, delay }, target: triggerTarget }, sendsMs),
   ];
 };
 

@@ -16,7 +16,6 @@ import { between } from './sequence.ts';
 import { chooseSequence } from './sequences.ts';
 import {
   allows,
-  diskTriggers,
   electionTimeoutOf,
   eventTriggers,
   type FaultSpace,
@@ -31,8 +30,11 @@ import {
  */
 const latencies = [1 / 40, 1 / 15, 1 / 15, 1 / 6];
 const rates = [1, 3, 5, 8];
-/** Sequences start until then, if the test has no fixed duration. */
-const duration = 26;
+/**
+ * Sequences start until then, if the test has no fixed duration. A long test amortizes the start of
+ * its cluster, but a database with maintenance operations needs that time for its storage.
+ */
+const durations = { usual: 52, withMaintenance: 26 };
 /** In a shorter test, the timeout is scaled down. */
 const minDuration = 6;
 const requestTimeout = 1.5;
@@ -54,6 +56,7 @@ const maxDurationMs = 26_000;
 function scheduleOf(random: Random, given: FaultSpace, fixedMs: number | undefined) {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
   const space = { ...given, hopMs };
+  const duration = allows(given, 'maintenance') ? durations.withMaintenance : durations.usual;
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
   // Shrinking tells consecutive sequences apart by their names.
@@ -119,11 +122,8 @@ export function electionSpace(
   const t = Math.ceil(
     Math.min(subject.electionTimeoutMs ?? electionTimeoutOf(spec), (seconds * 1000) / minDuration),
   );
-  // A real cluster would need the fault-injecting file system for disk triggers.
-  const holdsConnections = hasSimulatedSockets(spec);
-  const seesDisks = holdsConnections || (spec.sim !== undefined && kinds.includes('power-loss'));
-  const triggers = [...eventTriggers(spec), ...(seesDisks ? diskTriggers : [])];
-  return { ...faultSpaceOf(spec, kinds, t, triggers), holdsConnections };
+  const space = faultSpaceOf(spec, kinds, t, eventTriggers(spec));
+  return { ...space, holdsConnections: hasSimulatedSockets(spec) };
 }
 
 /**

@@ -26,10 +26,11 @@ const table = {
 
   'successive-leaders': { family: 'election', generate: election.successiveLeaders, weight: 4 },
   'contested-commit': { family: 'election', generate: election.contestedCommit, needs: [election.seesElections], weight: 2 },
-  'split-vote': { family: 'election', generate: election.splitVote, needs: [canCrash], weight: 2 },
+  'split-vote': { family: 'election', generate: election.splitVote, needs: [canCrash] },
+  'second-vote': { family: 'election', generate: election.secondVote, needs: [canCrash, election.seesElections], weight: 2 },
   'slow-elections': { family: 'election', generate: election.slowElections, needs: [has('slow-link')] },
   'shifting-quorums': { family: 'election', generate: election.shiftingQuorums, weight: 2 },
-  'late-votes': { family: 'election', generate: election.lateVotes, needs: [(space) => election.campaignOf(space) !== undefined], weight: 2 },
+  'late-votes': { family: 'election', generate: election.lateVotes, weight: 2 },
   'unannounced-commit': { family: 'election', generate: election.unannouncedCommit, weight: 2 },
   'late-messages': { family: 'election', generate: election.lateMessages, weight: 2 },
   'lost-messages': { family: 'election', generate: election.lostMessages },
