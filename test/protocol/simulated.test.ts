@@ -140,9 +140,9 @@ describe('protocol events in simulation', function () {
   it('finds a new leader promptly with `leads` alone, and reports only real terms', async () => {
     // After a kill, the new leader has only one peer to write to.
     const afterKill = [{ ...twoElections[0], fault: 'kill' }, twoElections[1]];
-    for (const [term, schedule] of [
-      ['', twoElections],
-      [', term: term', afterKill],
+    for (const { term, schedule } of [
+      { term: '', schedule: twoElections },
+      { term: ', term: term', schedule: afterKill },
     ]) {
       const system = await load((text) =>
         text.replace(/events:.*/s, leads.replace(' }', `${term} }`)),

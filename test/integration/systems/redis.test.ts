@@ -35,7 +35,7 @@ describe('Redis with Sentinel', function () {
     const args = ['--nodes', '3', '--workload', 'set-full', ...schedule, ...flags];
     const run = await dissent(['test', 'redis', ...args, '--out', store.path, '--json']);
     const log = readFileSync(join(latest(store.path), 'nodes', 'n2', 'log'), 'utf8');
-    assert.ok(log.includes('+switch-master'), `no failover:\n${run.stderr}\n${log}`);
+    assert.ok(log.includes('+switch-master'), `no failover:\n${String(run.stderr)}\n${log}`);
     return run;
   }
 
