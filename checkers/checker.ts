@@ -1,6 +1,7 @@
 /** A checker analyzes a finished run and returns a verdict with its evidence. */
 
 import type { History, Operation } from '#packages/core/history/operation';
+import type { Observation } from '#packages/core/observation';
 import type { TraceEvent } from '#packages/core/trace';
 import type { Effects, ReductionRule } from './effects.ts';
 
@@ -91,6 +92,10 @@ export interface CheckResult {
    * without an anomaly.
    */
   readonly isSuspect?: true;
+  /** What the checker compared, or why it had nothing to compare. */
+  readonly observation?: Observation;
+  /** The same for each declared invariant, by its name. */
+  readonly observations?: Readonly<Record<string, Observation>>;
   readonly [detail: string]: unknown;
 }
 

@@ -1,0 +1,31 @@
+/** What a checker, an invariant or a fault observed in a run: the evidence that it was tested. */
+
+/** Why nothing was observed. Both texts are clauses: lower case, without a full stop. */
+export interface Miss {
+  /** Such as `no line matched events.vote`. */
+  readonly cause: string;
+  /** What the user should change. */
+  readonly remedy: string;
+  /**
+   * A sound set-up may observe nothing: the event is rare, or the system is in memory by design.
+   * The miss is reported, but does not make a run inconclusive.
+   */
+  readonly isOptional?: true;
+}
+
+/**
+ * Amounts by a fixed plural label, such as `{ 'votes compared': 12 }`. Equal labels are summed over
+ * the injections of a run and the tests of a hunt.
+ */
+export type Counts = Readonly<Record<string, number>>;
+
+/** It is stored as JSON. */
+export type Observation =
+  | { readonly kind: 'observed'; readonly counts: Counts }
+  | ({ readonly kind: 'missed' } & Miss);
+
+export const missed = (miss: Miss): Observation => ({ kind: 'missed', ...miss });
+
+/** A count of zero is no evidence, so every caller must say what it would mean. */
+export const observed = (counts: Counts, ifNone: Miss): Observation =>
+  Object.values(counts).some((count) => count > 0) ? { kind: 'observed', counts } : missed(ifNone);
