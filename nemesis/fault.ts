@@ -2,6 +2,8 @@
 
 import type { z } from 'zod';
 import type { StorageEffect } from '#packages/core/metrics/faults';
+import type { AffectedLinks } from '#packages/core/metrics/standstills';
+import type { Observation } from '#packages/core/observation';
 import type { Random } from '#packages/core/random/random';
 import type { Quantity } from './quantity.ts';
 import type { Clock } from './schedule/clock.ts';
@@ -32,6 +34,12 @@ export interface Firing {
  */
 export type During = (clock: Clock, signal: AbortSignal) => Promise<unknown>;
 
+/**
+ * Called once, after the heal. Says what the fault reached, such as the disk calls that failed, or
+ * why it reached nothing.
+ */
+export type Observe = () => Observation | Promise<Observation>;
+
 export type Injected =
   /**
    * The fault took effect. `detail` is the evidence for the history, such as the killed processes.
@@ -43,10 +51,19 @@ export type Injected =
       readonly detail: unknown;
       readonly drawn?: Readonly<Record<string, unknown>>;
       readonly hit?: readonly Node[];
+      /** For the liveness check, if it acts on links. */
+      readonly affected?: AffectedLinks;
       readonly during?: During;
+      /** If omitted, the injection itself counts as evidence. */
+      readonly observe?: Observe;
     }
   /** The fault cannot apply at present, and has changed nothing. This is not a failure. */
   | { readonly kind: 'skipped'; readonly reason: string };
+
+/** The result of a shipped fault, which must say what it observed. */
+export type Observed =
+  | (Extract<Injected, { kind: 'installed' }> & { readonly observe: Observe })
+  | Extract<Injected, { kind: 'skipped' }>;
 
 /** A combination of parameters and target that generated schedules may use. */
 export interface Plan<Parameters = unknown> {
@@ -153,4 +170,9 @@ export interface Fault<Parameters = unknown> {
   names?(parameters: Parameters): readonly Node[];
   inject(parameters: Parameters, firing: Firing): Promise<Injected>;
   heal(parameters: Parameters, firing: Firing): Promise<void>;
+}
+
+/** The registry accepts only these. */
+export interface ShippedFault<Parameters = unknown> extends Fault<Parameters> {
+  inject(parameters: Parameters, firing: Firing): Promise<Observed>;
 }

@@ -8,9 +8,11 @@
  */
 
 import { HarnessFailure } from '#packages/core/errors';
+import type { AffectedLinks } from '#packages/core/metrics/standstills';
+import { missed, type Observation } from '#packages/core/observation';
 import { type Random, stream } from '#packages/core/random/random';
 import { type Roles, uniformRoles } from '#packages/core/roles';
-import type { During, Injected } from '../fault.ts';
+import type { During, Injected, Observe } from '../fault.ts';
 import { type Node, Unavailable, Unconfirmed, type World } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 import { type ActiveFault, type Harm, hasQuorum, healthyNodes } from './harm.ts';
@@ -89,12 +91,17 @@ export interface FaultEvent {
      * activity.
      */
     readonly detail?: unknown;
+    readonly affected?: AffectedLinks;
     readonly outcome?: FaultOutcome;
     /**
      * Which nodes were affected, and when. Present at the heal, and for a skipped fault that had to
      * undo a first step.
      */
     readonly strikes?: readonly Strike[];
+    /** At the heal: what the fault reached. */
+    readonly observation?: Observation;
+    /** With the error of a heal: whether the harness failed, and not the system. */
+    readonly isHarnessFailure?: boolean;
   };
   readonly error?: string;
 }
@@ -314,6 +321,7 @@ interface Fired {
   readonly hit?: readonly Node[];
   readonly leader?: Node;
   readonly detail?: unknown;
+  readonly affected?: AffectedLinks;
   /** Set if the fault decided some of them at injection. */
   readonly parameters?: unknown;
 }
@@ -325,7 +333,11 @@ async function fire(
   planned: Triggered,
   index: number,
   options: Play,
-): Promise<{ readonly fired: Fired; readonly during?: During }> {
+): Promise<{
+  readonly fired: Fired;
+  readonly during?: During | undefined;
+  readonly observe?: Observe | undefined;
+}> {
   const { world, active } = options;
   let known: Omit<Fired, 'outcome'> = { resolved: [] };
   const done = (outcome: FaultOutcome) => {
@@ -347,14 +359,15 @@ async function fire(
       if (hasStruck()) throw new Unavailable(injected.reason);
       return done(injected);
     }
-    const { detail, hit, during, drawn } = injected;
+    const { detail, hit, during, drawn, observe, affected } = injected;
     known = {
       ...known,
       detail,
+      ...(affected && { affected }),
       ...(hit === undefined ? {} : { hit }),
       ...(drawn === undefined ? {} : { parameters: { ...Object(planned.parameters), ...drawn } }),
     };
-    return { ...done({ kind: 'installed' }), ...(during === undefined ? {} : { during }) };
+    return { ...done({ kind: 'installed' }), during, observe };
   } catch (error) {
     if (!(error instanceof Unavailable)) return done({ kind: 'failed', error: messageOf(error) });
     // A fault with several steps may turn out to be unavailable only at the last one.
@@ -396,7 +409,7 @@ async function healWithRetries(
   planned: PlannedFault,
   index: number,
   options: Play,
-): Promise<string | undefined> {
+): Promise<Error | undefined> {
   const { clock } = options;
   const attempt = () => healOne(planned, index, options).then(() => undefined, asError);
   let error = await attempt();
@@ -405,7 +418,7 @@ async function healWithRetries(
     await clock.sleepUntil(clock.nowNs() + pauseMs * 1e6, new AbortController().signal);
     error = await attempt();
   }
-  return error?.message;
+  return error;
 }
 
 function strikesOf(index: number, options: Play): Pick<FaultEvent['value'], 'strikes'> {
@@ -416,6 +429,15 @@ function strikesOf(index: number, options: Play): Pick<FaultEvent['value'], 'str
 const asError = (error: unknown): Error =>
   error instanceof Error ? error : new Error(String(error));
 
+async function observationOf(observe: Observe): Promise<Observation> {
+  try {
+    return await observe();
+  } catch (error) {
+    const cause = `its effect could not be measured: ${messageOf(error)}`;
+    return missed({ cause, remedy: 'fix that error, and run the test again' });
+  }
+}
+
 /**
  * Heals an entry and records that in the history. Returns the error if the fault could not be
  * sustained or healed.
@@ -423,7 +445,7 @@ const asError = (error: unknown): Error =>
 async function heal(
   planned: PlannedFault,
   index: number,
-  fired: Fired,
+  { fired, observe }: Awaited<ReturnType<typeof fire>>,
   sustained: Sustained,
   options: Play,
 ): Promise<string | undefined> {
@@ -433,15 +455,17 @@ async function heal(
   const f = `heal-${planned.fault.kind}`;
   report({ type: 'invoke', f, timeNs: clock.nowNs(), value });
   const undone = await healWithRetries(planned, index, options);
-  const errors = [sustained.error, undone].filter((error) => error !== undefined);
+  const errors = [sustained.error, undone?.message].filter((error) => error !== undefined);
   const failure = errors.length === 0 ? {} : { error: errors.join('; ') };
   const detail = sustained.detail === undefined ? {} : { detail: sustained.detail };
   const strikes = strikesOf(index, options);
+  const blame = errors.length > 0 && { isHarnessFailure: undone instanceof HarnessFailure };
+  const evidence = observe && { observation: await observationOf(observe) };
   report({
     type: 'info',
     f,
     timeNs: clock.nowNs(),
-    value: { ...value, ...detail, ...strikes },
+    value: { ...value, ...detail, ...strikes, ...evidence, ...blame },
     ...failure,
   });
   return failure.error;
@@ -495,7 +519,7 @@ async function playOne(planned: PlannedFault, index: number, options: Play): Pro
   const trigger = awaited !== undefined && 'node' in awaited ? awaited : undefined;
   const value = { index, target: entry.target, parameters, ...(trigger && { trigger }) };
   report({ type: 'invoke', f: fault.kind, timeNs: clock.nowNs(), value });
-  const { fired, during } =
+  const { fired, during, observe } =
     awaited !== undefined && 'reason' in awaited
       ? neverFired(awaited.reason)
       : await fire({ ...planned, triggeredAt: trigger?.node }, index, options);
@@ -516,7 +540,7 @@ async function playOne(planned: PlannedFault, index: number, options: Play): Pro
     const sustained = await end();
     // A failed injection may have had partial effects.
     if (!('reason' in fired.outcome)) {
-      healError = await heal(planned, index, fired, sustained, options);
+      healError = await heal(planned, index, { fired, observe }, sustained, options);
     }
     active.delete(index);
   }

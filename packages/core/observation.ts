@@ -29,3 +29,11 @@ export const missed = (miss: Miss): Observation => ({ kind: 'missed', ...miss })
 /** A count of zero is no evidence, so every caller must say what it would mean. */
 export const observed = (counts: Counts, ifNone: Miss): Observation =>
   Object.values(counts).some((count) => count > 0) ? { kind: 'observed', counts } : missed(ifNone);
+
+/** For values from a file or a plug-in. */
+export function isObservation(value: unknown): value is Observation {
+  const { kind, counts, cause, remedy } = Object(value);
+  if (kind === 'missed') return typeof cause === 'string' && typeof remedy === 'string';
+  const amounts = Object.values<number>(Object(counts));
+  return kind === 'observed' && amounts.every(Number.isFinite) && amounts.some((one) => one > 0);
+}

@@ -9,8 +9,9 @@
 import { fieldOf } from '../fields.ts';
 import { remarksIn } from '../history/long.ts';
 import type { History, Operation } from '../history/operation.ts';
+import { isObservation } from '../observation.ts';
 import type { FaultWindow, StrikeWindow } from './faults.ts';
-import type { PlayedFault } from './standstills.ts';
+import type { AffectedLinks, PlayedFault } from './standstills.ts';
 import type { FaultFigures } from './types.ts';
 
 const healing = 'heal-';
@@ -83,6 +84,7 @@ function windowOf(
   const noEffect = fieldOf(fieldOf(healing?.value, 'detail'), 'noEffect');
   const outcome = outcomeOf(fieldOf(op.value, 'outcome'));
   const index = fieldOf(op.value, 'index');
+  const observation = fieldOf(healing?.value, 'observation');
   return {
     ...(typeof index === 'number' ? { index } : {}),
     kind: op.f,
@@ -94,6 +96,7 @@ function windowOf(
     endNs: healing?.time ?? ('reason' in outcome ? op.time : historyEndNs),
     ...(strikes.length === 0 ? {} : { strikes }),
     outcome: typeof noEffect === 'string' ? { kind: 'skipped', reason: noEffect } : outcome,
+    ...(isObservation(observation) && { observation }),
     ...(parameters === undefined ? {} : { parameters }),
     ...(givenUp.length === 0 ? {} : { givenUp }),
   };
@@ -141,6 +144,13 @@ export function injectionsIn(
   return found;
 }
 
+function affectedIn(injection: unknown): { readonly affected?: AffectedLinks } {
+  const affected = fieldOf(injection, 'affected');
+  if (affected === undefined) return {};
+  const isCut = fieldOf(affected, 'isCut') === true;
+  return { affected: { links: names(fieldOf(affected, 'links')), isCut } };
+}
+
 /**
  * The fault windows for liveness checks. A fault counts from the *start* of its injection, because
  * it may have had effects from then on. A node that crashed or was lost counts as down for the rest
@@ -148,7 +158,7 @@ export function injectionsIn(
  */
 export function playedFaultsOf(history: History): PlayedFault[] {
   const begun = new Map<unknown, number>();
-  const details = new Map<unknown, unknown>();
+  const injections = new Map<unknown, unknown>();
   const gone: PlayedFault[] = [];
   for (const op of remarksIn(history)) {
     if ((op.f === 'node-exit' || op.f === 'node-lost') && op.node !== undefined) {
@@ -162,13 +172,14 @@ export function playedFaultsOf(history: History): PlayedFault[] {
     const place = fieldOf(op.value, 'index');
     if (place === undefined || op.f.startsWith(healing)) continue;
     if (op.type === 'invoke') begun.set(place, op.time);
-    else details.set(place, fieldOf(op.value, 'detail'));
+    else injections.set(place, op.value);
   }
-  const places = [...details.keys()];
+  const places = [...injections.keys()];
   const windows = faultWindowsOf(history).map((window, i) => {
     const place = places[i];
     const startNs = begun.get(place) ?? window.startNs;
-    return { ...window, startNs, detail: details.get(place) };
+    const value = injections.get(place);
+    return { ...window, startNs, detail: fieldOf(value, 'detail'), ...affectedIn(value) };
   });
   return [...windows, ...gone];
 }

@@ -12,6 +12,7 @@
  * state.
  */
 
+import type { Observation } from '../observation.ts';
 import type { Attempts } from './attempts.ts';
 import { downtimeSpans } from './availability.ts';
 import { firstAtLeast } from './gaps.ts';
@@ -44,6 +45,8 @@ export interface FaultWindow {
   /** When it had been healed, or the end of the history if it never was. */
   readonly endNs: number;
   readonly outcome: FaultFigures['outcome'];
+  /** What it reached. Omitted in older runs, and by custom faults that do not say. */
+  readonly observation?: Observation;
   readonly strikes?: readonly StrikeWindow[];
   readonly parameters?: unknown;
   /** Nodes that were permanently lost during the run. Recovery does not wait for them. */
@@ -154,6 +157,7 @@ function figures(view: View, fault: FaultWindow, span: Span | undefined): FaultF
     startMs: fault.startNs / 1e6,
     endMs: fault.endNs / 1e6,
     outcome: fault.outcome,
+    ...(fault.observation && { observation: fault.observation }),
     ...(fault.parameters === undefined ? {} : { parameters: fault.parameters }),
   };
   if (fault.outcome.kind !== 'installed') {

@@ -14,12 +14,20 @@ import { isRefusal } from '../history/refusal.ts';
 import { canMakeProgress, type Roles, uniformRoles } from '../roles.ts';
 import { partialStalls } from './partial-stalls.ts';
 
+export interface AffectedLinks {
+  /** Such as `n1->n2`. */
+  readonly links: readonly string[];
+  /** Whether nothing passes them until the heal, and the fault has no other effect. */
+  readonly isCut: boolean;
+}
+
 /** An injected fault, as the liveness check sees it. Times are in ns since the start of the run. */
 export interface PlayedFault {
   /** If omitted, its nodes are down or its links are partitioned. */
   readonly kind?: string;
   readonly resolved: readonly string[];
-  /** What it acted on. Links are written `n1->n2`. */
+  readonly affected?: AffectedLinks | undefined;
+  /** Without `affected`, it is searched for links, which are written `n1->n2`. */
   readonly detail?: unknown;
   readonly startNs: number;
   readonly endNs: number;
@@ -83,8 +91,8 @@ export interface Standstill {
 }
 
 /**
- * The links that a fault names. Undefined if it names none, in which case it affects its targets as
- * a whole.
+ * The links that a custom fault or an older history names. Undefined if it names none, in which
+ * case it affects its targets as a whole.
  */
 function linksIn(detail: unknown): readonly string[] | undefined {
   if (typeof detail !== 'object' || detail === null) return undefined;
@@ -108,13 +116,14 @@ function healthyQuorumAt(
   const down = new Set<string>();
   const cut = new Set<string>();
   const disturbed = new Set<string>();
-  for (const { kind, resolved, detail, startNs, endNs, outcome } of faults) {
+  for (const { kind, resolved, affected, detail, startNs, endNs, outcome } of faults) {
     if (['skipped', 'aborted'].includes(outcome.kind) || atNs < startNs || atNs >= endNs) continue;
-    const links = linksIn(detail);
+    const links = affected?.links ?? linksIn(detail);
     // Newer connections pass a held one, so its link is neither cut nor healthy.
     const isPlain =
-      !Object.hasOwn(Object(detail), 'held') &&
-      (links === undefined ? silencing : cutting).includes(kind);
+      affected?.isCut ??
+      (!Object.hasOwn(Object(detail), 'held') &&
+        (links === undefined ? silencing : cutting).includes(kind));
     const touched = links?.flatMap((link) => link.split('->')) ?? resolved;
     if (!isPlain) for (const node of touched) disturbed.add(node);
     else if (links === undefined) for (const node of resolved) down.add(node);

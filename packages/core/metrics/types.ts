@@ -1,5 +1,6 @@
 /** The metrics of a run, as stored in `results.json`. Durations are in milliseconds. */
 
+import type { Observation } from '../observation.ts';
 import type { OpenLoopFigures } from './open-loop.ts';
 
 export interface Quantiles {
@@ -132,6 +133,8 @@ export interface FaultFigures extends FaultImpact {
     | { readonly kind: 'installed' }
     | { readonly kind: 'skipped' | 'aborted'; readonly reason: string }
     | { readonly kind: 'failed'; readonly error: string };
+  /** What it reached. Omitted in older runs, and by custom faults that do not say. */
+  readonly observation?: Observation;
   /**
    * From the start of the fault to the first response to an operation invoked after it. Null if
    * there was none.

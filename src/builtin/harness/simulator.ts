@@ -69,7 +69,7 @@ function create(
     stage: { ...stageOf(test, options.core), watchEvents },
     down: () => cluster.down,
     summary(history) {
-      const traceHash = cluster.traceHash(history.map(withoutStrikes));
+      const traceHash = cluster.traceHash(history.map(withoutEvidence));
       return {
         ...(traceHash !== undefined && { traceHash }),
         counters: cluster.counters,
@@ -87,12 +87,14 @@ function recordEnd(control: Control, { node, timeNs, error, cause, isForGood }: 
 }
 
 /**
- * `strikes` and `waiting` only repeat earlier events. Omitting them keeps the hashes of runs that
+ * These fields only repeat earlier events. Omitting them keeps the hashes of runs that
  * were recorded without them.
  */
-function withoutStrikes(op: Operation): Operation {
+const unhashed = new Set(['strikes', 'waiting', 'affected', 'observation', 'isHarnessFailure']);
+
+function withoutEvidence(op: Operation): Operation {
   if (op.process !== 'nemesis' || typeof op.value !== 'object' || op.value === null) return op;
-  if (!('strikes' in op.value || 'waiting' in op.value)) return op;
-  const { strikes: _, waiting: _waiting, ...value } = op.value as Record<string, unknown>;
-  return { ...op, value };
+  const fields = Object.entries(op.value);
+  const hashed = fields.filter(([name]) => !unhashed.has(name));
+  return hashed.length === fields.length ? op : { ...op, value: Object.fromEntries(hashed) };
 }
