@@ -3,8 +3,14 @@
  * or its value never decreases. Neither can be violated by a missing or repeated line.
  */
 
-import type { InvariantId } from '#packages/core/invariant-catalogue';
-import { type LogEvent, type Rank, rankOf, type Scope } from './log-event.ts';
+import { catalogue, type InvariantId } from '#packages/core/invariant-catalogue';
+import type { LogEvent, Matched, Scope } from './log-event.ts';
+import { type Rank, ranksOf } from './rank.ts';
+
+export const invariantName = (id: InvariantId): string => `${id} ${catalogue[id].name}`;
+
+/** Entries that are applied out of order often go on to violate `state-machine-safety`. */
+export const applyOrder = invariantName('I7');
 
 export interface Rule {
   /** Omitted for a custom invariant. */
@@ -13,11 +19,13 @@ export interface Rule {
   readonly per: Scope;
   /** The fields of the key. One that an event lacks is a value of its own, unless it is needed. */
   readonly key: readonly ('ballot' | 'index' | 'key')[];
-  readonly value: 'ballot' | 'candidate' | 'node' | 'value';
+  readonly value: 'ballot' | 'candidate' | 'index' | 'node' | 'value';
   /** The fields without which an event states nothing. */
   readonly needs: readonly ('ballot' | 'index' | 'candidate' | 'value')[];
   /** Compares with the values of this other event, and adds none to them. */
   readonly against?: string;
+  /** Default: to every event that has what it needs. */
+  appliesTo?(event: Matched): boolean;
   explain(earlier: LogEvent, later: LogEvent): string;
 }
 
@@ -74,7 +82,21 @@ export const rules: ReadonlyMap<string, readonly Rule[]> = new Map(
         explain: (a, b) => `${a.node} voted in term ${b.ballot} after it voted in term ${a.ballot}`,
       },
     ],
-    apply: [agreement('I5', 'applied', 'at index')],
+    apply: [
+      agreement('I5', 'applied', 'at index'),
+      {
+        invariant: 'I7',
+        form: 'monotonic',
+        per: 'process',
+        key: [],
+        value: 'index',
+        needs: ['index'],
+        // An index such as `n2.7` is no position in one log.
+        appliesTo: ({ isOrdered = true, index = '' }) => isOrdered && !/\D/.test(index),
+        explain: (a, b) =>
+          `${a.node} applied index ${b.index} after index ${a.index}, without a restart`,
+      },
+    ],
     promised: [
       {
         ...ballotsGrow,
@@ -135,18 +157,21 @@ export interface Fact {
   readonly event: LogEvent;
   readonly key: string;
   readonly value: string;
-  /** Of a value that must not decrease. */
+  /** Of a value that must not decrease. Undefined if it holds no integer. */
   readonly rank: Rank | undefined;
 }
 
 export function factsOf(event: LogEvent): Fact[] {
   return rulesOf(event)
     .filter(({ needs }) => needs.every((field) => event[field] !== undefined))
-    .map((rule) => {
+    .filter((rule) => rule.appliesTo?.(event) ?? true)
+    .flatMap((rule) => {
       const value = event[rule.value] ?? '';
-      const rank = rule.form === 'monotonic' ? rankOf(value) : undefined;
+      const ranks = rule.form === 'monotonic' ? ranksOf(value) : [];
       const own = rule.key.map((field) => event[field]).join('\n');
-      const key = [rule.against ?? event.ev, rank?.format, event.group, own].join('\n');
-      return { rule, event, key, value, rank };
+      return (ranks.length > 0 ? ranks : [undefined]).map((rank) => {
+        const key = [rule.against ?? event.ev, rank?.format, event.group, own].join('\n');
+        return { rule, event, key, value, rank };
+      });
     });
 }

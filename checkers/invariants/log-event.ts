@@ -24,38 +24,27 @@ export interface Matched extends Captured {
   readonly line?: string;
   /** The program prints the line only when its content is durable. */
   readonly isDurable?: boolean;
+  /** False if the program may apply entries out of order. */
+  readonly isOrdered?: boolean;
   /** Of a custom invariant, which `ev` names. */
   readonly rule?: 'unique' | 'monotonic';
   readonly per?: Scope;
 }
 
+/** A field below `events`, with its event. */
+export type DeclaredPattern = readonly [
+  key: string,
+  ev: string,
+  details?: { readonly invariants: readonly string[]; readonly isOptional: boolean },
+];
+
 export interface LogEvent extends TraceEvent, Matched {
   /** How long before `timeNs` the node may have decided to print the line. */
   readonly lateNs?: number;
-  /** In `started`: the user's own patterns, as fields below `events` with their event. */
-  readonly declared?: readonly (readonly [key: string, ev: string])[];
+  /** In `started`. */
+  readonly declared?: readonly DeclaredPattern[];
   /** In `started`: an undisturbed node has this long to persist what it logs. */
   readonly persistMs?: number;
   /** In `started`: the `seq` of the votes and promises that the previous process has sent. */
   readonly sent?: readonly number[];
-}
-
-/** A dash after a word or a number is a separator. */
-const integers = /(?:(?<!\w)-)?\d+/g;
-
-/** A term or ballot, such as `7` or `(7, n2)`. Only those of one format can be compared. */
-export interface Rank {
-  readonly format: string;
-  readonly parts: readonly bigint[];
-}
-
-export const rankOf = (text: string): Rank => ({
-  format: text.replace(integers, '0'),
-  parts: (text.match(integers) ?? []).map(BigInt),
-});
-
-export function isBelow(a: Rank, b: Rank): boolean {
-  if (a.format !== b.format) return false;
-  const at = a.parts.findIndex((part, i) => part !== b.parts[i]);
-  return (a.parts[at] ?? 0n) < (b.parts[at] ?? 0n);
 }

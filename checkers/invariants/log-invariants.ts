@@ -8,12 +8,15 @@
 import { catalogue } from '#packages/core/invariant-catalogue';
 import { pushTo } from '#packages/core/maps';
 import { type Disturbance, lastCalmStart } from './disturbances.ts';
-import { type Fact, factsOf } from './facts.ts';
-import { isBelow, type LogEvent } from './log-event.ts';
+import { type Fact, factsOf, invariantName, type Rule } from './facts.ts';
+import type { LogEvent } from './log-event.ts';
+import { Tally } from './observations.ts';
+import { isBelow } from './rank.ts';
 
 export interface Conflict {
   /** Such as `I1 election-safety`, or the name of a custom invariant. */
   readonly name: string;
+  readonly rule: Rule;
   readonly explanation: string;
   readonly events: readonly [earlier: LogEvent, later: LogEvent];
   /** Why the earlier line still held after a restart. */
@@ -30,11 +33,16 @@ interface NodeState {
   readonly kept: Map<string, Kept>;
   /** Of its current process. */
   readonly current: Records;
+  /** By key: the highest index that its current process applied since its last snapshot. */
+  readonly applied: Map<string, Fact>;
   /** The facts of its current process that may outlive it. */
   pending: Fact[];
   /** From its start on, the node may rightly have lost any state. */
   readonly erasedBy: Disturbance | undefined;
 }
+
+const nameOf = ({ rule, event }: Fact): string =>
+  rule.invariant ? invariantName(rule.invariant) : event.ev;
 
 const contradicts = (earlier: Fact, later: Fact): boolean =>
   earlier.rank && later.rank ? isBelow(later.rank, earlier.rank) : earlier.value !== later.value;
@@ -71,6 +79,8 @@ export class LogInvariants {
   readonly conflicts: Conflict[] = [];
   /** The invariants to which any event was subject. */
   readonly checked = new Set<string>();
+  /** By invariant. */
+  readonly tallies = new Map<string, Tally>();
   /** By node: the kind of fault after which some of its events were not checked. */
   readonly exempt = new Map<string, string>();
   readonly #disturbances: readonly Disturbance[];
@@ -84,21 +94,41 @@ export class LogInvariants {
   observe(event: LogEvent): void {
     const node = this.#stateOf(event.node);
     if (event.ev === 'started') this.#restart(node, event);
+    if (event.ev === 'started' || event.ev === 'snapshotInstalled') node.applied.clear();
     for (const fact of factsOf(event)) {
       if (fact.rule.per !== 'cluster' && node.erasedBy && event.timeNs >= node.erasedBy.fromNs) {
         this.exempt.set(event.node, node.erasedBy.kind);
         continue;
       }
-      this.checked.add(fact.rule.invariant ? catalogue[fact.rule.invariant].name : event.ev);
-      if (fact.rule.per === 'cluster') this.#compare(this.#cluster, fact);
-      else this.#inNode(node, fact);
+      const name = nameOf(fact);
+      const tally = this.tallies.get(name) ?? new Tally();
+      this.tallies.set(name, tally);
+      tally.add(fact, this.#check(node, fact));
     }
+  }
+
+  /** Returns whether there was an earlier fact to compare with, as do the methods that it calls. */
+  #check(node: NodeState, fact: Fact): boolean {
+    const { rule, rank, event } = fact;
+    if (rule.form === 'monotonic' && rank === undefined) return false;
+    this.checked.add(rule.invariant ? catalogue[rule.invariant].name : event.ev);
+    if (rule.per === 'cluster') return this.#compare(this.#cluster, fact);
+    if (rule.invariant !== 'I7') return this.#inNode(node, fact);
+    const isCompared = this.#compareWith(node.applied.get(fact.key), fact);
+    keep(node.applied, fact);
+    return isCompared;
+  }
+
+  #compareWith(earlier: Kept | undefined, fact: Fact): boolean {
+    if (earlier && contradicts(earlier, fact)) this.#report(earlier, fact);
+    return earlier !== undefined;
   }
 
   #stateOf(node: string): NodeState {
     const state = this.#nodes.get(node) ?? {
       kept: new Map(),
       current: new Map(),
+      applied: new Map(),
       pending: [],
       erasedBy: this.#disturbances.find(
         ({ effect, nodes }) => effect === 'erases' && nodes.includes(node),
@@ -108,18 +138,19 @@ export class LogInvariants {
     return state;
   }
 
-  #compare(records: Records, fact: Fact): void {
+  #compare(records: Records, fact: Fact): boolean {
     const known = records.get(fact.key) ?? [];
+    const isCompared = known.length > 0;
     const earlier = firstContradicted(known, fact);
     if (earlier && isInOrder(earlier, fact)) this.#report(earlier, fact);
     if (!fact.rule.against && isStronger(fact, known.at(-1))) pushTo(records, fact.key, fact);
+    return isCompared;
   }
 
-  #inNode({ current, kept, pending }: NodeState, fact: Fact): void {
-    this.#compare(current, fact);
-    const earlier = kept.get(fact.key);
-    if (earlier && contradicts(earlier, fact)) this.#report(earlier, fact);
+  #inNode({ current, kept, pending }: NodeState, fact: Fact): boolean {
+    const isCompared = this.#compare(current, fact);
     if (fact.rule.per === 'node' && !fact.rule.against) pending.push(fact);
+    return this.#compareWith(kept.get(fact.key), fact) || isCompared;
   }
 
   #restart(state: NodeState, { node, timeNs, persistMs = 0, sent = [] }: LogEvent): void {
@@ -135,13 +166,15 @@ export class LogInvariants {
     state.current.clear();
   }
 
-  #report(earlier: Kept, { rule, event }: Fact): void {
-    const name = rule.invariant ? `${rule.invariant} ${catalogue[rule.invariant].name}` : event.ev;
+  #report(earlier: Kept, fact: Fact): void {
+    const { rule, event } = fact;
+    const name = nameOf(fact);
     if (this.conflicts.some((known) => known.name === name)) return;
     const group = event.group === undefined ? '' : ` (group ${event.group})`;
     const explanation = `${rule.explain(earlier.event, event)}${group}`;
     this.conflicts.push({
       name,
+      rule,
       explanation,
       events: [earlier.event, event],
       basis: earlier.basis,

@@ -5,8 +5,11 @@ import type { History } from '#packages/core/history/operation';
 import type { Anomaly } from '../checker.ts';
 import type { EventMonitor } from './check-events.ts';
 import { type Disturbance, disturbancesIn, type EffectOf } from './disturbances.ts';
+import { applyOrder, invariantName } from './facts.ts';
 import type { LogEvent } from './log-event.ts';
 import { type Conflict, LogInvariants } from './log-invariants.ts';
+import { observationsOf } from './observations.ts';
+import { ranksOf } from './rank.ts';
 
 const milestones = new Set(['started', 'becomeLeader', 'becomeFollower', 'snapshotInstalled']);
 
@@ -16,12 +19,26 @@ const stepsAtEachEnd = 4;
 const textOf = ({ node, line }: LogEvent): string =>
   line === undefined ? `${node} started` : `${node} logged: ${line}`;
 
+/** How a correct system could have printed these lines. */
+function otherCauses({ name, rule, events: [, later] }: Conflict): string[] {
+  const isCompound = rule.form === 'monotonic' && ranksOf(later[rule.value] ?? '').length > 1;
+  return [
+    isCompound &&
+      'Values are ordered by their integers from left to right. If these are fractions or begin with a node ID, print the round first.',
+    name === applyOrder &&
+      'If the node installed an older snapshot, declare events.snapshot. If it applies or logs out of order by design, add `ordered: false` to events.apply.',
+    later.group === undefined &&
+      'If a process runs several consensus groups, capture (?<group>…) in each pattern; presets do not.',
+  ].filter((text) => text !== false);
+}
+
 function anomalyOf(
-  { name, explanation, events, basis }: Conflict,
+  conflict: Conflict,
   context: readonly LogEvent[],
   disturbances: readonly Disturbance[],
   originNs: number,
 ): Anomaly {
+  const { name, explanation, events, basis } = conflict;
   const [first, second] = events;
   const time = (ns: number): string => `${((ns - originNs) / 1e9).toFixed(3)} s`;
   const step = (ns: number, text: string): string => `${time(ns).padStart(10)}  ${text}`;
@@ -60,6 +77,7 @@ function anomalyOf(
     ...between,
     step(second.timeNs, textOf(second)),
     ...(basis === undefined ? [] : [`${basis}.`]),
+    ...otherCauses(conflict),
   ];
   return {
     name,
@@ -79,24 +97,36 @@ export function logMonitor(
   const invariants = new LogInvariants(disturbances);
   const context: LogEvent[] = [];
   const counts = new Map<string, number>();
+  const nodes = new Set<string>();
   let declared: LogEvent['declared'];
   return {
     observe(event) {
       declared ??= event.declared;
       const { ev, line } = event;
+      nodes.add(event.node);
       invariants.observe(event);
       if (ev !== 'started' && ev !== 'stepDown') counts.set(ev, (counts.get(ev) ?? 0) + 1);
       if (milestones.has(ev) && (line !== undefined || ev === 'started')) context.push(event);
     },
     result() {
-      const { conflicts } = invariants;
+      const { tallies, exempt } = invariants;
+      const hasDiverged = invariants.conflicts.some(({ name }) => name === invariantName('I5'));
+      const conflicts = invariants.conflicts.filter(
+        ({ name }) => !hasDiverged || name !== applyOrder,
+      );
       return {
         anomalies: conflicts.map((one) => anomalyOf(one, context, disturbances, originNs)),
         reason: conflicts[0] && plain(conflicts[0].explanation),
         details: {
           eventCounts: Object.fromEntries(counts),
           invariants: [...invariants.checked].sort(),
-          exempt: Object.fromEntries(invariants.exempt),
+          exempt: Object.fromEntries(exempt),
+          observations: observationsOf(declared ?? [], {
+            tallies,
+            counts,
+            exempt,
+            nodes: nodes.size,
+          }),
           unmatched: (declared ?? []).flatMap(([key, ev]) => (counts.has(ev) ? [] : key)),
         },
       };

@@ -75,6 +75,7 @@ export interface EventOffer {
     readonly key: string;
     readonly event: string;
     readonly isPreset: boolean;
+    readonly isOptional?: boolean;
     readonly invariants: readonly string[];
   }[];
   /** Examples of the lines below `events` that would enable further invariants. */

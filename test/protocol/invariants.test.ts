@@ -12,6 +12,9 @@ const ballotScales = [
   ['-1', '9', '10'],
   ['9007199254740992', '9007199254740993', '18446744073709551616'],
   ['(9, n9)', '(9, n10)', '(10, n1)'],
+  ['(9, node-b)', '(10, node-a)', '(11, c)'],
+  ['9/91bc3c39', '10/8e9e05c5', '11/fd422379'],
+  ['0x9', '0x1a', '0x20'],
   ['1-2', '1-3', '2-1'],
 ];
 const persistMs = 2;
@@ -103,6 +106,7 @@ function violated(a: LogEvent, b: LogEvent, test: Case): string[] {
   return Object.entries({
     I1: both('becomeLeader') && same('ballot') && !same('node'),
     I5: both('apply') && differ,
+    I7: both('apply') && inProcess && Number(b.index) < Number(a.index),
     I24: both('chosen') && differ,
     I27: both('accepted') && differ && same('ballot'),
     I8: bound && falls('ballot') && (both('voteGranted') || (both('promised') && same('index'))),
@@ -140,7 +144,7 @@ describe('invariants over logged events', () => {
       );
       assert.deepEqual(new Set(found), new Set(expected), `run ${run}`);
     }
-    assert.equal(seen.size, 8);
+    assert.equal(seen.size, 9);
   });
 
   it('exempts the targets of a custom fault only if it may erase state, and says so', () => {

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '#checkers/checker';
-import { rankOf } from '#checkers/invariants/log-event';
+import { ranksOf } from '#checkers/invariants/rank';
 import { plain, plural } from '#reports/kit/text';
 import { huntSpaceOf } from '../../adapter/hunt-space.ts';
 import type { EventOffer, PatternMatches } from '../../system-kind/protocol.ts';
@@ -15,9 +15,9 @@ import type { AdapterCheck } from './adapter-check.ts';
 
 type Declared = EventOffer['declared'][number];
 
-/** No short run needs a snapshot, and a preset also covers other versions and log formats. */
-const isRequired = ({ key, isPreset }: Declared): boolean =>
-  isPreset ? key === 'leader' : key !== 'snapshot';
+/** A preset also covers other versions and log formats. */
+const isRequired = ({ key, isPreset, isOptional }: Declared): boolean =>
+  !isOptional && (!isPreset || key === 'leader');
 
 function checkOf(declared: Declared, found: PatternMatches | undefined): AdapterCheck {
   const field = `events.${declared.key}`;
@@ -40,7 +40,7 @@ function checkOf(declared: Declared, found: PatternMatches | undefined): Adapter
     name: `${field} matches ${plural(found.count, 'line')}`,
     details: [`${node}: ${line}`, captures.join(' ')].filter(Boolean).map(plain),
     ...(ordered !== undefined &&
-      rankOf(ordered).parts.length === 0 && { problem: `"${plain(ordered)}" contains no number.` }),
+      ranksOf(ordered).length === 0 && { problem: `"${plain(ordered)}" contains no number.` }),
   };
 }
 

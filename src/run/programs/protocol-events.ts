@@ -2,6 +2,7 @@
 
 import { checkEvents } from '#checkers/invariants/check-events';
 import type { Disturbance } from '#checkers/invariants/disturbances';
+import { applyOrder } from '#checkers/invariants/facts';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import { LogInvariants } from '#checkers/invariants/log-invariants';
 import { logMonitor } from '#checkers/invariants/log-monitor';
@@ -28,7 +29,8 @@ export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
   const invariants = new LogInvariants([worst]);
   return (event) => {
     invariants.observe(event);
-    return invariants.conflicts.length > 0;
+    // The run goes on to show whether entries applied out of order make replicas diverge.
+    return invariants.conflicts.some(({ name }) => name !== applyOrder);
   };
 }
 

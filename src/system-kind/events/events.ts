@@ -12,11 +12,13 @@ export type EventPattern =
       readonly pattern: Patterns;
       /** Whether the line is printed only when its content is durable. */
       readonly durable?: boolean;
+      /** For `apply`: false if a process may apply a lower index after a higher one. */
+      readonly ordered?: boolean;
       /** For `unique` and `monotonic`: whose lines are compared. */
       readonly per?: 'cluster' | 'node' | 'process';
     };
 
-export type PresetName = 'etcd' | 'hashicorp-raft' | 'raft-rs' | 'openraft';
+export type PresetName = 'etcd' | 'hashicorp-raft' | 'raft-rs' | 'openraft' | 'openraft-standard';
 
 export type EventKey =
   | 'leader'
@@ -34,6 +36,8 @@ export type EventKey =
 export interface Events extends Partial<Readonly<Record<EventKey, EventPattern>>> {
   /** The patterns for a library's own log. The other fields add to them or replace them. */
   readonly preset?: PresetName;
+  /** The keys of patterns that may match no line of a test, such as `vote` or `unique.NAME`. */
+  readonly optional?: readonly string[];
   /** Custom invariants by name: a `key` has one `value`. */
   readonly unique?: Readonly<Record<string, EventPattern>>;
   /** Custom invariants by name: a `value` never decreases. */

@@ -2,7 +2,9 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { crc32 } from 'node:zlib';
+import { rules } from '#checkers/invariants/facts';
 import type { Matched } from '#checkers/invariants/log-event';
+import type { InvariantId } from '#packages/core/invariant-catalogue';
 import {
   type EventKey,
   type EventPattern,
@@ -12,12 +14,14 @@ import {
   type PresetName,
 } from './events.ts';
 import { presets } from './presets.ts';
-import { requiredText, toRegExp } from './regex-syntax.ts';
+import { groupNames, requiredText, toRegExp } from './regex-syntax.ts';
 
 export interface Pattern {
   /** Its field below `events`, such as `vote` or `unique.log-matching`. */
   readonly key: string;
   readonly isPreset: boolean;
+  /** Whether a sound test may have no such line. */
+  readonly isOptional: boolean;
   /** What all its events have in common. */
   readonly event: Matched;
   /** Looking for `text` first spares most lines a search that may be quadratic, as after `.*`. */
@@ -33,13 +37,14 @@ function patternOf(
   own: EventPattern | undefined,
   preset: EventPattern | undefined,
   usual: Matched,
-): Pattern[] {
+): Omit<Pattern, 'isOptional'>[] {
   const given = own ?? preset;
   if (given === undefined || given === false) return [];
-  const { pattern, durable, per } =
+  const { pattern, durable, per, ordered } =
     typeof given === 'object' && 'pattern' in given ? given : { pattern: given };
   const event = {
     ...usual,
+    ...(ordered === false && { isOrdered: false }),
     ...(per && { per }),
     ...(durable !== undefined && { isDurable: durable }),
   };
@@ -68,7 +73,28 @@ export function patternsOf(declared: Events | PresetName = {}): readonly Pattern
       });
     }),
   );
-  return [...standard, ...custom];
+  const optional = ['snapshot', ...(own.optional ?? [])];
+  return [...standard, ...custom].map((pattern) => {
+    const { key, isPreset } = pattern;
+    // A preset's other lines depend on the library's version and log format.
+    const isExtra = isPreset && key !== 'leader' && pattern.event.rule === undefined;
+    return { ...pattern, isOptional: isExtra || optional.includes(key) };
+  });
+}
+
+/** The invariants that a pattern's groups allow to check. */
+export function invariantsOf(
+  { event, alternatives }: Pattern,
+  nameOf: (id: InvariantId) => string,
+): string[] {
+  if (event.rule !== undefined) return [event.ev];
+  const fields = alternatives.flatMap(({ regex }) => groupNames(regex)).map(fieldOfGroup);
+  const names = (rules.get(event.ev) ?? [])
+    .filter((rule) => rule.appliesTo?.(event) ?? true)
+    .flatMap(({ invariant, needs }) =>
+      invariant && needs.every((field) => fields.includes(field)) ? nameOf(invariant) : [],
+    );
+  return [...new Set(names)];
 }
 
 export const hasPattern = (patterns: readonly Pattern[], key: EventKey): boolean =>

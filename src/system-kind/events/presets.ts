@@ -15,6 +15,18 @@ const etcdRoles: Events = {
   },
 };
 
+/** By default a term may have several leaders, and votes are ordered by term and candidate. */
+const openraft: Events = {
+  leader: /\bbecomes? leader(?:$|"| id=)/,
+  candidate: /(?:do |: |")trigger election(?:$|")/,
+  follower: /quit leader|steps down from leader/,
+  vote: /vote is changing from \S+ to <?(?<term>T?\d+-N?\d+):(?:uncommitted|->)/,
+  snapshot: /Done install complete snapshot/,
+  monotonic: {
+    'current-term': { pattern: /vote is changing from \S+ to <?T?(?<value>\d+)/, durable: false },
+  },
+};
+
 export const presets: Readonly<Record<PresetName, Events>> = {
   etcd: {
     ...etcdRoles,
@@ -34,15 +46,14 @@ export const presets: Readonly<Record<PresetName, Events>> = {
     follower: /entering follower state/,
     snapshot: /Installed remote snapshot/,
   },
-  // By default a term may have several leaders, and votes are ordered by term and candidate.
-  openraft: {
-    leader: /\bbecomes? leader(?:$|"| id=)/,
-    candidate: /(?:do |: |")trigger election(?:$|")/,
-    follower: /quit leader|steps down from leader/,
-    vote: /vote is changing from \S+ to <?(?<term>T?\d+-N?\d+):(?:uncommitted|->)/,
-    snapshot: /Done install complete snapshot/,
-    monotonic: {
-      'current-term': { pattern: /vote is changing from \S+ to <?T?(?<value>\d+)/, durable: false },
+  openraft,
+  // Both modes log alike. A leader's own line has no term, but a committed vote names both.
+  'openraft-standard': {
+    ...openraft,
+    vote: /vote is changing from \S+ to <?T?(?<term>\d+)-N?(?<candidate>\S+):(?:uncommitted|->)/,
+    unique: {
+      'one-leader-per-term':
+        /vote is changing from \S+ to <?T?(?<key>\d+)-N?(?<value>\S+):(?:committed|Q>)/,
     },
   },
 };

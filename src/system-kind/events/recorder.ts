@@ -1,15 +1,11 @@
 /** Records the protocol events of external nodes, from their logs and from status polls. */
 
-import {
-  isBelow,
-  type LogEvent,
-  type Matched,
-  type Rank,
-  rankOf,
-} from '#checkers/invariants/log-event';
+import { invariantName } from '#checkers/invariants/facts';
+import type { DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
+import { precedes } from '#checkers/invariants/rank';
 import type { TraceWriter } from '#packages/core/trace-writer';
 import type { PatternMatches } from '../protocol.ts';
-import { eventsIn, hasPattern, type Pattern } from './patterns.ts';
+import { eventsIn, hasPattern, invariantsOf, type Pattern } from './patterns.ts';
 
 export const roleEvents = {
   leader: 'becomeLeader',
@@ -38,7 +34,7 @@ interface Leadership {
   /** A count of leaderships if the log has no plain number. */
   readonly term: number;
   readonly shard: string | undefined;
-  readonly rank: Rank;
+  readonly lastBallot: string;
 }
 
 export class EventRecorder {
@@ -74,9 +70,10 @@ export class EventRecorder {
     this.#traces.get(node)?.close();
     const trace = this.#options.openTrace(node, incarnation);
     this.#traces.set(node, trace);
-    const declared = patterns
-      .filter(({ isPreset }) => !isPreset)
-      .map(({ key, event }) => [key, event.ev]);
+    const declared = patterns.map((pattern): DeclaredPattern => {
+      const { key, event, isOptional } = pattern;
+      return [key, event.ev, { invariants: invariantsOf(pattern, invariantName), isOptional }];
+    });
     trace.event({ ev: 'started', ...(patterns.length > 0 && { persistMs, declared }) });
     return incarnation;
   }
@@ -145,17 +142,17 @@ export class EventRecorder {
   /** Returns the fields from which reports draw the leadership. */
   #elect(node: string, { ballot = '', group }: Matched, count: number): object {
     const isNumber = /^\d{1,15}$/.test(ballot);
-    const rank = rankOf(this.#lastBallots.get(`${node} ${group}`) ?? '');
-    const own = { node, term: isNumber ? Number(ballot) : count, shard: group, rank };
+    const lastBallot = this.#lastBallots.get(`${node} ${group}`) ?? '';
+    const own = { node, term: isNumber ? Number(ballot) : count, shard: group, lastBallot };
     this.#depose(group, (one) => one.node === node);
     if (!hasPattern(this.#options.patterns, 'follower')) {
       // Nothing else would ever end a leadership.
-      for (const old of this.#depose(group, (one) => isBelow(one.rank, rank))) {
+      for (const old of this.#depose(group, (one) => precedes(one.lastBallot, lastBallot))) {
         this.#traces.get(old.node)?.event({ ev: 'stepDown', group });
       }
     }
     const others = this.#logged.get(group) ?? [];
-    const place = others.findLastIndex((one) => isBelow(rank, one.rank)) + 1;
+    const place = others.findLastIndex((one) => precedes(lastBallot, one.lastBallot)) + 1;
     this.#logged.set(group, others.toSpliced(place, 0, own));
     return { term: own.term, ...(!isNumber && { isCounted: true }), shard: group };
   }

@@ -8,6 +8,7 @@ import { readUserText } from '#packages/core/user-files/text';
 import { lineOfField, parseUserYaml } from '#packages/core/user-files/yaml';
 import { backtrackingProblem } from './backtracking.ts';
 import { customKinds, eventKinds, fieldOfGroup, type Groups } from './events.ts';
+import { patternsOf } from './patterns.ts';
 import { presets } from './presets.ts';
 import { groupNames, tokensOf, toRegExp } from './regex-syntax.ts';
 
@@ -134,14 +135,24 @@ function problemsOf(events: unknown): Problem[] {
     return [[[], `is ${shown(events)}; allowed: events with patterns, or ${names.join(', ')}`]];
   const kinds = new Map(Object.entries(eventKinds));
   const taken = new Set(['started', ...kinds.values().map(({ ev }) => ev)]);
-  return Object.entries(events).flatMap(([key, given]) => {
+  const { optional = [], ...declared } = events;
+  const problems = Object.entries(declared).flatMap(([key, given]) => {
     if (given === undefined) return [];
     if (key === 'preset') return oneOf([key], given, names);
     if (key === 'unique' || key === 'monotonic') return customProblems(key, given, taken);
     const kind = kinds.get(key);
-    if (kind !== undefined) return entryProblems([key], given, kind, { durable });
-    return unknownField([key], ['preset', ...kinds.keys(), ...Object.keys(customKinds)]);
+    const settings = { durable, ...(key === 'apply' && { ordered: [true, false] }) };
+    if (kind !== undefined) return entryProblems([key], given, kind, settings);
+    return unknownField(
+      [key],
+      ['preset', ...kinds.keys(), ...Object.keys(customKinds), 'optional'],
+    );
   });
+  if (problems.length > 0) return problems;
+  if (!Array.isArray(optional))
+    return [[['optional'], `is ${shown(optional)}; allowed: a list of keys, such as [vote]`]];
+  const keys = patternsOf(declared).map(({ key }) => key);
+  return optional.flatMap((key, i) => oneOf(['optional', i], key, keys));
 }
 
 /** One line per problem. If the value is the field `events` of a YAML file, each names its line. */

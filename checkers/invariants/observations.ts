@@ -1,0 +1,124 @@
+/** What each declared invariant compared in a run, or why it compared nothing. */
+
+import { plain } from 'porcupine-ts/plain';
+import { type Miss, missed, type Observation, observed } from '#packages/core/observation';
+import { applyOrder, type Fact, invariantName, rules } from './facts.ts';
+import type { DeclaredPattern, LogEvent } from './log-event.ts';
+
+/** The evidence for one invariant. */
+export class Tally {
+  lines = 0;
+  /** The lines for which an earlier one with the same key existed. */
+  compared = 0;
+  /** The lines whose value must not decrease, but holds no integer. */
+  withoutOrder = 0;
+  /** Why some values have no order. */
+  disorder: string | undefined;
+  /** Whether values with integers could not be ordered either. */
+  hasMixedFormats = false;
+  #last: LogEvent | undefined;
+  #lastCompared: LogEvent | undefined;
+  /** By node. */
+  readonly #previous = new Map<string, Fact>();
+
+  /** The facts of a line arrive together, its leading rank first. */
+  add(fact: Fact, isCompared: boolean): void {
+    const { event, rule, rank, value } = fact;
+    if (isCompared && event !== this.#lastCompared) {
+      this.compared += 1;
+      this.#lastCompared = event;
+    }
+    if (event === this.#last) return;
+    this.#last = event;
+    if (rule.form === 'monotonic' && rank === undefined) {
+      this.withoutOrder += 1;
+      this.disorder ??= `"${value}" contains no integer`;
+      return;
+    }
+    this.lines += 1;
+    if (rank === undefined || this.hasMixedFormats) return;
+    const previous = this.#previous.get(event.node) ?? fact;
+    this.#previous.set(event.node, fact);
+    if (previous.rank?.format === rank.format) return;
+    if (previous.event.group !== event.group || previous.event.key !== event.key) return;
+    this.hasMixedFormats = true;
+    this.disorder = `"${previous.value}" and "${value}" cannot be ordered`;
+  }
+}
+
+export interface Evidence {
+  /** By invariant. */
+  readonly tallies: ReadonlyMap<string, Tally>;
+  /** By event. */
+  readonly counts: ReadonlyMap<string, number>;
+  /** By node: the kind of fault after which its own lines were not compared. */
+  readonly exempt: ReadonlyMap<string, string>;
+  readonly nodes: number;
+}
+
+/** Older traces do not list a pattern's invariants. Its first rule needs no optional group. */
+function invariantsOf([key, ev, details]: DeclaredPattern): readonly string[] {
+  if (details !== undefined) return details.invariants;
+  const id = rules.get(ev)?.[0]?.invariant;
+  return id ? [invariantName(id)] : key.includes('.') ? [ev] : [];
+}
+
+function whyNoLines(patterns: readonly DeclaredPattern[], { counts, exempt }: Evidence): Miss {
+  const fields = patterns.map(([key]) => `events.${key}`).join(' or ');
+  const orOptional = `or list ${patterns[0]?.[0]} in events.optional`;
+  if (patterns.every(([, ev]) => !counts.has(ev))) {
+    const remedy = `compare the pattern with the logs (\`dissent adapter\` does), flush each line, name log files in logs.files, ${orOptional}`;
+    return { cause: `no line matched ${fields}`, remedy };
+  }
+  const [kind] = exempt.values();
+  if (kind !== undefined) {
+    const cause = `${fields} matched only after a ${kind} fault, which may erase a node's state`;
+    return { cause, remedy: 'also test without that fault', isOptional: true };
+  }
+  const cause = `the lines of ${fields} lack a value that the invariant needs`;
+  return { cause, remedy: `log and capture every group of the pattern, ${orOptional}` };
+}
+
+function observationOf(
+  name: string,
+  patterns: readonly DeclaredPattern[],
+  evidence: Evidence,
+): Observation {
+  const { lines, compared, withoutOrder, disorder, hasMixedFormats } =
+    evidence.tallies.get(name) ?? new Tally();
+  const isAlone = evidence.nodes === 1;
+  // A single node needs no votes, and a miss of `apply` is reported once.
+  const isOptional =
+    name === applyOrder ||
+    patterns.every(([key, , details]) => details?.isOptional || (isAlone && key === 'vote'));
+  const optional = isOptional && ({ isOptional } as const);
+  if (disorder !== undefined && (lines === 0 || hasMixedFormats)) {
+    const remedy = 'capture a value that begins with a decimal integer, as (7, node-a) does';
+    return missed({ cause: plain(disorder), remedy, ...optional });
+  }
+  if (name === invariantName('I5') && lines > 0 && compared === 0) {
+    const remedy = 'log what every node applies, also after a restart';
+    const cause = 'events.apply matched no index twice, so no values were compared';
+    return missed({ cause, remedy, ...optional, ...(isAlone && { isOptional: true }) });
+  }
+  const counts = {
+    'lines checked': lines,
+    'values compared': compared,
+    ...(withoutOrder > 0 && { 'unordered values': withoutOrder }),
+  };
+  return observed(counts, { ...whyNoLines(patterns, evidence), ...optional });
+}
+
+/** By the name that a violation would have. */
+export function observationsOf(
+  declared: readonly DeclaredPattern[],
+  evidence: Evidence,
+): Record<string, Observation> {
+  const names = new Set([...declared.flatMap(invariantsOf), ...evidence.tallies.keys()]);
+  return Object.fromEntries(
+    [...names].map((name) => {
+      const patterns = declared.filter((pattern) => invariantsOf(pattern).includes(name));
+      return [name, observationOf(name, patterns, evidence)];
+    }),
+  );
+}
