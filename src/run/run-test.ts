@@ -28,6 +28,7 @@ import { withAllowance } from './load/node-cpu.ts';
 import { nodesOf, refuseUnknownGroups } from './spec/build-spec.ts';
 import { concealed, revealed } from './spec/credentials.ts';
 import { known, workloadsOf } from './spec/known.ts';
+import { migrated } from './spec/migrate.ts';
 import { withNetwork } from './spec/network-of.ts';
 import { onHosts } from './spec/on-hosts.ts';
 import { loadParts } from './spec/parts.ts';
@@ -84,7 +85,10 @@ export async function runTest(given: TestSpec, options: RunOptions): Promise<Ana
  */
 async function prepare(given: TestSpec, { hosts, network }: RunOptions): Promise<TestSpec> {
   await loadParts(given);
-  const masked = { ...given, systemOptions: concealed(given.system, given.systemOptions) };
+  const masked = {
+    ...migrated(given),
+    systemOptions: concealed(given.system, given.systemOptions),
+  };
   const chosen = withNetwork(masked, known(systems, 'system', given.system), network);
   const spec = hosts === undefined ? chosen : onHosts(chosen, hosts);
   known(workloadsOf(spec.system), 'workload', spec.workload);

@@ -9,7 +9,6 @@ import { independentStream, stream } from '#packages/core/random/random';
 import { regionsSchema } from '#packages/core/regions-schema';
 import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
-import { ioModels } from '../sim/io-model.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';
 
 /** With more nodes or clients on one host, a test measures the host. */
@@ -118,8 +117,10 @@ export const specSchema = z.strictObject({
    * faults. Omitted in older tests, so that they replay.
    */
   independentDraws: z.boolean().optional(),
-  /** The version of the network and disk model. Omitted in older tests, which have model 1. */
-  ioModel: z.literal(ioModels).optional(),
+  /** 2 since release 0.5.0. It only tells whether a stored test must be migrated. */
+  ioModel: z.literal([1, 2]).optional(),
+  /** If false, a power loss closes the node's connections, as a kill does. */
+  halfOpen: z.boolean().optional(),
   world: z.enum(['real', 'sim']),
   /** How the nodes of a real cluster are connected. If omitted, as the system prefers. */
   network: z.enum(networkKinds).optional(),

@@ -15,7 +15,6 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
-import type { IoModel } from '../../sim/io-model.ts';
 import { shims as builtinShims } from '../../sim/runtime/go/overlay/shims.ts';
 import { standardOverlay } from '../../sim/runtime/go/overlay/standard-library.ts';
 import type { ModuleBuild } from '../../system-kind/simulated-system.ts';
@@ -47,8 +46,6 @@ export interface GoBuild extends ModuleBuild {
 }
 
 export interface BuildOptions {
-  /** For the simulator. Default: the current one. */
-  readonly ioModel?: IoModel;
   readonly signal?: AbortSignal | undefined;
   /** Called for every download and every compiled package. */
   readonly onProgress?: (text: string) => void;
@@ -92,12 +89,10 @@ function localDirectory({ package: directory }: GoSource): string {
  * The invocation that compiles for the simulator, and the standard library's overlay by absolute
  * path.
  */
-function simulatedToolchain(environment: GoEnvironment, native: Invocation, ioModel?: IoModel) {
+function simulatedToolchain(environment: GoEnvironment, native: Invocation) {
   const { GOROOT, GOVERSION } = environment;
-  const files = standardOverlay(
-    GOVERSION,
-    (path) => readFileSync(join(GOROOT, 'src', path), 'utf8'),
-    ioModel,
+  const files = standardOverlay(GOVERSION, (path) =>
+    readFileSync(join(GOROOT, 'src', path), 'utf8'),
   );
   const root = isDownloaded(GOROOT, environment) ? cachedLink(GOROOT, digest(GOROOT)) : GOROOT;
   const target = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
@@ -227,7 +222,7 @@ export async function buildGo(
   const inherited: Invocation = { cwd, env: isLocal ? {} : { GOWORK: 'off' }, signal };
   const native = { ...inherited, env: { ...inherited.env, ...(await hostTarget(inherited)) } };
   const environment = await goEnvironment(native);
-  const simulated = toolchains[world]?.(environment, native, options.ioModel);
+  const simulated = toolchains[world]?.(environment, native);
   const ownShims = userShims(simulated && source.shims);
   const plan = { source, directory, native, environment, simulated, ownShims };
   return await (isRelease(source) ? compileRelease : compile)(plan, options);

@@ -1,7 +1,6 @@
 /** Loads an adapter in a simulation worker. */
 
 import { resolve } from 'node:path';
-import { ioModelOf } from '../../sim/io-model.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
 import { modulesOf } from '../../sim/runtime/loader/modules.ts';
 import { resolveModule } from '../../sim/runtime/loader/resolve.ts';
@@ -30,13 +29,7 @@ export async function loadAdapter(
   const start =
     'file' in source ? cachedStarter(source.file) : shippedStarter(system.name, source.shippedFile);
   const file = 'file' in source ? source.file : undefined;
-  const server = await simulatedServer(
-    system,
-    file,
-    spec.systemOptions as Options,
-    ioModelOf(spec),
-    print,
-  );
+  const server = await simulatedServer(system, file, spec.systemOptions as Options, print);
   if (server.note !== undefined) onNote?.(server.note);
   return async (context) => ({
     ...(await start({ ...context, ...server.context })),

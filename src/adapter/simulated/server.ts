@@ -4,7 +4,6 @@
  */
 
 import { Undecided } from '#packages/core/errors';
-import type { IoModel } from '../../sim/io-model.ts';
 import { useRealWorld } from '../../sim/runtime/kernel/escapes.ts';
 import { readSource } from '../../sim/runtime/loader/sources.ts';
 import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
@@ -28,15 +27,11 @@ export interface SimulatedServer {
 const built = new Map<string, SimulatedServer>();
 const installed = new Map<string, InstalledServer>();
 
-async function goServer(
-  source: GoSource,
-  ioModel: IoModel,
-  print: (text: string) => void,
-): Promise<SimulatedServer> {
+async function goServer(source: GoSource, print: (text: string) => void): Promise<SimulatedServer> {
   const name = describeSource(source);
   const onProgress = buildProgress(`${name} for simulation`, print);
   let note: string | undefined;
-  const { file, inputs, ...build } = await buildGo(source, 'sim', { onProgress, ioModel }).catch(
+  const { file, inputs, ...build } = await buildGo(source, 'sim', { onProgress }).catch(
     (error: unknown) => {
       if (!(error instanceof Undecided) || nativeProblem() !== undefined) throw error;
       const reason = error.message.split('\n')[0]?.replace(/^.*cannot be simulated: |[.:]$/g, '');
@@ -63,7 +58,6 @@ export async function simulatedServer(
   system: System,
   file: string | undefined,
   options: Options,
-  ioModel: IoModel,
   print: (text: string) => void,
 ): Promise<SimulatedServer> {
   refuseUnsupported(system, file ?? system.name, options);
@@ -71,8 +65,8 @@ export async function simulatedServer(
   const { server } = system;
   const source = goSourceOf(system, options, file);
   if (source !== undefined && simulatesBuild(system, options)) {
-    const key = JSON.stringify([source, ioModel]);
-    const build = built.get(key) ?? (await goServer(source, ioModel, print));
+    const key = JSON.stringify(source);
+    const build = built.get(key) ?? (await goServer(source, print));
     built.set(key, build);
     return build;
   }

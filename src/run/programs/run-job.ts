@@ -13,7 +13,6 @@ import type { History } from '#packages/core/history/operation';
 import { plainLines } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
 import { describeWithStack } from '../../adapter/mistakes.ts';
-import { ioModelOf } from '../../sim/io-model.ts';
 import type { NodeEnd } from '../../sim/process.ts';
 import { watchRemovals } from '../../sim/runtime/fs/removals.ts';
 import type { RunSimulation } from '../../sim/runtime/install.ts';
@@ -42,7 +41,6 @@ import { loadParts } from '../spec/parts.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
-import { workBudgetOf } from '../spec/work-budget.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { DiskCalls } from './disk-calls.ts';
 import { ProgramFeatures } from './features.ts';
@@ -117,7 +115,7 @@ class ProgramTest {
     const electionTimeoutMs = known(systems, 'system', system).electionTimeoutMs(systemOptions);
     this.#budget = new WorkBudget(
       simulation,
-      { nodes, electionTimeoutMs, factor: workBudgetOf(job.spec) },
+      { nodes, electionTimeoutMs, factor: job.spec.sim?.workBudget ?? 1 },
       {
         remark: (remark) => this.#control.remark(remark),
         stop: (reason) => this.#cutOff(new Undecided(reason)),
@@ -416,7 +414,7 @@ async function supportedWorkloads({ spec, values }: ProgramJob, system: Simulate
 const simulationOptionsOf = ({ spec }: ProgramJob) => ({
   seed: spec.seed,
   environment: spec.sim ?? defaultSimOptions,
-  ioModel: ioModelOf(spec),
+  halfOpen: spec.halfOpen,
   diskProfile: spec.diskProfile,
   limitMs: spec.time * 1000 + 2 * spec.recoveryTimeoutMs + overheadMs,
 });

@@ -6,6 +6,7 @@ import { simulatesBuild } from '../../adapter/go/server.ts';
 import type { Options } from '../../adapter/system.ts';
 import { adapterOf, systems } from '../../systems/index.ts';
 import type { Simulated, SimulateOptions } from '../execute/simulate.ts';
+import { migrated } from '../spec/migrate.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { ProgramRun } from './jobs.ts';
 import { runProgram, runProgramTwice } from './run-program.ts';
@@ -16,7 +17,7 @@ export async function simulateProgram(
 ): Promise<Omit<Simulated, 'brokenNodes'>> {
   const { core, files, isVerified, features, findsPoints } = options;
   const job = {
-    spec,
+    spec: migrated(spec),
     stopsAtCrash: core === 'some',
     files,
     findsFeatures: features,

@@ -15,7 +15,6 @@ import { type Regions, timeoutAcross } from '#packages/core/regions';
 import { regionsSchema } from '#packages/core/regions-schema';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { WorkloadKind } from '#workloads/workload';
-import { currentIoModel } from '../../sim/io-model.ts';
 import { offeredByAll, type SystemKind, systems } from '../../systems/index.ts';
 import { refuseUnthrottleable } from '../load/node-cpu.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
@@ -23,6 +22,7 @@ import { concealed } from './credentials.ts';
 import { faultInTest } from './fault-files.ts';
 import { accepts, modelsToCheck } from './guarantee.ts';
 import { workloadsOf } from './known.ts';
+import { currentIoModel, migrated } from './migrate.ts';
 import { networkAmong, withNetwork } from './network-of.ts';
 import { refuseUnfitRegions } from './placement.ts';
 import {
@@ -156,7 +156,7 @@ export function withDefaults(spec: TestSpec, file: string): TestSpec {
   if ((spec.faultFiles ?? []).length === 0) {
     validateSchedule(spec.schedule, { nodes: nodesOf(spec) }, `${file}: schedule`);
   }
-  const known = { ...spec, systemOptions: given };
+  const known = { ...migrated(spec), systemOptions: given };
   if (spec.workloadFile !== undefined) return known;
   const workload = lookUp(`${file}: unknown workload`, spec.workload, workloadsOf(spec.system));
   return {

@@ -3,7 +3,6 @@
 import { faults, powerLoss, shippedKinds } from '#nemesis/index';
 import { BadInput } from '#packages/core/errors';
 import { type NetworkKind, networkKinds } from '../../cluster/network/network.ts';
-import { ioModelOf } from '../../sim/io-model.ts';
 import { type SystemKind, systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
 import type { TestSpec } from './spec.ts';
@@ -72,14 +71,14 @@ export const mayShapeLinks = ({ schedule, regions }: TestSpec): boolean =>
 
 /** A proxy would acknowledge data and keepalive probes on behalf of a node without power. */
 export const leavesHalfOpen = (spec: TestSpec): boolean =>
-  ioModelOf(spec) > 1 && spec.network === 'namespaces' && !mayShapeLinks(spec);
+  spec.halfOpen !== false && spec.network === 'namespaces' && !mayShapeLinks(spec);
 
 /**
  * For a real run. The connections of built-in nodes are not the user's concern, and Maelstrom nodes
  * have none.
  */
 export function warnOfMildPowerLoss(spec: TestSpec, kind: SystemKind): void {
-  if (leavesHalfOpen(spec) || ioModelOf(spec) === 1 || spec.nodes === 1) return;
+  if (leavesHalfOpen(spec) || spec.halfOpen === false || spec.nodes === 1) return;
   if (
     kind.algorithm ||
     !kind.networks ||

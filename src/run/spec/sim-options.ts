@@ -1,6 +1,5 @@
 /** Which simulator options apply to a test. */
 
-import { ioModelOf } from '../../sim/io-model.ts';
 import { ignoredOptions, modelledOptions, type SimOptionName } from '../../sim/modelled.ts';
 import { systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
@@ -9,9 +8,7 @@ import type { TestSpec } from './spec.ts';
 export function modelledIn(spec: TestSpec): readonly SimOptionName[] {
   const simulator = systems.get(spec.system)?.simulation;
   // A stored test may be read without loading its adapter.
-  const models = simulator?.models ?? modelledOptions.adapters;
-  if (simulator?.runs === 'in-process' || ioModelOf(spec) > 1) return models;
-  return models.filter((name) => !/bytesPerSecond|maxTransferMs|segmentBytes/.test(name));
+  return simulator?.models ?? modelledOptions.adapters;
 }
 
 /** `given`: the options as the user wrote them. */

@@ -3,12 +3,6 @@
 import { BadInput } from '#packages/core/errors';
 import type { TestSpec } from './spec.ts';
 
-/** Tests that were stored before there was a budget must still run to their recorded end. */
-const ofEarlierReleases = 100;
-
-export const workBudgetOf = ({ sim, ioModel }: TestSpec): number =>
-  sim?.workBudget ?? (ioModel === undefined ? ofEarlierReleases : 1);
-
 /** For commands without `--sim-options`. */
 const variable = 'DISSENT_SIM_WORK_BUDGET';
 

@@ -30,7 +30,6 @@ describe('logging in a simulated native program', function () {
     runs = await simulate([
       ...atBothLevels({ words, goroutines }),
       ...atBothLevels({ words, goroutines, seed: 2 }),
-      ...atBothLevels({ words, goroutines, ioModel: 1 }),
       ...atBothLevels({ words, goroutines: { ...goroutines, atEveryCall: true } }),
       { words: [...words, 'wait'] },
     ]);
@@ -46,13 +45,12 @@ describe('logging in a simulated native program', function () {
     assert.notEqual(orderIn(0), orderIn(2));
   });
 
-  it('is a scheduling point in older tests, and with atEveryCall', () => {
+  it('is a scheduling point with atEveryCall', () => {
     assert.notEqual(orderIn(4), orderIn(5));
-    assert.notEqual(orderIn(6), orderIn(7));
   });
 
   it('leaves wall clock readings distinct, and lets a busy wait end', () => {
-    assert.equal(runs[8].code, 0, runs[8].refusal);
+    assert.equal(runs[6].code, 0, runs[6].refusal);
   });
 
   it("changes neither Go's scheduler, its select nor its garbage collector", async function () {

@@ -75,7 +75,6 @@ for (const one of JSON.parse(host.argv[2])) {
     troubles = [],
     fault,
     env,
-    ioModel,
     coversLines,
     beside,
     hasEchoServer,
@@ -86,7 +85,6 @@ for (const one of JSON.parse(host.argv[2])) {
   const result = { stdout: '', stderr: '', diskEvents: [] };
   const options = {
     seed,
-    ioModel,
     environment: environmentSchema.parse(environment),
     limitMs: 600_000,
   };

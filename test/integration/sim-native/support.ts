@@ -44,7 +44,7 @@ export async function runOnLinux([file, ...args]: readonly string[]) {
 }
 
 /**
- * A case has `words`, and optionally `seed`, `cwd`, `env`, `ioModel`, `coversLines`, disk
+ * A case has `words`, and optionally `seed`, `cwd`, `env`, `coversLines`, disk
  * `troubles`, a `fault`, further commands (`beside`, `afterKill`, `afterPowerLoss`) and fields of
  * the environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `endMs`,
  * `writtenBytes`, `hash` and `hostFiles`, or a `refusal`.

@@ -149,7 +149,7 @@ export class GoSockets {
     if (name === undefined) return 0;
     if (!isInRange(name, value)) return errno.EINVAL;
     if (socket?.kind === 'listener') socket.options[name] = value;
-    if (socket?.kind === 'connection') socket.endpoint.timeouts?.configure({ [name]: value });
+    if (socket?.kind === 'connection') socket.endpoint.timeouts.configure({ [name]: value });
     return 0;
   }
 
@@ -197,7 +197,7 @@ export class GoSockets {
     const accept = (endpoint: Endpoint, remote: Address): void => {
       if (!isOpen) return endpoint.close(true);
       const local = { address: this.#process.machine.address, port: bound?.port ?? 0 };
-      endpoint.timeouts?.configure(options);
+      endpoint.timeouts.configure(options);
       backlog.push(this.#connection(endpoint, local, remote));
       this.#onChange();
     };

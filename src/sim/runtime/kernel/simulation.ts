@@ -3,7 +3,6 @@
 import { crc32 } from 'node:zlib';
 import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import type { LoggedEvent } from '#reports/trace/event-log';
-import { currentIoModel, type IoModel } from '../../io-model.ts';
 import { mixName } from '../../mix.ts';
 import type { Environment } from '../../options.ts';
 import { SimTimeline } from '../../timeline.ts';
@@ -21,8 +20,8 @@ import { WorkMeter } from './work.ts';
 export interface SimulationOptions {
   readonly seed: number;
   readonly environment: Environment;
-  /** Default: the current one. */
-  readonly ioModel?: IoModel;
+  /** Whether a power loss leaves connections half-open. Default: true. */
+  readonly halfOpen?: boolean | undefined;
   readonly diskProfile?: DiskProfile | undefined;
   /** Receives output, messages and process changes. Has no effect on the run. */
   readonly onEvent?: ((event: LoggedEvent) => void) | undefined;
@@ -48,7 +47,7 @@ export class Simulation {
   readonly hash = new TraceHash();
   readonly work = new WorkMeter();
   readonly environment: Environment;
-  readonly ioModel: IoModel;
+  readonly halfOpen: boolean;
   readonly network: TcpNetwork;
   /** Runs the adapter, the workload and the faults. */
   readonly harness: VirtualProcess;
@@ -99,12 +98,12 @@ export class Simulation {
   #reason: { readonly error: unknown } | undefined;
   #isFrozen = false;
 
-  constructor({ seed, environment, ioModel, diskProfile, onEvent }: SimulationOptions) {
+  constructor({ seed, environment, halfOpen = true, diskProfile, onEvent }: SimulationOptions) {
     this.#seed = seed;
     this.#diskProfile = diskProfile;
     this.environment = environment;
     setStartDate(environment.startDate);
-    this.ioModel = ioModel ?? currentIoModel;
+    this.halfOpen = halfOpen;
     this.record =
       onEvent &&
       ((node, kind, text, to, write) => {
@@ -136,7 +135,7 @@ export class Simulation {
       key,
       this.#diskProfile,
     );
-    if (this.ioModel > 1) machine.limitBandwidth(this.environment);
+    machine.limitBandwidth(this.environment);
     this.machines.push(machine);
     this.network.attach(machine);
     return machine;

@@ -61,8 +61,7 @@ export class Guest {
     this.#schedule.update(tree.nowNs);
     hints.fill(0);
     const io = tasks.length === 1 ? tasks[0]?.io : undefined;
-    // Fewer round trips can change the order of threads, which stored tests must keep.
-    if (io && tree.process.simulation.ioModel !== 1) offerInput(io, channel);
+    if (io) offerInput(io, channel);
     io?.hints(hints);
     channel.queue(
       command.run,

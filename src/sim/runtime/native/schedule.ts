@@ -17,7 +17,7 @@ const outOf32Bits = (share: number): number => Math.round(share * 2 ** 32);
 
 /** Whether the calls of log statements are kept out of the schedule. See `quiet-calls.c`. */
 export const hasQuietCalls = ({ simulation }: VirtualProcess): boolean =>
-  simulation.ioModel > 1 && simulation.environment.goroutines?.atEveryCall !== true;
+  simulation.environment.goroutines?.atEveryCall !== true;
 
 export class ThreadSchedule {
   readonly #process: VirtualProcess;

@@ -34,8 +34,7 @@ const windowBytes = 2 * 1024 * 1024;
 
 export class Endpoint implements Sender, TimedConnection {
   readonly route: Route;
-  /** Undefined in I/O model 1. */
-  readonly timeouts: TcpTimeouts | undefined;
+  readonly timeouts: TcpTimeouts;
   /** Undefined if writes are not cut. */
   readonly segmentation: Segmentation | undefined;
   peer: Endpoint | undefined;
@@ -65,12 +64,12 @@ export class Endpoint implements Sender, TimedConnection {
   #isForgotten = false;
 
   constructor(process: VirtualProcess, route: Route, back: Route, key: number) {
-    const { ioModel, network, timeline } = process.simulation;
+    const { network, timeline } = process.simulation;
     this.#process = process;
     this.route = route;
     this.#back = back;
     this.#key = key;
-    this.timeouts = ioModel === 1 ? undefined : new TcpTimeouts(this, timeline);
+    this.timeouts = new TcpTimeouts(this, timeline);
     this.segmentation = network.segmentationOf(route, key);
     route.senders.add(this);
     process.resources.add(this);
@@ -82,7 +81,7 @@ export class Endpoint implements Sender, TimedConnection {
 
   /** The size of the write that would fill the window. */
   get freeBytes(): number {
-    return this.#process.simulation.ioModel === 1 ? Infinity : windowBytes + 1 - this.#unreadBytes;
+    return windowBytes + 1 - this.#unreadBytes;
   }
 
   get isReachable(): boolean {
@@ -165,7 +164,7 @@ export class Endpoint implements Sender, TimedConnection {
   /** As in Linux, closing with unread data resets the connection. */
   close(resets = this.hasData): void {
     if (this.isClosed) return;
-    this.timeouts?.stop();
+    this.timeouts.stop();
     if (this.peer === undefined) this.#flying = [];
     else if (resets && this.error !== 'ETIMEDOUT') this.#send({ kind: 'reset' });
     else this.shutdown();
@@ -182,7 +181,7 @@ export class Endpoint implements Sender, TimedConnection {
     const unsent = this.#flying.findIndex(({ leavesNs }) => leavesNs > nowNs);
     if (unsent !== -1) this.#flying.length = unsent;
     this.isClosed = true;
-    this.timeouts?.stop();
+    this.timeouts.stop();
     this.#forget();
     this.#leaveRoute();
   }
@@ -198,7 +197,7 @@ export class Endpoint implements Sender, TimedConnection {
 
   #forget(): void {
     this.#isForgotten = true;
-    this.peer?.timeouts?.update();
+    this.peer?.timeouts.update();
     // A client that only reads, such as a watch, would wait forever and get the system blamed. Its
     // probe arrives as soon as this machine is reachable.
     if (!this.route.endsAtNode && this.peer?.isClosed === false) this.peer.probe();
@@ -206,16 +205,16 @@ export class Endpoint implements Sender, TimedConnection {
 
   onRouteChange(): void {
     if (this.isReachable && this.#flying.length === 0) this.#acknowledge();
-    this.timeouts?.update();
+    this.timeouts.update();
   }
 
   /** A SYN is acknowledged only by the response to it. */
   #acknowledge(): void {
-    if (this.isConnected) this.timeouts?.acknowledged(this.#flying[0]?.sentNs);
+    if (this.isConnected) this.timeouts.acknowledged(this.#flying[0]?.sentNs);
   }
 
   fail(error: NonNullable<Endpoint['error']>): void {
-    this.timeouts?.stop();
+    this.timeouts.stop();
     this.error ??= error;
     this.#flying = [];
     this.route.senders.delete(this);
@@ -284,7 +283,7 @@ export class Endpoint implements Sender, TimedConnection {
       this.isConnected = true;
       this.#acknowledge();
     }
-    this.timeouts?.heard();
+    this.timeouts.heard();
     this.wake();
   }
 
@@ -292,7 +291,7 @@ export class Endpoint implements Sender, TimedConnection {
     if (this.route.cut === 'refuse') return this.sever();
     const bits = this.route.draws.next(this.#process.simulation.timeline);
     this.route.senders.add(this);
-    this.timeouts?.sent(this.#process.nowNs());
+    this.timeouts.sent(this.#process.nowNs());
     if (payload.kind !== 'data') return this.#transmit(payload, bits);
     const { bytes } = payload;
     const first = this.segmentation?.write(bytes.length, bits) ?? bytes.length;

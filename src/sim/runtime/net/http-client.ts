@@ -39,7 +39,7 @@ class Connection {
     this.#remote = { address, port: Number(port || 80) };
     const localPort = network.ephemeralPort();
     this.#endpoint = network.connect(this.#process, address, this.#remote.port, localPort);
-    this.#endpoint.timeouts?.configure(keepAliveOptions(keepAlive));
+    this.#endpoint.timeouts.configure(keepAliveOptions(keepAlive));
     this.#endpoint.onChange = () => this.#step();
   }
 

@@ -259,7 +259,7 @@ export class TcpNetwork implements FaultyLinks {
 
   /** Call it before the machine's process is killed. Its peers are told nothing. */
   powerOff({ name, uplink }: Machine): void {
-    if (this.#simulation.ioModel === 1) return;
+    if (!this.#simulation.halfOpen) return;
     this.#off.add(name);
     uplink?.clear();
     for (const route of this.#routes.values()) {
@@ -283,9 +283,8 @@ export class TcpNetwork implements FaultyLinks {
 
   /** Undefined for loopback, whose segments hold 64 KiB, and for status requests. */
   segmentationOf({ from, to }: Route, key: number): Segmentation | undefined {
-    const { ioModel, environment } = this.#simulation;
-    if (ioModel === 1 || from === to || from === monitorName || to === monitorName)
-      return undefined;
+    const { environment } = this.#simulation;
+    if (from === to || from === monitorName || to === monitorName) return undefined;
     const [small, large] = usualSegmentBytes;
     const { segmentBytes = key & 1 ? small : large } = environment.network;
     const isPeer = this.#hosts.has(from) && this.#hosts.has(to);

@@ -132,7 +132,7 @@ export class Socket extends Duplex {
   /** Binds the socket to its end of a connection. */
   attach(endpoint: Endpoint, localPort: number, remote: { address: string; port: number }): void {
     this.#endpoint = endpoint;
-    endpoint.timeouts?.configure(this.#keepAlive);
+    endpoint.timeouts.configure(this.#keepAlive);
     this.#hasEnded = false;
     this.#isReading = true;
     this.localAddress = this.#process.machine.address;
@@ -290,7 +290,7 @@ export class Socket extends Duplex {
     this.#keepAlive = keepAliveOptions(
       isOptions ? enable : { enable, initialDelay, interval, count },
     );
-    this.#endpoint?.timeouts?.configure(this.#keepAlive);
+    this.#endpoint?.timeouts.configure(this.#keepAlive);
     return this;
   }
 

@@ -95,6 +95,11 @@ func socket(ctx context.Context, net string, family, sotype, proto int, ipv6only
 	}
 	fd := newPollFD(net, poll.FD{Sysfd: int(n), IsStream: isStream, ZeroReadIsEOF: isStream})
 	fd.family, fd.sotype, fd.isConnected = syscall.AF_INET, sotype, remote != nil
+	if control != nil {
+		// Its error is ignored, because Control functions often fail on any platform but Linux.
+		network, address, c := fd.simControlled()
+		control(ctx, network, address, c)
+	}
 	if err = fd.init(); err == nil && isStream && remote != nil {
 		err = fd.simAwaitConnection(ctx)
 	}

@@ -5,7 +5,6 @@
  */
 
 import { Undecided } from '#packages/core/errors';
-import { currentIoModel, type IoModel } from '../../../io-model.ts';
 import { netSource } from './net.ts';
 import { parkSource, resumeSource, runtimeSource, syncSource } from './runtime.ts';
 import { netOptionsSource, syscallOptionsSource } from './socket-options.ts';
@@ -26,8 +25,14 @@ const rename = (name: string, to: string): Edit => [
   `func ${to}(`,
 ];
 
-/** Socket options succeed and have no effect. The call keeps the import in use. */
+/** Other socket options succeed and have no effect. The call keeps the import in use. */
 const ignoreOptions: Edit = [/syscall\.ENOPROTOOPT/g, 'func(error) error { return nil }($&)'];
+
+const tuneKeepAlive = (what: string, option: string, value: string, unit: string): Edit =>
+  atStartOf(
+    `setKeepAlive${what}`,
+    `return simTuneKeepAlive(fd, syscall.${option}, ${value}, defaultTCPKeepAlive${what}, ${unit})`,
+  );
 
 const added: Readonly<Record<string, string>> = {
   'runtime/dissent_wasip1.go': runtimeSource,
@@ -35,6 +40,8 @@ const added: Readonly<Record<string, string>> = {
   'sync/dissent_wasip1.go': syncSource,
   'syscall/dissent_wasip1.go': syscallSource,
   'net/dissent_wasip1.go': netSource,
+  'syscall/dissent_options_wasip1.go': syscallOptionsSource,
+  'net/dissent_options_wasip1.go': netOptionsSource,
 };
 
 const edits: Readonly<Record<string, readonly Edit[]>> = {
@@ -53,7 +60,12 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
   'sync/mutex.go': [atStartOf('(m *Mutex) Lock', 'simSync()')],
   'sync/rwmutex.go': [atStartOf('(rw *RWMutex) RLock', 'simSync()')],
   'syscall/fs_wasip1.go': [rename('Fsync', 'wasiFsync')],
-  'syscall/net_wasip1.go': [atStartOf('SetsockoptInt', 'return nil')],
+  'syscall/net_wasip1.go': [
+    atStartOf(
+      'SetsockoptInt',
+      'return errnoErr(simSetOption(int32(fd), int32(level), int32(opt), int32(value)))',
+    ),
+  ],
   'syscall/syscall_wasip1.go': [
     atStartOf('Syscall', 'if trap == SYS_MADVISE { return 0, 0, 0 }'),
     [/return "wasip1", nil/, 'return simHostname(), nil'],
@@ -70,50 +82,19 @@ const edits: Readonly<Record<string, readonly Edit[]>> = {
     atStartOf('(r *Resolver) lookupIP', 'return []IPAddr{{IP: simLookup(host)}}, nil'),
     atStartOf('(r *Resolver) lookupAddr', 'return nil, newDNSError(errNoSuchHost, addr, "")'),
   ],
-  'net/sockopt_fake.go': [ignoreOptions],
-  'net/tcpsockopt_stub.go': [ignoreOptions],
-};
-
-const tuneKeepAlive = (what: string, option: string, value: string, unit: string): Edit =>
-  atStartOf(
-    `setKeepAlive${what}`,
-    `return simTuneKeepAlive(fd, syscall.${option}, ${value}, defaultTCPKeepAlive${what}, ${unit})`,
-  );
-
-/**
- * Kept out of I/O model 1: any change to a program moves the sites at which its goroutines stall.
- */
-const socketOptions: { readonly added: typeof added; readonly edits: typeof edits } = {
-  added: {
-    'syscall/dissent_options_wasip1.go': syscallOptionsSource,
-    'net/dissent_options_wasip1.go': netOptionsSource,
-  },
-  edits: {
-    'syscall/net_wasip1.go': [
-      [
-        /(?<=^func SetsockoptInt\(.*)return nil/m,
-        'return errnoErr(simSetOption(int32(fd), int32(level), int32(opt), int32(value)))',
-      ],
-    ],
-    // Its error is ignored, because Control functions often fail on any platform but Linux.
-    'net/dissent_wasip1.go': [
-      [
-        /AF_INET, sotype, remote != nil/,
-        '$&; if control != nil { network, address, c := fd.simControlled(); control(ctx, network, address, c) }',
-      ],
-    ],
-    'net/sockopt_fake.go': [
-      atStartOf(
-        'setKeepAlive',
-        'on := 0; if keepalive { on = 1 }; return fd.simSetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, on)',
-      ),
-    ],
-    'net/tcpsockopt_stub.go': [
-      tuneKeepAlive('Idle', 'TCP_KEEPIDLE', 'd', 'time.Second'),
-      tuneKeepAlive('Interval', 'TCP_KEEPINTVL', 'd', 'time.Second'),
-      tuneKeepAlive('Count', 'TCP_KEEPCNT', 'n', '1'),
-    ],
-  },
+  'net/sockopt_fake.go': [
+    ignoreOptions,
+    atStartOf(
+      'setKeepAlive',
+      'on := 0; if keepalive { on = 1 }; return fd.simSetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, on)',
+    ),
+  ],
+  'net/tcpsockopt_stub.go': [
+    ignoreOptions,
+    tuneKeepAlive('Idle', 'TCP_KEEPIDLE', 'd', 'time.Second'),
+    tuneKeepAlive('Interval', 'TCP_KEEPINTVL', 'd', 'time.Second'),
+    tuneKeepAlive('Count', 'TCP_KEEPCNT', 'n', '1'),
+  ],
 };
 
 /**
@@ -123,7 +104,6 @@ const socketOptions: { readonly added: typeof added; readonly edits: typeof edit
 export function standardOverlay(
   version: string,
   read: (path: string) => string,
-  ioModel: IoModel = currentIoModel,
 ): ReadonlyMap<string, string> {
   const refusal = (reason: string): Undecided =>
     new Undecided(
@@ -137,16 +117,12 @@ export function standardOverlay(
     if (text.search(from) < 0) throw refusal(`its file ${path} does not contain ${from}`);
     return typeof to === 'string' ? text.replace(from, to) : text.replace(from, to);
   };
-  const files = new Map<string, string>();
-  for (const layer of [{ added, edits }, ...(ioModel === 1 ? [] : [socketOptions])]) {
-    for (const [path, text] of Object.entries(layer.added)) files.set(path, text);
-    for (const [path, list] of Object.entries(layer.edits)) {
-      const before = files.get(path) ?? read(path);
-      files.set(
-        path,
-        list.reduce((text, edit) => apply(path, text, edit), before),
-      );
-    }
+  const files = new Map(Object.entries(added));
+  for (const [path, list] of Object.entries(edits)) {
+    files.set(
+      path,
+      list.reduce((text, edit) => apply(path, text, edit), read(path)),
+    );
   }
   return files;
 }

@@ -108,8 +108,7 @@ function writeStack(guest: Guest, { path, args, env }: Executable, auxiliary: nu
   ].flat();
   const table = Buffer.alloc(8 * values.length);
   for (const [i, value] of values.entries()) setWord(table, 8 * i, value);
-  const reserved = guest.tree.process.simulation.ioModel > 1 ? reservedBytes : 0;
-  const stack = pageFloor(Math.min(stringsAt - table.length, mainStack.end - reserved));
+  const stack = pageFloor(Math.min(stringsAt - table.length, mainStack.end - reservedBytes));
   guest.memory.write(stringsAt, strings);
   guest.memory.write(stack, table);
   return stack;

@@ -90,9 +90,9 @@ export class TcpSocket extends InternetSocket {
   }
 
   override setOption(name: OptionName, value: Buffer): void {
-    if (isTimeoutOption(name) && this.waker.process.simulation.ioModel > 1) {
+    if (isTimeoutOption(name)) {
       if (!isInRange(name, value.readInt32LE())) fail('EINVAL');
-      this.#endpoint?.timeouts?.configure({ [name]: value.readInt32LE() });
+      this.#endpoint?.timeouts.configure({ [name]: value.readInt32LE() });
     }
     super.setOption(name, value);
   }
