@@ -6,10 +6,11 @@
 import { BadInput } from '#packages/core/errors';
 import type { Key, Operation } from '#packages/core/history/operation';
 import { processOf } from '#packages/core/history/source';
-import type { Anomaly, Checker } from './checker.ts';
+import type { Anomaly, ShippedChecker } from './checker.ts';
 import { nothingRead } from './found.ts';
 import { textOf } from './identity.ts';
 import type { CheckerKind } from './kind.ts';
+import { counted } from './observe.ts';
 
 /** The state of one key during the scan. */
 interface Decision {
@@ -26,9 +27,10 @@ const anomaliesMax = 20;
  * Checks that all `decide` operations on a key return the same value, and that it was proposed. An
  * indeterminate proposal may be the decided one. Linear time.
  */
-export const agreement = (): Checker => ({
+export const agreement = (): ShippedChecker => ({
   name: 'agreement',
   summary: 'all clients learn the same value for a key, and that value was proposed',
+  observationIn: counted('decisions', 'decisions compared'),
   check({ history }) {
     const keys = new Map<Key | undefined, Decision>();
     const anomalies: Anomaly[] = [];

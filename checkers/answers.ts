@@ -6,7 +6,8 @@
 
 import type { History } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
-import type { Checker, CheckResult } from './checker.ts';
+import type { CheckResult, ShippedChecker } from './checker.ts';
+import { successes } from './observe.ts';
 
 /** The prefix of such a completion's error. */
 export const notAnAnswer = 'not an answer: ';
@@ -35,8 +36,9 @@ function judge(history: History): CheckResult {
 }
 
 /** Checks that every response has the shape that its workload expects. Linear time. */
-export const answers = (): Checker => ({
+export const answers = (): ShippedChecker => ({
   name: 'answers',
   summary: 'every response has the shape that its request requires',
+  observationIn: successes('responses checked'),
   check: ({ history }) => judge(history),
 });

@@ -7,12 +7,13 @@
  *     sometimes, reachable   those that no node reached are listed, and are no violation
  */
 
-// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
-import type { Anomaly, Checker, CheckResult } from './checker.ts';
+// A default import: Node 20 has no globSync, and must load far enough to report that it is too old.
+import { type Observation, observed } from '#packages/core/observation';
+import type { Anomaly, CheckResult, ShippedChecker } from './checker.ts';
 
 interface Assertion {
   readonly id: string;
@@ -252,11 +253,22 @@ export const assertionsReached = (
       ]),
   );
 
+function observationIn(result: CheckResult): Observation {
+  const reached = assertionOutcomes({ assertions: result }).filter(
+    ({ outcome }) => outcome !== 'never',
+  );
+  return observed(
+    { 'assertions evaluated': reached.length },
+    { cause: 'no assertion was reached', remedy: 'run more or longer tests', isOptional: true },
+  );
+}
+
 /** Checks the Antithesis-style assertions of the nodes. Needs the run folder. */
-export const assertions = (): Checker => ({
+export const assertions = (): ShippedChecker => ({
   name: 'assertions',
   summary: 'the assertions of the system under test hold on every node',
   judges: 'nodes',
+  observationIn,
   check: ({ folder, history }) =>
     folder === undefined
       ? { valid: 'unknown', reason: 'there is no run folder' }

@@ -128,6 +128,8 @@ export interface Checker {
   /** One line for `dissent list`. */
   readonly summary: string;
   check(context: CheckContext): CheckResult | Promise<CheckResult>;
+  /** What a conclusive result rests on, unless the result has an `observation` itself. */
+  readonly observationIn?: (result: CheckResult, history: History) => Observation;
   /**
    * What it checks: `nodes` for what the nodes report about themselves, `run` for whether enough
    * happened. Default: what clients observed.
@@ -144,6 +146,9 @@ export interface Checker {
    */
   readonly distinct?: Effects;
 }
+
+/** Dissent's own checkers must state their evidence. Those of users need not. */
+export type ShippedChecker = Checker & Required<Pick<Checker, 'observationIn'>>;
 
 const severity = new Map<Valid, number>([
   [true, 0],

@@ -14,7 +14,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { Key } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { type CheckerKind, flag, initFromFirstRead } from './kind.ts';
 import { endOf, type Findings, ofKey, proven } from './objects/findings.ts';
 import {
@@ -24,6 +24,7 @@ import {
   type ObjectsOptions,
 } from './objects/judge.ts';
 import { unconvergedReads } from './objects/last-reads.ts';
+import { counted } from './observe.ts';
 
 export interface CounterOptions extends ObjectsOptions {
   /** The initial value of each counter. Default 0. */
@@ -268,9 +269,10 @@ export const counter = ({
   initFromFirstRead,
   mayBeStale = false,
   ...options
-}: CounterOptions = {}): Checker => ({
+}: CounterOptions = {}): ShippedChecker => ({
   name: 'counter-bounds',
   summary: 'counters: each read lies within the bounds of the completed and concurrent adds',
+  observationIn: counted('reads', 'reads checked'),
   check: (context) => {
     if (mayBeStale && initFromFirstRead === true) {
       throw new BadInput(

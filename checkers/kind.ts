@@ -4,7 +4,7 @@
  */
 
 import { BadInput } from '#packages/core/errors';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import type { LinearizableEvidence } from './linearizable/linearizable.ts';
 
 /** An option of a model. */
@@ -30,7 +30,7 @@ export interface CheckerKind<Options extends object = object> {
    * `options` have been validated against the table. `alone` is given if no other checker analyzes
    * the history, as in `dissent check`.
    */
-  create(options: Options, alone?: Alone): Checker;
+  create(options: Options, alone?: Alone): ShippedChecker;
   /** The values of `--model` that select it. Default: its own name. */
   readonly models?: readonly CheckerKind[];
 }

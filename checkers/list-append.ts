@@ -1,6 +1,6 @@
 /** Elle's list-append checker: isolation anomalies in transactions on append-only lists. */
 
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { type CheckerKind, flag, initFromFirstRead, isListOrNil } from './kind.ts';
 import {
   consistencyOption,
@@ -19,7 +19,7 @@ export type ListAppendOptions = TransactionsOptions & ListKindOptions;
  * Throws BadInput for an unknown consistency model; `check` throws BadInput for other operations,
  * and for a value that is appended to a key twice.
  */
-export const listAppend = (options: ListAppendOptions = {}): Checker =>
+export const listAppend = (options: ListAppendOptions = {}): ShippedChecker =>
   transactionsChecker({
     name: 'list-append',
     summary: 'transactions on lists: no anomaly that the consistency model forbids',

@@ -14,7 +14,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { Key } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import type { CheckerKind } from './kind.ts';
 import { atFirst, isInitial, withInitial } from './objects/at-first.ts';
 import { ofKey, proven } from './objects/findings.ts';
@@ -25,6 +25,7 @@ import {
   type ObjectChecker,
   type ObjectsOptions,
 } from './objects/judge.ts';
+import { counted } from './observe.ts';
 
 export interface LockOptions extends ObjectsOptions {
   /** The token with which each lock is initially held. Default: it is free. */
@@ -106,9 +107,10 @@ function checkOperation({ invoke, completion }: Pair): void {
  * `check` throws BadInput for operations other than `acquire`, `release` and `look`, and for grants
  * without a token.
  */
-export const lock = (options: LockOptions = {}): Checker => ({
+export const lock = (options: LockOptions = {}): ShippedChecker => ({
   name: 'lock',
   summary: 'locks with fencing tokens: mutual exclusion, and tokens only increase',
+  observationIn: counted('granted', 'grants compared'),
   check: (context) => checkObjects(context, new LockChecker(options.init ?? null), options),
 });
 

@@ -8,7 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import type { History, Key, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { describeOperation, processOf, show } from '#packages/core/history/source';
-import type { CheckContext, Checker, CheckResult } from './checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from './checker.ts';
 import { Found } from './found.ts';
 import { observationsOf, type Sight } from './growth/observations.ts';
 import { contradictions } from './growth/order.ts';
@@ -16,6 +16,7 @@ import { cycleAnomaly } from './growth/words.ts';
 import { identity, keyName } from './identity.ts';
 import { type CheckerKind, initFromFirstRead } from './kind.ts';
 import { withinMemory } from './memory.ts';
+import { successes } from './observe.ts';
 import { type Checked, checkPrefixes } from './prefixes.ts';
 import { transactions } from './transactions/effects.ts';
 
@@ -165,10 +166,11 @@ function check(context: CheckContext, options: LongForkOptions): CheckResult {
  *
  * `check` throws BadInput for other operations.
  */
-export const longFork = (options: LongForkOptions = {}): Checker => ({
+export const longFork = (options: LongForkOptions = {}): ShippedChecker => ({
   name: 'long-fork',
   summary: 'no long fork: no two reads observe two writes in opposite orders',
   reduction: transactions,
+  observationIn: successes('operations checked'),
   check: withinMemory({ line: 300, item: 20 }, (context) => check(context, options)),
 });
 

@@ -8,7 +8,7 @@ import { BadInput } from '#packages/core/errors';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { describeOperation, processOf } from '#packages/core/history/source';
-import type { CheckContext, Checker, CheckResult } from './checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from './checker.ts';
 import { independent } from './effects.ts';
 import { Found } from './found.ts';
 import { type Observation, observationsOf, type Sight } from './growth/observations.ts';
@@ -17,6 +17,7 @@ import { cycleAnomaly } from './growth/words.ts';
 import { keyName } from './identity.ts';
 import { type CheckerKind, initFromFirstRead } from './kind.ts';
 import { withinMemory } from './memory.ts';
+import { successes } from './observe.ts';
 import { type Checked, checkPrefixes } from './prefixes.ts';
 
 export interface MonotonicOptions {
@@ -173,10 +174,11 @@ function check(
  *
  * `check` throws BadInput for other operations.
  */
-export const monotonic = (options: MonotonicOptions = {}): Checker => ({
+export const monotonic = (options: MonotonicOptions = {}): ShippedChecker => ({
   name: 'monotonic',
   summary: 'increment-only counters never decrease, and their reads fit one order',
   reduction: independent,
+  observationIn: successes('operations checked'),
   check: withinMemory({ line: 550, item: 60 }, (context) => check(context, options)),
 });
 

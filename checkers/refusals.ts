@@ -13,7 +13,7 @@
 
 import type { Pair } from '#packages/core/history/pairs';
 import { isRefusal } from '#packages/core/history/refusal';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { identity } from './identity.ts';
 import type { CheckerKind } from './kind.ts';
 import { atFirst } from './objects/at-first.ts';
@@ -24,6 +24,7 @@ import {
   type ObjectChecker,
   type ObjectsOptions,
 } from './objects/judge.ts';
+import { counted } from './observe.ts';
 
 const never = Number.POSITIVE_INFINITY;
 
@@ -185,9 +186,14 @@ export interface RefusalsOptions extends ObjectsOptions {
  * Checks a necessary condition for each `cas` or `acquire` that failed with an error beginning with
  * `precondition`.
  */
-export const refusals = (options: RefusalsOptions = {}): Checker => ({
+export const refusals = (options: RefusalsOptions = {}): ShippedChecker => ({
   name: 'refusals',
   summary: 'every failed compare-and-set or acquire is explained by a possible state',
+  observationIn: counted('refused', 'failed preconditions checked', {
+    cause: 'no compare-and-set or acquire was refused',
+    remedy: 'that needs a client that has one, and contention',
+    isOptional: true,
+  }),
   check: (context) => checkObjects(context, new RefusalChecker(options), options),
 });
 

@@ -7,7 +7,8 @@
 import { z } from 'zod';
 import { remarksIn } from '#packages/core/history/long';
 import type { History } from '#packages/core/history/operation';
-import type { Anomaly, Checker, CheckResult } from './checker.ts';
+import { type Observation, observed } from '#packages/core/observation';
+import type { Anomaly, CheckResult, ShippedChecker } from './checker.ts';
 
 export const replicasRemark = 'replicas';
 
@@ -80,9 +81,19 @@ const remarkIn = (history: History) => remarksIn(history).findLast(({ f }) => f 
 /** Only some adapters report revisions or digests. */
 export const hasReplicaEvidence = (history: History): boolean => remarkIn(history) !== undefined;
 
-export const replicas = (): Checker => ({
+const observationIn = ({ responses, compared }: CheckResult): Observation =>
+  observed(
+    { 'revisions compared': Number(responses), 'digests compared': (compared as string[]).length },
+    {
+      cause: 'no two nodes reported a digest at the same position',
+      remedy: "make the adapter's `digest` return the position in the log that the nodes share",
+    },
+  );
+
+export const replicas = (): ShippedChecker => ({
   name: 'replicas',
   summary: 'revisions never decrease, and replicas at the same position have the same contents',
+  observationIn,
   check({ history }): CheckResult {
     const parsed = evidenceSchema.safeParse(remarkIn(history)?.value);
     if (!parsed.success) return { valid: 'unknown', reason: 'no replica evidence was recorded' };

@@ -1,6 +1,6 @@
 /** Elle's rw-register checker: isolation anomalies in transactions on registers. */
 
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { type CheckerKind, flag, initFromFirstRead } from './kind.ts';
 import {
   consistencyOption,
@@ -19,7 +19,7 @@ export type RwRegisterOptions = TransactionsOptions & RegisterKindOptions;
  * Throws BadInput for an unknown consistency model; `check` throws it for other operations, and for
  * a value that is written twice.
  */
-export const rwRegister = (options: RwRegisterOptions = {}): Checker =>
+export const rwRegister = (options: RwRegisterOptions = {}): ShippedChecker =>
   transactionsChecker({
     name: 'rw-register',
     summary: 'transactions on registers: no anomaly that the consistency model forbids',

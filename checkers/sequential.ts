@@ -14,11 +14,12 @@ import {
   registerEffects,
   requireAccesses,
 } from './causal/causal.ts';
-import type { Anomaly, CheckContext, Checker, CheckResult } from './checker.ts';
+import type { Anomaly, CheckContext, CheckResult, ShippedChecker } from './checker.ts';
 import type { CheckerKind } from './kind.ts';
 import { withinMemory } from './memory.ts';
 import { nothingChecked } from './nothing-checked.ts';
 import { linesOf } from './objects/findings.ts';
+import { counted } from './observe.ts';
 import { rwRegister } from './rw-register.ts';
 
 function stepsOf({ invoke: { f, key = 'register', value }, completion }: Pair): unknown[] {
@@ -100,11 +101,12 @@ const initialsOf = ({ all }: Accesses, init: unknown): unknown =>
  *
  * `check` throws BadInput for other operations and for values that are written twice.
  */
-export const sequential = (options: CausalOptions = {}): Checker => ({
+export const sequential = (options: CausalOptions = {}): ShippedChecker => ({
   name: 'sequential',
   summary: 'one total order of all operations respects the order of each process',
   reduction: registerEffects,
   distinct: registerEffects,
+  observationIn: counted('checkedOperations', 'operations checked'),
   check: withinMemory({ line: 600 }, (context) => check(context, options)),
 });
 

@@ -15,7 +15,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { Key, Operation } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { elements } from './effects.ts';
 import { when } from './found.ts';
 import { identity } from './identity.ts';
@@ -31,6 +31,7 @@ import {
 } from './objects/judge.ts';
 import { unconvergedReads } from './objects/last-reads.ts';
 import { spread } from './objects/spread.ts';
+import { counted } from './observe.ts';
 
 export interface SetFullOptions extends ObjectsOptions {
   /**
@@ -275,10 +276,11 @@ function checkOperation({ invoke, completion }: Pair): void {
  * `check` throws BadInput for operations other than `add` and `read`, and for reads of something
  * that is no list.
  */
-export const setFull = (options: SetFullOptions = {}): Checker => ({
+export const setFull = (options: SetFullOptions = {}): ShippedChecker => ({
   name: 'set-full',
   summary: 'grow-only sets: no lost, stale, duplicate or unexpected elements',
   distinct: elements,
+  observationIn: counted('stable', 'elements read back'),
   check: (context) => checkObjects(context, new SetFull(options), options),
 });
 

@@ -6,9 +6,10 @@
 
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { processOf, show } from '#packages/core/history/source';
-import type { CheckContext, Checker, CheckResult } from './checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from './checker.ts';
 import { Deadline, Found, verdict } from './found.ts';
 import { identity, keyName } from './identity.ts';
+import { successes } from './observe.ts';
 
 /** The elements that a process knows one set to contain, each with the operation that showed it. */
 type Known = Map<string | number, { readonly element: unknown; readonly pair: Pair }>;
@@ -57,8 +58,9 @@ function check({ history, timeLimitMs }: CheckContext): CheckResult {
 }
 
 /** Checks `add` and `read` on sets for read-your-writes and monotonic reads. */
-export const setSessions = (): Checker => ({
+export const setSessions = (): ShippedChecker => ({
   name: 'sessions',
   summary: 'a read has every element that its process added or read before',
+  observationIn: successes('operations checked'),
   check,
 });

@@ -3,7 +3,8 @@
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { getOrCreate } from '#packages/core/maps';
-import type { Checker, CheckResult } from './checker.ts';
+import type { CheckResult, ShippedChecker } from './checker.ts';
+import { successes } from './observe.ts';
 
 /** Outcomes of client operations. */
 export interface Counts {
@@ -25,10 +26,11 @@ export interface Stats extends CheckResult {
  * Counts outcomes, overall and by function. It is unknown if there are no operations or some
  * function never succeeded.
  */
-export const stats = (): Checker => ({
+export const stats = (): ShippedChecker => ({
   name: 'stats',
   summary: 'every kind of operation succeeded at least once',
   judges: 'run',
+  observationIn: successes('successful operations'),
   check: ({ history }) => summarize(history),
 });
 

@@ -11,7 +11,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { Key } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { elements } from './effects.ts';
 import { type CheckerKind, isListOrNil, mayRepeat } from './kind.ts';
 import {
@@ -29,6 +29,7 @@ import {
   type ObjectChecker,
   type ObjectsOptions,
 } from './objects/judge.ts';
+import { counted } from './observe.ts';
 
 export interface TotalQueueOptions extends ObjectsOptions {
   /** The initial elements of each queue. Default: none. */
@@ -185,10 +186,11 @@ function checkOperation({ invoke, completion }: Pair): void {
  *
  * `check` throws BadInput for operations other than `enqueue`, `dequeue`, `take` and `drain`.
  */
-export const totalQueue = (options: TotalQueueOptions = {}): Checker => ({
+export const totalQueue = (options: TotalQueueOptions = {}): ShippedChecker => ({
   name: 'total-queue',
   summary: 'drained queues: every enqueued element is dequeued exactly once, and no other is',
   distinct: elements,
+  observationIn: counted('dequeued', 'dequeued values checked'),
   check: (context) => checkObjects(context, new TotalQueue(options), options),
 });
 

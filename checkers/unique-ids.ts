@@ -3,7 +3,7 @@
 import { BadInput } from '#packages/core/errors';
 import type { Pair } from '#packages/core/history/pairs';
 import { processOf } from '#packages/core/history/source';
-import type { Checker } from './checker.ts';
+import type { ShippedChecker } from './checker.ts';
 import { independent } from './effects.ts';
 import { identity } from './identity.ts';
 import { type CheckerKind, isListOrNil } from './kind.ts';
@@ -15,6 +15,7 @@ import {
   type ObjectChecker,
   type ObjectsOptions,
 } from './objects/judge.ts';
+import { counted } from './observe.ts';
 
 export interface UniqueIdsOptions extends ObjectsOptions {
   /** IDs that were generated before the history began. Default: none. */
@@ -97,10 +98,11 @@ const noSuchOperation = ({ invoke }: Pair): BadInput =>
  *
  * `check` throws BadInput for operations other than `generate`.
  */
-export const uniqueIds = (options: UniqueIdsOptions = {}): Checker => ({
+export const uniqueIds = (options: UniqueIdsOptions = {}): ShippedChecker => ({
   name: 'unique-ids',
   summary: 'no ID is issued twice',
   reduction: independent,
+  observationIn: counted('acknowledged', 'IDs compared'),
   check: (context) => checkObjects(context, new UniqueIds(options.init ?? []), options),
 });
 

@@ -13,7 +13,7 @@ import { BadInput } from '#packages/core/errors';
 import { remarksIn } from '#packages/core/history/long';
 import type { History, Key } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
-import type { Anomaly, Checker } from '../checker.ts';
+import type { Anomaly, ShippedChecker } from '../checker.ts';
 import { isOk } from '../effects.ts';
 import { phaseIndex } from '../final-phase.ts';
 import { identity } from '../identity.ts';
@@ -25,6 +25,7 @@ import {
   type ObjectChecker,
   type ObjectsOptions,
 } from '../objects/judge.ts';
+import { counted } from '../observe.ts';
 import type { Budget } from '../transactions/budget.ts';
 import { type Delivery, requireShape } from './operations.ts';
 
@@ -259,9 +260,10 @@ const summary = 'queues with acknowledgements: every message is delivered until 
  * `check` throws BadInput for operations other than `enqueue`, `receive`, `ack` and `nack`, and for
  * a value that is enqueued twice.
  */
-export const ackQueue = (options: AckQueueOptions = {}): Checker => ({
+export const ackQueue = (options: AckQueueOptions = {}): ShippedChecker => ({
   name: 'ack-queue',
   summary,
+  observationIn: counted('delivered', 'deliveries checked'),
   check(context) {
     const result = checkObjects(context, new AckQueue(context.history, options), options);
     // The first anomaly gives the headline.

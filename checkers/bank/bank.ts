@@ -13,11 +13,12 @@ import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { describeOperation, processOf, show } from '#packages/core/history/source';
 import { isLargeInteger, isNumeric } from '#packages/core/large-integers';
-import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { isOk, type ReductionRule } from '../effects.ts';
 import { phaseIndex } from '../final-phase.ts';
 import { Deadline, Found, verdict, when } from '../found.ts';
 import { type CheckerKind, flag, initFromFirstRead } from '../kind.ts';
+import { counted } from '../observe.ts';
 import { accountFlows, isClose } from './flows.ts';
 
 export interface BankOptions {
@@ -185,10 +186,11 @@ const transfers: ReductionRule = {
  *
  * `check` throws BadInput for other operations.
  */
-export const bank = (options: BankOptions = {}): Checker => ({
+export const bank = (options: BankOptions = {}): ShippedChecker => ({
   name: 'bank',
   summary: 'every read shows the same total, and no balance is negative',
   reduction: transfers,
+  observationIn: counted('reads', 'reads checked'),
   check: (context) => check(context, options),
 });
 

@@ -8,12 +8,13 @@ import { callText } from 'porcupine-ts/call-text';
 import { BadInput } from '#packages/core/errors';
 import type { History, Operation } from '#packages/core/history/operation';
 import { processOf, show } from '#packages/core/history/source';
-import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { isOk, type ReductionRule, tag } from '../effects.ts';
 import { Found, verdict } from '../found.ts';
 import type { GrowthCycle } from '../growth/order.ts';
 import { type CheckerKind, initFromFirstRead } from '../kind.ts';
 import { withinMemory } from '../memory.ts';
+import { counted } from '../observe.ts';
 import { type Accesses, accessesOf } from './accesses.ts';
 import { type CausalOrder, causalOrder, causes } from './order.ts';
 
@@ -147,11 +148,12 @@ export const registerEffects: ReductionRule = {
  *
  * `check` throws BadInput for other operations and for values that are written twice.
  */
-export const causal = (options: CausalOptions = {}): Checker => ({
+export const causal = (options: CausalOptions = {}): ShippedChecker => ({
   name: 'causal',
   summary: 'causal consistency with convergence: a reader of a write also sees its dependencies',
   reduction: registerEffects,
   distinct: registerEffects,
+  observationIn: counted('accesses', 'operations checked'),
   check: withinMemory({ line: 400 }, (context) => check(context, options)),
 });
 

@@ -11,13 +11,14 @@
 import type { History, Key } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { type CausalOptions, causalKind } from '../causal/causal.ts';
-import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { isOk } from '../effects.ts';
 import { Deadline, Found, verdict } from '../found.ts';
 import { identity } from '../identity.ts';
 import { type CheckerKind, flag } from '../kind.ts';
 import { brief } from '../lists.ts';
 import { keyTooLarge } from '../memory.ts';
+import { counted } from '../observe.ts';
 import { divergence, inventedValue, lostWrite, nameOf, valuesIn } from './anomalies.ts';
 import { FinalReads, replicaOf } from './final-reads.ts';
 import { readsOnlyFromLeader } from './leader-only.ts';
@@ -157,9 +158,10 @@ function check({ history, timeLimitMs }: CheckContext, options: EventualOptions)
  *
  * `check` throws BadInput for other operations.
  */
-export const eventual = (options: EventualOptions = {}): Checker => ({
+export const eventual = (options: EventualOptions = {}): ShippedChecker => ({
   name: 'eventual',
   summary: 'no acknowledged write is lost, no value is invented, and the replicas converge',
+  observationIn: counted('reads', 'reads checked'),
   check: (context) => keyTooLarge(context.history, 250) ?? check(context, options),
 });
 

@@ -18,11 +18,12 @@ import {
 import { BadInput } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
-import type { Anomaly, CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { Anomaly, CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { type CheckerKind, checkedOptions } from '../kind.ts';
 import { describeLateEffects, type LateEffects } from '../late-effects.ts';
 import { keyTooLarge, memoryLeft } from '../memory.ts';
 import { nothingChecked } from '../nothing-checked.ts';
+import { counted } from '../observe.ts';
 import { weakerSentence, weakerThanLinearizable } from '../weaker/weaker.ts';
 import { judgeAsRead, type PartJudge } from './as-read.ts';
 import {
@@ -341,7 +342,7 @@ class Judge {
  */
 export function linearizable<State>(
   options: SequentialSpecification<State> | { readonly model: SequentialSpecification<State> },
-): Checker;
+): ShippedChecker;
 /**
  * Checks linearizability against a shipped model.
  *
@@ -349,13 +350,13 @@ export function linearizable<State>(
  * BadInput for operations that the model does not have.
  */
 // oxlint-disable-next-line typescript/unified-signatures -- `Parameters<typeof linearizable>` is released API.
-export function linearizable(options: LinearizableOptions): Checker;
+export function linearizable(options: LinearizableOptions): ShippedChecker;
 export function linearizable<State>(
   options:
     | LinearizableOptions
     | SequentialSpecification<State>
     | { readonly model: SequentialSpecification<State> },
-): Checker {
+): ShippedChecker {
   if (!('model' in options)) return checkerOf(customKind(options), {});
   const { model, onChecked: _, isSingle: __, ...asked } = options as LinearizableOptions;
   const kind = typeof model === 'string' ? linearizableModel(model) : customKind(model);
@@ -363,12 +364,13 @@ export function linearizable<State>(
   return checkerOf(kind, options as LinearizableOptions);
 }
 
-function checkerOf(kind: SubjectKind, options: Omit<LinearizableOptions, 'model'>): Checker {
+function checkerOf(kind: SubjectKind, options: Omit<LinearizableOptions, 'model'>): ShippedChecker {
   const { onChecked } = options;
   const subject = kind.create(options.init);
   return {
     name: 'linearizable',
     summary: 'the history of every key is linearizable',
+    observationIn: counted('checkedOperations', 'operations checked'),
     check(context: CheckContext) {
       const { history, timeLimitMs, isToldInFull = options.isSingle === true } = context;
       const refusal = keyTooLarge(history, bytesPerLine);

@@ -16,13 +16,14 @@
 
 import type { History, Key } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
-import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { allowsStaleReads, canonicalModel } from '../consistency.ts';
 import { type ReductionRule, tag } from '../effects.ts';
 import { Deadline, Found, verdict } from '../found.ts';
 import { keyName } from '../identity.ts';
 import { type CheckerKind, flag, initFromFirstRead, type OptionTable } from '../kind.ts';
 import { bytesFor, memoryLeft, withinMemory } from '../memory.ts';
+import { counted } from '../observe.ts';
 import { consistencyOption } from '../transactions/checker.ts';
 import { checkCycles } from './cycles.ts';
 import { checkExactlyOnce } from './exactly-once.ts';
@@ -199,13 +200,14 @@ const messages: ReductionRule = {
  *
  * Throws BadInput for an unknown consistency model; `check` throws it for other operations.
  */
-export function log(options: LogOptions = {}): Checker {
+export function log(options: LogOptions = {}): ShippedChecker {
   const { mayBeStale = allowsStaleReads(options.consistencyModels?.map(canonicalModel)) } = options;
   return {
     name: 'log',
     summary: 'logs keep every acknowledged message at its offset, and polls skip none',
     reduction: messages,
     distinct: messages,
+    observationIn: counted('checked', 'messages checked'),
     check: withinMemory(footprint, (context) => check(context, options, mayBeStale)),
   };
 }

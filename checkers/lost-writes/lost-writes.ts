@@ -14,13 +14,14 @@
 
 import type { History, Key } from '#packages/core/history/operation';
 import { processOf } from '#packages/core/history/source';
-import type { Anomaly, Checker, CheckResult } from '../checker.ts';
+import type { Anomaly, CheckResult, ShippedChecker } from '../checker.ts';
 import { ordersWritesInRealTime } from '../consistency.ts';
 import { phaseIndex } from '../final-phase.ts';
 import { when } from '../found.ts';
 import { keyName } from '../identity.ts';
 import { brief } from '../lists.ts';
 import { linesOf } from '../objects/findings.ts';
+import { counted } from '../observe.ts';
 import { type Access, endOf, nodeOf, startOf } from './accesses.ts';
 import { type Audit, audit, type Data, type Missing } from './missing.ts';
 
@@ -144,8 +145,9 @@ function check(history: History, options: LostWritesOptions): CheckResult {
  * Checks histories of `write`, `cas`, `add` and `read` on keys, and of transactions. Values must be
  * distinct per key.
  */
-export const lostWrites = (options: LostWritesOptions): Checker => ({
+export const lostWrites = (options: LostWritesOptions): ShippedChecker => ({
   name: 'lost-writes',
   summary: 'every acknowledged write is in the final reads, whatever the consistency model',
+  observationIn: counted('checked', 'acknowledged writes checked'),
   check: ({ history }) => check(history, options),
 });

@@ -8,9 +8,10 @@
 import { isHeapFull } from 'porcupine-ts/history';
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
-import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import type { CheckerKind } from '../kind.ts';
 import { memoryLeft } from '../memory.ts';
+import { successes } from '../observe.ts';
 import { Budget, LimitReached, limitInWords } from '../transactions/budget.ts';
 import { consistencyOption } from '../transactions/checker.ts';
 import { type ConsistencyModel, consistencyModel, orderOf } from '../transactions/models.ts';
@@ -107,9 +108,14 @@ const summary =
  *
  * Throws BadInput for an unknown consistency model; `check` throws it for other operations.
  */
-export function predicate({ consistencyModels }: PredicateOptions = {}): Checker {
+export function predicate({ consistencyModels }: PredicateOptions = {}): ShippedChecker {
   const models = (consistencyModels ?? ['strict-serializable']).map(consistencyModel);
-  return { name: 'predicate', summary, check: (context) => check(context, models) };
+  return {
+    name: 'predicate',
+    summary,
+    observationIn: successes('transactions checked'),
+    check: (context) => check(context, models),
+  };
 }
 
 export const predicateKind: CheckerKind<PredicateOptions> = {

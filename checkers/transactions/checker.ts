@@ -1,8 +1,9 @@
 /** Builds the checker of one kind of transactions. */
 
-import type { Checker } from '../checker.ts';
+import type { ShippedChecker } from '../checker.ts';
 import type { ModelOption } from '../kind.ts';
 import { memoryLeft } from '../memory.ts';
+import { counted } from '../observe.ts';
 import { answeredTransactions } from './effects.ts';
 import type { TransactionKind } from './inference.ts';
 import { judge } from './judge.ts';
@@ -38,13 +39,14 @@ interface Described extends TransactionsOptions {
 }
 
 /** Throws BadInput for an unknown consistency model. */
-export function transactionsChecker(options: Described): Checker {
+export function transactionsChecker(options: Described): ShippedChecker {
   const { name, summary, kind } = options;
   const models = (options.consistencyModels ?? ['strict-serializable']).map(consistencyModel);
   return {
     name,
     summary,
     reduction: answeredTransactions,
+    observationIn: counted('checkedOperations', 'transactions checked'),
     check({ history, timeLimitMs }) {
       const { memoryLimitBytes = memoryLeft(), isSingle = false, focusFrom = probeFrom } = options;
       const limits = { timeLimitMs, memoryLimitBytes, nowMs: () => performance.now() };

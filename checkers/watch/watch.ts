@@ -9,12 +9,13 @@
 
 import type { History, Process } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
-import type { CheckContext, Checker, CheckResult } from '../checker.ts';
+import type { CheckContext, CheckResult, ShippedChecker } from '../checker.ts';
 import { isOk } from '../effects.ts';
 import { phaseIndex } from '../final-phase.ts';
 import { Deadline, Found, verdict } from '../found.ts';
 import type { CheckerKind } from '../kind.ts';
 import { withinMemory } from '../memory.ts';
+import { counted } from '../observe.ts';
 import {
   type PollRequest,
   type PollResult,
@@ -124,9 +125,10 @@ const summary = 'a change feed is ordered, unique, complete, atomic and resumabl
  * `check` throws BadInput for operations other than `commit`, `read` and `poll`, and for changes
  * that are not unique.
  */
-export const watch = (): Checker => ({
+export const watch = (): ShippedChecker => ({
   name: 'watch',
   summary,
+  observationIn: counted('events', 'events checked'),
   check: withinMemory({ line: 500, item: 20 }, check),
 });
 

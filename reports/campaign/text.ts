@@ -115,7 +115,7 @@ export function campaignNotes(data: CampaignReportData): string[] {
       : []),
     ...(data.madeUpFor > 0
       ? [
-          `In ${plural(data.madeUpFor, 'run')} a planned fault never took effect. Such a run is inconclusive, but other runs of the same system covered the fault.`,
+          `In ${plural(data.madeUpFor, 'run')} a planned fault or an invariant was not tested. Such a run is inconclusive, but other runs of the same system tested it.`,
         ]
       : []),
     ...(data.neverReached.length > 0

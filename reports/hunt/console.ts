@@ -1,7 +1,9 @@
 /** The summary of a hunt for a terminal. */
 
+import { gapsOfHunt } from '#packages/core/claim';
 import { shellWord } from '#packages/core/shell-word';
 import { aligned } from '../kit/aligned.ts';
+import { claimRows } from '../kit/claim-text.ts';
 import { duration, grouped, plain, plural, shorten } from '../kit/text.ts';
 import { failureTitle } from '../verdict/failure-title.ts';
 import {
@@ -54,7 +56,10 @@ function coverageLines(result: HuntSummary): string[] {
     untestedText(one.untested),
   ]);
   const omitted = omittedTexts(result).map((text) => `  ${plain(text)}`);
+  const { claims = [] } = result;
+  const evidence = claimRows(claims, gapsOfHunt(claims)).map((row) => row.map(plain));
   return [
+    ...section('claims:', aligned(evidence)),
     ...section('reached:', table(countersOf(result))),
     ...section('covered:', aligned(rows)),
     ...section(
@@ -84,10 +89,15 @@ export const guidanceLines = ({ guidance = [] }: HuntSummary): string[] =>
       : `guided by ${plural(features, 'feature')}; corpus: ${plural(loaded, 'test')} loaded, ${grouped(kept)} kept`,
   );
 
+const hasKnown = ({ signatures = [] }: Pick<HuntSummary, 'signatures'>): boolean =>
+  signatures.some(({ known }) => known !== undefined);
+
 /** Caveats to a hunt's verdict. */
 export function huntNotes(result: HuntSummary): string[] {
   const { undecided } = result;
+  const cutShort = hasKnown(result) ? ', or a known failure came before the final reads' : '';
   return [
+    ...(result.valid === 'unknown' ? missingEvidence(result).map(plain) : []),
     ...guidanceLines(result),
     ...(result.harnessFailure === undefined
       ? []
@@ -96,7 +106,7 @@ export function huntNotes(result: HuntSummary): string[] {
     ...undecidedLines(result),
     ...(result.idle > 0
       ? [
-          `in ${plural(result.idle, 'test')} no write succeeded, or no response could have revealed an anomaly`,
+          `in ${plural(result.idle, 'test')} no write succeeded, or no response could have revealed an anomaly${cutShort}`,
         ]
       : []),
   ];
@@ -120,13 +130,14 @@ const whyUnknown = ({
 }: Omit<HuntSummary, 'valid' | 'failures'>): string => {
   if (interrupted === true) return 'the hunt was interrupted';
   if (undecided > 0) return 'some runs were inconclusive';
-  if (runs <= idle) return 'no run could have revealed one';
+  if (runs <= idle && !hasKnown(covered)) return 'no run could have revealed one';
   // Only an incomplete merge is inconclusive although its tests gave all the evidence.
-  return plain(missingEvidence(covered) ?? 'not all shards are present');
+  const isLacking = runs <= idle || missingEvidence(covered).length > 0;
+  return isLacking ? 'some claims were never tested' : 'not all shards are present';
 };
 
-function verdict({ valid, failures, signatures = [], ...result }: HuntSummary): string {
-  const failure = signatures.some(({ known }) => known !== undefined) ? 'new failure' : 'failure';
+function verdict({ valid, failures, ...result }: HuntSummary): string {
+  const failure = hasKnown(result) ? 'new failure' : 'failure';
   if (valid === true) return `no ${failure}`;
   if (valid === 'unknown') return `no ${failure}, but ${whyUnknown(result)}`;
   // The repro of a hunt that was killed may be missing from its results.

@@ -1,5 +1,7 @@
 /** The coverage of a hunt by dimension, for its progress line, its summary and its report. */
 
+import { gapsOfHunt } from '#packages/core/claim';
+import { gapTexts } from '../kit/claim-text.ts';
 import type { HuntSummary } from './types.ts';
 
 export interface Dimension {
@@ -55,20 +57,26 @@ export function dimensionsOf(result: Covered): Dimension[] {
 const fewestFailures = 10;
 
 /**
- * What a single test may lack, but not all: a fault with effect, and a success of each operation.
+ * What a single test may lack, but not all: evidence for each claim, a fault with effect, and a
+ * success of each operation. One sentence each.
  */
 export function missingEvidence({
+  claims = [],
   tested,
   outcomes = {},
-}: Pick<HuntSummary, 'tested' | 'outcomes'>): string | undefined {
+}: Pick<HuntSummary, 'claims' | 'tested' | 'outcomes'>): string[] {
   const counts = Object.values(tested?.['faults'] ?? {});
-  if (counts.length > 0 && counts.every((count) => count === 0)) {
-    return 'no fault took effect in a conclusive run';
-  }
-  const [name, { error = '' } = {}] =
-    Object.entries(outcomes).find(([, { ok, failed }]) => ok === 0 && failed >= fewestFailures) ??
-    [];
-  return name && `no ${name} ever succeeded: ${error}`;
+  // A fault that was injected and missed is either a gap, or has nothing to act on by design.
+  const wasInjected = claims.some(({ kind, mayBeChance }) => kind === 'fault' && !mayBeChance);
+  const lacksFault = !wasInjected && counts.length > 0 && counts.every((count) => count === 0);
+  const gaps = gapsOfHunt(claims).sort((a, b) => Number(!b.mayBeChance) - Number(!a.mayBeChance));
+  return [
+    ...(lacksFault ? ['no fault took effect in a conclusive run'] : []),
+    ...gapTexts(gaps),
+    ...Object.entries(outcomes)
+      .filter(([, { ok, failed }]) => ok === 0 && failed >= fewestFailures)
+      .map(([name, { error = '' }]) => `no ${name} ever succeeded: ${error}`),
+  ];
 }
 
 export const coveredText = ({ covered, untested }: Dimension): string =>

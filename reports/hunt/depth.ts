@@ -25,14 +25,16 @@ const sources = {
 };
 
 /** One line each. */
-export function depthTexts({ protocol, tested, runs }: HuntSummary): string[] {
+export function depthTexts({ protocol, tested, runs, claims = [] }: HuntSummary): string[] {
   if (protocol === undefined || runs === 0) return [];
   const { electionTimeout: timeout, needs = {} } = protocol;
   const checked = Object.entries(tested?.['invariants'] ?? {}).flatMap(([name, tests]) =>
     tests > 0 ? name : [],
   );
   const unchecked = Map.groupBy(
-    Object.keys(needs).filter((name) => !checked.includes(name)),
+    Object.keys(needs).filter(
+      (name) => !checked.includes(name) && claims.every((claim) => claim.name !== name),
+    ),
     (name) => needs[name],
   );
   return [

@@ -1,5 +1,6 @@
 /** The fields of a hunt's result that its summary and its report show. */
 
+import type { Claim } from '#packages/core/claim';
 import type { SourceCoverage } from '#packages/core/source-coverage';
 
 export interface SignatureRow {
@@ -62,6 +63,7 @@ export interface HuntSummary {
   readonly neverReached: readonly string[];
   /** Why each of these fault kinds was not used. */
   readonly omittedFaults?: Readonly<Record<string, string>> | undefined;
+  readonly claims?: readonly Claim[] | undefined;
   /** By dimension and value: the conclusive tests that had it. */
   readonly tested?: Readonly<Record<string, Readonly<Record<string, number>>>> | undefined;
   /** By kind of operation. */

@@ -1,6 +1,8 @@
 /** The summary at the end of a run, for a terminal. */
 
 import { styleText } from 'node:util';
+import { gapsOfRun } from '#packages/core/claim';
+import { aligned } from '../kit/aligned.ts';
 import {
   downtimeByAccess,
   downtimeText,
@@ -9,6 +11,7 @@ import {
   runThresholdText,
   uptimeInWords,
 } from '../kit/availability-text.ts';
+import { claimHeads, claimRows } from '../kit/claim-text.ts';
 import { recoveryOf } from '../kit/fault-name.ts';
 import { firingInWords } from '../kit/fault-sentence.ts';
 import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
@@ -99,6 +102,12 @@ function faultsTable({ faults }: Results, paint: Paint): string[] {
   return ['', ...grid([heads, ...rows], [0, 5], paint), ...more];
 }
 
+function claimsTable({ claims = [] }: Results, paint: Paint): string[] {
+  const rows = claimRows(claims, gapsOfRun(claims)).map((row) => row.map(plain));
+  const [head = '', ...lines] = aligned([claimHeads, ...rows]);
+  return rows.length === 0 ? [] : ['', paint('dim', head), ...lines];
+}
+
 function errorsTable({ clientErrors }: Results, paint: Paint): string[] {
   const rows = errorRows(clientErrors);
   return rows.length === 0 ? [] : ['', ...grid([errorHeads, ...rows], [0], paint)];
@@ -169,6 +178,7 @@ export function consoleSummary(results: Results, options: ConsoleOptions = {}): 
     ...latencies('latency', latencyTable(results), paint),
     ...latencies('latency by region', regionLatencyTable(results), paint),
     ...resourcesTable(results, paint),
+    ...claimsTable(results, paint),
     ...ownFigures(options, paint),
     '',
     `  ${paint('dim', 'seed')} ${results.seed}`,

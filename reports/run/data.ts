@@ -72,7 +72,7 @@ const spaced = (name: string): string =>
   name.replace(/(?<=[a-z])[A-Z](?=[a-z])/g, (letter) => ` ${letter.toLowerCase()}`);
 
 function summaryOf(name: string, result: CheckResult): CheckerSummary {
-  const { valid, reason, anomalies, corners: _, ...details } = result;
+  const { valid, reason, anomalies, corners: _, observation: __, ...details } = result;
   return {
     name: plain(name),
     valid,

@@ -1,6 +1,8 @@
 /** Renders a run as junit.xml for CI. */
 
 import type { CheckResult } from '#checkers/checker';
+import { type Claim, isMissed } from '#packages/core/claim';
+import { claimTitle, evidenceText } from '../kit/claim-text.ts';
 import { firingInWords } from '../kit/fault-sentence.ts';
 import { escapeMarkup, printableLines } from '../kit/text.ts';
 import { reasonWithCulprit } from '../verdict/culprit.ts';
@@ -23,16 +25,29 @@ type Outcome =
       readonly message: string;
       readonly text: string;
     }
-  /** Inconclusive, which also fails the build. */
+  /** An error is inconclusive, which also fails the build. */
   | {
-      readonly kind: 'error';
+      readonly kind: 'error' | 'skipped';
       readonly name: string;
       readonly message: string;
       readonly text: string;
     };
 
+function claimCase(name: string, claim: Claim | undefined): Case {
+  if (claim?.observation.kind !== 'missed') return { kind: 'passed', name };
+  const { cause, remedy, isOptional } = claim.observation;
+  return { kind: isOptional ? 'skipped' : 'error', name, message: cause, text: remedy };
+}
+
+/** Only the untested ones: a tested invariant may have been violated, which its checker reports. */
+const missedCases = ({ claims = [] }: Results): Case[] =>
+  claims
+    .filter((claim) => claim.kind !== 'checker' && isMissed(claim))
+    .map((claim) => claimCase(claimTitle(claim), claim));
+
 function checkerCase(name: string, result: CheckResult, results: Results): Case {
-  if (result.valid === true) return { kind: 'passed', name };
+  const claim = results.claims?.find((one) => one.kind === 'checker' && one.name === name);
+  if (result.valid === true) return claimCase(name, claim);
   const message = reasonWithCulprit(result, results);
   const text = (result.anomalies ?? [])
     .map((one) => `${one.name}: ${one.explanation}`)
@@ -87,17 +102,22 @@ function testcase(one: Case, classname: string): string {
 }
 
 /**
- * One test case per checker, one for liveness, one for the verdict as a whole, which carries the
- * duration of the run.
+ * One test case per checker and per untested invariant or fault, one for liveness, one for the
+ * verdict as a whole, which carries the duration of the run.
  */
 export function junitXml(results: Results, durationMs = 0): string {
   const cases = [
     ...Object.entries(results.checkers).map(([name, result]) => checkerCase(name, result, results)),
+    ...missedCases(results),
     livenessCase(results),
     { ...verdictCase(results), timeMs: durationMs },
   ];
   const headline = headlineText(verdictOf(results));
-  return junitSuite(`dissent.${results.system}.${results.workload}`, cases, [headline]);
+  const evidence = (results.claims ?? []).map((one) => `${claimTitle(one)}: ${evidenceText(one)}`);
+  return junitSuite(`dissent.${results.system}.${results.workload}`, cases, [
+    headline,
+    ...evidence,
+  ]);
 }
 
 /** Renders a complete file. `notes` go to `system-out`. */
@@ -110,7 +130,7 @@ export function junitSuite(
   const count = (kind: Case['kind']): number => cases.filter((one) => one.kind === kind).length;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${safe(classname)}" tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="0" time="${seconds(timeMs)}">`,
+    `<testsuite name="${safe(classname)}" tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}" time="${seconds(timeMs)}">`,
     ...cases.map((one) => testcase(one, classname)),
     ...(notes.length === 0 ? [] : [`  <system-out>${safe(notes.join('\n'))}</system-out>`]),
     '</testsuite>',

@@ -1,5 +1,6 @@
 /** summary.md: the run on one page, for pull requests and job summaries. */
 
+import { gapsOfRun } from '#packages/core/claim';
 import {
   downtimeByAccess,
   downtimeText,
@@ -8,6 +9,7 @@ import {
   runThresholdText,
   uptimeInWords,
 } from '../kit/availability-text.ts';
+import { claimHeads, claimRows } from '../kit/claim-text.ts';
 import { hitOf, recoveryOf } from '../kit/fault-name.ts';
 import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
@@ -226,6 +228,12 @@ function resourceUsage({ results: { resources, nodeCpu, harness } }: ReportData)
   return parts.length === 0 ? [] : ['## Resources', ...parts];
 }
 
+function claimsTable({ results: { claims = [] } }: ReportData): string[] {
+  const rows = claimRows(claims, gapsOfRun(claims)).map((row) => row.map(md));
+  const heads = claimHeads.map((name) => [name, 'left'] as const);
+  return rows.length === 0 ? [] : ['## Claims', table(heads, rows)];
+}
+
 function checkers(data: ReportData): string[] {
   const words = new Map<unknown, string>([
     [true, 'valid'],
@@ -262,6 +270,7 @@ export function markdownSummary(data: ReportData): string {
     ...latency('Latency', latencyTable(data.results)),
     ...latency('Latency by region', regionLatencyTable(data.results)),
     ...resourceUsage(data),
+    ...claimsTable(data),
     ...checkers(data),
     '',
   ].join('\n\n');

@@ -1,6 +1,7 @@
 /** `results.json`: the outcome of a run, as the harness writes it and every report reads it. */
 
 import type { Anomaly, CheckResult, Valid } from '#checkers/checker';
+import type { Claim } from '#packages/core/claim';
 import type { ClientError } from '#packages/core/metrics/client-errors';
 import type { Coverage } from '#packages/core/metrics/coverage';
 import type { NodeCpu } from '#packages/core/metrics/node-cpu';
@@ -176,6 +177,11 @@ export interface Results {
   readonly clientErrors?: readonly ClientError[];
   /** Omitted for systems without an adapter. */
   readonly client?: ClientUse;
+  /**
+   * What each checker, declared invariant and planned fault kind observed. Omitted in results of
+   * older versions.
+   */
+  readonly claims?: readonly Claim[];
   readonly checkers: Readonly<Record<string, CheckResult>>;
   /** By `f`, of successful operations. */
   readonly latency: Readonly<Record<string, Quantiles>>;

@@ -1,5 +1,6 @@
 /** The verdict of a run as text, the same in the terminal, HTML, Markdown and JUnit. */
 
+import { isMissed } from '#packages/core/claim';
 import { downtimeText, throughputText } from '../kit/availability-text.ts';
 import { outcomesInWords } from '../kit/outcomes.ts';
 import { duration, percent, plural } from '../kit/text.ts';
@@ -54,7 +55,8 @@ const hardlyAvailable = ({ availability: { fraction, longestOutageMs } }: Result
 function evidence(results: Results): string[] {
   // Without traces of built-in nodes, the invariants checked nothing.
   const looked = Object.entries(results.checkers).filter(([, result]) => result['checked'] !== 0);
-  const checkers = looked.map(([name]) => name);
+  const missed = new Set(results.claims?.filter(isMissed).map(({ name }) => name));
+  const checkers = looked.map(([name]) => name).filter((name) => !missed.has(name));
   const lines = [
     `Operations: ${outcomesInWords(results)}.`,
     `${plural(checkers.length, 'checker')} found no anomalies: ${checkers.join(', ')}.`,

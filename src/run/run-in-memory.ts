@@ -1,6 +1,7 @@
 /** Simulates a test and checks it without a run folder, for commands that run many tests. */
 
 import { assertionsReached } from '#checkers/assertions';
+import type { Claim } from '#packages/core/claim';
 import type { NodeEnd } from '../sim/process.ts';
 import { systems } from '../systems/index.ts';
 import { type CheckOptions, checkRun, detectors, type FinishedRun } from './analyze/check.ts';
@@ -26,12 +27,13 @@ export interface InMemoryOptions extends SimulateOptions, Pick<CheckOptions, 'al
 export interface InMemoryRun {
   readonly run: Simulated;
   readonly verdict: Verdict;
+  readonly claims: readonly Claim[];
   /** How often each coverage point was reached. */
   readonly coverage: Readonly<Record<string, number>>;
 }
 
 /**
- * The verdict is that of `runTest`, except that a planned fault without effect is tolerated and a
+ * The verdict is that of `runTest`, except that an untested claim is tolerated and a
  * violated invariant ends the run.
  *
  * Rejects with BadInput for a test that cannot be run, and with HarnessFailure if the simulation
@@ -49,9 +51,11 @@ export async function runInMemory(
   const found = new AbortController();
   let violation: Symptom | undefined;
   let crashContext: readonly string[] | undefined;
+  let events = 0;
   const run = await simulate(spec, {
     ...options,
     observe(event) {
+      events += 1;
       const first = monitor?.observe(event);
       if (first !== undefined) {
         violation = { by: 'invariant', ...first, signature: `invariant: ${first.name}` };
@@ -69,7 +73,10 @@ export async function runInMemory(
     signal: signal ? AbortSignal.any([found.signal, signal]) : found.signal,
   });
   const [crash] = by.includes('crash') ? run.brokenNodes : [];
-  const { verdict: checked } = await checkRun(finishedRun(spec, run), {
+  // The monitor's violation, if any, is added below.
+  const monitored = monitor && { invariants: { valid: true, checked: events } };
+  const finished = { ...finishedRun(spec, run), ...monitored };
+  const { verdict: checked, claims } = await checkRun(finished, {
     by,
     allowsStalls,
     isBrief: true,
@@ -77,7 +84,7 @@ export async function runInMemory(
   const symptoms = symptomsIn(checked);
   const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
   const verdict = first === undefined ? checked : failedWith(first, symptoms);
-  return { run, verdict, coverage: { ...monitor?.coverage(), ...coverageOf(run) } };
+  return { run, verdict, claims, coverage: { ...monitor?.coverage(), ...coverageOf(run) } };
 }
 
 export const finishedRun = (

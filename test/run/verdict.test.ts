@@ -104,7 +104,7 @@ describe('the verdict on a run', () => {
   it('has the worst exit code: violation, then liveness failure, then inconclusive', () => {
     const interrupted = finding('interrupted', 'unknown', 'the run was cut short');
     const codes = (checkers: Parameters<typeof outcomeOf>[0], ...found: readonly Finding[]) => {
-      const { valid, exitCode, reasons } = outcomeOf(checkers, found);
+      const { valid, exitCode, reasons } = outcomeOf(checkers, found, []);
       return [valid, exitCode, reasons.length];
     };
     assert.deepEqual(codes(good), [true, 0, 0]);

@@ -1,7 +1,9 @@
 /** Entry point of the script inside the report of a hunt. */
 
+import { gapsOfHunt } from '#packages/core/claim';
 import { runLink } from '../../campaign/viewer/top.ts';
 import { grouped } from '../../kit/text.ts';
+import { claimsSection } from '../../kit/viewer/claims.ts';
 import { copyable } from '../../kit/viewer/copyable.ts';
 import { h, table } from '../../kit/viewer/dom.ts';
 import { loadJson } from '../../kit/viewer/load.ts';
@@ -89,9 +91,11 @@ function failuresSection({ failures, signatures = [] }: HuntReportData): HTMLEle
 
 showPage(async (main) => {
   const data = await loadJson<HuntReportData>();
+  const { claims = [] } = data;
   const parts = [
     header(data),
     failuresSection(data),
+    claimsSection(claims, gapsOfHunt(claims)),
     sourceSection(data),
     coverageSection(data),
     seedsSection(data),

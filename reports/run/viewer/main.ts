@@ -1,5 +1,7 @@
 /** Entry point of the script inside report.html. */
 
+import { gapsOfRun } from '#packages/core/claim';
+import { claimsSection } from '../../kit/viewer/claims.ts';
 import { h } from '../../kit/viewer/dom.ts';
 import { numbered } from '../../kit/viewer/fault-words.ts';
 import { help } from '../../kit/viewer/help.ts';
@@ -31,8 +33,12 @@ function page(data: ReportData): readonly HTMLElement[] {
   const overTime = timeline(data, faults, shared);
   const messages = messagesSection(data, faults, overTime);
   const hasFailed = data.results.evidence !== undefined;
+  const { claims = [] } = data.results;
+  const evidence = claimsSection(claims, gapsOfRun(claims));
+  const isInconclusive = data.verdict.kind === 'unknown';
   return [
     summary(data, overTime.show),
+    isInconclusive ? evidence : null,
     anomaliesSection(data, view),
     hasFailed ? messages : null,
     overTime.element,
@@ -41,6 +47,7 @@ function page(data: ReportData): readonly HTMLElement[] {
     h('div', { class: 'columns' }, latencySection(data), costSection(data)),
     regionsSection(data),
     resourcesSection(data),
+    isInconclusive ? null : evidence,
     checkersSection(data),
     assertionsSection(data),
     hasFailed ? null : messages,

@@ -3,11 +3,12 @@
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { assertionsReached } from '#checkers/assertions';
+import { gapsOfRun } from '#packages/core/claim';
 import { exitCodes, Interrupted, messageOf } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { rolesOf } from '#packages/core/metrics/coverage';
+import { gapTexts } from '#reports/kit/claim-text';
 import type { Results } from '#reports/run/results';
-import { findings } from '../../run/analyze/findings.ts';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
@@ -23,6 +24,8 @@ import { realStrategy } from '../hunt/generate/real.ts';
 import { type KnownFailure, newSymptoms } from '../hunt/known/match.ts';
 import { serializeRepro } from '../hunt/repro/repro.ts';
 import { outcomeIn, type RealOutcome } from '../hunt/run-real.ts';
+import type { Run } from '../hunt/runner.ts';
+import { claimsOfTest } from '../hunt/test-claims.ts';
 import { randomTestsName } from './fault-groups.ts';
 import type { CampaignTest } from './options.ts';
 import type { RealCell } from './plan.ts';
@@ -91,7 +94,7 @@ export async function runReal(
     const hasFailed = isFailure(results.exitCode);
     if (run.signal?.aborted === true && !hasFailed) return undefined;
     const failed = hasFailed && (await outcomeIn(made.folder, results, knownFailures));
-    const missed = await missedIn(made.folder, results);
+    const missed = missedIn(results);
     const byThreshold =
       spec.outageThresholdMs === undefined &&
       downtimeByThreshold((await readRecorded(made.folder)).history);
@@ -103,7 +106,7 @@ export async function runReal(
       ...metricsOf(results, spec.nodes),
       ...(byThreshold && { byThreshold }),
       ...(missed === undefined ? {} : { missed }),
-      ...(failed && keepFailure(failed, cell.seed, folder)),
+      ...(failed && keepFailure({ spec, outcome: failed }, cell.seed, folder)),
     };
   } catch (error) {
     if (error instanceof Interrupted || run.signal?.aborted === true) return undefined;
@@ -115,26 +118,27 @@ export async function runReal(
 const isFailure = (exitCode: number): boolean =>
   exitCode === exitCodes.violation || exitCode === exitCodes.notRecovered;
 
-/**
- * The planned kinds that never took effect, if nothing else makes the run inconclusive. Other runs
- * may cover them.
- */
-export async function missedIn(folder: string, results: Results): Promise<string[] | undefined> {
-  const { exitCode, checkers, faults } = results;
-  if (exitCode !== exitCodes.unknown) return undefined;
-  if (Object.values(checkers).some(({ valid }) => valid !== true)) return undefined;
-  if (faults.some(({ outcome }) => outcome.kind === 'failed')) return undefined;
-  const recorded = await readRecorded(folder);
-  if (findings(recorded, results).some(({ kind }) => kind !== 'fault-missing')) return undefined;
-  const installed = faults.filter(({ outcome }) => outcome.kind === 'installed');
-  const planned = new Set(recorded.spec.schedule.map(({ fault }) => fault.kind));
-  return [...planned].filter((kind) => !installed.some((fault) => fault.kind === kind));
+/** The untested claims, if nothing else makes the run inconclusive. Other runs may test them. */
+export function missedIn({ exitCode, reasons, claims = [] }: Results): string[] | undefined {
+  const gaps = gapsOfRun(claims);
+  const isGap = (reason: string) => gapTexts(gaps).some((text) => text.startsWith(reason));
+  const isOnlyReason = exitCode === exitCodes.unknown && reasons.every(isGap);
+  return isOnlyReason ? gaps.map(({ name }) => name) : undefined;
+}
+
+/** A run whose failures are all known passes for what it has tested. */
+export function mutedRun(run: Run): Partial<CampaignRun> {
+  const { claims } = claimsOfTest(run);
+  const gaps = gapsOfRun(claims);
+  if (gaps.length === 0) return { claims, known: true };
+  const missed = gaps.map(({ name }) => name);
+  return { claims, missed, exitCode: exitCodes.unknown, headline: gapTexts(gaps).at(-1) };
 }
 
 /**
  * Saves the repro of a failed run. Returns what its failures, known or new, change in its summary.
  */
-function keepFailure(outcome: RealOutcome, seed: number, campaignFolder: string) {
+function keepFailure({ spec, outcome }: Run<RealOutcome>, seed: number, campaignFolder: string) {
   const { verdict, folder, results } = outcome;
   const repro = reproOfRun(outcome);
   if (repro === undefined || verdict.kind !== 'failed') return {};
@@ -143,7 +147,7 @@ function keepFailure(outcome: RealOutcome, seed: number, campaignFolder: string)
   const signatures = signaturesOf([seed], symptomsIn(verdict), kinds);
   if (newSymptoms(verdict).length === 0) {
     return verdict.doubt === undefined
-      ? ({ signatures, known: true } as const)
+      ? { signatures, ...mutedRun({ spec, outcome }) }
       : { signatures, exitCode: exitCodes.unknown, headline: verdict.doubt };
   }
   // The run's own headline may be that of a known failure.
@@ -176,6 +180,7 @@ function reachedIn({ checkers }: Results): Pick<CampaignRun, 'reached'> {
 const metricsOf = (results: Results, members: number) => ({
   ...reachedIn(results),
   exitCode: results.exitCode,
+  claims: results.claims,
   reasons: results.reasons.slice(0, reasonsMax).map(shortened),
   ...(results.evidence && { headline: results.evidence.headline }),
   counts: results.counts,

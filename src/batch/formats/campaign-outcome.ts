@@ -1,5 +1,6 @@
 /** The verdicts of the runs of a campaign, and of the whole. */
 
+import { isMissed } from '#packages/core/claim';
 import { exitCodes } from '#packages/core/errors';
 import type { Outcome } from '#reports/campaign/types';
 import { worstExitCode } from '../../run/analyze/verdict.ts';
@@ -37,19 +38,16 @@ const codes: Readonly<Record<Outcome, number>> = {
 const huntOutcome = ({ result }: CampaignHunt): Outcome =>
   outcomeOf({ exitCode: huntExitCode(result) });
 
-/**
- * Runs that are inconclusive only for lack of fault kinds that took effect in other runs of the
- * same system.
- */
+const testedIn = ({ claims, faults }: CampaignRun): string[] =>
+  claims?.flatMap((claim) => (isMissed(claim) ? [] : claim.name)) ??
+  faults.flatMap(({ kind, outcome }) => (outcome === 'installed' ? kind : []));
+
+/** Runs that are inconclusive only for claims that other runs of the same system have tested. */
 export function madeUpFor({ runs }: Campaign): readonly CampaignRun[] {
-  const made = new Set(
-    runs.flatMap(({ system, faults }) =>
-      faults.flatMap(({ kind, outcome }) => (outcome === 'installed' ? [`${system} ${kind}`] : [])),
-    ),
-  );
+  const made = new Set(runs.flatMap((run) => testedIn(run).map((name) => `${run.system} ${name}`)));
   return runs.filter(
     ({ system, missed = [] }) =>
-      missed.length > 0 && missed.every((kind) => made.has(`${system} ${kind}`)),
+      missed.length > 0 && missed.every((name) => made.has(`${system} ${name}`)),
   );
 }
 

@@ -75,7 +75,9 @@ export const campaignRunSchema = z.strictObject({
     .optional(),
   leaderChanges: z.number(),
   faults: z.array(faultSchema),
-  /** The fault kinds that never took effect, if nothing else makes the run inconclusive. */
+  /** Omitted by older versions. */
+  claims: coverageFields.claims,
+  /** The names of its untested claims, if nothing else makes the run inconclusive. */
   missed: z.array(z.string()).optional(),
   /** The program's reachability assertions: 1 if reached. Omitted if it has none. */
   reached: z.record(z.string(), z.number()).optional(),

@@ -1,10 +1,26 @@
 /** What a hunt has tested and seen, in forms that can be merged in any order. */
 
 import { z } from 'zod';
+import { type Claim, claimKinds, sumOfClaims, sumOfCounts } from '#packages/core/claim';
 import { mergeSources } from '#packages/core/source-coverage';
 
 const counts = z.record(z.string(), z.number());
-type Counts = z.infer<typeof counts>;
+
+const claimSchema: z.ZodType<Claim> = z.strictObject({
+  kind: z.enum(claimKinds),
+  name: z.string(),
+  observation: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('observed'), counts }),
+    z.object({
+      kind: z.literal('missed'),
+      cause: z.string(),
+      remedy: z.string(),
+      isOptional: z.literal(true).exactOptional(),
+    }),
+  ]),
+  tests: z.int(),
+  mayBeChance: z.literal(true).exactOptional(),
+});
 
 const signatureSchema = z.strictObject({
   signature: z.string(),
@@ -92,6 +108,8 @@ const sourceSchema = z.strictObject({
 
 /** Results of older versions omit them all. */
 export const coverageFields = {
+  /** Every checker, declared invariant and planned fault kind, with its evidence over all tests. */
+  claims: z.array(claimSchema).readonly().optional(),
   /**
    * By dimension (`faults`, `workloads`, ...) and value: the conclusive tests that had it. A value
    * that no test had counts 0.
@@ -124,12 +142,6 @@ const smallestSets = (a: string[][] = [], b: string[][] = []): string[][] =>
     .sort((one, other) => one.length - other.length || (one.join() < other.join() ? -1 : 1))
     .filter((kinds, i, all) => all.findIndex((smaller) => hasAll(kinds, smaller)) === i)
     .slice(0, faultSetsMax);
-
-export function sumOfCounts(a: Readonly<Counts> = {}, b: Readonly<Counts> = {}): Counts {
-  const sum = new Map(Object.entries(a));
-  for (const [name, count] of Object.entries(b)) sum.set(name, (sum.get(name) ?? 0) + count);
-  return Object.fromEntries(sum);
-}
 
 function mergedBy<T>(
   keyOf: (item: T) => string,
@@ -189,7 +201,10 @@ export function sumOfCoverage(a: HuntCoverage, b: HuntCoverage): HuntCoverage {
   const source = b.source ? mergeSources(a.source, b.source) : a.source;
   const seeds = firstSeeds(a.seeds, b.seeds);
   const elections = sumOfCounts(a.protocol?.elections, b.protocol?.elections);
+  const claims =
+    a.claims && b.claims ? sumOfClaims([...a.claims, ...b.claims]) : (a.claims ?? b.claims);
   return {
+    ...(claims && { claims }),
     ...(tested.length > 0 && { tested: Object.fromEntries(tested) }),
     ...((a.outcomes ?? b.outcomes) && { outcomes: sumOfOutcomes(a.outcomes, b.outcomes) }),
     ...(crashPoints.length > 0 && { crashPoints }),

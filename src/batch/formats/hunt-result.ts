@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { sumOfCounts } from '#packages/core/claim';
 import { maskOptions } from '#packages/core/credentials';
 import { BadInput, exitCodes } from '#packages/core/errors';
 import { formatFields, modelList } from '#packages/core/format-fields';
@@ -12,7 +13,7 @@ import { missingEvidence } from '#reports/hunt/coverage';
 import { entryOf } from '#reports/hunt/entries';
 import { exitCodeOf, validityOf } from '../../run/analyze/verdict.ts';
 import type { HuntSubject } from '../hunt/subject.ts';
-import { coverageFields, type HuntCoverage, sumOfCounts, sumOfCoverage } from './hunt-coverage.ts';
+import { coverageFields, type HuntCoverage, sumOfCoverage } from './hunt-coverage.ts';
 
 export const failureSchema = z.strictObject({
   /** The seed that generated the failing test. */
@@ -73,8 +74,8 @@ const countFields = {
   /** Inconclusive tests, such as those whose history was too hard to check. */
   undecided: z.number().int(),
   /**
-   * Tests in which no response could have revealed an anomaly. Invariants and liveness were still
-   * checked.
+   * Tests in which no response could have revealed an anomaly, or that a known failure cut short.
+   * Invariants and liveness were still checked.
    */
   idle: z.number().int(),
   /** The inconclusive tests that the harness could not finish. */
@@ -218,15 +219,12 @@ export const verdictOf = ({
   runs,
   idle,
   interrupted,
-  tested,
-  outcomes,
-}: Pick<
-  HuntResult,
-  'failures' | 'signatures' | 'undecided' | 'runs' | 'idle' | 'interrupted' | 'tested' | 'outcomes'
->): HuntResult['valid'] => {
+  ...covered
+}: Pick<HuntResult, 'failures' | 'undecided' | 'runs' | 'idle' | 'interrupted'> &
+  HuntCoverage): HuntResult['valid'] => {
   if (failures.length + newSignatures({ signatures }).length > 0) return false;
   const isOpen = undecided > 0 || interrupted === true;
-  const hasEvidence = runs > idle && missingEvidence({ tested, outcomes }) === undefined;
+  const hasEvidence = runs > idle && missingEvidence(covered).length === 0;
   return validityOf(exitCodeOf({ kind: isOpen ? 'undecided' : hasEvidence ? 'passed' : 'idle' }));
 };
 

@@ -23,7 +23,7 @@ export function unfinished(
   const harnessError = isExpected ? error.message : String(Object(error).stack ?? error);
   const reason = `the harness failed: ${harnessError.replace(/\n\s*/g, '; ')}`;
   const verdict = { kind: 'undecided', reason } as const;
-  const facts = factsOf({ spec, outcome: { verdict, history: [] } }, subject);
+  const facts = factsOf({ spec, outcome: { verdict, history: [], claims: [] } }, subject);
   return { seed, verdict, virtualSeconds: 0, coverage: {}, facts, harnessError };
 }
 

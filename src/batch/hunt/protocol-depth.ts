@@ -1,6 +1,5 @@
 /** What a hunt can see of the protocol of an external system: its elections and its invariants. */
 
-import type { CheckResult } from '#checkers/checker';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
@@ -14,32 +13,16 @@ const offerFor = ({ system, systemOptions }: TestSpec) =>
 export const showsElections = (spec: TestSpec): boolean =>
   offerFor(spec)?.names.includes('becomeLeader') === true;
 
-/** By invariant: what is to be done if no test checks it. */
+/** By invariant: the line that would declare it. */
 function invariantNeeds(spec: TestSpec): Record<string, string> {
-  const { declared = [], missing = [] } = offerFor(spec) ?? {};
+  const { missing = [] } = offerFor(spec) ?? {};
   // Users cannot edit a shipped adapter, and a single node has no protocol.
   const canAdd = spec.nodes > 1 && (spec.systemFile !== undefined || spec.system === 'maelstrom');
-  const needs = [
-    ...(canAdd ? missing : []).map(({ invariants, line }) => ({
-      invariants,
-      text: `add to events  ${line}`,
-    })),
-    ...declared.map(({ invariants, key }) => ({
-      invariants,
-      text: `no log line matched events.${key} with all its groups`,
-    })),
-  ];
   return Object.fromEntries(
-    needs.flatMap(({ invariants, text }) => invariants.map((name) => [name, text])),
+    (canAdd ? missing : []).flatMap(({ invariants, line }) =>
+      invariants.map((name) => [name, `add to events  ${line}`]),
+    ),
   );
-}
-
-/**
- * `result`: that of the checker `invariants`. A matching line may lack the fields that one needs.
- */
-export function invariantsChecked(spec: TestSpec, result: CheckResult | undefined): string[] {
-  const checked = result?.['invariants'];
-  return offerFor(spec) && Array.isArray(checked) ? checked.map(String) : [];
 }
 
 /**
@@ -53,7 +36,8 @@ async function protocolOf(
 ): Promise<ProtocolDepth | undefined> {
   const needs: Record<string, string> = Object.assign({}, ...tests.map(invariantNeeds));
   const test = tests.find(({ focus }) => focus === 'elections');
-  if (test === undefined) return Object.keys(needs).length > 0 ? { needs } : undefined;
+  const hasEvents = tests.some((one) => offerFor(one)?.declared.length);
+  if (test === undefined) return hasEvents || Object.keys(needs).length > 0 ? { needs } : undefined;
   return { needs, electionTimeout: await electionTimeoutFor(subject, test, run) };
 }
 

@@ -98,11 +98,9 @@ export async function outcomeIn(
   const verdict = await withKnown(checked, recorded, known);
   const evidence =
     evidenceIn(results, history, recorded.circumstances.originNs) ?? crashIn(results);
-  const protocol = withoutUndefined({
-    elections: results.leader.changes ?? undefined,
-    invariants: checkers['invariants'],
-  });
-  return { verdict, results, history, folder, ...protocol, ...(evidence && { evidence }) };
+  const protocol = withoutUndefined({ elections: results.leader.changes ?? undefined });
+  const { claims = [] } = results;
+  return { verdict, claims, results, history, folder, ...protocol, ...(evidence && { evidence }) };
 }
 
 /** The steps of a crash end with the fatal log line or the exit. */

@@ -69,7 +69,7 @@ export async function runSimulated(
   options: SimulatedOptions = {},
 ): Promise<SimulatedOutcome> {
   const collector = options.features === true ? featureCollector(spec) : undefined;
-  const { run, verdict, coverage } = await runInMemory(spec, {
+  const { run, verdict, claims, coverage } = await runInMemory(spec, {
     by: options.by,
     ...(options.signal && { signal: options.signal }),
     observe: (event) => {
@@ -107,6 +107,7 @@ export async function runSimulated(
   return {
     verdict: await withKnown(verdict, finished, options.knownFailures),
     history,
+    claims,
     faults,
     endNs,
     coverage: { ...coverage, ...(await logCoverage(finished)) },
@@ -116,7 +117,6 @@ export async function runSimulated(
     ...(run.source && { source: run.source }),
     ...(host && { host }),
     ...(run.electedNs && { elections: run.electedNs.filter((ns) => ns > 0).length }),
-    ...(run.invariants && { invariants: run.invariants }),
     ...(features && { features }),
   };
 }
@@ -128,6 +128,7 @@ export function inconclusive(error: unknown): SimulatedOutcome {
   return {
     verdict: { kind: 'undecided', reason },
     history: [],
+    claims: [],
     faults: [],
     endNs: 0,
     coverage: {},

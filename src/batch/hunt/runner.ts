@@ -1,6 +1,6 @@
 /** Running a candidate test, in either world. Shrinking and replay are written over this. */
 
-import type { CheckResult } from '#checkers/checker';
+import type { Claim } from '#packages/core/claim';
 import type { History } from '#packages/core/history/operation';
 import { type FoundBy, isSameFailure, type Verdict } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -11,18 +11,15 @@ import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system
 export interface Outcome {
   readonly verdict: Verdict;
   readonly history: History;
+  readonly claims: readonly Claim[];
   /** Identifies a deterministic execution. */
   readonly traceHash?: string;
   /** The module of a simulated Go server. */
   readonly build?: ModuleBuild;
   readonly host?: HostInputs;
   readonly evidence?: Evidence;
-  /**
-   * External systems: the leaders that were elected after the start, and the result of the logged
-   * invariants.
-   */
+  /** External systems: the leaders that were elected after the start. */
   readonly elections?: number | undefined;
-  readonly invariants?: CheckResult;
   /** The crash points that the nodes reached, if the run observed them. */
   readonly sightings?: readonly Sighting[] | undefined;
 }

@@ -3,6 +3,7 @@
  * reports as untested.
  */
 
+import { asOptional, type Claim, isMissed } from '#packages/core/claim';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -19,16 +20,16 @@ import { workloadChoices } from './generate/workload.ts';
 import type { Attempt } from './jobs.ts';
 import { newSymptoms } from './known/match.ts';
 import { operationCounts } from './operation-counts.ts';
-import { invariantsChecked, showsElections } from './protocol-depth.ts';
+import { showsElections } from './protocol-depth.ts';
 import type { Run } from './runner.ts';
 import type { HuntSubject } from './subject.ts';
+import { claimsOfTest, type TestClaims } from './test-claims.ts';
 
 /** Values by dimension. */
 export type SearchSpace = Readonly<Record<string, readonly string[]>>;
 
-export interface TestFacts extends Omit<SeedLine, 'seed' | 'verdict' | 'detail'> {
+export interface TestFacts extends Omit<SeedLine, 'seed' | 'verdict' | 'detail'>, TestClaims {
   readonly outcomes?: OperationCounts;
-  readonly invariants?: readonly string[];
 }
 
 /**
@@ -86,11 +87,18 @@ export function searchSpace(subject: HuntSubject, strategy: Strategy): SearchSpa
   };
 }
 
+/**
+ * A fault that the hunt chose by itself may be impossible in this system, and always be skipped.
+ */
+const isUnrequested = ({ kind, mayBeChance }: Claim, { nemesis }: HuntSubject): boolean =>
+  kind === 'fault' && mayBeChance === true && nemesis === undefined;
+
 export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts {
   const { history, elections } = outcome;
   const installed = faultWindowsOf(history).filter(({ outcome }) => outcome.kind === 'installed');
   const entries = installed.flatMap(({ index = -1 }) => spec.schedule[index] ?? []);
   const byKind = Map.groupBy(installed, ({ kind }) => kind);
+  const { claims, ...cutShort } = claimsOfTest({ spec, outcome });
   let operations = 0;
   for (const { type } of history) if (type === 'ok') operations += 1;
   return {
@@ -104,7 +112,8 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
     sequences: sequencesIn(entries),
     ...(elections !== undefined && showsElections(spec) && { elections }),
     outcomes: operationCounts(spec, history),
-    invariants: invariantsChecked(spec, outcome.invariants),
+    claims: claims.map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
+    ...cutShort,
   };
 }
 
@@ -128,34 +137,44 @@ function verdictIn({ verdict }: Attempt): Pick<SeedLine, 'verdict' | 'detail'> {
     : { verdict: 'undecided', detail: verdict.doubt };
 }
 
+/** 1 for each claim of this kind that a test observed, and 0 for its others. */
+const testedIn = (claims: readonly Claim[], kind: Claim['kind']): Record<string, number> =>
+  Object.fromEntries(
+    claims.filter((one) => one.kind === kind).map((one) => [one.name, Number(!isMissed(one))]),
+  );
+
 /** The counts of one seed, without its repro. A test that shows nothing covers nothing. */
 export function countsOf(attempt: Attempt, space: SearchSpace): HuntCounts {
   const { seed, virtualSeconds, coverage, electionTimeout } = attempt;
-  const { invariants = [], outcomes, ...facts } = attempt.facts;
+  const { claims, isCutShort = false, outcomes, ...facts } = attempt.facts;
   const options = facts.options.filter((one) => space['options']?.includes(one));
   const line = { seed, ...verdictIn(attempt), ...facts, options };
   const { verdict, detail: reason = '', faults, workload, nodes, elections } = line;
-  const had = { faults: Object.keys(faults), workloads: [workload], nodes: [String(nodes)] };
+  const had = { workloads: [workload], nodes: [String(nodes)] };
   const protocol = {
     ...(elections !== undefined && { elections: { [elections]: 1 } }),
     ...(electionTimeout && { electionTimeout }),
   };
-  const isConclusive = verdict !== 'idle' && verdict !== 'undecided';
+  const invariants = testedIn(claims, 'invariant');
+  const isIdle = verdict === 'idle' || isCutShort;
+  const isConclusive = !isIdle && verdict !== 'undecided';
   return {
     ...noCounts,
     runs: 1,
-    idle: Number(verdict === 'idle'),
+    idle: Number(isIdle),
     ...(verdict === 'undecided' && { undecided: 1, undecidedSeeds: [{ seed, reason }] }),
     ...(attempt.harnessError !== undefined && { harnessErrors: 1 }),
     virtualSeconds,
     coverage,
+    claims,
     tested: {
+      faults: testedIn(claims, 'fault'),
       ...eachCounted({ ...had, options, sequences: line.sequences ?? [] }, Number(isConclusive)),
-      ...(invariants.length > 0 && eachCounted({ invariants }, 1)),
+      ...(Object.keys(invariants).length > 0 && { invariants }),
     },
     ...(Object.keys(protocol).length > 0 && { protocol }),
     ...(outcomes && verdict !== 'known' && { outcomes }),
-    signatures: signaturesOf([seed], symptomsIn(attempt.verdict), had.faults),
+    signatures: signaturesOf([seed], symptomsIn(attempt.verdict), Object.keys(faults)),
     seeds: [line],
     ...(attempt.source && { source: attempt.source }),
   };

@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Anomaly, Checker, CheckResult } from '#checkers/checker';
+import type { Anomaly, CheckResult, ShippedChecker } from '#checkers/checker';
 import { checkEvents, type EventMonitor } from '#checkers/invariants/check-events';
 import { logMonitor } from '#checkers/invariants/log-monitor';
 import {
@@ -14,6 +14,7 @@ import {
   type NodeTrace,
   openTraces,
 } from '#checkers/invariants/trace-files';
+import { counted } from '#checkers/observe';
 import { storageEffectOf } from '#nemesis/index';
 import { traceKindOf } from '#src/builtin/consensus/algorithm-kind';
 import { algorithms } from '#src/builtin/consensus/algorithms';
@@ -31,10 +32,11 @@ import {
  * Checks the protocol traces of a run. Without traces it passes, and reports that it checked
  * nothing.
  */
-export const invariants = (): Checker => ({
+export const invariants = (): ShippedChecker => ({
   name: 'invariants',
   summary: 'the safety invariants of consensus hold in the protocol events of the nodes',
   judges: 'nodes',
+  observationIn: counted('checked', 'protocol events checked'),
   check({ folder, history, timeLimitMs }) {
     const test = testIn(folder);
     const traces = folder === undefined ? [] : openTraces(folder, test.traced);

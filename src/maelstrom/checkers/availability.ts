@@ -1,12 +1,14 @@
 /** Checks the fraction of operations that succeeded. */
 
-import type { Checker } from '#checkers/checker';
+import type { ShippedChecker } from '#checkers/checker';
+import { successes } from '#checkers/observe';
 import { countOperations } from './operations.ts';
 
 /** `least`: the required fraction, from 0 to 1. */
-export const availability = (least: number): Checker => ({
+export const availability = (least: number): ShippedChecker => ({
   name: 'availability',
   summary: 'the required fraction of operations succeeded',
+  observationIn: successes('successful operations'),
   check({ history }) {
     const { all, ok } = countOperations(history);
     if (all === 0) return { valid: 'unknown', reason: 'there were no operations' };

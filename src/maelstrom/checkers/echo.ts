@@ -1,7 +1,8 @@
 /** Checks that every response equals its request. */
 
-import type { Anomaly, Checker, CheckResult } from '#checkers/checker';
+import type { Anomaly, CheckResult, ShippedChecker } from '#checkers/checker';
 import { identity } from '#checkers/identity';
+import { counted } from '#checkers/observe';
 import type { History, Operation } from '#packages/core/history/operation';
 import { pairs } from '#packages/core/history/pairs';
 import { isErrorResponse, timedOut } from '../protocol.ts';
@@ -58,8 +59,9 @@ function judge(history: History): CheckResult {
   };
 }
 
-export const echo = (): Checker => ({
+export const echo = (): ShippedChecker => ({
   name: 'echo',
   summary: 'every response equals its request',
+  observationIn: counted('echoes', 'echoes compared'),
   check: ({ history }) => judge(history),
 });

@@ -3,7 +3,8 @@
  * subset of the indeterminate ones. Earlier reads are not checked.
  */
 
-import type { Anomaly, Checker, CheckResult } from '#checkers/checker';
+import type { Anomaly, CheckResult, ShippedChecker } from '#checkers/checker';
+import { counted } from '#checkers/observe';
 import type { History } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
 import { atRest, type LastRead, noLastRead, phraseOf } from './last-reads.ts';
@@ -54,8 +55,9 @@ function judge(history: History): CheckResult {
   return { ...figures, valid: false, reason: phraseOf(anomalies), anomalies };
 }
 
-export const eventualCounter = (): Checker => ({
+export const eventualCounter = (): ShippedChecker => ({
   name: 'counter',
   summary: 'the final reads equal the sum of the acknowledged adds',
+  observationIn: counted('lastReads', 'final reads checked'),
   check: ({ history }) => judge(history),
 });

@@ -5,8 +5,9 @@
  *     add 3  |--|     reads may miss 3      heal, quiet period     every final read contains 3
  */
 
-import type { Anomaly, CheckContext, Checker, CheckResult } from '#checkers/checker';
+import type { Anomaly, CheckContext, CheckResult, ShippedChecker } from '#checkers/checker';
 import { identity } from '#checkers/identity';
+import { counted } from '#checkers/observe';
 import { setFull } from '#checkers/set-full';
 import type { History } from '#packages/core/history/operation';
 import type { Pair } from '#packages/core/history/pairs';
@@ -91,9 +92,10 @@ const as = (history: History, anomalies: readonly Anomaly[]): readonly Anomaly[]
 };
 
 /** `add`: the name of the add operation. */
-export const eventualSet = (add: string): Checker => ({
+export const eventualSet = (add: string): ShippedChecker => ({
   name: 'set-full',
   summary: 'every acknowledged element is in all final reads',
+  observationIn: counted('stable', 'elements read back'),
   async check(context) {
     const result = await onTheWay(add, context);
     const rest = atRest(context.history);

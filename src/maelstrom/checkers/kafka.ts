@@ -8,10 +8,11 @@
  *     final polls     from 0: a b     from 3: nothing     from 3: c
  */
 
-import type { Anomaly, Checker, CheckResult } from '#checkers/checker';
+import type { Anomaly, CheckResult, ShippedChecker } from '#checkers/checker';
 import { identity } from '#checkers/identity';
 import { log } from '#checkers/log/log';
 import { linesOf } from '#checkers/objects/findings';
+import { counted } from '#checkers/observe';
 import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { plural } from '#reports/kit/text';
@@ -150,9 +151,10 @@ const asLogs = (history: History, lastFrom: number): History =>
         : op,
     );
 
-export const kafka = (): Checker => ({
+export const kafka = (): ShippedChecker => ({
   name: 'log',
   summary: 'logs keep every acknowledged message at its offset, and polls skip none',
+  observationIn: counted('checked', 'messages checked'),
   async check(context): Promise<CheckResult> {
     const { history } = context;
     const lastFrom = restedFrom(history);

@@ -1,6 +1,7 @@
 /** Counts messages, and checks that partitions dropped some. */
 
-import type { Checker, CheckResult } from '#checkers/checker';
+import type { CheckResult, ShippedChecker } from '#checkers/checker';
+import { counted } from '#checkers/observe';
 import type { History } from '#packages/core/history/operation';
 import { readTraffic, type Traffic } from '../traffic-file.ts';
 import { wasInstalled } from './faults.ts';
@@ -26,10 +27,15 @@ const extraIn = (seen: readonly string[], fields: ResponseFields): readonly stri
     return seen.filter((one) => one.startsWith(`${type}.`) && !allowed.includes(one));
   });
 
-export const net = (fields: ResponseFields): Checker => ({
+export const net = (fields: ResponseFields): ShippedChecker => ({
   name: 'net',
   summary: 'counts messages, and verifies that partitions dropped some',
   judges: 'run',
+  observationIn: counted('servers', 'messages between servers', {
+    cause: 'the nodes sent no messages',
+    remedy: 'network faults need nodes that communicate',
+    isOptional: true,
+  }),
   check({ history, folder }) {
     const traffic = folder === undefined ? undefined : readTraffic(folder);
     if (traffic === undefined) return { valid: 'unknown', reason: 'no messages were counted' };

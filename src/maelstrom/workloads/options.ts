@@ -1,7 +1,7 @@
 /** The options of all Maelstrom workloads. */
 
 import { z } from 'zod';
-import type { Checker } from '#checkers/checker';
+import type { ShippedChecker } from '#checkers/checker';
 import { fractionOption } from '#workloads/key-options';
 import { availability } from '../checkers/availability.ts';
 import { net, type ResponseFields } from '../checkers/net.ts';
@@ -23,4 +23,4 @@ export const withRest = sharedOptions.extend({
 export const sharedCheckers = (
   { availability: least }: SharedOptions,
   fields: ResponseFields,
-): readonly Checker[] => [availability(least), net(fields)];
+): readonly ShippedChecker[] => [availability(least), net(fields)];

@@ -63,7 +63,7 @@ export async function analyze(folder: string, options: AnalyzeOptions = {}): Pro
   const lines = [
     ...(systems.get(spec.system)?.figures?.(checkers) ?? []),
     ...assertionLines(assertionOutcomes(checkers)),
-    ...eventLines(checkers['invariants']),
+    ...exemptionLines(checkers['invariants']),
     ...networkLines(recorded.circumstances),
   ];
   const replay = replayCommand(folder);
@@ -73,18 +73,11 @@ export async function analyze(folder: string, options: AnalyzeOptions = {}): Pro
   return { folder, results };
 }
 
-/** A pattern that matches nothing checks nothing, which a pass must not hide. */
-function eventLines(result: CheckResult | undefined): readonly string[] {
-  if (result?.['eventCounts'] === undefined) return [];
-  const checked = (result['invariants'] as readonly string[]).join(', ') || 'none';
-  const unmatched = (result['unmatched'] as readonly string[]).map(
-    (key) => `; no line matched events.${key}`,
+const exemptionLines = (result: CheckResult | undefined): readonly string[] =>
+  Object.entries((result?.['exempt'] ?? {}) as Readonly<Record<string, string>>).map(
+    ([node, kind]) =>
+      `invariants: only those between nodes for ${node} after ${kind}, which may erase state`,
   );
-  const exempt = Object.entries(result['exempt'] as Readonly<Record<string, string>>).map(
-    ([node, kind]) => `; only those between nodes for ${node} after ${kind}, which may erase state`,
-  );
-  return [`invariants checked: ${checked}${unmatched.join('')}${exempt.join('')}`];
-}
 
 function networkLines(circumstances: Recorded['circumstances']): readonly string[] {
   const { proxy = 'none' } = circumstances;
@@ -110,14 +103,14 @@ function writeResults(recorded: Recorded, explained: Explained) {
 
 function resultsOf(
   recorded: Recorded,
-  { verdict, checkers, findings }: Checked,
+  { verdict, checkers, findings, claims }: Checked,
   measured: Measured,
 ): Results {
   const { spec } = recorded;
   const { traceHash, version, proxy = '' } = recorded.circumstances;
   const { resources, harness } = measured;
   return {
-    ...outcomeOf(checkers, findings),
+    ...outcomeOf(checkers, findings, claims),
     ...failureIn(verdict),
     system: spec.system,
     ...(version === undefined ? {} : { systemVersion: version }),
@@ -128,6 +121,7 @@ function resultsOf(
     counts: measured.counts,
     refused: measured.refused,
     ...clientsIn(recorded),
+    claims,
     checkers,
     latency: measured.latency,
     ...withoutUndefined({

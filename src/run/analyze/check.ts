@@ -4,11 +4,14 @@ import { assertions, hasAssertions } from '#checkers/assertions';
 import type { Checker, CheckResult, NodeLog } from '#checkers/checker';
 import { withReduction } from '#checkers/reduce';
 import { hasReplicaEvidence, replicas } from '#checkers/replicas';
+import { asOptional, type Claim, sumOfClaims } from '#packages/core/claim';
 import type { History } from '#packages/core/history/operation';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { checkerClaims, faultClaims } from './claims.ts';
 import { commandCheck } from './command-check.ts';
 import { type Finding, findings } from './findings.ts';
 import { withSymptoms } from './signature.ts';
@@ -49,8 +52,7 @@ export interface CheckOptions {
   /** Whether stalls during faults are being measured, and so are no failure. */
   readonly allowsStalls?: boolean | undefined;
   /**
-   * The measured faults. If given, a planned fault that never took effect is a finding; otherwise
-   * it is tolerated.
+   * The measured faults. If given, a failed injection and an empty cell of `require` are findings.
    */
   readonly faults?: readonly FaultFigures[];
   /** The time limit of each checker, in ms; by default that of the test. */
@@ -61,6 +63,7 @@ export interface Checked {
   readonly verdict: Verdict;
   readonly checkers: CheckResults;
   readonly findings: readonly Finding[];
+  readonly claims: readonly Claim[];
 }
 
 /**
@@ -78,15 +81,20 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     ...(logs && { logs }),
   };
   const checkers: Record<string, CheckResult> = {};
+  const claims: Claim[] = [];
+  const isLenient = run.circumstances !== undefined && !run.circumstances.requiresClaims;
   for (const checker of checkersFor(run, isBrief)) {
     if (by?.includes(detectorOf(checker)) === false) continue;
     const raw = await checkSafely(isBrief ? checker : withReduction(checker), context);
     const result = checker.judges === 'nodes' ? raw : unlessSilent(raw, run.circumstances);
     checkers[checker.name] = result;
+    const own = checkerClaims(checker, result, history);
+    claims.push(...(isLenient && result.valid === true ? own.map(asOptional) : own));
   }
+  claims.push(...faultClaims(run.spec, faultWindowsOf(history)));
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
   const verdict = await withSymptoms(verdictOf(checkers, found), run, checkers, found);
-  return { verdict, checkers, findings: found };
+  return { verdict, checkers, findings: found, claims: sumOfClaims(claims) };
 }
 
 function checkersFor(run: FinishedRun, isBrief: boolean): readonly Checker[] {

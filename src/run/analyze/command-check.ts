@@ -6,7 +6,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Checker, CheckResult, Valid } from '#checkers/checker';
+import type { CheckResult, ShippedChecker, Valid } from '#checkers/checker';
+import { givenOperations } from '#checkers/observe';
 import { writeTest } from '../folder/folder.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { writeHistory } from '../folder/write-files.ts';
@@ -19,9 +20,10 @@ const verdicts = new Map<number | undefined, Valid>([
 ]);
 
 /** A run in memory is written to a temporary run folder for the command. */
-export const commandCheck = (command: string, run: FinishedRun): Checker => ({
+export const commandCheck = (command: string, run: FinishedRun): ShippedChecker => ({
   name: command,
   summary: 'an external checker program',
+  observationIn: givenOperations,
   async check({ folder, timeLimitMs }) {
     if (folder !== undefined) return runCommand(command, folder, timeLimitMs);
     const temporary = mkdtempSync(join(tmpdir(), 'dissent-check-'));

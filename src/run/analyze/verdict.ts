@@ -12,8 +12,10 @@ import type { CheckContext, Checker, CheckResult, Valid } from '#checkers/checke
 import { weightOf, worst } from '#checkers/checker';
 import { ofEveryRun } from '#checkers/every-run';
 import { checkers as known } from '#checkers/index';
+import { type Claim, gapsOfRun } from '#packages/core/claim';
 import { exitCodes, messageOf } from '#packages/core/errors';
 import { isSameCrash } from '#packages/core/stable-text';
+import { gapTexts } from '#reports/kit/claim-text';
 import type { FoundBy } from '#reports/run/results';
 import type { Workload } from '#workloads/workload';
 import { invariants } from '../../systems/index.ts';
@@ -91,8 +93,8 @@ export function failedChecker(checkers: CheckResults): [string, CheckResult] | u
 }
 
 /**
- * The first failure, or why there is no pass. A planned fault without effect is tolerated here: a
- * hunt counts the faults that took effect, and claims nothing about the others.
+ * The first failure, or why there is no pass. An untested claim is tolerated here, because another
+ * test of a hunt may test it.
  */
 export function verdictOf(checkers: CheckResults, found: readonly Finding[]): Verdict {
   const failed = failedChecker(checkers);
@@ -185,17 +187,28 @@ export function symptomsIn(verdict: Verdict): readonly Symptom[] {
   return verdict.symptoms ?? [{ by, name, explanation, signature }];
 }
 
-/**
- * The verdict as `results.json` has it. Here a planned fault without effect counts: the run is no
- * evidence for what it was to test.
- */
-export function outcomeOf(checkers: CheckResults, found: readonly Finding[]) {
+/** The untested claims that no other reason explains. */
+function untested(claims: readonly Claim[], checkers: CheckResults, found: readonly Finding[]) {
+  const hasEndedEarly = found.some(({ kind }) => kind === 'interrupted');
+  if (hasEndedEarly || verdictOf(checkers, found).kind === 'failed') return [];
+  const gaps = gapsOfRun(claims).filter(
+    ({ kind, name }) => kind !== 'checker' || checkers[name]?.valid === true,
+  );
+  return gapTexts(gaps).map((reason) => ({ valid: 'unknown', reason }) as const);
+}
+
+/** The verdict as `results.json` has it. A single run must have tested all of its claims. */
+export function outcomeOf(
+  checkers: CheckResults,
+  found: readonly Finding[],
+  claims: readonly Claim[],
+) {
   const checked = Object.entries(checkers).map(([name, { valid, reason, anomalies = [] }]) => ({
     valid,
     anomalies,
     reason: reason ?? `${name} is ${String(valid)}`,
   }));
-  const all = [...checked, ...found];
+  const all = [...checked, ...found, ...untested(claims, checkers, found)];
   const valid = worst(all.map((one) => one.valid));
   // A test that stops at a violated invariant leaves the other checks without evidence.
   const hasStopped =

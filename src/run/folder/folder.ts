@@ -145,6 +145,10 @@ const circumstancesSchema = z.strictObject({
   messageNotes: z.array(z.string()).readonly().optional(),
   /** Simulation: the option `core` of `simulate`; by default `all`. */
   core: z.enum(['all', 'some']).optional(),
+  /**
+   * Omitted by earlier releases, whose runs passed without evidence for each invariant and checker.
+   */
+  requiresClaims: z.literal(true).optional(),
 });
 export type Circumstances = z.infer<typeof circumstancesSchema>;
 
@@ -155,7 +159,8 @@ export interface RecordedTest {
 
 /** Writes `test.json`: enough to run the test again, and to read what this run recorded. */
 export function writeTest(folder: string, { spec, circumstances }: RecordedTest): void {
-  writeWhole(folder, runFiles.spec, documentText({ ...spec, run: circumstances }));
+  const run = { ...circumstances, requiresClaims: true };
+  writeWhole(folder, runFiles.spec, documentText({ ...spec, run }));
 }
 
 /** Reads `test.json`. Throws BadInput when the folder is not a run folder. */

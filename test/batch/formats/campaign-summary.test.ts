@@ -57,7 +57,7 @@ describe('campaign: exit code', () => {
     assert.equal(exitCodeOf(campaign({ runs: [unknown, paused(missed.system)] })), 2);
     const data = summaryOf(whole, '');
     assert.deepEqual([data.valid, data.failures, data.madeUpFor], [true, [], 1]);
-    assert.match(campaignConsole(data).join('\n'), /Valid: .*\n.*In 1 run a planned fault never/s);
+    assert.match(campaignConsole(data).join('\n'), /Valid: .*\n.*In 1 run a planned fault or an/s);
   });
 
   it('is unaffected by unreached assertions, which are listed', () => {

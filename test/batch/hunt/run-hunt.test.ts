@@ -23,6 +23,8 @@ function world(
   verdicts = { 5: undecided, 7: failed },
 ): HuntWorld & { readonly tried: number[] } {
   const tried: number[] = [];
+  const faultsOf = (seed: number) =>
+    verdicts[seed]?.faults ?? { [seed === 5 ? 'pause' : 'kill']: 2 };
   const one = (seed: number): TestedSeed => ({
     seed,
     verdict: verdicts[seed] ?? { kind: 'passed' },
@@ -33,7 +35,13 @@ function world(
       nodes: 3,
       options: [],
       operations: 9,
-      faults: verdicts[seed]?.faults ?? { [seed === 5 ? 'pause' : 'kill']: 2 },
+      faults: faultsOf(seed),
+      claims: Object.keys(verdicts[seed] === undecided ? {} : faultsOf(seed)).map((name) => ({
+        kind: 'fault',
+        name,
+        observation: { kind: 'observed', counts: { injections: 2 } },
+        tests: 1,
+      })),
       triggered: 0,
       sequences: [],
     },

@@ -1,0 +1,39 @@
+/** Claims and their evidence as text, the same in every format. The strings are not escaped. */
+
+import { type Claim, isMissed, type MissedClaim } from '#packages/core/claim';
+import { grouped } from './text.ts';
+
+export const claimTitle = ({ kind, name }: Claim): string => `${kind} ${name}`;
+
+export const evidenceText = ({ observation }: Claim): string =>
+  observation.kind === 'missed'
+    ? `${observation.cause}; ${observation.remedy}`
+    : Object.entries(observation.counts)
+        .map(([label, count]) => `${label}: ${grouped(count)}`)
+        .join(', ');
+
+/** `gaps`: the claims that make the verdict inconclusive. */
+export const statusText = (claim: Claim, gaps: readonly Claim[]): string =>
+  gaps.includes(claim) ? 'NOT tested' : isMissed(claim) ? 'not reached' : 'tested';
+
+export const claimHeads = ['claim', 'status', 'evidence'] as const;
+
+export const claimRows = (claims: readonly Claim[], gaps: readonly Claim[]): string[][] =>
+  claims.map((claim) => [claimTitle(claim), statusText(claim, gaps), evidenceText(claim)]);
+
+function gapText([first, ...others]: readonly [Claim, ...Claim[]]): string {
+  const names = [first, ...others].map(({ name }) => name).join(', ');
+  const [s, was] = others.length === 0 ? ['', 'was'] : ['s', 'were'];
+  const what = {
+    checker: `the checker${s} ${names} had nothing to check`,
+    invariant: `the invariant${s} ${names} ${was} never checked`,
+    fault: `the planned fault${s} ${names} ${first.mayBeChance ? 'never took effect' : `${was} never tested`}`,
+  };
+  return `${what[first.kind]}: ${evidenceText(first)}`;
+}
+
+/** One sentence for each cause, with its remedy. */
+export const gapTexts = (gaps: readonly MissedClaim[]): string[] =>
+  [...Map.groupBy(gaps, (gap) => gap.kind + evidenceText(gap)).values()].flatMap(
+    ([first, ...others]) => (first ? gapText([first, ...others]) : []),
+  );

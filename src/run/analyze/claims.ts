@@ -1,0 +1,82 @@
+/** The claims of one run, each with its evidence (docs/verdicts.md). */
+
+import type { Checker, CheckResult } from '#checkers/checker';
+import { observationOf } from '#checkers/observe';
+import { type Claim, combined, gapsOfRun, isMissed } from '#packages/core/claim';
+import type { History } from '#packages/core/history/operation';
+import type { FaultWindow } from '#packages/core/metrics/faults';
+import { missed, type Observation } from '#packages/core/observation';
+import { gapTexts } from '#reports/kit/claim-text';
+import type { FoundBy } from '#reports/run/results';
+import type { TestSpec } from '../spec/spec.ts';
+
+/** A violation is named with the invariant's ID, as in `I1 election-safety`. */
+const withoutId = (name: string): string => name.replace(/^I\d+ /, '');
+
+/** A checker of declared invariants has one claim for each of them, instead of its own. */
+export function checkerClaims(checker: Checker, result: CheckResult, history: History): Claim[] {
+  const { name } = checker;
+  if (name === 'invariants' && (result.observations || result['checked'] === 0)) {
+    return Object.entries(result.observations ?? {}).map(([invariant, observation]) => ({
+      kind: 'invariant',
+      name: withoutId(invariant),
+      observation,
+      tests: 1,
+    }));
+  }
+  const observation = observationOf(checker, result, history);
+  const chance = result.valid === 'unknown' && ({ mayBeChance: true } as const);
+  return [{ kind: 'checker', name, observation, tests: 1, ...chance }];
+}
+
+const notInjected = (name: string, cause: string): Claim => ({
+  kind: 'fault',
+  name,
+  observation: missed({ cause, remedy: 'change its time or target, or leave it out' }),
+  tests: 1,
+  mayBeChance: true,
+});
+
+/** A user's fault need not state an observation, and those of earlier releases recorded none. */
+const injected: Observation = { kind: 'observed', counts: { injections: 1 } };
+
+function injectionClaim({ kind: name, outcome, observation }: FaultWindow): Claim {
+  if (outcome.kind === 'installed') {
+    return { kind: 'fault', name, observation: observation ?? injected, tests: 1 };
+  }
+  return notInjected(name, outcome.kind === 'failed' ? outcome.error : outcome.reason);
+}
+
+/** One claim for each planned kind. It is tested if any of its injections observed an effect. */
+export function faultClaims(
+  { schedule }: Pick<TestSpec, 'schedule'>,
+  windows: readonly FaultWindow[],
+): Claim[] {
+  const byKind = Map.groupBy(windows, ({ kind }) => kind);
+  return [...new Set(schedule.map(({ fault }) => fault.kind))].map((kind) => {
+    const all = byKind.get(kind)?.map(injectionClaim).reduce(combined);
+    return all
+      ? { ...all, tests: 1 }
+      : notInjected(kind, 'the run ended before its scheduled start');
+  });
+}
+
+/** Why a run with these claims could not have shown this failure; undefined if it could. */
+export function whyUnchecked(
+  { by, name }: { readonly by: FoundBy; readonly name: string },
+  claims: readonly Claim[],
+): string | undefined {
+  const named = (kind: Claim['kind'], wanted: string) =>
+    claims.find((one) => one.kind === kind && one.name === wanted);
+  if (by === 'invariant') {
+    // The invariants of a built-in algorithm are checked together.
+    const claim = named(by, withoutId(name)) ?? named('checker', 'invariants');
+    if (claim !== undefined) return gapTexts([claim].filter(isMissed))[0];
+    return `the invariant ${withoutId(name)} is no longer declared; restore its pattern in \`events\`, or delete the repro`;
+  }
+  // A fix may remove all that these saw, such as a failed assertion or a wrong refusal.
+  if (by !== 'checker' || name === 'assertions') return undefined;
+  const claim = named(by, name);
+  if (claim !== undefined) return gapTexts(gapsOfRun([claim]))[0];
+  return `the checker ${name} did not run; restore it, or delete the repro`;
+}
