@@ -23,9 +23,10 @@ const schema = z.strictObject({
   kind: z.literal('membership'),
   /**
    * `replace`: replaces each target with a new node, one at a time. `add`: adds a new node.
-   * `remove`: removes the targets.
+   * `remove`: removes the targets. `demote`: makes them learners. `restore`: makes the last node
+   * that was demoted or removed a voter again.
    */
-  change: z.enum(['add', 'remove', 'replace']).default('replace'),
+  change: z.enum(['add', 'remove', 'replace', 'demote', 'restore']).default('replace'),
   /** Isolates the targets first, until the heal, so that the change happens without them. */
   cutOff: z.boolean().optional(),
   /**
@@ -37,6 +38,8 @@ const schema = z.strictObject({
    * to one that leaves.
    */
   transfer: z.boolean().optional(),
+  /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
+  overlap: z.boolean().optional(),
 });
 type Membership = z.infer<typeof schema>;
 
@@ -53,6 +56,7 @@ interface Changed {
 interface Changer {
   readonly world: World;
   readonly transfers: boolean;
+  readonly request: (change: Change) => Promise<Said>;
 }
 
 export const operatorOf = ({ operator }: World): Operator => {
@@ -82,13 +86,13 @@ async function transferDuring(
 
 /** Requests a change. Throws Unconfirmed if the cluster does not confirm it. */
 async function changed(
-  { world, transfers }: Changer,
+  { world, transfers, request }: Changer,
   change: Change,
   about: Omit<Changed, 'members'>,
 ): Promise<Changed> {
   const operator = operatorOf(world);
   const to = transfers ? (about.joined ?? about.left?.[0]) : undefined;
-  const changing = operator.changeMembers(change);
+  const changing = request(change);
   const transfer = to === undefined ? undefined : await transferDuring(operator, to, changing);
   const response = await changing;
   if (response.kind === 'confirmed') return { ...about, members: world.nodes, ...transfer };
@@ -100,6 +104,18 @@ async function add(changer: Changer): Promise<Changed> {
   const joined = await operatorOf(changer.world).startSpare();
   const change: Change = (members) => (members.includes(joined) ? undefined : [...members, joined]);
   return changed(changer, change, { joined });
+}
+
+async function restore(changer: Changer): Promise<Changed> {
+  // The node is chosen in its turn, since an earlier request may be about to remove it.
+  const about: { joined?: Node } = {};
+  const change: Change = (members) => {
+    const [joined] = operatorOf(changer.world).restorable?.() ?? [];
+    if (joined === undefined) throw new Unavailable('no demoted or removed node can return');
+    about.joined = joined;
+    return [...members, joined];
+  };
+  return changed(changer, change, about);
 }
 
 async function remove(changer: Changer, targets: readonly Node[]): Promise<Changed> {
@@ -182,8 +198,13 @@ const inject = (parameters: Membership, firing: Firing): Promise<Injected> =>
 async function change(parameters: Membership, firing: Firing): Promise<Injected> {
   const { targets, world } = firing;
   const [first, ...rest] = targets;
-  const changer = { world, transfers: parameters.transfer === true };
-  if (operatorOf(world).handOverConcurrently === undefined && changer.transfers) {
+  const operator = operatorOf(world);
+  const method = parameters.change === 'demote' ? 'demote' : 'changeMembers';
+  const send = operator[method]?.bind(operator);
+  if (send === undefined) throw new Unavailable('this system cannot demote a voter');
+  const request = (wanted: Change) => send(wanted, parameters);
+  const changer = { world, transfers: parameters.transfer === true, request };
+  if (operator.handOverConcurrently === undefined && changer.transfers) {
     throw new Unavailable(
       'this system cannot be asked for a leadership transfer during a membership change',
     );
@@ -197,11 +218,15 @@ async function change(parameters: Membership, firing: Firing): Promise<Injected>
     const during: During = (_, signal) => replaceRest(changer, rest, signal);
     return { kind: 'installed', detail, during };
   }
-  if (kind === 'remove') {
+  if (kind === 'remove' || kind === 'demote') {
     return { kind: 'installed', detail: { before, ...(await remove(changer, targets)), ...cut } };
   }
   // An added member changes every node's quorum.
-  return { kind: 'installed', detail: { before, ...(await add(changer)), ...cut }, hit: before };
+  return {
+    kind: 'installed',
+    detail: { before, ...(await (kind === 'restore' ? restore : add)(changer)), ...cut },
+    hit: before,
+  };
 }
 
 function plans(nodes: readonly Node[]): readonly Plan<Membership>[] {
@@ -248,11 +273,13 @@ export const membership: Fault<Membership> = {
     const how = isCutOff === true ? ' while isolated' : '';
     if (change === 'add') return `a node joins ${who}${how}`;
     if (change === 'remove') return `${who} ${isOrAre(subject)} removed from the cluster${how}`;
+    if (change === 'demote') return `${who} ${isOrAre(subject)} demoted to learner${how}`;
+    if (change === 'restore') return 'a former voter returns';
     if (change === undefined) return `the membership changes (target: ${who})`;
     return `${who} ${isOrAre(subject)} replaced by ${subject.isOne ? 'a new node' : 'new nodes, one by one'}${how}`;
   },
   plans,
-  spares: ({ change }, targets) => (change === 'remove' ? 0 : change === 'add' ? 1 : targets),
+  spares: ({ change }, targets) => ['remove', 'demote', 'restore'].includes(change) ? 0 : change === 'add' ? 1 : targets,
   harms({ cutOff: isCutOff, crash }, { targets, nodes, random }): readonly Harm[] {
     if (crash === true) return targets.map((node) => ({ kind: 'down', node }));
     const cut = isCutOff === true ? cutOf(targets, { nodes, random }) : undefined;

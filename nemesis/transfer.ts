@@ -4,13 +4,15 @@ import { z } from 'zod';
 import { sleepFor } from './act.ts';
 import type { During, Fault, Firing } from './fault.ts';
 import { operatorOf } from './membership.ts';
-import { type Node, Unavailable, Unconfirmed } from './world/world.ts';
+import { type Node, type RequestOptions, Unavailable, Unconfirmed } from './world/world.ts';
 
 const schema = z.strictObject({
   // Not a literal, which `test/released` would take for a field that older schedules lack.
   kind: z.enum(['transfer']),
   /** The interval between transfers, in ms. If omitted, there is one transfer. */
   everyMs: z.number().min(50).max(60_000).optional(),
+  /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
+  overlap: z.boolean().optional(),
 });
 type Transfer = z.infer<typeof schema>;
 
@@ -23,10 +25,17 @@ interface Transferred {
  * Transfers leadership to a target that is not the leader, or else to a node that the cluster
  * chooses. Throws Unavailable if the leader does not change.
  */
-async function handOver({ world }: Firing, targets: readonly Node[]): Promise<Transferred> {
+async function handOver(
+  { world }: Firing,
+  targets: readonly Node[],
+  options: RequestOptions,
+): Promise<Transferred> {
   const [from] = await world.leaders();
   if (world.nodes.length === 1) throw new Unavailable('the leader is the only node');
-  const response = await operatorOf(world).handOver(targets.find((node) => node !== from));
+  const response = await operatorOf(world).handOver(
+    targets.find((node) => node !== from),
+    options,
+  );
   if (response.kind === 'unconfirmed') {
     throw new Unconfirmed(`the cluster did not transfer leadership: ${response.why}`);
   }
@@ -45,12 +54,12 @@ async function handOver({ world }: Firing, targets: readonly Node[]): Promise<Tr
  */
 async function keepTransferring(
   firing: Firing,
-  everyMs: number,
+  { everyMs, ...options }: RequestOptions & { readonly everyMs: number },
   ...[clock, signal]: Parameters<During>
 ): Promise<unknown> {
   const later: Transferred[] = [];
   while (await sleepFor(clock, everyMs, signal)) {
-    await handOver(firing, []).then(
+    await handOver(firing, [], options).then(
       (one) => later.push(one),
       (error: unknown) => {
         if (!(error instanceof Unavailable)) throw error;
@@ -77,10 +86,11 @@ export const transfer: Fault<Transfer> = {
       ? [{ parameters: { kind: 'transfer' as const }, target: 'follower', weight: 2 }]
       : []),
   ],
-  async inject({ everyMs }, firing) {
-    const detail = await handOver(firing, firing.targets);
+  async inject({ everyMs, overlap }, firing) {
+    const detail = await handOver(firing, firing.targets, { overlap });
     if (everyMs === undefined) return { kind: 'installed', detail };
-    const during: During = (clock, signal) => keepTransferring(firing, everyMs, clock, signal);
+    const during: During = (clock, signal) =>
+      keepTransferring(firing, { everyMs, overlap }, clock, signal);
     return { kind: 'installed', detail, during };
   },
   heal: () => Promise.resolve(),

@@ -15,6 +15,12 @@ command: >-
   --listen-peer-urls http://{peer} --initial-advertise-peer-urls {advertised} --initial-cluster {cluster}
 electionTimeoutMs: 500
 leads: { GET: /metrics, has: etcd_server_is_leader 1 }
+members: { POST: /v3/cluster/member/list, field: members, name: name, id: ID }
+add: { POST: /v3/cluster/member/add, body: { peerURLs: ['{advertised}'] }, beforeStart: true, ok: [200, { status: [400, 412], has: already exists }] }
+whenAdded: --initial-cluster-state existing
+remove: { POST: /v3/cluster/member/remove, body: { ID: '{id}' } }
+transfer: { POST: /v3/maintenance/transfer-leadership, body: { targetID: '{id}' } }
+maintenance: { defragment: { POST: /v3/maintenance/defragment } }
 client:
   headers: { content-type: application/json }
   read:

@@ -279,6 +279,11 @@ export type Said =
  */
 export type Change = (members: readonly Node[]) => readonly Node[] | undefined;
 
+export interface RequestOptions {
+  /** Does not wait for earlier requests. Only for systems with an adapter. */
+  readonly overlap?: boolean | undefined;
+}
+
 /**
  * Administrative requests to the cluster. They are sent one at a time, and each is retried for a
  * few seconds until it is confirmed.
@@ -290,12 +295,16 @@ export interface Operator {
    */
   startSpare(): Promise<Node>;
   /** Changes the membership. `change` is evaluated before every attempt. */
-  changeMembers(change: Change): Promise<Said>;
+  changeMembers(change: Change, options?: RequestOptions): Promise<Said>;
+  /** Like `changeMembers`, but the nodes that leave become learners. */
+  demote?(change: Change, options?: RequestOptions): Promise<Said>;
+  /** The demoted and removed nodes that can become members again, the last to leave first. */
+  restorable?(): readonly Node[];
   /**
    * Transfers leadership to `to`, or to a node that the cluster chooses. `successor` is the new
    * leader, if it was observed.
    */
-  handOver(to?: Node): Promise<Said & { readonly successor?: Node }>;
+  handOver(to?: Node, options?: RequestOptions): Promise<Said & { readonly successor?: Node }>;
   /**
    * Requests a transfer to this node without waiting for other requests, repeatedly until it is
    * confirmed, and once more after the signal is aborted.

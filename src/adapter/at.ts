@@ -77,21 +77,19 @@ export function atOf(
     return plan.listeners[relayListener(node, name)] ?? (plan.peers[node] as Address);
   };
   const others = now.nodes.filter((node) => node !== plan.node);
+  const dialled = (node: string): Address =>
+    addresses === 'http-proxy' ? (plan.peers[node] as Address) : peer(node);
   return {
     ...now,
     node: plan.node,
     number,
+    potentialNodes: [...plans.keys()],
     server: serverOf(system, now.options),
     dir: resolve(machine.path(dataDir)),
     listen: listenersOf(plan),
     listenOf,
     ...fixedLookups(fixed),
-    peers: Object.fromEntries(
-      others.map((node) => [
-        node,
-        addresses === 'http-proxy' ? (plan.peers[node] as Address) : peer(node),
-      ]),
-    ),
+    peers: Object.fromEntries(others.map((node) => [node, dialled(node)])),
     peer,
     host: hostOf,
     port: (node, name = firstPeerPort) => listener(node, name).port,

@@ -18,8 +18,9 @@ import { referenceProblems } from './yaml/check.ts';
 import { grpcProblems } from './yaml/check-grpc.ts';
 import { connectorOf } from './yaml/client.ts';
 import { clientProgramOf } from './yaml/client-program.ts';
-import { type Adapter, commandsOf, type Execute, probed } from './yaml/commands.ts';
+import { type Adapter, type Execute, probed } from './yaml/commands.ts';
 import { formCluster } from './yaml/form.ts';
+import { operationsOf } from './yaml/operations.ts';
 import {
   commandFor,
   commandWords,
@@ -95,7 +96,7 @@ function systemOf(adapter: Adapter, source: string): System {
     ...picked(described, systemData),
     name,
     ...nodeOf(described, adapter),
-    ...commandsOf(adapter),
+    ...operationsOf(adapter),
     ...(described.form && { form: (all) => formCluster(adapter, all) }),
     ...(groups && { groups: Object.fromEntries(eachGroup) }),
     ...(server && { server: serverOf(server) }),

@@ -10,6 +10,7 @@ export function maintenanceOf(
   { maintenance = {} }: System,
   at: (node: string) => At,
   timeoutMs: number,
+  leader?: () => Promise<At | undefined>,
 ): Maintenance | undefined {
   const operations = Object.keys(maintenance);
   if (operations.length === 0) return undefined;
@@ -22,7 +23,7 @@ export function maintenanceOf(
       const timeout = delay(timeoutMs, undefined, { signal }).then(() => {
         throw new Error(`no response within ${timeoutMs} ms`);
       });
-      const perform = async () => maintenance[operation]?.(at(node), signal);
+      const perform = async () => maintenance[operation]?.(at(node), signal, leader);
       try {
         const evidence = await Promise.race([perform(), timeout]);
         return typeof evidence === 'string' && evidence !== ''

@@ -6,18 +6,30 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { serial } from '#nemesis/world/serial';
-import { type Node, type Operator, type Said, Unavailable } from '#nemesis/world/world';
+import {
+  type Change,
+  type Node,
+  type Operator,
+  type RequestOptions,
+  type Said,
+  Unavailable,
+} from '#nemesis/world/world';
 import { isMajority } from '#packages/core/quorum';
 import type { ClusterAccess } from '../cluster/real-world.ts';
 import type { Joins } from './joins.ts';
 import { maintenanceOf } from './maintenance.ts';
 import { messageOf } from './mistakes.ts';
+import { Poll } from './poll.ts';
 import type { At, Options, System } from './system.ts';
 
 /** Long enough for an election, or for a new member to catch up. */
 const defaultTiming = { patienceMs: 10_000, pauseMs: 100, rejoinMs: 1000 };
 /** Short, so that `changing` catches a membership change in progress. */
 const pollMs = 5;
+/** The timeout of `members`. */
+const membersMs = 1000;
+/** An overlapping transfer is often abandoned, so it gets only this fraction of the patience. */
+const overlapPatience = 0.2;
 
 /** What the operator needs of the program on the nodes. */
 export interface OperatorHooks {
@@ -46,7 +58,12 @@ class UserOperator implements Operator {
   readonly #serialize = serial();
   readonly #upgraded = new Set<Node>();
   readonly #timing: typeof defaultTiming;
-  #isChanging = false;
+  /** The nodes whose change is in progress, each with whether it is to be a member. */
+  readonly #pending = new Map<Node, boolean>();
+  /** How each node that was asked to leave can return, in the order of those requests. */
+  readonly #returns = new Map<Node, 'promote' | 'rejoin'>();
+  /** The last error of `members` in the latest poll. */
+  #membersError: string | undefined;
 
   constructor(
     system: System,
@@ -55,7 +72,15 @@ class UserOperator implements Operator {
     timing: typeof defaultTiming,
   ) {
     this.#timing = timing;
-    this.maintenance = maintenanceOf(system, (node) => nodes.at(node), timing.patienceMs);
+    this.maintenance = maintenanceOf(
+      system,
+      (node) => nodes.at(node),
+      timing.patienceMs,
+      async () => {
+        const leader = await this.#leader();
+        return leader === undefined ? undefined : nodes.at(leader);
+      },
+    );
     this.#system = system;
     this.#nodes = nodes;
     this.#cluster = cluster;
@@ -74,30 +99,32 @@ class UserOperator implements Operator {
     return node;
   }
 
-  changeMembers(change: Parameters<Operator['changeMembers']>[0]): Promise<Said> {
-    return this.#serialize('', async () => {
-      const before = this.#cluster.members.nodes;
-      const wanted = change(before);
-      if (wanted === undefined) return { kind: 'unconfirmed', why: 'it is so already' };
-      for (const node of wanted.filter((one) => !before.includes(one))) {
-        const outcome = await this.#add(node);
-        if (outcome.kind === 'unconfirmed') return outcome;
-      }
-      for (const node of before.filter((one) => !wanted.includes(one))) {
-        const rest = this.#cluster.members.nodes.filter((one) => one !== node);
-        const outcome = await this.#changeTo(rest, () => this.#remove(node));
-        if (this.#cluster.members.nodes.includes(node)) this.#nodes.setLeaving(node, false);
-        if (outcome.kind === 'unconfirmed') return outcome;
-      }
-      return { kind: 'confirmed' };
-    });
+  changeMembers(change: Change, options?: RequestOptions): Promise<Said> {
+    return this.#queued(options, () => this.#apply(change, (node) => this.#remove(node)));
   }
 
-  handOver(to?: Node): ReturnType<Operator['handOver']> {
-    return this.#serialize('', async () => {
+  demote(change: Change, options?: RequestOptions): Promise<Said> {
+    return this.#queued(options, () => this.#apply(change, (node) => this.#demote(node)));
+  }
+
+  restorable(): readonly Node[] {
+    const canReturn = (node: Node): boolean =>
+      !this.#cluster.members.nodes.includes(node) &&
+      !this.#pending.has(node) &&
+      this.#cluster.isUp(node);
+    return [...this.#returns.keys()].filter(canReturn).reverse();
+  }
+
+  handOverConcurrently(to: Node): Promise<Said> {
+    if (this.#system.transfer !== undefined) return this.handOver(to, { overlap: true });
+    return Promise.resolve({ kind: 'unconfirmed', why: 'its adapter has no `transfer`' });
+  }
+
+  handOver(to?: Node, options?: RequestOptions): ReturnType<Operator['handOver']> {
+    return this.#queued(options, async () => {
       const system = this.#system;
       if (system.transfer === undefined) throw new Unavailable('its adapter has no `transfer`');
-      const [from] = await this.#cluster.leaders();
+      const from = await this.#leader();
       const target = to ?? this.#running().find((node) => node !== from);
       if (from === undefined || target === undefined) {
         return {
@@ -105,15 +132,20 @@ class UserOperator implements Operator {
           why: from === undefined ? 'there is no leader' : 'no other node is running',
         };
       }
-      const request = async () => system.transfer?.(this.#nodes.at(target), this.#nodes.at(from));
+      let current = from;
+      const request = async () =>
+        system.transfer?.(this.#nodes.at(target), this.#nodes.at(current));
+      const patienceMs = this.#timing.patienceMs * (options?.overlap ? overlapPatience : 1);
       let successor: Node | undefined;
-      const outcome = await this.#requestAndConfirm(request, async () => {
-        const [leader] = await this.#cluster.leaders();
+      const mismatch = async (): Promise<string | undefined> => {
+        const leader = await this.#leader();
+        current = leader ?? current;
         // A system may ignore the suggested successor, for example one that lags behind.
         const isDone = to === undefined ? leader !== undefined && leader !== from : leader === to;
         if (isDone) successor = leader;
         return isDone ? undefined : `${leader ?? 'nobody'} leads`;
-      });
+      };
+      const outcome = await this.#requestAndConfirm(request, mismatch, patienceMs);
       return successor === undefined ? outcome : { ...outcome, successor };
     });
   }
@@ -135,7 +167,7 @@ class UserOperator implements Operator {
 
   async changing(signal: AbortSignal): Promise<Node | undefined> {
     while (!signal.aborted) {
-      if (this.#isChanging) return (await this.#cluster.leaders())[0];
+      if (this.#pending.size > 0) return (await this.#cluster.leaders())[0];
       await delay(pollMs);
     }
     return undefined;
@@ -158,13 +190,48 @@ class UserOperator implements Operator {
     return this.#nodes.joins.failures;
   }
 
+  #queued<T>(options: RequestOptions | undefined, action: () => Promise<T>): Promise<T> {
+    if (!options?.overlap) return this.#serialize('', action);
+    const result = action();
+    const ended = Promise.allSettled([result]);
+    void this.#serialize('', () => ended);
+    return result;
+  }
+
+  /** A removed leader may not know that it has a successor. */
+  async #leader(): Promise<Node | undefined> {
+    const leaders = await this.#cluster.leaders();
+    return leaders.find((node) => this.#cluster.members.nodes.includes(node)) ?? leaders[0];
+  }
+
+  /** Makes a change one node at a time, additions first. */
+  async #apply(change: Change, leave: (node: Node) => Promise<Said>): Promise<Said> {
+    const staying = () => this.#cluster.members.nodes.filter((node) => !this.#pending.has(node));
+    const before = staying();
+    const wanted = change(before);
+    if (wanted === undefined) return { kind: 'unconfirmed', why: 'it is so already' };
+    for (const node of wanted.filter((one) => !before.includes(one))) {
+      const way = this.#returns.get(node);
+      const outcome = await (way
+        ? this.#change(node, true, () => this.#request(way, node))
+        : this.#add(node));
+      if (outcome.kind === 'unconfirmed') return outcome;
+    }
+    for (const node of before.filter((one) => !wanted.includes(one))) {
+      if (!staying().includes(node)) continue;
+      this.#returns.delete(node);
+      const outcome = await leave(node);
+      if (outcome.kind === 'unconfirmed') return outcome;
+    }
+    return { kind: 'confirmed' };
+  }
+
   #running(): readonly Node[] {
     return this.#cluster.members.nodes.filter((node) => this.#cluster.isUp(node));
   }
 
   /** The other running members, leader first. */
-  async #others(node: Node): Promise<readonly At[]> {
-    const [leader] = await this.#cluster.leaders();
+  #others(node: Node, leader: Node | undefined): readonly At[] {
     const running = this.#running().filter((one) => one !== node);
     return running
       .toSorted((a, b) => Number(b === leader) - Number(a === leader))
@@ -183,39 +250,82 @@ class UserOperator implements Operator {
     let isRegistered = false;
     const request = async (): Promise<void> => {
       if (!isRegistered)
-        await this.#system.add?.(this.#nodes.at(node), await this.#others(node), start);
+        await this.#system.add?.(
+          this.#nodes.at(node),
+          this.#others(node, await this.#leader()),
+          start,
+        );
       isRegistered = true;
       await start();
     };
-    return this.#changeTo([...this.#cluster.members.nodes, node], request, hasExited);
+    return this.#change(node, true, request, hasExited);
   }
 
-  async #remove(node: Node): Promise<void> {
-    if (this.#system.remove === undefined) throw new Unavailable('its adapter has no `remove`');
-    this.#nodes.setLeaving(node, true);
-    await this.#system.remove(this.#nodes.at(node), await this.#others(node));
+  async #request(operation: 'demote' | 'promote' | 'rejoin', node: Node): Promise<void> {
+    const leader = await this.#leader();
+    if (leader === undefined) throw new Error('there is no leader');
+    await this.#system[operation]?.(this.#nodes.at(node), this.#nodes.at(leader));
   }
 
-  async #changeTo(
-    wanted: readonly Node[],
+  #demote(node: Node): Promise<Said> {
+    if (this.#system.demote === undefined) throw new Unavailable('its adapter has no `demote`');
+    this.#returns.set(node, 'promote');
+    return this.#change(node, false, () => this.#request('demote', node));
+  }
+
+  async #remove(node: Node): Promise<Said> {
+    const system = this.#system;
+    if (system.remove === undefined) throw new Unavailable('its adapter has no `remove`');
+    if (system.rejoin !== undefined) this.#returns.set(node, 'rejoin');
+    let attempts = 0;
+    const outcome = await this.#change(node, false, async () => {
+      // A leaving node's status is ignored. If no other node leads, it may, so it gets every
+      // second retry.
+      const leader = (await this.#leader()) ?? (attempts % 2 === 1 ? node : undefined);
+      attempts += 1;
+      if (system.rejoin === undefined) this.#nodes.setLeaving(node, true);
+      const [at, others] = [this.#nodes.at(node), this.#others(node, leader)];
+      await system.remove?.(at, others, leader === node ? at : others[0]);
+    });
+    if (this.#cluster.members.nodes.includes(node)) this.#nodes.setLeaving(node, false);
+    return outcome;
+  }
+
+  async #change(
+    node: Node,
+    isMember: boolean,
     request: () => Promise<void>,
     hasExited?: () => boolean,
   ): Promise<Said> {
-    this.#isChanging = true;
+    // Overlapping changes may end meanwhile, or be visible before they are confirmed.
+    const wanted = (): readonly Node[] => [
+      ...this.#cluster.members.nodes.filter((one) => one !== node),
+      ...(isMember ? [node] : []),
+    ];
+    const certain = (nodes: readonly Node[]) =>
+      nodes.filter((one) => one === node || !this.#pending.has(one));
+    const mismatch = async (): Promise<string | undefined> => {
+      const known = await this.#majorityView(
+        wanted().filter((one) => this.#pending.get(one) !== false),
+      );
+      if (hasExited?.()) return 'the new node exits when it joins';
+      if (known === undefined) return this.#membersError ?? 'no majority agrees on the members';
+      if (sameNodes(certain(known), certain(wanted()))) return undefined;
+      return `the nodes name ${known.join(', ') || 'no members'}`;
+    };
+    this.#pending.set(node, isMember);
     try {
-      const mismatch = async (): Promise<string | undefined> => {
-        const known = await this.#majorityView(wanted);
-        if (hasExited?.()) return 'the new node exits when it joins';
-        return known !== undefined && sameNodes(known, wanted)
-          ? undefined
-          : `the nodes name ${known?.join(', ') ?? 'no members that most of them agree on'}`;
-      };
-      const outcome = await this.#requestAndConfirm(request, mismatch, hasExited);
-      if (outcome.kind === 'confirmed') this.#confirm(wanted);
+      const outcome = await this.#requestAndConfirm(
+        request,
+        mismatch,
+        this.#timing.patienceMs,
+        hasExited,
+      );
+      if (outcome.kind === 'confirmed') this.#confirm(wanted());
       else await this.#refreshMembers();
       return outcome;
     } finally {
-      this.#isChanging = false;
+      this.#pending.delete(node);
     }
   }
 
@@ -227,19 +337,23 @@ class UserOperator implements Operator {
   async #requestAndConfirm(
     request: () => Promise<unknown>,
     mismatch: () => Promise<string | undefined>,
+    patienceMs: number,
     hasExited?: () => boolean,
   ): Promise<Said> {
-    const { patienceMs, pauseMs, rejoinMs } = this.#timing;
+    const { pauseMs, rejoinMs } = this.#timing;
     const deadlineMs = performance.now() + patienceMs;
     const deadline = () =>
       delay(Math.max(0, deadlineMs - performance.now()), undefined, { ref: false });
-    const timeout = () => deadline().then(() => Promise.reject(new Error('no response in time')));
+    let why: string | undefined;
+    // The last attempt has only the time that is left, and its timeout would hide the reason.
+    const timeout = () =>
+      deadline().then(() => Promise.reject(new Error(why ?? `no response in ${patienceMs} ms`)));
     let isAccepted = false;
     for (;;) {
-      let why: string | undefined;
       try {
         if (!isAccepted) await Promise.race([request(), timeout()]);
         isAccepted = true;
+        why = undefined;
       } catch (error) {
         if (error instanceof Unavailable) throw error;
         why = messageOf(error);
@@ -254,23 +368,37 @@ class UserOperator implements Operator {
 
   /** The membership that a majority of these nodes reports, if any. */
   async #majorityView(nodes: readonly Node[]): Promise<readonly Node[] | undefined> {
+    let failure: string | undefined;
     const requests = nodes
       .filter((node) => this.#cluster.isUp(node))
-      .map(async (node) => {
-        const response = this.#system.members?.(this.#nodes.at(node));
-        return Promise.race([response, delay(1000, undefined, { ref: false })]);
-      });
-    const responses = (await Promise.allSettled(requests)).flatMap((one) =>
-      one.status === 'fulfilled' && one.value !== undefined ? [one.value] : [],
-    );
+      .map((node) =>
+        new Poll(async () => this.#system.members?.(this.#nodes.at(node)))
+          .within(membersMs)
+          .catch((error: unknown) => {
+            failure = `\`members\` failed at ${node}: ${messageOf(error)}`;
+            return undefined;
+          }),
+      );
+    const responses = (await Promise.all(requests)).filter((one) => one !== undefined);
+    this.#membersError = failure;
     return responses.find((one) =>
       isMajority(responses.filter((other) => sameNodes(one, other)).length, nodes.length),
     );
   }
 
+  /**
+   * The leader's membership, if a majority of it agrees. Nodes that have left may never learn it.
+   */
+  async #leadersView(): Promise<readonly Node[] | undefined> {
+    const leader = this.#system.members && (await this.#leader());
+    const view = leader === undefined ? undefined : await this.#majorityView([leader]);
+    return view && this.#majorityView(view.filter((node) => this.#all.has(node)));
+  }
+
   /** Adopts the reported membership, since an unconfirmed change may still have taken effect. */
   async #refreshMembers(): Promise<void> {
-    const reported = (await this.#majorityView(this.#cluster.members.nodes)) ?? [];
+    const reported =
+      (await this.#majorityView(this.#cluster.members.nodes)) ?? (await this.#leadersView()) ?? [];
     // Ignore unknown members, such as one that was added but has no name yet.
     const known = [...this.#all].filter((node) => reported.includes(node));
     if (known.length > 0 && !sameNodes(known, this.#cluster.members.nodes)) this.#confirm(known);

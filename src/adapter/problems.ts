@@ -226,6 +226,9 @@ export const systemSchema = fieldsOf(
     form: aFunction,
     add: aFunction,
     remove: aFunction,
+    demote: aFunction,
+    promote: aFunction,
+    rejoin: aFunction,
     members: aFunction,
     transfer: aFunction,
     digest: aFunction,
@@ -305,6 +308,11 @@ function conflicts(system: System): readonly string[] {
     (system.add === undefined && system.remove === undefined) ||
       system.members !== undefined ||
       'members is missing: it verifies that `add` and `remove` took effect',
+    (system.demote === undefined) === (system.promote === undefined) ||
+      'demote and promote need each other; to promote a new node, make that a step of `add`',
+    (system.demote === undefined && system.rejoin === undefined) ||
+      (system.add !== undefined && system.remove !== undefined) ||
+      'demote and rejoin need `add` and `remove`',
     system.transfer === undefined ||
       !isLeaderless(system) ||
       'leads is missing: it verifies that `transfer` took effect',

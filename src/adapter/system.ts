@@ -32,6 +32,8 @@ export interface At {
   readonly server: string;
   /** The names of all nodes. After a membership change: the current members and this node. */
   readonly nodes: readonly string[];
+  /** All nodes that are, were or may become members during the test. */
+  readonly potentialNodes?: readonly string[];
   /** Whether it joins a running cluster. `nodes` then lists the members and this node. */
   readonly joins: boolean;
   /**
@@ -275,7 +277,7 @@ export interface Digest {
 export interface HuntSpace {
   /**
    * The fault kinds that it tolerates besides network faults, kills and pauses, such as
-   * `power-loss`, `disk`, `clock` and `transfer`.
+   * `power-loss`, `disk` and `clock`.
    */
   readonly faults?: readonly string[];
   /** The cluster sizes to choose from; repeat one to make it more likely. Default: 3 and 5. */
@@ -443,12 +445,21 @@ export interface System extends NodeSetup, ClientSide {
   add?(at: At, members: readonly At[], start: () => Promise<void>): Promise<unknown>;
   /**
    * Removes the node from the cluster; it may then exit. `members` are the other running members,
-   * with the leader first. May be retried after an error.
+   * with the leader first. `leader` may be the node itself. May be retried after an error.
    */
-  remove?(at: At, members: readonly At[]): Promise<unknown>;
+  remove?(at: At, members: readonly At[], leader?: At): Promise<unknown>;
+  /** Makes a voter a learner. Requires `promote`. May be retried after an error. */
+  demote?(at: At, leader: At): Promise<unknown>;
+  /** Makes a demoted node a voter again. May be retried after an error. */
+  promote?(at: At, leader: At): Promise<unknown>;
   /**
-   * The names of the members according to this node. A change counts once a majority of them
-   * reports it. Required by `add` and `remove`.
+   * Adds a removed node again, with its data. With this, a removed node must keep running. May be
+   * retried after an error.
+   */
+  rejoin?(at: At, leader: At): Promise<unknown>;
+  /**
+   * The names of the members according to this node, without demoted ones. A change counts once a
+   * majority of them reports it. Required by `add` and `remove`.
    */
   members?(at: At): Promise<readonly string[]>;
   /** Transfers leadership, for the fault `transfer`. It counts once `leads` confirms it. */
@@ -458,7 +469,12 @@ export interface System extends NodeSetup, ClientSide {
    * once it has completed on the node, with evidence from the server, such as
    * `compacted to revision 812`. If it throws or returns no evidence, it does not count.
    */
-  readonly maintenance?: Readonly<Record<string, (at: At, signal: AbortSignal) => Promise<string>>>;
+  readonly maintenance?: Readonly<
+    Record<
+      string,
+      (at: At, signal: AbortSignal, leader?: () => Promise<At | undefined>) => Promise<string>
+    >
+  >;
   /**
    * Summarizes the node's own data at the end of a run. Nodes at the same position must have the
    * same hash. One that throws is not compared.

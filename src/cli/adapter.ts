@@ -12,9 +12,11 @@ import { worldOf } from '../batch/world.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { type AdapterCheck, checkAdapter } from '../run/doctor/adapter-check.ts';
 import { checkRealEvents } from '../run/doctor/event-check.ts';
+import { checkOperations } from '../run/doctor/operation-check.ts';
 import { checkSimulation } from '../run/doctor/simulation-check.ts';
 import { createRunFolder } from '../run/folder/folder.ts';
 import { servesOf, startAlone, workloadsFor } from '../run/spec/abilities.ts';
+import type { TestRequest } from '../run/spec/build-spec.ts';
 import { isExcluded } from '../run/spec/possible-faults.ts';
 import { systemNamed } from '../run/spec/system-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
@@ -128,6 +130,24 @@ function checkLine({ name, problem, isOpen, details = [] }: AdapterCheck): strin
   return [`${isOpen ? '?' : '✓'} ${name}`, ...details].join('\n    ');
 }
 
+/** Only for a user's adapter that has passed the other checks. */
+async function checkDeclaredOperations(
+  shell: Shell,
+  kind: SystemKind,
+  flags: Flags,
+  folder: string,
+  before: readonly AdapterCheck[],
+  request: Pick<TestRequest, 'world' | 'sim'>,
+): Promise<readonly AdapterCheck[]> {
+  if (kind.file === undefined || before.some(({ problem }) => problem !== undefined)) return [];
+  const { systemOptions = {}, network } = flags;
+  const nodes = flags.nodes ?? kind.defaultNodes?.(kind.options.parse(systemOptions), 3) ?? 3;
+  const test = { ...request, system: kind.name, nodes, systemOptions };
+  const checks = await checkOperations(test, folder, { signal: shell.signal, network });
+  for (const check of checks) shell.line(checkLine(check));
+  return checks;
+}
+
 async function checkSimulated(
   shell: Shell,
   kind: SystemKind,
@@ -136,8 +156,15 @@ async function checkSimulated(
 ): Promise<Outcome> {
   const { nodes, systemOptions, simOptions: sim } = flags;
   const request = withoutUndefined({ nodes, systemOptions, sim });
-  const { checks, workloads } = await checkSimulation(kind, request, shell.signal, folder);
-  for (const check of checks) shell.line(checkLine(check));
+  const { checks: basic, workloads } = await checkSimulation(kind, request, shell.signal, folder);
+  for (const check of basic) shell.line(checkLine(check));
+  const checks = [
+    ...basic,
+    ...(await checkDeclaredOperations(shell, kind, flags, folder, basic, {
+      ...request,
+      world: 'sim',
+    })),
+  ];
   const valid = checks.every(({ problem }) => problem === undefined);
   if (valid)
     shell.line('\nThe system can be simulated. --world real checks its client in more depth.');
@@ -160,7 +187,8 @@ async function checkReal(
       onNodeExit: (node, message) => shell.line(`✗ ${node}: ${message}`),
     });
   const { system, broken } = await startOrDiagnose(start, flags, shell);
-  await using _ = system;
+  await using running = new AsyncDisposableStack();
+  running.use(system);
   const { nodes } = system.world;
   broken.throwIfAborted();
   const links = await reportStart(system, shell);
@@ -178,8 +206,12 @@ async function checkReal(
   const hasFailed = checks.some(({ problem }) => problem !== undefined);
   // An unexplained response makes a test inconclusive, but here the adapter is what is tested.
   if (!(hasFailed && broken.reason instanceof Undecided)) broken.throwIfAborted();
-  const valid = !hasFailed;
-  const workloads = valid ? workloadsFor(servesOf(system), kind.nativeWorkloads) : [];
+  const supported = hasFailed ? [] : workloadsFor(servesOf(system), kind.nativeWorkloads);
+  await running.disposeAsync();
+  if (!system.external)
+    checks.push(...(await checkDeclaredOperations(shell, kind, flags, folder, checks, {})));
+  const valid = checks.every(({ problem }) => problem === undefined);
+  const workloads = valid ? supported : [];
   shell.line(
     valid
       ? `\nThe adapter passed. Supported workloads: ${workloads.join(', ')}.`

@@ -11,6 +11,7 @@ import {
   type ClientRequest,
   type Described,
   type DescribedNode,
+  operationsIn,
   type Probe,
   type Rules,
   requestsIn,
@@ -31,6 +32,10 @@ function requestsOf(described: Described): readonly Placed[] {
     ['needsRestart', described.needsRestart],
     ...Object.entries(groups).flatMap(([name, group]) => probes(`groups.${name}.`, group)),
     ...(stepsOf(form) ?? []).map((step, i): Placed => [`form[${i}]`, step]),
+    ['members', stepsOf(described.members)?.[0]],
+    ...operationsIn(described).flatMap(([where, operation]) =>
+      (stepsOf(operation) ?? []).map((step): Placed => [where, step]),
+    ),
   ];
 }
 

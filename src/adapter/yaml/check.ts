@@ -11,6 +11,7 @@ import {
   type Command,
   type Described,
   type DescribedNode,
+  operationsIn,
   type Probe,
   type Request,
   type Rules,
@@ -116,6 +117,27 @@ function inForm(described: Described, known: readonly string[]): Problems {
   ]);
 }
 
+function inOperations(
+  described: Described,
+  known: readonly string[],
+  ofPeer: readonly string[],
+): Problems {
+  const ports = portsOf(described);
+  const [members] = stepsOf(described.members) ?? [];
+  const { each, ...request } = members ?? {};
+  const names = [...known, 'leader', ...(members?.id === undefined ? [] : ['id'])];
+  return [
+    ...(members === undefined
+      ? inCommand('members', described.members as Command | undefined, known)
+      : [...inProbe('members', request, ports, known), ...inTexts('members.each', each, ofPeer)]),
+    ...operationsIn(described).flatMap(
+      ([where, operation]) =>
+        stepsOf(operation)?.flatMap((step) => inProbe(where, step, ports, names)) ??
+        inCommand(where, operation as Command, names),
+    ),
+  ];
+}
+
 function inClient(client: Described['client'], options: readonly string[]): Problems {
   if ('program' in client)
     return inCommand('client.program', client.program, [...programNames, ...options]);
@@ -156,7 +178,8 @@ export function referenceProblems(described: Described): Problems {
     ...Object.keys(lists),
     ...ports.flatMap((port) => addressNames(`first.${port}`)),
   ];
-  const slots = (described.bootstrap ?? described.join) === undefined ? [] : ['{join}'];
+  const slots =
+    (described.bootstrap ?? described.join ?? described.whenAdded) === undefined ? [] : ['{join}'];
   const ofPeer = [
     'node',
     'number',
@@ -166,7 +189,7 @@ export function referenceProblems(described: Described): Problems {
     ...ports.flatMap(addressNames),
     ...options,
   ];
-  const selections = ['all', 'others', 'self', ...Object.keys(groups)];
+  const selections = ['all', 'others', 'self', 'potential', ...Object.keys(groups)];
   return [
     ...inNode('', described, ports, known, slots),
     ...inProbe('needsRestart', described.needsRestart, ports, known),
@@ -185,15 +208,10 @@ export function referenceProblems(described: Described): Problems {
     ]),
     ...inCommand('server.versionCommand', server?.versionCommand, ['server']),
     ...inForm(described, known),
-    ...(['bootstrap', 'join', 'members'] as const).flatMap((name) =>
+    ...(['bootstrap', 'join', 'whenAdded'] as const).flatMap((name) =>
       inCommand(name, described[name], known),
     ),
-    ...(['add', 'remove', 'transfer'] as const).flatMap((name) =>
-      inCommand(name, described[name], [...known, 'leader']),
-    ),
-    ...Object.entries(described.maintenance ?? {}).flatMap(([name, command]) =>
-      inCommand(`maintenance.${name}`, command, known),
-    ),
+    ...inOperations(described, known, ofPeer),
     ...inClient(described.client, options),
   ];
 }

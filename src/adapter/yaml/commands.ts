@@ -4,12 +4,14 @@
  */
 
 import { execa } from 'execa';
-import { type At, refused, type Status, type System } from '../system.ts';
+import { Poll } from '../poll.ts';
+import type { At, Status } from '../system.ts';
 import type { Values } from '../template.ts';
-import { commandFor, nodeValues } from './placeholders.ts';
+import { commandFor, nodeValues, valuesIn } from './placeholders.ts';
 import type { Dial } from './requests.ts';
-import { excerpt, fieldIn, parseJson, type Response, satisfies } from './responses.ts';
-import type { Command, Described, Probe } from './schema.ts';
+import { excerpt, fieldIn, isSuccess, parseJson, type Response, satisfies } from './responses.ts';
+import type { Described, Probe, Rules } from './schema.ts';
+import { errorCondition } from './suspicion.ts';
 
 interface Ended {
   readonly stdout: string;
@@ -34,26 +36,37 @@ export interface Adapter {
 
 const commandTimeoutMs = 8_000;
 
-/** The history keeps this much of what a maintenance command prints. */
-const evidenceLength = 200;
-
 const executeReal: Execute = ([file = '', ...args], cwd, timeout) =>
   execa(file, args, { cwd, reject: false, stdin: 'ignore', timeout });
 
 const execute = (words: readonly string[], adapter: Adapter): Promise<Ended> =>
   (adapter.execute ?? executeReal)(words, adapter.cwd, commandTimeoutMs);
 
-async function run(words: readonly string[], adapter: Adapter): Promise<string> {
+export async function run(words: readonly string[], adapter: Adapter): Promise<string> {
   const { failed, stdout, stderr, shortMessage } = await execute(words, adapter);
   if (!failed) return stdout;
   throw new Error([shortMessage, ...stderr.trim().split('\n').slice(-1)].join(': '));
 }
 
-/** Runs a command, or sends a request to the node `to`, with the placeholders of `at`. */
-export async function respond(probe: Probe, adapter: Adapter, at: At, to = at): Promise<Response> {
+interface Delivery {
+  /** The node that receives a request. Default: the one whose placeholders it has. */
+  readonly to?: At;
+  /** Further placeholders. */
+  readonly more?: Readonly<Record<string, string>>;
+  /** For a request. */
+  readonly timeoutMs?: number;
+}
+
+/** Runs a command or sends a request, with the placeholders of `at`. */
+async function respond(
+  probe: Probe,
+  adapter: Adapter,
+  at: At,
+  { to = at, more = {}, timeoutMs }: Delivery = {},
+): Promise<Response> {
   const { described, dial } = adapter;
   if (probe.run !== undefined) {
-    const ended = await execute(commandFor(probe.run, described, at), adapter);
+    const ended = await execute(commandFor(probe.run, described, at, more), adapter);
     if (ended.exitCode === undefined) throw new Error(ended.shortMessage);
     const text = ended.failed ? ended.stderr : ended.stdout;
     return { code: `exit code ${ended.exitCode}`, text, isError: ended.failed };
@@ -61,10 +74,27 @@ export async function respond(probe: Probe, adapter: Adapter, at: At, to = at): 
   const address = to.listen[probe.port ?? 'client'] ?? to.listen.client;
   const channel = await dial(address, probe);
   try {
-    return await channel.send(probe, nodeValues(described, at));
+    const send = () => channel.send(probe, valuesIn(more, nodeValues(described, at)));
+    return await (timeoutMs === undefined ? send() : new Poll(send).within(timeoutMs));
   } finally {
     channel.close();
   }
+}
+
+/** Like `respond`, but throws an excerpt of a response that is no success. */
+export async function succeeded(
+  step: Probe & Pick<Rules, 'ok'>,
+  adapter: Adapter,
+  at: At,
+  delivery: Delivery = {},
+): Promise<Response> {
+  const response = await respond(step, adapter, at, { timeoutMs: commandTimeoutMs, ...delivery });
+  const values = valuesIn(delivery.more ?? {}, nodeValues(adapter.described, at));
+  const isDone =
+    isSuccess(response, step.ok, values) &&
+    ((step.ok ?? step.run) !== undefined || errorCondition(response, true) === undefined);
+  if (isDone) return response;
+  throw new Error(excerpt(response));
 }
 
 /**
@@ -115,41 +145,5 @@ export async function probed(probe: Probe, adapter: Adapter, at: At): Promise<St
     answer: `it responded ${excerpt(response)}`,
     ...(shard && { shard }),
     ...numbersIn(response, probe, nodeValues(adapter.described, at), matches),
-  };
-}
-
-export function commandsOf(adapter: Adapter): Partial<System> {
-  const { described } = adapter;
-  const change = (command: Command, at: At, leader: At | undefined): Promise<string> => {
-    if (leader === undefined) throw refused('no other node runs');
-    const { host, port } = leader.listen.client;
-    return run(commandFor(command, described, at, { leader: `${host}:${port}` }), adapter);
-  };
-  const maintain =
-    (command: Command) =>
-    async (at: At): Promise<string> =>
-      (await run(commandFor(command, described, at), adapter)).trim().slice(-evidenceLength);
-  const { add, remove, members, transfer, maintenance } = described;
-  return {
-    ...(add && {
-      async add(at, [leader], start) {
-        await start();
-        await change(add, at, leader);
-      },
-    }),
-    ...(remove && { remove: (at, [leader]) => change(remove, at, leader) }),
-    ...(transfer && { transfer: (to, from) => change(transfer, to, from) }),
-    ...(maintenance && {
-      maintenance: Object.fromEntries(
-        Object.entries(maintenance).map(([name, command]) => [name, maintain(command)]),
-      ),
-    }),
-    ...(members && {
-      members: async (at) => [
-        ...new Set(
-          (await run(commandFor(members, described, at), adapter)).match(/\bn\d+\b/g) ?? [],
-        ),
-      ],
-    }),
   };
 }

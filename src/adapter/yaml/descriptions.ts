@@ -1,6 +1,7 @@
 /** The descriptions of an adapter's fields. They come from its reference page, so the two agree. */
 
 import { readFileSync } from 'node:fs';
+import { nodeOperations } from './schema.ts';
 
 const probe = ['Probes', 'Conditions', 'Requests'];
 const request = ['Requests', 'Responses'];
@@ -15,6 +16,10 @@ const sectionsOf: Readonly<Record<string, readonly string[]>> = {
   lists: ['Lists'],
   client: ['Client', 'Responses'],
   form: ['Steps', ...probe],
+  ...Object.fromEntries(
+    [...nodeOperations, 'maintenance'].map((name) => [name, ['Operations', 'Steps', ...probe]]),
+  ),
+  members: ['Members', 'Steps', ...probe],
   ready: probe,
   joined: probe,
   leads: probe,

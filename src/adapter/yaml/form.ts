@@ -5,11 +5,9 @@ import { limits } from '../../cluster/limits.ts';
 import { Mistake, messageOf } from '../mistakes.ts';
 import { Poll } from '../poll.ts';
 import type { At } from '../system.ts';
-import { type Adapter, respond } from './commands.ts';
-import { commandFor, nodeValues } from './placeholders.ts';
-import { excerpt, isSuccess } from './responses.ts';
+import { type Adapter, succeeded } from './commands.ts';
+import { commandFor } from './placeholders.ts';
 import { type Command, type Step, stepsOf } from './schema.ts';
-import { errorCondition } from './suspicion.ts';
 
 const retryMs = 200;
 
@@ -22,31 +20,23 @@ function subjectsOf({ for: selection = 'first' }: Step, all: readonly At[]): rea
   return all.filter(({ group }) => selection === 'all' || group === selection);
 }
 
-/** Returns why the step failed, if it did. */
-async function attempt(step: Step, adapter: Adapter, at: At, to: At): Promise<string | undefined> {
-  const response = await respond(step, adapter, at, to);
-  const isDone =
-    isSuccess(response, step.ok, nodeValues(adapter.described, at)) &&
-    (step.ok !== undefined ||
-      step.run !== undefined ||
-      errorCondition(response, true) === undefined);
-  return isDone ? undefined : excerpt(response);
-}
-
 /**
  * Retries, because a node cannot join before the first one has elected itself. Returns the last
  * failure, if there was no success.
  */
 async function retried(
-  run: () => Promise<string | undefined>,
+  run: (timeoutMs: number) => Promise<unknown>,
   deadlineMs: number,
 ): Promise<string | undefined> {
   for (;;) {
     const leftMs = Math.ceil(deadlineMs - performance.now());
-    const failure = await new Poll(run).within(leftMs).catch((error: unknown) => {
-      if (error instanceof Mistake) throw error;
-      return messageOf(error);
-    });
+    const failure = await new Poll(() => run(leftMs)).within(leftMs).then(
+      () => undefined,
+      (error: unknown) => {
+        if (error instanceof Mistake) throw error;
+        return messageOf(error);
+      },
+    );
     if (failure === undefined || performance.now() + 2 * retryMs > deadlineMs) return failure;
     await delay(retryMs);
   }
@@ -63,7 +53,10 @@ export async function formCluster(adapter: Adapter, all: readonly At[]): Promise
   for (const [index, step] of steps.entries()) {
     for (const at of subjectsOf(step, all)) {
       const to = step.to === 'self' ? at : first;
-      const failure = await retried(() => attempt(step, adapter, at, to), deadlineMs);
+      const failure = await retried(
+        (timeoutMs) => succeeded(step, adapter, at, { to, timeoutMs }),
+        deadlineMs,
+      );
       if (failure === undefined) continue;
       throw new Mistake(
         `an error: step ${index + 1} for ${at.node} kept failing: ${failure}\n  next: correct the step, or add \`ok\` if this response is a success`,

@@ -58,7 +58,7 @@ export const portsOf = ({ ports = [], groups = {}, listen = {} }: Described): re
 ];
 
 /** What `peers` and `each` know of `node`, as `at` reaches it. */
-function peerValues(described: Described, at: At, node: string): Values {
+export function peerValues(described: Described, at: At, node: string): Values {
   const { host, port } = at.peers[node] ?? at.peer(node);
   const own = { node, number: node.slice(1), host, port: String(port) };
   return valuesIn(own, (name, mayBeVariable) => {
@@ -77,6 +77,7 @@ function peerValues(described: Described, at: At, node: string): Values {
 
 function nodesIn({ of = 'all' }: NodeList, at: At): readonly string[] {
   if (of === 'all') return at.nodes;
+  if (of === 'potential') return at.groups[of] ?? at.potentialNodes ?? at.nodes;
   if (of === 'others') return at.nodes.filter((node) => node !== at.node);
   return of === 'self' ? [at.node] : (at.groups[of] ?? []);
 }
@@ -138,8 +139,8 @@ export function commandFor(
 }
 
 /**
- * A node's command, with the words for its first start. Those of `bootstrap` or `join` replace
- * `{join}`, or else come last.
+ * A node's command, with the words for its first start. Those of `bootstrap`, `join` or `whenAdded`
+ * replace `{join}`, or else come last.
  */
 export function startCommand(
   command: Command,
@@ -147,13 +148,14 @@ export function startCommand(
   described: Described,
   at: At,
 ): readonly string[] {
-  const { bootstrap = [], join } = described;
+  const { bootstrap = [], join, whenAdded } = described;
   const isFirst = !at.joins && at.node === at.nodes[0];
   const once = (words: Command = []): readonly string[] =>
     at.hasStarted ? [] : commandWords(words);
-  const role = once(isFirst ? bootstrap : join);
+  const role = at.joins && whenAdded ? commandWords(whenAdded) : once(isFirst ? bootstrap : join);
   const words = [...commandWords(command), ...once(firstStart)];
-  const slot = (described.bootstrap ?? join) === undefined ? -1 : words.indexOf('{join}');
+  const slot =
+    (described.bootstrap ?? join ?? whenAdded) === undefined ? -1 : words.indexOf('{join}');
   return commandFor(
     slot < 0 ? [...words, ...role] : words.toSpliced(slot, 1, ...role),
     described,

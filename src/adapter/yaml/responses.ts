@@ -44,13 +44,15 @@ const child = (value: unknown, name: string): unknown =>
  * split before its placeholders are filled, so keys may contain dots. A top-level field whose own
  * name has dots is found too.
  */
-function fieldOf(text: string | null, path: string, values: Values): unknown {
-  const body = parseJson(text);
+export function valueAt(body: unknown, path: string, values: Values): unknown {
   const whole = child(body, filled(path, values));
   if (whole !== undefined) return whole;
   const steps = path.match(/(?:\{[^{}]*\}|[^.[\]])+/g) ?? [];
   return steps.map((step) => filled(step, values)).reduce(child, body);
 }
+
+const fieldOf = (text: string | null, path: string, values: Values): unknown =>
+  valueAt(parseJson(text), path, values);
 
 /** The members of `google.protobuf.Value` are also found by their names in camel case. */
 const camelCaseMember = /\b(?:null|number|string|bool|struct|list)Value\b/;

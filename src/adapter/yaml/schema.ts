@@ -77,6 +77,26 @@ export interface Step extends Request, Pick<Probe, 'run' | 'port'>, Pick<Rules, 
   readonly to?: 'first' | 'self';
 }
 
+export interface OperationStep extends Omit<Step, 'for' | 'to'> {
+  readonly to?: 'leader' | 'self';
+  /** In `add` only. */
+  readonly beforeStart?: boolean;
+}
+
+export type Operation = Command | OperationStep | readonly OperationStep[];
+
+/** The operations that concern one node, and go to the leader. */
+export const nodeOperations = ['add', 'remove', 'demote', 'promote', 'rejoin', 'transfer'] as const;
+type NodeOperations = Partial<Readonly<Record<(typeof nodeOperations)[number], Operation>>>;
+
+export interface MembersRequest extends Omit<Step, 'for' | 'to'> {
+  readonly field?: string;
+  readonly name?: string;
+  readonly each?: string;
+  readonly id?: string;
+  readonly learner?: { readonly field: string; readonly is?: Scalar };
+}
+
 export interface DescribedClient extends Rules {
   readonly read: ClientRequest & { readonly decode?: 'base64' | 'hex' | 'json' };
   readonly write: ClientRequest;
@@ -102,7 +122,10 @@ export interface NodeList {
   readonly of?: string;
 }
 
-export interface Described extends DescribedNode, Pick<System, keyof typeof systemData> {
+export interface Described
+  extends DescribedNode,
+    NodeOperations,
+    Pick<System, keyof typeof systemData> {
   readonly groups?: Readonly<Record<string, DescribedNode & Pick<Group, keyof typeof groupData>>>;
   readonly server?: Pick<Server, keyof typeof serverData> & {
     readonly versionCommand?: Command;
@@ -116,11 +139,9 @@ export interface Described extends DescribedNode, Pick<System, keyof typeof syst
   readonly bootstrap?: Command;
   readonly join?: Command;
   readonly form?: Command | Step | readonly Step[];
-  readonly add?: Command;
-  readonly remove?: Command;
-  readonly members?: Command;
-  readonly transfer?: Command;
-  readonly maintenance?: Readonly<Record<string, Command>>;
+  readonly whenAdded?: Command;
+  readonly members?: Command | MembersRequest;
+  readonly maintenance?: Readonly<Record<string, Operation>>;
   readonly needsRestart?: Probe;
   readonly hunt?: HuntSpace;
   readonly client: DescribedClient | DescribedProgram;
@@ -241,11 +262,42 @@ export const stepSchema = request({
   to: allowed(z.enum(['first', 'self']), 'first, self'),
 });
 
-/** The steps of `form`; undefined if it is a command. */
-export function stepsOf(form: unknown): readonly Step[] | undefined {
-  const steps = [form].flat();
-  return typeof steps[0] === 'object' && steps[0] !== null ? (steps as readonly Step[]) : undefined;
+/** The steps of `form` or of an operation; undefined if it is a command. */
+export function stepsOf<T extends Request>(
+  given: Command | T | readonly T[] | undefined,
+): readonly T[] | undefined {
+  const steps: readonly unknown[] = [given].flat();
+  return typeof steps[0] === 'object' && steps[0] !== null ? (steps as readonly T[]) : undefined;
 }
+
+/** The declared operations, each with its path in the file. */
+export const operationsIn = (described: Described): readonly (readonly [string, Operation])[] => [
+  ...nodeOperations.flatMap((name) => (described[name] ? [[name, described[name]] as const] : [])),
+  ...Object.entries(described.maintenance ?? {}).map(
+    ([name, one]) => [`maintenance.${name}`, one] as const,
+  ),
+];
+
+const commandOr = (steps: z.ZodType): z.ZodType =>
+  chosenBy((given) => (stepsOf(given as Command) === undefined ? command : steps));
+
+const operationFields = {
+  ...targetFields,
+  ok: rule,
+  to: allowed(z.enum(['leader', 'self']), 'leader, self'),
+};
+const operation = commandOr(oneOrMore(request(operationFields)));
+const addStep = request({ ...operationFields, beforeStart: allowed(z.boolean(), 'true, false') });
+
+const membersRequest = request({
+  ...targetFields,
+  ok: rule,
+  field,
+  name: field,
+  each: text,
+  id: field,
+  learner: fieldsOf({ field, is: value }, ['field']),
+});
 
 const nodeFields = {
   ...nodeData,
@@ -315,12 +367,12 @@ export const yamlSchema = fieldsOf(
     ),
     bootstrap: command,
     join: command,
-    form: chosenBy((given) => (stepsOf(given) === undefined ? command : oneOrMore(stepSchema))),
-    add: command,
-    remove: command,
-    members: command,
-    transfer: command,
-    maintenance: z.record(z.string(), command, 'commands by operation name'),
+    whenAdded: command,
+    form: commandOr(oneOrMore(stepSchema)),
+    ...Object.fromEntries(nodeOperations.map((name) => [name, operation])),
+    add: commandOr(oneOrMore(addStep)),
+    members: commandOr(membersRequest),
+    maintenance: z.record(z.string(), operation, 'requests or commands by operation name'),
     needsRestart: probe(),
     hunt: huntData,
     client: chosenBy((given) => ('program' in Object(given) ? programSchema : clientSchema)),

@@ -2,6 +2,7 @@
 //!
 //!     server raft|paxos --id=1 --dir=DIR --http=ADDRESS --listen=ADDRESS --peer=2=ADDRESS ...
 //!                       --snapshot-entries=N --batch=N [--pre-vote=true]
+//!                       [--addresses=1=ADDRESS,2=ADDRESS,... [--join=true]]
 //!     server raft|paxos --schedules=N
 
 mod connection;
@@ -36,11 +37,19 @@ fn run<R: Replica>() -> std::io::Result<()> {
     let id = flag("id");
     let mut members = vec![id];
     let mut peers = peers::Peers::listen(id, flag("listen"))?;
-    for text in flags("peer") {
-        let (peer, address) = text.split_once('=').expect("--peer=ID=ADDRESS");
-        let peer = peer.parse().expect("a peer's ID");
+    let mut add_peer = |text: &str| {
+        let (peer, address) = text.split_once('=').expect("ID=ADDRESS");
+        let peer: u64 = peer.parse().expect("a peer's ID");
         peers.add(peer, address.parse().expect("a peer's address"));
-        members.push(peer);
+        peer
+    };
+    members.extend(flags("peer").map(|text| add_peer(&text)));
+    let addresses = flags("addresses").next();
+    for text in addresses.iter().flat_map(|list| list.split(',')) {
+        add_peer(text);
+    }
+    if flags("join").any(|value| value == "true") {
+        members.clear();
     }
     members.sort();
     let settings = Settings {
@@ -50,6 +59,7 @@ fn run<R: Replica>() -> std::io::Result<()> {
         snapshot_entries: flag("snapshot-entries"),
         batch: flag("batch"),
         pre_vote: flags("pre-vote").any(|value| value == "true"),
+        is_reconfigurable: addresses.is_some(),
         is_quiet: false,
     };
     serve::serve::<R>(settings, flag("dir"), peers, http::Clients::listen(flag("http"))?)

@@ -6,6 +6,7 @@ use std::{fmt::Arguments, ops::Range};
 
 pub struct Settings {
     pub id: u64,
+    /// Empty for a node that joins.
     pub members: Vec<u64>,
     pub election_ticks: Range<usize>,
     pub snapshot_entries: u64,
@@ -13,6 +14,8 @@ pub struct Settings {
     pub batch: u64,
     /// Raft only: enables PreVote and CheckQuorum.
     pub pre_vote: bool,
+    /// Raft only: the membership may change.
+    pub is_reconfigurable: bool,
     pub is_quiet: bool,
 }
 
@@ -39,6 +42,10 @@ pub trait Replica {
     fn receive(&mut self, from: u64, session: u64, message: &[u8]);
     /// Only called on a replica that considers itself the leader.
     fn submit(&mut self, command: Command, host: &mut dyn Host);
+    /// Handles a request for a path below `/admin/`.
+    fn administer(&mut self, request: u64, _path: &str, host: &mut dyn Host) {
+        host.respond(request, Response::Value(None));
+    }
     /// Persists, sends and applies the results of the calls above.
     fn flush(&mut self, host: &mut dyn Host);
 }

@@ -64,6 +64,9 @@ fn command_of(Request { id, method, path, body }: Request) -> Option<Command> {
 }
 
 fn route(request: Request, replica: &mut impl Replica, server: &mut Server) {
+    if let Some(path) = request.path.strip_prefix("/admin/") {
+        return replica.administer(request.id, path, server);
+    }
     let (id, is_status) = (request.id, request.path == "/status");
     let leads = replica.leader() == Some(server.id);
     let status = match command_of(request) {

@@ -1,5 +1,6 @@
 //! The store on raft-rs. The leader serves reads with ReadIndex.
 
+mod admin;
 mod logger;
 mod store;
 
@@ -55,6 +56,9 @@ impl RaftKv {
             // A leader begins its term with an empty entry.
             let command = if entry.data.is_empty() {
                 Command { id: entry.term, key: String::new(), operation: Operation::Read }
+            } else if entry.entry_type == EntryType::EntryConfChange {
+                let id = self.change_members(&entry, host);
+                Command { id, key: "members".into(), operation: Operation::Write(String::new()) }
             } else {
                 decode(&entry.data)
             };
@@ -95,8 +99,12 @@ impl Replica for RaftKv {
     const BATCHES: [u64; 2] = [1, 1 << 20];
 
     fn recover(settings: Settings, records: &[Vec<u8>]) -> Self {
-        let store = Store::recover(&settings.members, records);
+        let mut store = Store::recover(&settings.members, records);
         let mut machine = Machine::default();
+        if settings.is_reconfigurable && records.is_empty() && !settings.members.is_empty() {
+            machine.state.index = 1;
+            store.bootstrap(encode(&machine.state));
+        }
         if store.base() > 0 {
             machine.state = decode(&store.snapshot.data);
         }
@@ -130,7 +138,11 @@ impl Replica for RaftKv {
 
     fn receive(&mut self, _from: u64, _session: u64, message: &[u8]) {
         let message = Message::parse_from_bytes(message).expect("invalid message");
-        self.node.step(message).expect("unexpected message");
+        match self.node.step(message) {
+            // A response from a node that was removed.
+            Err(raft::Error::StepPeerNotFound) => {}
+            result => result.expect("unexpected message"),
+        }
     }
 
     fn submit(&mut self, command: Command, host: &mut dyn Host) {
@@ -144,11 +156,21 @@ impl Replica for RaftKv {
         }
     }
 
+    fn administer(&mut self, request: u64, path: &str, host: &mut dyn Host) {
+        if let Some(response) = self.operate(request, path, host) {
+            host.respond(request, response);
+        }
+    }
+
     fn flush(&mut self, host: &mut dyn Host) {
+        self.node.mut_store().save_bootstrap(host);
         while self.node.has_ready() {
             self.handle_ready(host);
         }
         self.finish_reads(host);
+        if self.node.store().needs_snapshot.take() {
+            self.take_snapshot(host);
+        }
         let (state, store) = (&self.machine.state, self.node.mut_store());
         if state.index >= store.base() + self.settings.snapshot_entries {
             store.compact(state.index, encode(state), host);

@@ -4,14 +4,19 @@
 use crate::replica::Host;
 use protobuf::Message as _;
 use raft::{prelude::*, GetEntriesContext, Result, StorageError};
+use std::cell::Cell;
 
 #[derive(Default)]
 pub struct Store {
-    members: ConfState,
+    /// As of the last applied entry.
+    pub members: ConfState,
     hard_state: HardState,
     pub snapshot: Snapshot,
     /// The entries after the snapshot.
     entries: Vec<Entry>,
+    /// A node needs a snapshot, and is not a member in the current one.
+    pub needs_snapshot: Cell<bool>,
+    is_bootstrapping: bool,
 }
 
 impl Store {
@@ -23,11 +28,35 @@ impl Store {
             store.hard_state = HardState::parse_from_bytes(&record.context).expect("invalid state");
             if record.has_snapshot() {
                 store.snapshot = record.take_snapshot();
+                store.members = store.snapshot.get_metadata().get_conf_state().clone();
             }
             store.extend(&record.entries);
         }
         store.hard_state.commit = store.hard_state.commit.max(store.base());
         store
+    }
+
+    /// Begins with a snapshot, so that a new node gets one too, and with it the members.
+    pub fn bootstrap(&mut self, state: Vec<u8>) {
+        self.snapshot.data = state.into();
+        let metadata = self.snapshot.mut_metadata();
+        (metadata.index, metadata.term) = (1, 1);
+        metadata.set_conf_state(self.members.clone());
+        (self.hard_state.commit, self.hard_state.term) = (1, 1);
+        self.is_bootstrapping = true;
+    }
+
+    pub fn save_bootstrap(&mut self, host: &mut dyn Host) {
+        if std::mem::take(&mut self.is_bootstrapping) {
+            self.checkpoint(host);
+        }
+    }
+
+    /// Persists that the change at `index` is committed, so that a restart applies it again.
+    pub fn set_members(&mut self, members: ConfState, index: u64, host: &mut dyn Host) {
+        self.members = members;
+        self.hard_state.commit = self.hard_state.commit.max(index);
+        host.append(self.record(None, &[]));
     }
 
     /// The index of the snapshot.
@@ -64,6 +93,7 @@ impl Store {
         self.hard_state = hard_state;
         if !ready.snapshot().is_empty() {
             self.snapshot = ready.snapshot().clone();
+            self.members = self.snapshot.get_metadata().get_conf_state().clone();
             self.entries = ready.entries().clone();
             self.checkpoint(host);
         } else if ready.must_sync() {
@@ -122,7 +152,12 @@ impl Storage for Store {
         Ok(self.base() + self.entries.len() as u64)
     }
 
-    fn snapshot(&self, _request_index: u64, _to: u64) -> Result<Snapshot> {
+    fn snapshot(&self, _request_index: u64, to: u64) -> Result<Snapshot> {
+        let members = self.snapshot.get_metadata().get_conf_state();
+        if !members.voters.contains(&to) && !members.learners.contains(&to) {
+            self.needs_snapshot.set(true);
+            return Err(StorageError::SnapshotTemporarilyUnavailable.into());
+        }
         Ok(self.snapshot.clone())
     }
 }

@@ -123,6 +123,7 @@ impl<R: Replica> Cluster<R> {
             snapshot_entries: self.snapshot_entries,
             batch: self.batch,
             pre_vote: false,
+            is_reconfigurable: false,
             is_quiet: true,
         };
         let records = self.world.disks.entry(id).or_default();
