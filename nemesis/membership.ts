@@ -279,7 +279,8 @@ export const membership: Fault<Membership> = {
     return `${who} ${isOrAre(subject)} replaced by ${subject.isOne ? 'a new node' : 'new nodes, one by one'}${how}`;
   },
   plans,
-  spares: ({ change }, targets) => ['remove', 'demote', 'restore'].includes(change) ? 0 : change === 'add' ? 1 : targets,
+  spares: ({ change }, targets) =>
+    ['remove', 'demote', 'restore'].includes(change) ? 0 : change === 'add' ? 1 : targets,
   harms({ cutOff: isCutOff, crash }, { targets, nodes, random }): readonly Harm[] {
     if (crash === true) return targets.map((node) => ({ kind: 'down', node }));
     const cut = isCutOff === true ? cutOf(targets, { nodes, random }) : undefined;

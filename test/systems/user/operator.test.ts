@@ -67,6 +67,68 @@ describe("an adapter's administrative operations", () => {
     await assert.rejects(operator.startSpare(), Unavailable);
   });
 
+  it('name the leader when it is itself removed', async () => {
+    const { operator } = cluster((state) => ({
+      async remove({ node }, _, leader) {
+        if (leader?.node !== state.leader) throw new Error('not the leader');
+        state.members = without(node)(state.members);
+      },
+      members: async () => state.members,
+    }));
+    assert.deepEqual(await operator.changeMembers(without('n1')), { kind: 'confirmed' });
+  });
+
+  it('overlap on request, and confirm both changes', async () => {
+    const removal = Promise.withResolvers<void>();
+    const { operator, members } = cluster((state) => ({
+      async add({ node }) {
+        await removal.promise;
+        state.members.push(node);
+      },
+      async remove({ node }) {
+        state.members = without(node)(state.members);
+        removal.resolve();
+      },
+      members: async () => state.members,
+    }));
+    const both = [join('n4'), without('n2')].map((one) =>
+      operator.changeMembers(one, { overlap: true }),
+    );
+    await operator.settled();
+    assert.deepEqual(members.nodes, ['n1', 'n3', 'n4']);
+    assert.deepEqual(await Promise.all(both), [{ kind: 'confirmed' }, { kind: 'confirmed' }]);
+  });
+
+  it('promote a demoted node, and add a removed one again only with `rejoin`', async () => {
+    for (const canRejoin of [true, false]) {
+      const calls: string[] = [];
+      const { operator } = cluster((state) => {
+        const call =
+          (name: string, change: typeof join) =>
+          async ({ node }: At) => {
+            calls.push(`${name} ${node}`);
+            state.members = change(node)(state.members);
+          };
+        return {
+          remove: call('remove', without),
+          demote: call('demote', without),
+          promote: call('promote', join),
+          ...(canRejoin && { rejoin: call('rejoin', join) }),
+          members: async () => state.members,
+        };
+      });
+      await operator.changeMembers(without('n2'));
+      await operator.demote(without('n3'));
+      for (const node of operator.restorable()) await operator.changeMembers(join(node));
+      assert.deepEqual(calls, [
+        'remove n2',
+        'demote n3',
+        'promote n3',
+        ...(canRejoin ? ['rejoin n2'] : []),
+      ]);
+    }
+  });
+
   it('start a node that could not join once more after the faults, and excuse no exit of a member', async () => {
     let reported = ['n1', 'n2', 'n3'];
     const { operator, started, joins } = cluster(() => ({
