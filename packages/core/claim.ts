@@ -1,6 +1,7 @@
 /**
  * A claim is something that a pass asserts: that a checker or an invariant held, or that the system
- * survived a kind of fault. Summaries, coverage, reports and exit codes derive from one list of them.
+ * survived a kind of fault. Summaries, coverage, reports and exit codes derive from one list of
+ * them.
  */
 
 import type { Counts, Miss, Observation } from './observation.ts';

@@ -1,7 +1,11 @@
 /** The report of `compare --capacity`. */
 
 import { outcomeOfStep, type StepOutcome } from '#packages/core/metrics/capacity';
-import type { Capacity, CurvePoint } from '#packages/core/metrics/capacity-rounds';
+import {
+  type Capacity,
+  type CurvePoint,
+  isImprecise,
+} from '#packages/core/metrics/capacity-rounds';
 import { meanOf } from '#packages/core/metrics/student';
 import { consistencyInWords } from '../compare/text.ts';
 import { duration, grouped, plural } from '../kit/text.ts';
@@ -14,7 +18,9 @@ import {
   capacityInWords,
   clearingCaveat,
   clearingInWords,
+  disturbancesOf,
   findingsOf,
+  headlineFigures,
   hostNote,
   objectiveInWords,
   rateInWords,
@@ -41,7 +47,8 @@ const latencyAt = (point: CurvePoint | undefined): string =>
 function capacityTable({ capacity }: Capacities, baseline?: Capacities): Table {
   // The ratio of two lower bounds bounds nothing.
   const relative = (own: Capacity, healthy: Capacity | undefined): string =>
-    !healthy?.perSecond || healthy.isLowerBound || own.isLowerBound
+    !healthy?.perSecond ||
+    [own, healthy].some((one) => one.isLowerBound || one.elections || isImprecise(one))
       ? ''
       : ` (${wholePercent(own.perSecond / healthy.perSecond)} of fault-free)`;
   return {
@@ -164,6 +171,7 @@ function detailSections(result: CapacityComparison): Section[] {
     heads: [
       'run',
       'offered',
+      'length',
       'clients',
       'throughput',
       'p50',
@@ -180,6 +188,7 @@ function detailSections(result: CapacityComparison): Section[] {
         step.offered === undefined || step.phase === 'reference'
           ? step.phase
           : rateInWords(step.offered),
+        duration((step.span.toNs - step.span.fromNs) / 1e6),
         grouped(step.clients),
         rateInWords(step.throughput),
         duration(step.p50Ms),
@@ -203,14 +212,16 @@ function detailSections(result: CapacityComparison): Section[] {
 
 export function capacitySheet(result: CapacityComparison): Sheet {
   const { systems, throttled, commonLoad, maxP99Ms, world } = result;
-  const { capacity } = throttled ?? result;
   const condition = allowanceInWords(throttled?.nodeCpu) || objectiveInWords(maxP99Ms);
-  const each = systems.map((system) => `${system} ${capacityInWords(capacity[system])}`);
   return {
     valid: result.valid,
     setup: `${plural(result.rounds, 'round')} of the ${result.workload} workload on ${plural(result.nodes, 'node')}, seed ${result.seed}`,
-    headline: `${world === 'sim' ? 'Simulated capacity' : 'Capacity'}${condition}: ${each.join(', ')}`,
-    warnings: warningsOf(result).concat(result.unequalDurability ?? [], result.unequalWork ?? []),
+    headline: `${world === 'sim' ? 'Simulated capacity' : 'Capacity'}${condition}: ${headlineFigures(result)}`,
+    warnings: warningsOf(result).concat(
+      disturbancesOf(result),
+      result.unequalDurability ?? [],
+      result.unequalWork ?? [],
+    ),
     findings: [consistencyInWords(result), ...explained(throttled ?? result, throttled?.nodeCpu)],
     sections: [
       ...throttledSections(result),
@@ -227,7 +238,7 @@ export function capacitySheet(result: CapacityComparison): Sheet {
       ...detailSections(result),
     ],
     notes: [
-      'Capacity is the highest throughput without a growing backlog: the mean of the rounds ± half its 95 % confidence interval.',
+      'Capacity is the throughput that a system holds for a long step, stalls included: the mean of the rounds ± half its 95 % confidence interval.',
       ...result.environment,
       ...(throttled ? throttleNotes(result) : hostNote(result)),
     ],

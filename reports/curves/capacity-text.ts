@@ -3,12 +3,16 @@
 import { type Clearing, clearingOf } from '#packages/core/metrics/backlog';
 import {
   type Bottleneck,
-  bracketOf,
   capacityOf,
+  limitOf,
   overheadOf,
   saturated,
 } from '#packages/core/metrics/capacity';
-import type { Capacity, CapacityDifference } from '#packages/core/metrics/capacity-rounds';
+import {
+  type Capacity,
+  type CapacityDifference,
+  isImprecise,
+} from '#packages/core/metrics/capacity-rounds';
 import { fewestRounds } from '#packages/core/metrics/significance';
 import { meanOf } from '#packages/core/metrics/student';
 import { duration, listed, plural } from '../kit/text.ts';
@@ -22,15 +26,37 @@ export const rateInWords = (perSecond: number): string => `${rounded(perSecond)}
 
 export const wholePercent = (fraction: number): string => `${Math.round(100 * fraction)} %`;
 
+const disturbed = 'disturbed by elections';
+
 /** `4 120 ± 310/s`, `at least 9 800/s` */
 export function capacityInWords(
-  capacity: Pick<Capacity, 'perSecond' | 'interval' | 'bottleneck'> | undefined,
+  capacity: Pick<Capacity, 'perSecond' | 'interval' | 'bottleneck' | 'elections'> | undefined,
 ): string {
   if (capacity === undefined) return 'not measured';
   const { perSecond, interval, bottleneck } = capacity;
+  if (capacity.elections) return disturbed;
   if (bottleneck !== 'system') return `at least ${rateInWords(perSecond)}`;
+  if (isImprecise(capacity)) return 'too noisy';
   if (interval === undefined || perSecond === 0) return rateInWords(perSecond);
   return `${rounded(perSecond)} ± ${rateInWords(Number((interval.to - perSecond).toPrecision(2)))}`;
+}
+
+/** Has no figure for a system that is invalid, or that could be ranked against no other. */
+export function headlineFigures(result: CapacityComparison): string {
+  const { capacity, differences } = result.throttled ?? result;
+  const isRefused = (system: string): boolean => {
+    const own = differences.filter(({ systems }) => systems.includes(system));
+    return (
+      (own.length > 0 && own.every(({ kind }) => kind === 'not-ranked')) ||
+      allRuns(result).some((run) => run.system === system && run.valid === false)
+    );
+  };
+  const refused = result.systems.filter(isRefused);
+  return result.systems
+    .filter((system) => !refused.includes(system))
+    .map((system) => `${system} ${capacityInWords(capacity[system])}`)
+    .concat(refused.length > 0 ? `no result for ${listed(refused)}` : [])
+    .join(', ');
 }
 
 export const objectiveInWords = (maxP99Ms: number | undefined): string =>
@@ -50,6 +76,7 @@ const unranked = {
   elections: 'there were elections under the throttle',
   invalid: 'a run is invalid',
   'lower-bound': 'a capacity is only a lower bound',
+  noise: 'the rounds differ too much',
   overhead:
     'the CPU time that clients and proxies took from the nodes could explain the difference',
 } as const;
@@ -86,6 +113,11 @@ export function findingsOf({ capacity, differences }: Capacities): string[] {
       return { system, why: `${plural(elections, 'election')} while throttled; ${remedy}` };
     }
     if (bottleneck !== 'system') return { system, why: limits[bottleneck] };
+    if (isImprecise(own)) {
+      const range = `${rounded(Math.min(...own.byRound))} to ${rateInWords(Math.max(...own.byRound))}`;
+      const why = `the machine or the system is too noisy, with rounds from ${range}; try more --rounds, or a longer --time`;
+      return { system, why };
+    }
     return perSecond === 0
       ? { system, why: "no rate was sustained; the report's load steps say why" }
       : [];
@@ -96,6 +128,22 @@ export function findingsOf({ capacity, differences }: Capacities): string[] {
       ([why, all]) => `${listed(all.map(({ system }) => system))}: ${why}.`,
     ),
   ];
+}
+
+/** What happened during the measurement that a reader of its figures must know. */
+export function disturbancesOf(result: CapacityComparison): string[] {
+  const { capacity, faults } = result.throttled ?? result;
+  const all = [capacity, ...faults.map((fault) => fault.capacity)].flatMap((one) =>
+    Object.values(one),
+  );
+  const otherLoad = Math.max(0, ...all.map((one) => one.otherLoad ?? 0));
+  const longer = result.throttled?.longerTimeouts;
+  return [
+    otherLoad > 0 &&
+      `The machine is too noisy for figures that repeat: other processes used up to ${coresInWords(Number(otherLoad.toPrecision(2)))}.`,
+    longer &&
+      `There were elections under the throttle, so ${listed(longer.systems)} ran with ${longer.factor} times the election timeout${longer.fromRound > 1 ? ` from round ${longer.fromRound} on` : ''}.`,
+  ].filter((sentence) => typeof sentence === 'string');
 }
 
 /** A backlog clears at the capacity, so it shares the capacity's bottleneck. */
@@ -110,7 +158,7 @@ export function clearingCaveat({ capacity }: Capacities): string[] {
 
 /** On a saturated host, the nodes would have had the CPU time that Dissent took. */
 export function hostNote({ runs, maxP99Ms }: CapacityComparison): string[] {
-  const loads = runs.flatMap(({ steps }) => bracketOf(steps, maxP99Ms).failed?.harness ?? []);
+  const loads = runs.flatMap(({ steps }) => limitOf(steps, maxP99Ms).failed?.harness ?? []);
   const full = loads.filter(({ hostUtilization }) => hostUtilization >= saturated);
   if (full[0] === undefined) return [];
   const share = wholePercent(meanOf(full.map(overheadOf)));
@@ -155,7 +203,7 @@ export function clearingInWords(rounds: readonly Clearing[]): string {
 }
 
 export function runInWords(
-  { system, round, kind, fault, steps, backlog, nodeCpu, isRepeat }: CapacityRun,
+  { system, round, kind, fault, steps, backlog, nodeCpu, timeoutFactor, isRepeat }: CapacityRun,
   {
     faults,
     maxP99Ms,
@@ -163,11 +211,12 @@ export function runInWords(
 ): { readonly name: string; readonly result: string } {
   const condition =
     fault === undefined ? '' : ` ${kind === 'search' ? 'while' : 'after'} ${faults[fault]?.title}`;
+  const timeouts = timeoutFactor === undefined ? '' : ` and election timeouts × ${timeoutFactor}`;
+  const capacity = steps.some(({ elections }) => elections)
+    ? disturbed
+    : capacityInWords(capacityOf(steps, nodeCpu ? undefined : maxP99Ms));
   return {
-    name: `round ${round} of ${system}${allowanceInWords(nodeCpu)}${condition}${isRepeat ? ', repeated' : ''}`,
-    result:
-      backlog === undefined
-        ? capacityInWords(capacityOf(steps, nodeCpu ? undefined : maxP99Ms))
-        : `backlog ${clearingInWords([clearingOf(backlog)])}`,
+    name: `round ${round} of ${system}${allowanceInWords(nodeCpu)}${timeouts}${condition}${isRepeat ? ', repeated' : ''}`,
+    result: backlog === undefined ? capacity : `backlog ${clearingInWords([clearingOf(backlog)])}`,
   };
 }

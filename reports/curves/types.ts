@@ -61,6 +61,8 @@ export interface CapacityRun extends Omit<CheckedPart, 'name'>, OpenLoopFigures 
   readonly fault?: number;
   /** The allowance of each node in cores. Omitted for an unthrottled run. */
   readonly nodeCpu?: number;
+  /** What the election timeouts of its round were multiplied by, after an election. */
+  readonly timeoutFactor?: number;
   /** It replaces the run before it, in which Dissent saturated. */
   readonly isRepeat?: true;
   /** By name: `linearizable`. */
@@ -78,8 +80,19 @@ export interface Measurement extends Capacities {
 export interface Throttled extends Measurement {
   /** The allowance of each node, in cores. */
   readonly nodeCpu: number;
-  /** Runs that were repeated, or had a larger allowance, because Dissent saturated. */
+  /**
+   * Runs that were repeated, or had a larger allowance, after an election or because Dissent
+   * saturated.
+   */
   readonly discarded: readonly CapacityRun[];
+  /**
+   * What `electionTimeoutMs` of these systems was multiplied by, if the throttle caused elections.
+   */
+  readonly longerTimeouts?: {
+    readonly factor: number;
+    readonly systems: readonly string[];
+    readonly fromRound: number;
+  };
 }
 
 /** What `dissent compare --capacity --json` prints. Its own measurement is unthrottled. */

@@ -11,6 +11,7 @@ import { listed, plural } from '../kit/text.ts';
 import {
   allowanceInWords,
   clearingCaveat,
+  disturbancesOf,
   findingsOf,
   hostNote,
   objectiveInWords,
@@ -87,6 +88,7 @@ const findingsAt = ({ result }: VariedPoint): string[] =>
     ? otherDifferences(result.table).concat(rankingWarnings(result))
     : findingsOf(result.throttled ?? result).concat(
         result.faults.length > 0 ? clearingCaveat(result.throttled ?? result) : [],
+        disturbancesOf(result),
         result.unequalDurability ?? [],
         result.unequalWork ?? [],
       );

@@ -85,6 +85,7 @@ export const specSchema = z.strictObject({
         maxP99Ms: z.number().positive().optional(),
         referenceRate: z.number().positive().optional(),
         endsAtLowerBound: z.boolean().optional(),
+        endsAtElection: z.boolean().optional(),
       }),
       z.strictObject({ kind: z.literal('steady'), waitMs: z.number().positive() }),
     ])

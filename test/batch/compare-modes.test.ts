@@ -55,7 +55,7 @@ describe('compare --capacity and --vary', () => {
     assert.deepEqual(result.verdicts, { raft: ['linearizable'], paxos: ['linearizable'] });
     assert.match(
       summaryOf(result),
-      /raft at least \d.*not ranked.*more --clients.*does not model CPU time/s,
+      /no result for raft and paxos.*not ranked.*more --clients.*raft +at least \d.*does not model CPU time/s,
     );
     assert.deepEqual((await concludeAny(folder, { checks: false })).result, result);
     const [{ kind, verdict, system }] = storeEntries(store);

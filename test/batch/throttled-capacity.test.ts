@@ -7,6 +7,7 @@ import { nodeCpuOf } from '#packages/core/metrics/node-cpu';
 import { capacityCsv } from '#reports/curves/csv';
 import { agendaOf } from '#src/batch/compare/capacity/agenda';
 import { measurementsOf, missingRuns } from '#src/batch/compare/capacity/conclude';
+import { longerTimeoutsOf, withLongerTimeout } from '#src/batch/compare/capacity/election-timeouts';
 import { planCapacity } from '#src/batch/compare/capacity/plan';
 import { commonRate } from '#src/batch/compare/capacity/runs';
 import { unequalWorkIn } from '#src/batch/compare/capacity/unequal-work';
@@ -19,7 +20,10 @@ import { buildSpec } from '#src/run/spec/build-spec';
 /**
  * The real search, on a leader that spends `costMs` per request, and a follower that spends half.
  */
-function search({ costMs, harnessRate = 5000, diskRate = Infinity, elections = 0 }, options = {}) {
+function search(
+  { costMs, harnessRate = 5000, diskRate = Infinity, elections = 0, otherCores = 0 },
+  options = {},
+) {
   let nodeCpu: number | undefined;
   const throttle = () => {
     nodeCpu = options.nodeCpu;
@@ -40,6 +44,7 @@ function search({ costMs, harnessRate = 5000, diskRate = Infinity, elections = 0
     const latencyMs = nodeCpu ? 77 : 3;
     steps.push({
       ...plan,
+      span: { fromNs: 0, toNs: plan.ms * 1e6 },
       throughput,
       responses: throughput,
       errors: 0,
@@ -51,7 +56,13 @@ function search({ costMs, harnessRate = 5000, diskRate = Infinity, elections = 0
       lagP99Ms: 0,
       lagGrowth: 0,
       growth: (plan.offered ?? throughput) / throughput - 1,
-      harness: { eventLoopUtilization: throughput / harnessRate, hostUtilization: 0.5 },
+      harness: {
+        eventLoopUtilization: throughput / harnessRate,
+        hostUtilization: (0.2 + 1.5 * cores + otherCores) / 2,
+        cores: 2,
+        cpuSeconds: 0.2,
+        seconds: 1,
+      },
       cost: { cpuMsPerOp: 1.5 * costMs },
       nodeCores: { n1: cores / 2, n2: cores },
       leader: 'n2',
@@ -71,7 +82,7 @@ function compared(modelOf = (_job) => ({}), more = {}) {
     const steps = search(model, { nodeCpu: job.nodeCpu, referenceRate: commonRate(runs) });
     runs.push({ ...job, steps, valid: model.valid ?? true, verdict: 'linearizable', reasons: [] });
   }
-  const request = { ...scope, capacity: { labels, faults: [] } };
+  const request = { ...scope, capacity: { labels, faults: [], withTimeoutOption: labels } };
   const result = {
     ...scope,
     systems: labels,
@@ -92,14 +103,14 @@ describe('a capacity comparison in which Dissent saturates', () => {
     assert.deepEqual([throttled.runs.length, throttled.differences[0].better], [6, 'light']);
     const { light, heavy } = throttled.capacity;
     assert.ok(Math.abs(light.perSecond / heavy.perSecond - 3) < 0.1);
-    assert.match(text, /Capacity with 0\.1\d? cores per node: light \d/);
+    assert.match(text, /Capacity with 0\.096 cores per node: light \d/);
     assert.match(
       text,
       /heavy is CPU-bound: the leader \(n2\) used 100 % of its allowance, the others 50 %/,
     );
     assert.match(text, /Cost per operation at 2.500\/s.*light 67 % less/);
     assert.doesNotMatch(text, /77 ms/);
-    assert.match(capacityCsv(result), /outcome,nodeCpu\r\n.*sustained,0\.1/s);
+    assert.match(capacityCsv(result), /outcome,nodeCpu\r\n.*sustained,0\.096/s);
   });
 
   it('does not throttle systems that it can rank, or if told not to', () => {
@@ -155,6 +166,61 @@ describe('a capacity comparison in which Dissent saturates', () => {
     }));
     assert.equal(throttled.differences[0].reason, 'elections');
     assert.match(text, /heavy: \d+ elections while throttled/);
+    assert.match(text, /per node: no result for light and heavy/);
+  });
+
+  it('repeats a round with an election, with longer timeouts for all systems', () => {
+    const longerTimeouts = { systems: ['light', 'heavy'], factors: [5, 15] };
+    const needing =
+      (factor) =>
+      ({ system, round, timeoutFactor = 1 }) => ({
+        elections: Number(system === 'heavy' && round > 1 && timeoutFactor < factor),
+      });
+    const { throttled, text } = compared(needing(5), { longerTimeouts });
+    assert.deepEqual(
+      throttled.runs.map((run) => run.timeoutFactor ?? 1),
+      [1, 1, 5, 5, 5, 5],
+    );
+    assert.deepEqual([throttled.discarded.length, throttled.differences[0].better], [2, 'light']);
+    assert.match(text, /light and heavy ran with 5 times the election timeout from round 2 on/);
+    const inVain = compared(needing(99), { longerTimeouts }).throttled;
+    assert.deepEqual([inVain.discarded.length, inVain.differences[0].reason], [4, 'elections']);
+    const unable = compared(needing(5), {
+      longerTimeouts: { ...longerTimeouts, systems: ['light'] },
+    });
+    assert.deepEqual(unable.throttled.discarded, []);
+    const cut = search({ costMs: 1, elections: 1 }, { nodeCpu: 0.1, endsAtElection: true });
+    assert.equal(cut.filter((step) => step.nodeCpu).length, 1);
+  });
+
+  it('lengthens only the timeouts that an option sets', () => {
+    const specs = new Map([
+      ['raft', buildSpec({ system: 'raft', systemOptions: { electionTimeoutMs: 1000 } }, 1)],
+      ['etcd', buildSpec({ system: 'etcd' }, 1)],
+      ['nats', buildSpec({ system: 'nats' }, 1)],
+    ]);
+    assert.deepEqual(longerTimeoutsOf(specs), { systems: ['raft', 'etcd'], factors: [5] });
+    assert.equal(withLongerTimeout(specs.get('etcd'), 5).systemOptions.electionTimeoutMs, 1500);
+  });
+
+  it('prints no capacity whose interval includes zero', () => {
+    const { text, throttled } = compared(({ round, nodeCpu }) =>
+      nodeCpu ? { costMs: 0.1 * round ** 2 } : {},
+    );
+    assert.equal(throttled.differences[0].reason, 'noise');
+    assert.match(text, /no result for light and heavy.*too noisy, with rounds from/);
+    assert.doesNotMatch(text, /± [\d\s]+\/s/);
+  });
+
+  it('says that the machine is too noisy beside a busy loop', () => {
+    const beside = (otherCores) => compared(() => ({ otherCores })).text;
+    assert.match(beside(1), /machine is too noisy.*other processes used up to 1 core/);
+    assert.doesNotMatch(beside(0.2), /noisy/);
+  });
+
+  it('chooses the same allowance after slightly different measurements', () => {
+    const [a, b] = [0.06, 0.07].map((costMs) => compared(() => ({ costMs })).throttled.nodeCpu);
+    assert.equal(a, b);
   });
 
   it('says that a system that waits for its disk saturated no CPU', () => {
@@ -177,7 +243,7 @@ describe('a capacity comparison in which Dissent saturates', () => {
 
   it('does not refine a lower bound', () => {
     const lastPhase = (costMs) => search({ costMs }, { endsAtLowerBound: true }).at(-1).phase;
-    assert.deepEqual([0.05, 1].map(lastPhase), ['rise', 'refine']);
+    assert.deepEqual([0.05, 1].map(lastPhase), ['rise', 'confirm']);
   });
 
   it('finds no difference in cost within the noise, and does not extrapolate', () => {

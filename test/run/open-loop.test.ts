@@ -1,73 +1,11 @@
 import assert from 'node:assert/strict';
-import { simulate } from '#packages/core/generator/simulate';
 import { clearingOf } from '#packages/core/metrics/backlog';
 import { bracketOf, capacityOf, outcomeOfStep } from '#packages/core/metrics/capacity';
 import { capacityDifferences, pooledCapacity } from '#packages/core/metrics/capacity-rounds';
-import { fraction } from '#packages/core/random/random';
 import { clientPool } from '#src/run/load/client-pool';
-import { searchSteps } from '#src/run/load/search';
 import { steadySteps } from '#src/run/load/steady';
 import { Step } from '#src/run/load/step';
-import { SteppedLoad } from '#src/run/load/stepped-load';
-import { register } from '#workloads/register';
-
-/** `server(nowMs, random)` returns when it responds, or undefined to reject the request. */
-function drive(server, stepsAt, clients, seed = 1) {
-  const measured = [];
-  let nowMs = 0;
-  const { generator } = register.create(register.options.parse({}), {
-    concurrency: clients,
-    nodes: ['n1'],
-  });
-  const load = new SteppedLoad(generator, {
-    steps: stepsAt(() => nowMs),
-    clients,
-    servers: 1,
-    onStep: (step) => measured.push(step),
-  });
-  const next = load.next.bind(load);
-  load.next = (context) => {
-    nowMs = context.timeNs / 1e6;
-    return next(context);
-  };
-  const answer = (_op, random) => {
-    const endMs = server(nowMs, random);
-    return {
-      afterNs: ((endMs ?? nowMs + 1) - nowMs) * 1e6,
-      completion: { type: endMs === undefined ? 'info' : 'ok' },
-    };
-  };
-  assert.equal(
-    simulate(load, { concurrency: clients, answer, seed, operationsMax: 1e6 }).ended,
-    'exhausted',
-  );
-  return measured;
-}
-
-function queue(serviceMs, { workers = 1, roundTripMs = 0, jitter = 0, limitMs = Infinity } = {}) {
-  const freeAt = Array(workers).fill(0);
-  return (nowMs, random) => {
-    freeAt.sort((a, b) => a - b);
-    if (freeAt[0] - nowMs > limitMs) return undefined;
-    freeAt[0] = Math.max(freeAt[0], nowMs) + serviceMs * (1 + jitter * (2 * fraction(random) - 1));
-    return freeAt[0] + roundTripMs;
-  };
-}
-
-const search = (server, { clients = 512, seed = 1, maxP99Ms = Infinity } = {}) =>
-  drive(
-    server,
-    () =>
-      searchSteps({
-        stepMs: 1500,
-        maxClients: clients,
-        opTimeoutMs: 5000,
-        maxP99Ms,
-        isReady: () => true,
-      }),
-    clients,
-    seed,
-  );
+import { drive, queue, search, stalling } from './queue-models.ts';
 
 const assertNear = (actual, expected) =>
   assert.ok(Math.abs(actual / expected - 1) < 0.1, `${actual} is not within 10 % of ${expected}`);
@@ -87,6 +25,42 @@ describe('a capacity search', () => {
       assert.equal(found.bottleneck, 'system');
     });
   }
+
+  for (const shape of [
+    { stallMs: 1000, every: 200 },
+    { stallMs: 3000, every: 1000, jitter: 1 },
+    { stallMs: 200, periodMs: 500, jitter: 1 },
+    { stallMs: 2000, periodMs: 9000 },
+    { stallMs: 1000, periodMs: 3000, phase: 0.2, roundTripMs: 400 },
+  ]) {
+    it(`is within 10 % for a server that stalls: ${JSON.stringify(shape)}`, () => {
+      const { server, perSecond } = stalling({ serviceMs: 10, ...shape });
+      const found = pooledCapacity([search(server)]);
+      assertNear(found.perSecond, perSecond);
+      assert.equal(found.bottleneck, 'system');
+      assert.ok(
+        found.curve.every((point) => !point.isSustained || point.offered < 1.15 * perSecond),
+      );
+    });
+  }
+
+  it('lowers the rate until it holds, if a server rejects requests once its buffer is full', () => {
+    // The buffer hides an overload from a short step.
+    let [tokens, lastMs] = [100, 0];
+    const fast = queue(5);
+    const server = (nowMs, random) => {
+      [tokens, lastMs] = [Math.min(100, tokens + (nowMs - lastMs) / 10), nowMs];
+      if (tokens < 1) return undefined;
+      tokens -= 1;
+      return fast(nowMs, random);
+    };
+    assertNear(capacityOf(search(server)).perSecond, 100);
+  });
+
+  it('does not meet a latency objective between two stalls', () => {
+    const { server } = stalling({ serviceMs: 20, stallMs: 500, periodMs: 5000 });
+    assert.equal(capacityOf(search(server, { maxP99Ms: 100 }), 100).perSecond, 0);
+  });
 
   it('adds clients for a server that becomes faster after the probes', () => {
     const [cold, warm] = [queue(20, { roundTripMs: 100 }), queue(4, { roundTripMs: 150 })];

@@ -9,6 +9,7 @@ import {
   capacityOf,
   type LoadStep,
   lastAttempts,
+  limitOf,
   outcomeOfStep,
   overheadOf,
   resolution,
@@ -31,7 +32,7 @@ export interface CurvePoint {
 }
 
 export interface Capacity {
-  /** The highest sustained throughput, as the mean of the rounds. */
+  /** The throughput of a long step, as the mean of the rounds. */
   readonly perSecond: number;
   /** Its 95 % confidence interval. Omitted for a single round. */
   readonly interval?: { readonly from: number; readonly to: number };
@@ -43,7 +44,7 @@ export interface Capacity {
   /** The largest client pool of the rounds. */
   readonly clients: number;
   readonly curve: readonly CurvePoint[];
-  /** At the highest sustained rate, as medians of the rounds. */
+  /** At the capacity, as medians of the rounds. */
   readonly cost: ResourceFigures;
   readonly busiestCost: ResourceFigures;
   /**
@@ -57,6 +58,28 @@ export interface Capacity {
    * While the nodes were throttled, in all rounds. Omitted if they were not, or report no leader.
    */
   readonly elections?: number;
+  /**
+   * The cores that other processes used, in the worst round. Omitted unless that was enough to
+   * change the result.
+   */
+  readonly otherLoad?: number;
+}
+
+/** Whether its rounds differ so much that its interval includes zero. */
+export const isImprecise = ({
+  perSecond,
+  interval,
+}: Pick<Capacity, 'perSecond' | 'interval'>): boolean => perSecond > 0 && interval?.from === 0;
+
+/** From this fraction of the host's cores on, other processes disturb a measurement. */
+const noisy = 0.3;
+
+/** Empty if it is small or unknown, or if the step was not short of CPU time. */
+function otherLoadIn({ harness, nodeCores, nodeCpu }: LoadStep): number[] {
+  if (!harness || !nodeCores || (!nodeCpu && harness.hostUtilization < saturated)) return [];
+  const busy = harness.hostUtilization * harness.cores * (1 - overheadOf(harness));
+  const others = Object.values(nodeCores).reduce((left, cores) => left - cores, busy);
+  return others >= noisy * harness.cores ? [others] : [];
 }
 
 const medianOf = (values: readonly number[]): number | null =>
@@ -80,6 +103,15 @@ function pointOf(steps: readonly LoadStep[], maxP99Ms: number | undefined): Curv
   };
 }
 
+/** The highest sustained short step up to the capacity. Any above it was sustained by chance. */
+function kneeOf(steps: readonly LoadStep[], maxP99Ms: number | undefined): LoadStep | undefined {
+  const most = (1 + resolution) * (limitOf(steps, maxP99Ms).held?.throughput ?? 0);
+  return bracketOf(
+    steps.filter(({ throughput }) => throughput <= most),
+    maxP99Ms,
+  ).sustained;
+}
+
 /**
  * The rising steps that most rounds have, and their highest sustained step in place of any that is
  * close to it.
@@ -94,11 +126,14 @@ function curveOf(
     lastAttempts(steps).filter(({ phase, responses }) => phase === 'rise' && responses > 0),
   );
   const length = Math.max(...rises.map((steps) => steps.length));
-  const knee = common(rounds.flatMap((steps) => bracketOf(steps, maxP99Ms).sustained ?? []));
+  const knee = common(rounds.flatMap((steps) => kneeOf(steps, maxP99Ms) ?? []));
   return Array.from({ length }, (_, at) => common(rises.flatMap((own) => own[at] ?? [])))
     .flat()
     .filter((point) =>
       knee.every(({ offered }) => Math.abs(point.offered / offered - 1) > resolution),
+    )
+    .map((point) =>
+      point.offered > (knee[0]?.offered ?? 0) ? { ...point, isSustained: false } : point,
     )
     .concat(knee)
     .sort((a, b) => a.offered - b.offered);
@@ -116,11 +151,12 @@ export function pooledCapacity(
   // Rounds that agree exactly are still only as precise as the search.
   const margin = Math.max(marginOf(byRound) ?? 0, resolution * perSecond);
   const bottleneck = found.find((one) => one.bottleneck !== 'system')?.bottleneck ?? 'system';
-  const brackets = rounds.map((steps) => bracketOf(steps, maxP99Ms));
+  const limits = rounds.map((steps) => limitOf(steps, maxP99Ms));
+  const otherLoads = limits.flatMap(({ held }) => (held ? otherLoadIn(held) : []));
   const saturation = bottleneck === 'system' && saturationOf(rounds, maxP99Ms);
   const elections = rounds.flat().flatMap((step) => step.elections ?? []);
   // Throttled nodes could not have used Dissent's CPU time.
-  const overheads = brackets.map(({ failed: { harness, nodeCpu } = {} }) =>
+  const overheads = limits.map(({ failed: { harness, nodeCpu } = {} }) =>
     harness && !nodeCpu && harness.hostUtilization >= saturated ? overheadOf(harness) : 0,
   );
   return {
@@ -133,11 +169,12 @@ export function pooledCapacity(
     byRound,
     clients: Math.max(...found.map(({ clients }) => clients)),
     curve: curveOf(rounds, maxP99Ms),
-    cost: medianCost(brackets.flatMap(({ sustained }) => sustained?.cost ?? [])),
-    busiestCost: medianCost(brackets.flatMap(({ sustained }) => sustained?.busiestCost ?? [])),
+    cost: medianCost(limits.flatMap(({ held }) => held?.cost ?? [])),
+    busiestCost: medianCost(limits.flatMap(({ held }) => held?.busiestCost ?? [])),
     overhead: meanOf(overheads),
     ...(saturation && { saturation }),
     ...(elections.length > 0 && { elections: elections.reduce((sum, count) => sum + count) }),
+    ...(otherLoads.length > 0 && { otherLoad: Math.max(...otherLoads) }),
   };
 }
 
@@ -155,7 +192,7 @@ export type CapacityDifference = { readonly systems: readonly [string, string] }
   | { readonly kind: 'too-few' }
   | {
       readonly kind: 'not-ranked';
-      readonly reason: 'lower-bound' | 'invalid' | 'overhead' | 'elections';
+      readonly reason: 'lower-bound' | 'invalid' | 'overhead' | 'elections' | 'noise';
     }
 );
 
@@ -191,7 +228,9 @@ export function capacityDifferences(
     const margin = Math.max(least, tested.critical * tested.standardError);
     const by = Math.abs(a.perSecond - b.perSecond);
     if (by <= least || tested.chance > level / pairs.length)
-      return { systems, kind: 'within-noise', margin };
+      return isImprecise(a) || isImprecise(b)
+        ? { systems, kind: 'not-ranked', reason: 'noise' }
+        : { systems, kind: 'within-noise', margin };
     const [better, worse] = a.perSecond > b.perSecond ? systems : [second, first];
     if (better === first ? isDueToOverhead(a, b) : isDueToOverhead(b, a))
       return { systems, kind: 'not-ranked', reason: 'overhead' };

@@ -1,6 +1,5 @@
 /**
- * Capacity: the highest throughput among the load steps that a system sustained, and what kept it
- * from sustaining the next one.
+ * Capacity: the throughput that a system held for a long load step, and what limited it.
  */
 
 import { meanOf } from './student.ts';
@@ -11,9 +10,10 @@ import type { Span } from './waits.ts';
 export interface LoadStep {
   /**
    * `warm-up` and `probe` are closed loops. `rise` and `refine` are open loops, and so is
-   * `reference`, at the rate that all systems get before they are throttled.
+   * `reference`, at the rate that all systems get before they are throttled. `confirm` is a long
+   * open loop.
    */
-  readonly phase: 'warm-up' | 'reference' | 'probe' | 'rise' | 'refine';
+  readonly phase: 'warm-up' | 'reference' | 'probe' | 'rise' | 'refine' | 'confirm';
   readonly clients: number;
   /** Requests per second. Omitted for a closed loop. */
   readonly offered?: number;
@@ -29,6 +29,10 @@ export interface LoadStep {
   readonly p99Ms: number | null;
   /** The mean time from sending a request to its completion. */
   readonly serviceMs: number;
+  /** Its median, which stalls hardly change. Older runs lack it, and `stallMs`. */
+  readonly medianServiceMs?: number;
+  /** How far the responses fell behind an even pace: about the length of the longest stall. */
+  readonly stallMs?: number;
   /** The slope of latency over time. In an overloaded queue it is offered load / capacity - 1. */
   readonly growth: number;
   /** The fraction of the requests that waited for a free client. */
@@ -80,16 +84,38 @@ export const lastAttempts = (steps: readonly LoadStep[]): LoadStep[] =>
     return next?.phase !== phase || next.clients !== clients || next.offered !== offered;
   });
 
-/**
- * The highest sustained step and the next higher one. A failure below a sustained step was
- * transient.
- */
+const byOffered = (a: LoadStep, b: LoadStep): number => (a.offered ?? 0) - (b.offered ?? 0);
+
+/** The highest sustained short step and the next higher one. */
 export function bracketOf(steps: readonly LoadStep[], maxP99Ms?: number) {
   const open = lastAttempts(steps)
     .filter(({ phase }) => phase === 'rise' || phase === 'refine')
-    .sort((a, b) => (a.offered ?? 0) - (b.offered ?? 0));
+    .sort(byOffered);
   const at = open.findLastIndex((step) => outcomeOfStep(step, maxP99Ms) === 'sustained');
   return { lightest: open[0], sustained: open[at], failed: open[at + 1] };
+}
+
+/**
+ * The step whose throughput is the capacity, and the lowest overload. They are the same long step
+ * if only its backlog grew: that waits in Dissent, while the system serves all that it can. Short
+ * steps count only in a search without long ones.
+ */
+export function limitOf(
+  steps: readonly LoadStep[],
+  maxP99Ms = Infinity,
+): Record<'held' | 'failed', LoadStep | undefined> {
+  const all = steps.filter(({ phase }) => phase === 'confirm');
+  if (all.length === 0) {
+    const { sustained, failed } = bracketOf(steps, maxP99Ms);
+    return { held: sustained, failed };
+  }
+  // A rate is repeated only with more clients.
+  const long = all.filter(({ offered }, at) => all[at + 1]?.offered !== offered).sort(byOffered);
+  const at = long.findIndex((step) => outcomeOfStep(step, maxP99Ms) !== 'sustained');
+  const failed = long[at];
+  if (failed === undefined) return { held: long.at(-1), failed };
+  const isServing = !hasErrors(failed) && (failed.p99Ms ?? 0) <= maxP99Ms;
+  return { held: isServing ? failed : long[at - 1], failed };
 }
 
 /** Whether the last two doublings of the clients together gained less than 15 %. */
@@ -120,8 +146,9 @@ export function cpuBottleneck(load: HarnessLoad): Bottleneck | undefined {
   return (load.proxyCpuSeconds ?? 0) > load.cpuSeconds ? 'proxies' : 'harness';
 }
 
-/** The lowest overload, and the steps within 20 % of its rate: one step's utilization is noisy. */
+/** The lowest overload. A short step's utilization is noisy, so those within 20 % count too. */
 function stepsAround(steps: readonly LoadStep[], failed: LoadStep): LoadStep[] {
+  if (failed.phase === 'confirm') return [failed];
   return steps.filter(
     ({ phase, offered = 0 }) =>
       phase !== 'reference' && Math.abs(offered / (failed.offered ?? 0) - 1) <= 0.2,
@@ -130,7 +157,7 @@ function stepsAround(steps: readonly LoadStep[], failed: LoadStep): LoadStep[] {
 
 /** Those of them that overloaded the system. */
 export function stepsAtLimit(steps: readonly LoadStep[], maxP99Ms?: number): LoadStep[] {
-  const { failed } = bracketOf(steps, maxP99Ms);
+  const { failed } = limitOf(steps, maxP99Ms);
   if (failed === undefined) return [];
   return stepsAround(steps, failed).filter(({ offered = 0 }) => offered >= (failed.offered ?? 0));
 }
@@ -176,16 +203,30 @@ function isDueToLag(step: LoadStep, maxP99Ms: number | undefined): boolean {
   return outcomeOfStep({ ...step, growth, unsent, p99Ms }, maxP99Ms) === 'sustained';
 }
 
+const typicalServiceMs = (step: LoadStep): number => step.medianServiceMs ?? step.serviceMs;
+
+/** Whether requests waited for clients in this overload, although nothing queued in the system. */
+export function isPoolLimited(steps: readonly LoadStep[], failed: LoadStep): boolean {
+  const rises = steps.filter((step) => step.phase === 'rise' && !hasErrors(step));
+  const idleMs = Math.min(...rises.map(typicalServiceMs));
+  return failed.queued >= 0.01 && typicalServiceMs(failed) < 1.5 * idleMs;
+}
+
 /**
  * Requests wait for clients in every overload. The clients are its cause if more of them still
  * helped, or if nothing queued in the system.
  */
-function lacksClients(steps: readonly LoadStep[], failed: LoadStep, lightest: LoadStep): boolean {
+function lacksClients(steps: readonly LoadStep[], failed: LoadStep): boolean {
   if (failed.queued < 0.01 || hasErrors(failed)) return false;
   const probes = lastAttempts(steps).filter(({ phase }) => phase === 'probe');
   const [last = 0, ...earlier] = probes.map(({ throughput }) => throughput).reverse();
   const isScaling = !hasPlateaued(probes) && last > 1.1 * Math.max(0, ...earlier);
-  return isScaling || failed.serviceMs < 1.5 * lightest.serviceMs;
+  // Stalls in earlier probes look like scaling too. By Little's law, more clients did not help if
+  // the service time grew with their number.
+  const pace = (step: LoadStep): number => step.clients / typicalServiceMs(step);
+  const smaller = probes.filter(({ clients }) => clients < failed.clients);
+  const hasGained = smaller.every((probe) => pace(failed) > 1.1 * pace(probe));
+  return (isScaling && (hasGained || failed.phase !== 'confirm')) || isPoolLimited(steps, failed);
 }
 
 export interface RunCapacity {
@@ -197,9 +238,10 @@ export interface RunCapacity {
 
 /** Undefined if the run ended before its first open-loop step. */
 export function capacityOf(steps: readonly LoadStep[], maxP99Ms?: number): RunCapacity | undefined {
-  const { lightest, sustained, failed } = bracketOf(steps, maxP99Ms);
+  const { lightest } = bracketOf(steps, maxP99Ms);
+  const { held, failed } = limitOf(steps, maxP99Ms);
   if (lightest === undefined) return undefined;
-  const found = { perSecond: sustained?.throughput ?? 0, clients: (sustained ?? lightest).clients };
+  const found = { perSecond: held?.throughput ?? 0, clients: (held ?? lightest).clients };
   if (failed === undefined) return { ...found, bottleneck: 'search' };
   const byCpu =
     throttledBottleneck(stepsAtLimit(steps, maxP99Ms)) ??
@@ -208,5 +250,5 @@ export function capacityOf(steps: readonly LoadStep[], maxP99Ms?: number): RunCa
       .find(Boolean);
   if (byCpu !== undefined) return { ...found, bottleneck: byCpu };
   if (isDueToLag(failed, maxP99Ms)) return { ...found, bottleneck: 'harness' };
-  return { ...found, bottleneck: lacksClients(steps, failed, lightest) ? 'clients' : 'system' };
+  return { ...found, bottleneck: lacksClients(steps, failed) ? 'clients' : 'system' };
 }

@@ -7,6 +7,7 @@
  *     probe     closed loops with twice the clients each, until throughput levels off
  *     rise      open loops at fractions of that throughput, and beyond it until one is not sustained
  *     refine    bisection between the highest sustained rate and the next
+ *     confirm   long steps, which alone decide the result
  *
  * The probes size the client pool: too few clients would limit a fast system, and too many would
  * time out in the queue of a slow one.
@@ -20,9 +21,8 @@ import {
   type LoadStep,
   resolution,
 } from '#packages/core/metrics/capacity';
-import type { StepPlan } from './step.ts';
-
-export type Steps<Result = void> = Generator<StepPlan, Result, LoadStep>;
+import { confirm } from './confirm.ts';
+import type { StepPlan, Steps } from './step.ts';
 
 export interface SearchOptions {
   readonly stepMs: number;
@@ -37,6 +37,8 @@ export interface SearchOptions {
   readonly referenceRate?: number | undefined;
   /** Whether the search ends once it can only find a lower bound. */
   readonly endsAtLowerBound?: boolean | undefined;
+  /** Whether it ends at an election under the throttle, because it will be repeated. */
+  readonly endsAtElection?: boolean | undefined;
 }
 
 const fractions = [0.1, 0.3, 0.5, 0.7, 0.85, 1, 1.15];
@@ -51,7 +53,25 @@ const throttledQueueMs = 120;
 
 const limits = { warmUps: 5, extraRises: 12, refinements: 5, retries: 2 } as const;
 
+/**
+ * The length of a long step, in short ones. Throttled systems are fast, so they reach their
+ * snapshots sooner, and their histories take long to check.
+ */
+const longSteps = {
+  unthrottled: { least: 16, most: 80 },
+  throttled: { least: 7, most: 20 },
+} as const;
+
 export function* searchSteps(options: SearchOptions): Steps {
+  const steps = allSteps(options);
+  for (let next = steps.next(); !next.done; ) {
+    const step = yield next.value;
+    if (options.endsAtElection && step.elections) return;
+    next = steps.next(step);
+  }
+}
+
+function* allSteps(options: SearchOptions): Steps {
   const { stepMs } = options;
   const sizes = poolSizes(options.maxClients);
   const warm = yield* warmUp(sizes[0] ?? 1, options);
@@ -59,33 +79,39 @@ export function* searchSteps(options: SearchOptions): Steps {
   options.throttle?.();
   const { clients, peak, idleMs, loadedMs } = yield* probe(sizes, warm, options);
   // A slow or distant system needs longer steps for a backlog to show, and one that batches for its
-  // queue to settle.
-  const settleMs = Math.min(10 * loadedMs, 2 * stepMs);
+  // queue to settle. Under a throttle, short steps only draw the curve.
+  const settleMs = options.throttle ? 0 : Math.min(10 * loadedMs, 2 * stepMs);
   const neededMs = peak === 0 ? 0 : Math.max((100 * 1000) / peak, 10 * idleMs, settleMs);
   const ms = Math.min(Math.max(stepMs, neededMs), 10 * stepMs);
   if (peak === 0) {
     yield { phase: 'rise', clients, ms, offered: (clients * 1000) / ms };
     return;
   }
-  yield* rise({ clients, peak, ms }, options);
+  const steps = yield* rise({ clients, peak, ms }, options);
+  if (isFutile(steps, options)) return;
+  const { least, most } = longSteps[options.throttle ? 'throttled' : 'unthrottled'];
+  const longMs = Math.max(least * stepMs, 4 * ms);
+  yield* confirm(steps, { ...options, ms: longMs, maxMs: Math.max(longMs, most * stepMs) });
+}
+
+function isFutile(
+  steps: readonly LoadStep[],
+  { maxP99Ms, endsAtLowerBound }: SearchOptions,
+): boolean {
+  const { sustained, failed } = bracketOf(steps, maxP99Ms);
+  return Boolean(endsAtLowerBound && sustained && failed?.harness && cpuBottleneck(failed.harness));
 }
 
 function* rise(
   { clients, peak, ms }: { readonly clients: number; readonly peak: number; readonly ms: number },
   options: SearchOptions,
-): Steps {
-  const { maxP99Ms, endsAtLowerBound } = options;
+): Steps<LoadStep[]> {
+  const { maxP99Ms } = options;
   const steps: LoadStep[] = [];
-  const isFutile = (): boolean => {
-    const { sustained, failed } = bracketOf(steps, maxP99Ms);
-    return Boolean(
-      endsAtLowerBound && sustained && failed?.harness && cpuBottleneck(failed.harness),
-    );
-  };
   // Light loads only show latency, which means little under a throttle.
   for (const fraction of options.throttle ? fractions.slice(2) : fractions) {
     steps.push(yield { phase: 'rise', clients, ms, offered: fraction * peak });
-    if (isFutile()) return;
+    if (isFutile(steps, options)) return steps;
   }
   let pool = clients;
   for (let i = 0; i < limits.extraRises; i += 1) {
@@ -97,7 +123,8 @@ function* rise(
     const offered = 1.2 * (sustained?.offered ?? peak);
     steps.push(yield* withNewClients({ phase: 'rise', clients: pool, ms, offered }, options));
   }
-  for (let i = 0; i < limits.refinements && !isFutile(); i += 1) {
+  if (options.throttle && bracketOf(steps).sustained) return steps;
+  for (let i = 0; i < limits.refinements && !isFutile(steps, options); i += 1) {
     const { sustained, failed } = bracketOf(steps, maxP99Ms);
     const [low, high] = [sustained?.offered ?? 0, failed?.offered ?? 0];
     const offered = (low + high) / 2;
@@ -105,6 +132,7 @@ function* rise(
     if (high <= (1 + resolution) * low || offered * ms < 10 * 1000) break;
     steps.push(yield { phase: 'refine', clients: pool, ms, offered });
   }
+  return steps;
 }
 
 /** Ascending by factors of two, from about 8. A small maximum still gets three sizes. */

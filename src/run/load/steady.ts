@@ -1,8 +1,7 @@
 /** A constant open-loop load around one brief fault, which lasts until the backlog has cleared. */
 
 import { type BacklogSample, type BacklogTrace, clearingOf } from '#packages/core/metrics/backlog';
-import type { Steps } from './search.ts';
-import type { StepPlan } from './step.ts';
+import type { StepPlan, Steps } from './step.ts';
 
 export interface SteadyOptions {
   readonly offered: number;

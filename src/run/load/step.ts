@@ -12,12 +12,16 @@ import { meanOf } from '#packages/core/metrics/student';
 
 export interface StepPlan extends Pick<LoadStep, 'phase' | 'clients' | 'offered'> {
   readonly ms: number;
+  /** Stalls extend an open loop up to this length. */
+  readonly maxMs?: number;
   /**
    * Called in every turn. Returns when to call it again at the latest, in ns, or undefined to end
    * the step.
    */
   readonly watch?: (step: Step, nowNs: number) => number | undefined;
 }
+
+export type Steps<Result = void> = Generator<StepPlan, Result, LoadStep>;
 
 interface Request {
   readonly dueNs: number;
@@ -28,7 +32,10 @@ interface Request {
 }
 
 /** An overloaded step is cut off after this many times its length. */
-const overrun = 1.5;
+const overrun = { short: 1.5, long: 1.1 } as const;
+
+/** In a step of this many times a stall's length, one stall more or less matters little. */
+export const stallMultiple = 12;
 
 /**
  * A probe lasts until each client has sent this many requests, but at most this many times its
@@ -40,12 +47,13 @@ export class Step {
   readonly plan: StepPlan;
   readonly counts = { responses: 0, errors: 0 };
   readonly #startNs: number;
-  /** The number of requests of an open loop. */
-  readonly #total: number;
+  #ms: number;
+  #hasEnded = false;
   readonly #requests: Request[] = [];
   readonly #pending = new Map<Thread, Request>();
   /** By the number of completions, when it was reached. */
   readonly #completionsNs = [0];
+  readonly #responsesNs: number[] = [];
   /** Since when a client has been free; Infinity while none is. */
   #freeSinceNs = 0;
   #queued = 0;
@@ -53,7 +61,12 @@ export class Step {
   constructor(plan: StepPlan, startNs: number) {
     this.plan = plan;
     this.#startNs = startNs;
-    this.#total = Math.ceil(((plan.offered ?? 0) * plan.ms) / 1000);
+    this.#ms = plan.ms;
+  }
+
+  /** The number of requests of an open loop. */
+  get #total(): number {
+    return Math.ceil(((this.plan.offered ?? 0) * this.#ms) / 1000);
   }
 
   get isDrained(): boolean {
@@ -62,16 +75,28 @@ export class Step {
 
   /** When the next request is due, which may be long ago; undefined if there is none. */
   dueNs(nowNs: number): number | undefined {
-    const { phase, offered, ms, clients } = this.plan;
+    const { phase, offered, clients } = this.plan;
     const sent = this.#requests.length;
-    const elapsed = (nowNs - this.#startNs) / 1e6 / ms;
+    const elapsed = (nowNs - this.#startNs) / 1e6 / this.#ms;
     if (offered === undefined) {
       const isShort = phase === 'probe' && sent < probeRequests * clients;
       return elapsed < (isShort ? probeRequests : 1) ? nowNs : undefined;
     }
-    if (sent >= this.#total || elapsed >= overrun) return undefined;
+    if (sent >= this.#total || elapsed >= overrun[phase === 'confirm' ? 'long' : 'short'])
+      this.#hasEnded ||= !this.#extend(nowNs);
+    if (this.#hasEnded) return undefined;
     // Whole milliseconds: a wake-up for each request would cost more than sending it.
     return this.#startNs + Math.floor((sent * 1000) / offered) * 1e6;
+  }
+
+  /** Returns whether the stalls so far, or one in progress, have made the step longer. */
+  #extend(nowNs: number): boolean {
+    const { maxMs = 0 } = this.plan;
+    if (this.#ms >= maxMs) return false;
+    const neededMs = stallMultiple * stallMsOf([...this.#responsesNs, nowNs]);
+    if (neededMs <= this.#ms) return false;
+    this.#ms = Math.min(maxMs, Math.max(neededMs, 1.2 * this.#ms));
+    return true;
   }
 
   /** The requests of an open loop that are due and have not completed. */
@@ -112,6 +137,7 @@ export class Step {
       isRefusal(event) ||
       (event.type === 'fail' && event.error === undefined);
     this.counts[request.isResponse ? 'responses' : 'errors'] += 1;
+    if (request.isResponse) this.#responsesNs.push(event.time);
   }
 
   /** Valid once it is drained. */
@@ -135,6 +161,8 @@ export class Step {
       p50Ms: latency?.p50 ?? null,
       p99Ms: latency?.p99 ?? null,
       serviceMs: all.reduce((sum, { sentNs, endNs }) => sum + endNs - sentNs, 0) / sent / 1e6,
+      medianServiceMs: quantilesMs(all, ({ sentNs, endNs }) => endNs - sentNs)?.p50 ?? 0,
+      stallMs: stallMsOf(this.#responsesNs),
       growth,
       queued: this.#queued / sent,
       lagP99Ms: quantilesMs(all, ({ lagNs }) => lagNs)?.p99 ?? 0,
@@ -163,6 +191,21 @@ function slopeOf(requests: readonly Request[], ns: Duration): number {
     meanOf(requests.slice(-third).map(of)) - meanOf(requests.slice(0, third).map(of));
   const elapsedNs = change(({ dueNs }) => dueNs);
   return elapsedNs > 0 ? change(ns) / elapsedNs : 0;
+}
+
+/**
+ * The range of their deviations from an even pace. Unlike the longest gap, it shows slowdowns too.
+ */
+function stallMsOf(timesNs: readonly number[]): number {
+  const [firstNs = 0] = timesNs;
+  const paceNs = ((timesNs.at(-1) ?? 0) - firstNs) / Math.max(1, timesNs.length - 1);
+  let [least, most] = [0, 0];
+  timesNs.forEach((ns, at) => {
+    const deviationNs = ns - firstNs - at * paceNs;
+    least = Math.min(least, deviationNs);
+    most = Math.max(most, deviationNs);
+  });
+  return (most - least) / 1e6;
 }
 
 /**

@@ -9,8 +9,7 @@ import { done, emit, pending, sooner } from '#packages/core/generator/source';
 import type { Operation } from '#packages/core/history/operation';
 import type { LoadStep } from '#packages/core/metrics/capacity';
 import { type ClientPool, clientPool, pooledContext } from './client-pool.ts';
-import type { Steps } from './search.ts';
-import { Step, type StepPlan } from './step.ts';
+import { Step, type StepPlan, type Steps } from './step.ts';
 
 export interface SteppedOptions {
   readonly steps: Steps;
@@ -52,7 +51,7 @@ export class SteppedLoad implements Generator {
     const { phase, offered, clients } = this.#plan;
     return offered === undefined
       ? `${phase}, ${clients} clients`
-      : `${Math.round(offered)}/s offered`;
+      : `${Math.round(offered)}/s offered${phase === 'confirm' ? ', long step' : ''}`;
   }
 
   next(context: Context): Next {

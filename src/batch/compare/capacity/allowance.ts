@@ -17,12 +17,18 @@ function allowanceFor(steps: readonly LoadStep[]): number {
   return headroom * (busiestNodeOf(loaded)?.cores ?? Infinity);
 }
 
+const ratio = 0.6;
+
 /**
- * From unthrottled searches: the largest allowance, up to `most`, at which Dissent should keep up
- * with all.
+ * From unthrottled searches: the allowance, up to `most`, at which Dissent should keep up with all.
+ * It is one of a few fixed values, because capacities are comparable only at the same allowance.
  */
-export const autoAllowance = (searches: readonly (readonly LoadStep[])[], most: number): number =>
-  roundedAllowance(Math.min(most, ...searches.map(allowanceFor)));
+export function autoAllowance(searches: readonly (readonly LoadStep[])[], most: number): number {
+  const estimate = Math.min(...searches.map(allowanceFor));
+  let cores = roundedAllowance(most);
+  while (estimate < Math.sqrt(ratio) * cores && lowered(cores) < cores) cores = lowered(cores);
+  return cores;
+}
 
 /** After Dissent has saturated all the same. */
-export const lowered = (cores: number): number => roundedAllowance(0.6 * cores);
+export const lowered = (cores: number): number => roundedAllowance(ratio * cores);

@@ -21,8 +21,9 @@ import { systemsGiven } from '../../system-argument.ts';
 import type { CompareInput } from '../compare.ts';
 import { analyzed } from '../conclude-again.ts';
 import { prepareFolder, systemFilesOf } from '../folder.ts';
-import { agendaOf, type Job, type Scope } from './agenda.ts';
+import { agendaOf, type Job, nextTimeoutFactor, type Scope } from './agenda.ts';
 import { concludeCapacity, type StoredCapacity } from './conclude.ts';
+import { longerTimeoutsOf, withLongerTimeout } from './election-timeouts.ts';
 import {
   aroundFault,
   type CapacityPlan,
@@ -68,7 +69,9 @@ export async function measureCapacity(
   const labels = [...searches.keys()];
   const kinds = given.systems.map((name) => subjectOf(name).system);
   const plan = planCapacity(await fittedToAll(given, kinds, options));
+  const longerTimeouts = longerTimeoutsOf(plan.searches);
   const scope: Scope = {
+    longerTimeouts,
     labels,
     rounds,
     faults: faults.length,
@@ -81,6 +84,7 @@ export async function measureCapacity(
     ...systemFilesOf(given.systems),
     capacity: {
       labels,
+      withTimeoutOption: longerTimeouts.systems,
       faults: faults.map((entry) => ({ entry, title: faultTitle(entry, plan) })),
     },
   };
@@ -114,11 +118,12 @@ interface State {
 }
 
 function nameOf(
-  { system, round, kind, fault, nodeCpu, isRepeat }: Job,
+  { system, round, kind, fault, nodeCpu, timeoutFactor, isRepeat }: Job,
   plan: CapacityPlan,
 ): string {
   const parts = [
     nodeCpu !== undefined && `cpu-${nodeCpu}`,
+    timeoutFactor !== undefined && `timeouts-x${timeoutFactor}`,
     fault !== undefined && `${kind === 'search' ? 'fault' : kind}-${fault + 1}`,
     isRepeat && 'repeated',
     `round-${round}-${plan.searches.get(system)?.name}`,
@@ -127,12 +132,16 @@ function nameOf(
 }
 
 /** Undefined for the backlog of a system that sustains no load. */
-function specOf(job: Job, { plan, runs, request }: State): TestSpec | undefined {
-  const { system, round, kind, fault, nodeCpu } = job;
-  const first = plan.searches.get(system) as TestSpec;
+function specOf(job: Job, { plan, scope, runs, request }: State): TestSpec | undefined {
+  const { system, round, kind, fault, nodeCpu, timeoutFactor } = job;
+  const planned = plan.searches.get(system) as TestSpec;
+  const isLonger = timeoutFactor !== undefined && scope.longerTimeouts?.systems.includes(system);
+  const first = isLonger ? withLongerTimeout(planned, timeoutFactor) : planned;
   const entry = fault === undefined ? undefined : plan.faults[fault];
   const own = { ...first, name: nameOf(job, plan), seed: first.seed + round - 1 };
-  const search = nodeCpu ? throttled(own, nodeCpu, entry ? undefined : commonRate(runs)) : own;
+  const referenceRate = entry ? undefined : commonRate(runs);
+  const endsAtElection = nextTimeoutFactor(scope, job) !== undefined;
+  const search = nodeCpu ? throttled(own, nodeCpu, { referenceRate, endsAtElection }) : own;
   if (entry === undefined) return search;
   if (kind === 'search') return underFault(search, entry);
   const maxP99Ms = nodeCpu ? undefined : request.maxP99Ms;

@@ -38,6 +38,8 @@ import { environmentInWords } from './words.ts';
 export interface StoredCapacity extends CapacityRequest {
   readonly capacity: {
     readonly labels: readonly string[];
+    /** Those of the systems whose election timeout can be lengthened. */
+    readonly withTimeoutOption?: readonly string[];
     readonly faults: readonly Pick<FaultCapacities, 'entry' | 'title'>[];
   };
 }
@@ -85,11 +87,19 @@ export function measurementsOf(request: StoredCapacity, all: readonly CapacityRu
   const nodeCpu = all.at(-1)?.nodeCpu;
   const last = nodeCpu ? measurementOf(request, all, nodeCpu) : unthrottled;
   const discarded = all.filter((run) => run.nodeCpu && !last.runs.includes(run));
+  const factor = all.at(-1)?.timeoutFactor;
+  const longerTimeouts = factor !== undefined && {
+    factor,
+    systems: request.capacity.withTimeoutOption ?? [],
+    fromRound: last.runs.find((run) => run.timeoutFactor === factor)?.round ?? 1,
+  };
   const rate = commonRate(all);
   const commonLoad = rate === undefined ? undefined : costsAt(rate, searchesIn(last.runs), level);
   return {
     ...unthrottled,
-    ...(nodeCpu !== undefined && { throttled: { nodeCpu, ...last, discarded } }),
+    ...(nodeCpu !== undefined && {
+      throttled: { nodeCpu, ...last, discarded, ...(longerTimeouts && { longerTimeouts }) },
+    }),
     ...(commonLoad && { commonLoad }),
     verdicts: bySystem(all, ({ verdict }) => [verdict]),
   };

@@ -6,6 +6,7 @@ import { validateSchedule } from '#nemesis/schedule/validate';
 import { BadInput } from '#packages/core/errors';
 import type { Capacity } from '#packages/core/metrics/capacity-rounds';
 import { throttleObstacle } from '../../../run/load/node-cpu.ts';
+import type { SearchOptions } from '../../../run/load/search.ts';
 import { buildSpec, isLeaderless, nodesOf, withoutRoles } from '../../../run/spec/build-spec.ts';
 import { known } from '../../../run/spec/known.ts';
 import { bypassesProxies } from '../../../run/spec/network-of.ts';
@@ -97,7 +98,7 @@ export function planCapacity(request: CapacityRequest): CapacityPlan {
     nemesis: [],
     schedule: [],
     // An upper bound: the search ends the run.
-    time: 600 + 400 * time,
+    time: 600 + 1000 * time,
     openLoop: {
       kind: 'search' as const,
       stepMs: time * 1000,
@@ -189,10 +190,14 @@ function entryOf(name: string, { nodes }: TestSpec): ScheduleEntry {
 /**
  * The same search with an allowance. It has no latency objective, because every stop adds latency.
  */
-export function throttled(search: TestSpec, nodeCpu: number, referenceRate?: number): TestSpec {
+export function throttled(
+  search: TestSpec,
+  nodeCpu: number,
+  more: Pick<SearchOptions, 'referenceRate' | 'endsAtElection'>,
+): TestSpec {
   if (search.openLoop?.kind !== 'search') return search;
   const { kind, stepMs } = search.openLoop;
-  return { ...search, nodeCpu, openLoop: { kind, stepMs, referenceRate } };
+  return { ...search, nodeCpu, openLoop: { kind, stepMs, ...more } };
 }
 
 const withEntry = (spec: TestSpec, entry: ScheduleEntry): TestSpec => ({

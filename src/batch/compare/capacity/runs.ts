@@ -15,6 +15,7 @@ export const finishedSchema = z.strictObject({
   kind: z.enum(['search', 'backlog']),
   fault: z.int().exactOptional(),
   nodeCpu: z.number().exactOptional(),
+  timeoutFactor: z.number().exactOptional(),
   isRepeat: z.literal(true).exactOptional(),
   folder: z.string(),
 });
@@ -43,10 +44,16 @@ export function capacityRun(parent: string, finished: Finished, results: Results
 /** The probability of any false difference in capacity in one comparison, and of any in cost. */
 export const level = 0.05;
 
-/** The runs with this allowance, or without any. A repeated run counts by its repetition. */
+/**
+ * The runs with this allowance, or without any. A repeated run or round counts by its repetition.
+ */
 export function runsWith(runs: readonly CapacityRun[], nodeCpu?: number): CapacityRun[] {
   const own = runs.filter((run) => run.nodeCpu === nodeCpu);
-  return own.filter((_, at) => !own[at + 1]?.isRepeat);
+  const roundOf = ({ round, fault }: CapacityRun): string => `${round} ${fault}`;
+  const lastFactors = new Map(own.map((run) => [roundOf(run), run.timeoutFactor]));
+  return own.filter(
+    (run, at) => !own[at + 1]?.isRepeat && run.timeoutFactor === lastFactors.get(roundOf(run)),
+  );
 }
 
 /** By system, the steps of each search. `fault`: its index, or undefined for none. */
