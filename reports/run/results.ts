@@ -144,6 +144,14 @@ export interface Evidence {
   readonly liveness?: LivenessEvidence;
 }
 
+/** A property of the system that decides what the rules require of it. */
+export interface Trait {
+  readonly name: string;
+  readonly value: string;
+  /** Otherwise it was inferred. */
+  readonly isDeclared: boolean;
+}
+
 export interface Results {
   readonly valid: Valid;
   readonly exitCode: number;
@@ -156,6 +164,8 @@ export interface Results {
   readonly failure?: RunFailure;
   /** All distinct failures, beginning with `failure`. Omitted like it. */
   readonly failures?: readonly Required<RunFailure>[];
+  /** Omitted in results of older versions. */
+  readonly traits?: readonly Trait[];
   /** Omitted if nothing failed, and in results of older versions. */
   readonly evidence?: Evidence;
   readonly system: string;

@@ -14,6 +14,7 @@ import {
   stallHeadline,
   violationHeadline,
 } from './headline.ts';
+import { traitLines } from './traits.ts';
 
 /** Exit code of a system that did not recover. */
 const notRecovered = 3;
@@ -66,7 +67,7 @@ function evidence(results: Results): string[] {
       `Availability was ${percent(results.availability.fraction)}; the longest outage was ${downtimeText(results.availability.longestOutageMs, results.availability)}.`,
     );
   }
-  return lines;
+  return [...lines, ...traitLines(results, 'Traits').map((line) => `${line}.`)];
 }
 
 /** Skipped faults that are listed individually. */

@@ -13,6 +13,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection, Outcome } from '#packages/core/client/connection';
 import { retryPauseMs } from '#packages/core/client/retries';
 import { redact } from '#packages/core/credentials';
+import { abortTag } from '#packages/core/history/refusal';
 import {
   describeWithStack,
   Inapplicable,
@@ -216,7 +217,7 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
 
   #classifyError(node: string, call: Request, error: unknown): Attempt {
     if (isRefusal(error)) return { kind: 'refused', error: messageOf(error), next: error.node };
-    if (isAborted(error)) return { kind: 'fail', error: `aborted: ${messageOf(error)}` };
+    if (isAborted(error)) return { kind: 'fail', error: `${abortTag} ${messageOf(error)}` };
     if (error instanceof Inapplicable) return { kind: 'fail', error: error.message };
     if (error instanceof Error && error.name === 'NotServed') {
       this.#dialler.onAdapterBug(error.message);

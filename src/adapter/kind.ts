@@ -119,6 +119,7 @@ function startedKind(declared: System, file?: string): SystemKind<Options> {
     options: checked(system, kind.options),
     flags: [...flags, ...(hasVersions(system) ? [versionFlag] : [])].map(flagOf),
     leaderless: isLeaderless(system),
+    leaderOnly: system.leaderOnly,
     controls: (options) => ({
       ...Object.fromEntries(
         Object.entries(kind.controls(options)).filter(

@@ -51,7 +51,7 @@ const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
     onNodeReady: context.onNodeReady,
     onUnexpectedExit: (exit) =>
       exit.expected === undefined
-        ? context.onNodeExit(exit.node, exitText(exit))
+        ? context.onNodeExit(exit.node, exitText(exit), undefined, exit.signal)
         : context.onNodeExit(exit.node, exit.expected.line, exit.expected.kind),
   });
 

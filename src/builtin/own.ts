@@ -330,7 +330,7 @@ async function start(
     onNodeReady: context.onNodeReady,
     onUnexpectedExit: (exit) =>
       exit.expected === undefined
-        ? context.onNodeExit(exit.node, exitText(exit))
+        ? context.onNodeExit(exit.node, exitText(exit), undefined, exit.signal)
         : context.onNodeExit(exit.node, exit.expected.line, exit.expected.kind),
   });
   const addressOf = (node: string) =>

@@ -7,7 +7,7 @@ import { type ClusterUsage, withPeerBytes } from '#packages/core/metrics/usage';
 import { stream } from '#packages/core/random/random';
 import { plain } from '#reports/kit/text';
 import { limits } from '../cluster/limits.ts';
-import type { LinkTraffic } from '../system-kind/system.ts';
+import type { LinkTraffic, StartContext } from '../system-kind/system.ts';
 import { MaelstromClient } from './client.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import { type MaelstromNode, type NodeEvents, type Runtime, shownLength } from './node.ts';
@@ -24,7 +24,7 @@ export interface ClusterOptions extends Runtime, Omit<NetworkOptions, 'random'> 
   /** Called once all nodes have stopped, also after a failed start. */
   readonly onStopped?: (network: Network) => void;
   /** Called when a node exits by itself. */
-  readonly onExit: (node: string, message: string) => void;
+  readonly onExit: StartContext<unknown>['onNodeExit'];
   /** Called when a node violates the protocol, which ends the run. */
   readonly onBadInput: (error: BadInput) => void;
 }
@@ -118,9 +118,9 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   const failed = Promise.withResolvers<never>();
   failed.promise.catch(() => undefined);
   let hasStarted = false;
-  const onExit = (node: string, message: readonly string[]): void =>
+  const onExit = (node: string, message: readonly string[], signal?: string | null): void =>
     hasStarted
-      ? options.onExit(node, message.join('; '))
+      ? options.onExit(node, message.join('; '), undefined, signal)
       : failed.reject(
           new BadInput(`node ${node} did not respond to "init": ${message.join('\n  ')}`),
         );
@@ -141,7 +141,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
   for (const node of nodes) {
     const child = await options.startNode(node, {
       onLine: (line) => receive(network, node, line, onBadLine),
-      onExit: (message) => onExit(node, message),
+      onExit: (message, signal) => onExit(node, message, signal),
       ...restartsOf(node, network, isRestartable, () => initialize(node, limits.nodeReady)),
     });
     starting.defer(() => child.stop());

@@ -111,7 +111,11 @@ async function createProcesses(
     onExit(exit) {
       const { node, expected } = exit;
       if (expected !== undefined) context.onNodeExit(node, expected.line, expected.kind);
-      else pipes.get(node)?.events?.onExit(exitLines(exit).filter((line) => line !== ''));
+      else
+        pipes.get(node)?.events?.onExit(
+          exitLines(exit).filter((line) => line !== ''),
+          exit.signal,
+        );
     },
   });
   owner.defer(created.cleanUp);

@@ -9,7 +9,7 @@ export interface NodeEvents {
   /** Receives every line of stdout. */
   readonly onLine: (line: string) => void;
   /** The node exited by itself: how, and the end of its log, in lines. */
-  readonly onExit: (message: readonly string[]) => void;
+  readonly onExit: (message: readonly string[], signal?: string | null) => void;
   /** Its process has ended, for whatever reason. */
   readonly onStop: () => void;
   /** Call it after every start. Initializes a node that was restarted. */

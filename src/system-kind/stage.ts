@@ -17,6 +17,7 @@ export interface Stage {
     | 'connect'
     | 'statuses'
     | 'requests'
+    | 'marker'
     | 'hasLog'
     | 'replicaEvidence'
     | 'startClients'

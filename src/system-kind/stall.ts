@@ -1,6 +1,6 @@
 /**
  * Liveness violations, and how long a healthy cluster may go without progress.
- * src/run/execute/progress.ts detects them.
+ * src/run/rules detects them.
  */
 
 import { z } from 'zod';
@@ -12,7 +12,8 @@ import type { NodeStatus } from '#packages/core/node-status';
 import type { Remark } from './stage.ts';
 
 /** The liveness rules. Stored results and repro files have these names. */
-const rules = [
+export const livenessRules = [
+  'calm-majority-serves',
   'healed-cluster-serves',
   'data-is-readable',
   'nodes-end-alike',
@@ -29,7 +30,7 @@ const rules = [
 
 /** A violated rule, and the interval in which the nodes were observed. */
 export interface Stall {
-  readonly rule: (typeof rules)[number];
+  readonly rule: (typeof livenessRules)[number];
   readonly explanation: string;
   readonly fromNs: number;
   readonly untilNs: number;
@@ -100,7 +101,7 @@ export function stallRemark(stall: Stall, waiting?: readonly string[]): Remark {
 }
 
 const valueSchema = z.looseObject({
-  rule: z.enum(rules),
+  rule: z.enum(livenessRules),
   fromNs: z.number(),
   only: z.enum(['reads', 'writes']).optional(),
   waiting: z.array(z.string()).optional(),

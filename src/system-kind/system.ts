@@ -65,7 +65,12 @@ export interface StartContext<Options>
    * caused it: `stopped` by a disk error until it is healed, or permanently `lost` to corrupted
    * files.
    */
-  readonly onNodeExit: (node: string, message: string, fault?: 'stopped' | 'lost') => void;
+  readonly onNodeExit: (
+    node: string,
+    message: string,
+    fault?: 'stopped' | 'lost',
+    signal?: string | null,
+  ) => void;
   readonly onNodeReady?: OnNodeReady | undefined;
   /**
    * Called when a part of the harness fails, such as the proxy server. What follows says nothing
@@ -252,6 +257,8 @@ export interface SystemCapabilities<Options> {
   readonly requests?: readonly Call[];
   /** Whether every node reports its commit index. By default true, unless it is leaderless. */
   readonly hasLog?: boolean;
+  /** The requests that only its leader serves, if it declares that. */
+  readonly leaderOnly?: 'writes' | 'all' | undefined;
   /** If true, generated schedules target nodes instead of roles. */
   readonly leaderless?: boolean;
   /** Whether the run ends when a node exits unexpectedly, since there is nothing left to learn. */

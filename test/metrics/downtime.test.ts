@@ -169,8 +169,30 @@ describe('metrics: downtime', () => {
   });
 
   it('classifies operations as reads or writes by name, and transactions by their micro-operations', () => {
-    const reads = ['read', 'read-many', 'poll', 'getUser', 'list_committed_offsets'];
-    const writes = ['write', 'cas', 'dequeue', 'ready', 'list-append', 'getset'];
+    const reads = [
+      'read',
+      'read-many',
+      'poll',
+      'getUser',
+      'list_committed_offsets',
+      'read-set',
+      'get-last-update',
+      'read-and-check',
+    ];
+    const writes = [
+      'write',
+      'cas',
+      'dequeue',
+      'ready',
+      'list-append',
+      'getset',
+      'get-and-set',
+      'getAndIncrement',
+      'get_or_create',
+      'read-modify-write',
+      'select-for-update',
+      'list-push',
+    ];
     assert.deepEqual(
       [...reads, ...writes].filter((f) => isReadOnly({ f })),
       reads,

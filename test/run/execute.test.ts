@@ -1,7 +1,7 @@
 /** The start and the end of a test, in virtual time. */
 
 import assert from 'node:assert/strict';
-import { stalls } from '#src/run/analyze/findings';
+import { stalls } from '#src/run/analyze/rule-findings';
 import { RunControl } from '#src/run/execute/control';
 import { execute } from '#src/run/execute/execute';
 import { simulate } from '#src/run/execute/simulate';

@@ -6,7 +6,7 @@ import { measureState } from '#src/builtin/checkers/state-sizes';
 import { algorithms } from '#src/builtin/consensus/algorithms';
 import { createReplica } from '#src/builtin/consensus/create-replica';
 import { plainSignatures } from '#src/builtin/consensus/signatures';
-import { stalls } from '#src/run/analyze/findings';
+import { stalls } from '#src/run/analyze/rule-findings';
 import { simulate } from '#src/run/execute/simulate';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { systems } from '#src/systems/index';

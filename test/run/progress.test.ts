@@ -5,9 +5,10 @@ import { runSimulated } from '#src/batch/hunt/run-simulated';
 import type { NodeStatus } from '#src/builtin/node/protocol';
 import type { SimCluster } from '#src/builtin/sim/index';
 import { nodeTurns } from '#src/builtin/sim/node-parts';
-import { stalls } from '#src/run/analyze/findings';
-import { findStall } from '#src/run/execute/progress';
+import { stalls } from '#src/run/analyze/rule-findings';
 import { simulate } from '#src/run/execute/simulate';
+import { probeConvergence, probeIdleLeader, probeService } from '#src/run/recovery/progress';
+import { evidenceIn, rules } from '#src/run/rules/all';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { SimTimeline } from '#src/sim/timeline';
 import type { Core, Stall } from '#src/system-kind/stall';
@@ -20,7 +21,7 @@ const request = {
     { f: 'read', key: 'x' },
   ],
   patience: { opTimeoutMs: 100, recoveryTimeoutMs: 5000 },
-  hasLog: true,
+  substitutesFor: () => [],
   isStrict: true,
 } as const;
 
@@ -83,10 +84,19 @@ async function checkLiveness(
     clock: timeline,
     signal,
   };
-  const stall = await timeline.until(
-    findStall(core, { ...request, wakesOnResponse, isStrict }),
-    1e12,
-  );
+  const probes = [];
+  const prober = { ...request, core, wakesOnResponse, isStrict, record: (one) => probes.push(one) };
+  const probe = async () =>
+    (await probeService(prober)) &&
+    (await probeService(prober, true)) &&
+    (await probeConvergence(prober)) &&
+    (!isStrict || probeIdleLeader(prober));
+  const isServed = await timeline.until(probe(), 1e12);
+  const evidence = evidenceIn({ spec: buildSpec({ system: 'raft' }, 1), history: [], probes });
+  const [stall] = rules
+    .filter(({ otherwise }) => otherwise === 'liveness failure')
+    .flatMap((rule) => rule.check(evidence).map((one) => ({ ...one, rule: rule.name })));
+  assert.equal(isServed, stall === undefined);
   return { stall, endMs: nowMs() };
 }
 

@@ -1,7 +1,7 @@
 /** Stalls of only the writes or only the reads, which the other kind would hide. */
 
 import type { History, Operation } from '../history/operation.ts';
-import { isRefusal } from '../history/refusal.ts';
+import { isAbort, isRefusal } from '../history/refusal.ts';
 import { clientErrors } from './client-errors.ts';
 import { isReadOnly } from './read-only.ts';
 import type { Standstill } from './standstills.ts';
@@ -13,8 +13,7 @@ interface Interval extends Pick<Standstill, 'core' | 'fromNs' | 'untilNs'> {
 }
 
 /** Under contention, a healthy system may abort every transaction. */
-const isRejection = (op: Operation): boolean =>
-  isRefusal(op) || (op.type === 'fail' && op.error?.startsWith('aborted:') === true);
+const isRejection = (op: Operation): boolean => isRefusal(op) || isAbort(op);
 
 /** Consecutive failures of reads, or of writes. */
 class Failures {

@@ -4,6 +4,7 @@
  * adapter has a rule.
  */
 
+import { isNotLeaderError } from '#packages/core/client/not-leader';
 import { withoutPadding } from '#workloads/value-size';
 import { filters } from '../template.ts';
 import { isSet, parseJson, type Response } from './responses.ts';
@@ -25,7 +26,7 @@ export const saysNotFound = (response: Response): boolean =>
   !/leader/i.test(textOf(response));
 
 export const saysNotLeader = (response: Response): boolean =>
-  response.code === 421 || /(not|wrong|forward).{0,5}leader/i.test(textOf(response));
+  response.code === 421 || isNotLeaderError(textOf(response));
 
 export const saysTooLarge = (response: Response): boolean =>
   /too.?(large|long|big)|exceed|larger than|(size|length).?limit|max\w*.?(size|length)/i.test(

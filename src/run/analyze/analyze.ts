@@ -12,11 +12,13 @@ import { nodeCpuIn } from '#packages/core/metrics/node-cpu';
 import { assertionLines } from '#reports/run/assertion-text';
 import { consoleSummary } from '#reports/run/console';
 import type { Results } from '#reports/run/results';
+import { traitLines } from '#reports/verdict/traits';
 import { bypassedText } from '../../cluster/network/network.ts';
 import { systems } from '../../systems/index.ts';
 import { replayCommand, writeWhole } from '../folder/folder.ts';
 import { measureRun, type Recorded, readRecorded, withThreshold } from '../folder/recorded.ts';
 import { runFiles } from '../folder/run-files.ts';
+import { evidenceIn } from '../rules/all.ts';
 import { loadParts, loadPartsIfPresent } from '../spec/parts.ts';
 import { subjectName } from '../spec/subjects.ts';
 import { type Checked, checkRun } from './check.ts';
@@ -64,6 +66,7 @@ export async function analyze(folder: string, options: AnalyzeOptions = {}): Pro
     ...(systems.get(spec.system)?.figures?.(checkers) ?? []),
     ...assertionLines(assertionOutcomes(checkers)),
     ...exemptionLines(checkers['invariants']),
+    ...traitLines(results),
     ...networkLines(recorded.circumstances),
   ];
   const replay = replayCommand(folder);
@@ -121,6 +124,7 @@ function resultsOf(
     counts: measured.counts,
     refused: measured.refused,
     ...clientsIn(recorded),
+    traits: evidenceIn(recorded).traits.list(),
     claims,
     checkers,
     latency: measured.latency,

@@ -10,10 +10,12 @@ import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
+import type { ProbeRecord } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { checkerClaims, faultClaims } from './claims.ts';
 import { commandCheck } from './command-check.ts';
 import { type Finding, findings } from './findings.ts';
+import { readBackChecker } from './read-back.ts';
 import { withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
 import {
@@ -21,6 +23,7 @@ import {
   checkersOf,
   checkSafely,
   type FoundBy,
+  failedChecker,
   type Verdict,
   verdictOf,
 } from './verdict.ts';
@@ -29,6 +32,7 @@ import {
 export interface FinishedRun {
   readonly spec: TestSpec;
   readonly history: History;
+  readonly probes?: readonly ProbeRecord[];
   /** If omitted, the run is in memory only. */
   readonly folder?: string;
   /** What each node printed. If omitted, the logs of `folder`. */
@@ -90,6 +94,13 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     checkers[checker.name] = result;
     const own = checkerClaims(checker, result, history);
     claims.push(...(isLenient && result.valid === true ? own.map(asOptional) : own));
+  }
+  const readBack = by?.includes('checker') === false ? undefined : readBackChecker(run);
+  // If the history shows a violation, this would only add a second signature to the same bug.
+  if (readBack !== undefined && failedChecker(checkers) === undefined) {
+    const result = unlessSilent(await checkSafely(readBack, context), run.circumstances);
+    if (result.valid !== true) checkers[readBack.name] = result;
+    claims.push(...checkerClaims(readBack, result, history));
   }
   claims.push(...faultClaims(run.spec, faultWindowsOf(history)));
   const found = findings(run, options).filter((finding) => isSelected(finding, by));

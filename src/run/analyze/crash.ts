@@ -14,8 +14,8 @@ import {
   framesIn,
 } from '../../sim/runtime/go/traces.ts';
 import { readTimedLines } from '../folder/log-lines.ts';
+import { isCrash } from '../rules/external-causes.ts';
 import type { FinishedRun } from './check.ts';
-import { isCrash } from './findings.ts';
 import { type Excerpt, excerptBefore, excerptsAround } from './log-excerpts.ts';
 
 /** The lines after a message that are searched for the program's innermost frame. */

@@ -19,12 +19,12 @@ import { verdictOf } from '#reports/verdict/verdict';
 import { systems } from '../../systems/index.ts';
 import { membersAt } from '../execute/member-marks.ts';
 import type { Recorded } from '../folder/recorded.ts';
+import { wasNeverWritable } from '../rules/activity.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { nodesIn } from '../spec/spares.ts';
 import { crashIn } from './crash.ts';
 import { type Finding, findings } from './findings.ts';
 import { livenessEvidence } from './liveness.ts';
-import { wasNeverWritable } from './missing-evidence.ts';
 import { readRunEvents } from './node-events.ts';
 
 export interface Explained extends Pick<Measured, 'leaderships'> {

@@ -66,10 +66,10 @@ export async function findFailure(
   run: ProgramRun,
   signature: string | undefined,
 ): Promise<{ readonly verdict: Verdict; readonly instant: Instant }> {
-  const { spec, history, invariants } = run;
+  const { spec, history, probes, invariants } = run;
   const assertions = run.assertions.length > 0 && judgeAssertions(run.assertions, history);
   const logs = logsInMemory(run.logs);
-  const finished = { spec, history, invariants, logs, ...(assertions && { assertions }) };
+  const finished = { spec, history, probes, invariants, logs, ...(assertions && { assertions }) };
   const { verdict, checkers } = await checkRun(finished, { isBrief: true });
   const atEnd = { timeNs: run.originNs + run.endNs, event: 'the test ends' };
   if (verdict.kind !== 'failed') return { verdict, instant: atEnd };

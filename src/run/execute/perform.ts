@@ -16,12 +16,8 @@ import {
   timeLimit,
 } from '#packages/core/generator/index';
 import { isReadOnly } from '#packages/core/metrics/read-only';
-import { canMakeProgress } from '#packages/core/roles';
 import type { Workload } from '#workloads/workload';
 import type { Stage } from '../../system-kind/stage.ts';
-import { stallRemark } from '../../system-kind/stall.ts';
-import { systems } from '../../systems/index.ts';
-import { unservedNodes } from '../analyze/findings.ts';
 import { recordServedWhileDown } from '../analyze/served-while-down.ts';
 import { Backoff } from '../interpreter/backoff.ts';
 import { dutyCycle, inBursts } from '../interpreter/bursts.ts';
@@ -33,18 +29,17 @@ import { sweepKeys, type UnreadKeys, unswept } from '../interpreter/sweep-keys.t
 import { type ClientPool, onPool } from '../load/client-pool.ts';
 import { openLoopOf } from '../load/open-loop.ts';
 import type { SteppedLoad } from '../load/stepped-load.ts';
-import { Recovery } from '../recovery/recovery.ts';
-import { known } from '../spec/known.ts';
+import { probeRecovery } from '../recovery/recovery.ts';
+import type { ProbeRecord } from '../rules/probes.ts';
 import { nodeOfClient } from '../spec/placement.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
 import type { RunControl } from './control.ts';
 import { connectClient } from './distant-client.ts';
-import { type TrafficMeter, trafficMeter } from './link-traffic.ts';
+import { trafficMeter } from './link-traffic.ts';
 import { memberMarks } from './member-marks.ts';
 import { type Nemesis, startNemesis } from './nemesis.ts';
 import { markPhase } from './phase-marks.ts';
-import { coreOf, findStall } from './progress.ts';
 import { startSampler } from './sampler.ts';
 import { throttlingOf } from './throttling.ts';
 import { startUsageSampler } from './usage-sampler.ts';
@@ -59,6 +54,8 @@ export interface Observers {
   readonly onSamples?: ((lines: string) => void) | undefined;
   /** The same for resource usage. */
   readonly onUsage?: ((lines: string) => void) | undefined;
+  /** Receives each record of the probes after the heal. Must not throw. */
+  readonly onProbe?: (record: ProbeRecord) => void;
   readonly onProgress?: OnProgress | undefined;
   /** Receives the name of each phase after the last client operation. */
   readonly onPhase?: (phase: string) => void;
@@ -85,6 +82,7 @@ export interface Performed {
   /** One per entry of the schedule, and one per retry. */
   readonly faults: readonly FaultRecord[];
   readonly ended: Interpreted['ended'];
+  readonly probes: readonly ProbeRecord[];
 }
 
 /**
@@ -101,6 +99,7 @@ export async function perform(run: Performance): Promise<Performed> {
   const throttling = throttlingOf(run, usage);
   const nemesis = startNemesis(run);
   let interpreted: Interpreted;
+  let probes: readonly ProbeRecord[] = [];
   try {
     markPhase(recorder, stage.timeline.nowNs(), 'main');
     const markMembers = memberMarks(recorder, stage);
@@ -133,7 +132,7 @@ export async function perform(run: Performance): Promise<Performed> {
     markMembers();
     if (!control.signal.aborted) {
       markPhase(recorder, stage.timeline.nowNs(), 'end');
-      await checkLiveness(run, core, traffic, unread);
+      probes = await probeRecovery(run, core, traffic, unread);
       const value = stage.system.replicaEvidence && (await stage.system.replicaEvidence());
       if (value !== undefined) control.remark({ f: replicasRemark, value });
     }
@@ -146,7 +145,7 @@ export async function perform(run: Performance): Promise<Performed> {
     if (usage) await usage.flushed();
   }
   recordServedWhileDown(run);
-  return { faults: await nemesis.over, ended: interpreted.ended };
+  return { faults: await nemesis.over, ended: interpreted.ended, probes };
 }
 
 function runClients(
@@ -273,8 +272,8 @@ function finalOperations(
   // A client may have to replace its process for every node before it is served.
   const startupMs = (spec.nodes + 1) * (stage.system.clientStartupMs?.() ?? 0);
   const patienceNs = (spec.recoveryTimeoutMs + startupMs) * 1e6;
-  // Tests stored by earlier releases must replay exactly, and a strict stage excuses no backlog.
-  if (spec.ioModel !== undefined && !stage.isStrict) backoff.start(timeline.nowNs(), patienceNs);
+  // A strict stage excuses no backlog.
+  if (!stage.isStrict) backoff.start(timeline.nowNs(), patienceNs);
   const isLost = (thread: number, isServed: boolean): boolean =>
     stage.isLost?.(nodeOf(run, thread), isServed) === true;
   const { finalReads: reads } = workload;
@@ -313,37 +312,4 @@ function finalOperations(
     );
   };
   return phases(recovery, pool ? onPool(pool, lazily(sweep)) : lazily(sweep));
-}
-
-/** Records the first liveness rule that the core violates. */
-async function checkLiveness(
-  run: Performance,
-  nodes: readonly string[],
-  traffic: TrafficMeter,
-  unread: readonly UnreadKeys[],
-): Promise<void> {
-  const { spec, stage, recorder, control } = run;
-  const roles = rolesOf(spec, stage.system.world.nodes);
-  if (!canMakeProgress(nodes, roles)) return;
-  // The recovery timeout has already expired, which decides the verdict. A second wait could take
-  // minutes.
-  const history = recorder.operations;
-  if (stage.isWaitingCostly && unservedNodes({ spec, history }).length > 0) return traffic.record();
-  run.onPhase?.('checking liveness');
-  const kind = known(systems, 'system', spec.system);
-  const servers = nodes.filter((node) => roles.servers.includes(node));
-  const core = coreOf(stage, servers, control.signal);
-  const stall = await findStall(core, {
-    patience: spec,
-    workload: new Recovery(run, core, unread),
-    electionTimeoutMs: kind.electionTimeoutMs(spec.systemOptions),
-    requests: stage.system.requests ?? kind.requests ?? [],
-    hasLog: stage.system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
-    isStrict: stage.isStrict === true,
-    wakesOnResponse: spec.sim?.shortFinalPhase === true,
-  });
-  const found = stall ?? (await stage.finalChecks?.(core));
-  if (found === undefined) return;
-  control.remark(stallRemark(found, stage.describeWaiting?.()));
-  await traffic.record();
 }

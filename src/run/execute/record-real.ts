@@ -83,6 +83,7 @@ export async function recordReal(run: RunInFolder): Promise<void> {
     log,
     onSamples: appendTo(runFiles.samples),
     onUsage: appendTo(runFiles.usage),
+    onProbe: (record) => appendTo(runFiles.probes)(`${JSON.stringify(record)}\n`),
     onProgress: progressOn(run),
     onPhase: (phase) => status.phase(phase),
   });
@@ -105,9 +106,10 @@ function listenersOf(
     if (!control.signal.aborted) control.remark({ f: 'driver-error', error });
   };
   return {
-    onNodeExit(node, error, fault) {
+    onNodeExit(node, error, fault, signal) {
+      const value = signal ? { value: { signal } } : {};
       // An exit during the start makes the start fail, or is retried there.
-      if (isUp()) control.remark({ f: `node-${fault ?? 'exit'}`, node, error });
+      if (isUp()) control.remark({ f: `node-${fault ?? 'exit'}`, node, error, ...value });
       if (control.phase !== 'recording') log(`${node} ended: ${error}`);
       if (!kind.endsWithNode || fault !== undefined) return;
       if (control.phase === 'recording') control.stop('a node exited');

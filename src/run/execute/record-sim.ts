@@ -37,6 +37,8 @@ export async function recordSimulated(run: RunInFolder): Promise<void> {
   const { spec = run.spec, history, traceHash, build, removed = [] } = simulated;
   const version = build?.version?.replace(/^v/, '') ?? simulated.version;
   writeHistory(join(folder, runFiles.history), history);
+  const probes = simulated.probes.map((record) => `${JSON.stringify(record)}\n`);
+  append(join(folder, runFiles.probes), probes.join(''));
   const { events, notes } = await decodedLog(run, simulated);
   if (events !== undefined) writeEventLog(folder, withHistory(events, history));
   const byMs = (timeNs: number): number => Date.parse(startedAt) + Math.ceil(timeNs / 1e6);

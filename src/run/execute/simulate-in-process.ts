@@ -8,13 +8,13 @@ import { simulatorEventsFile } from '../../system-kind/protocol.ts';
 import type { InProcessCluster, InProcessSimulator } from '../../system-kind/simulator.ts';
 import { runFiles } from '../folder/run-files.ts';
 import { BufferedFiles } from '../folder/write-files.ts';
+import { coreOf, settle, type Unsettled } from '../recovery/progress.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { RunControl } from './control.ts';
 import { execute } from './execute.ts';
-import { coreOf, settle, type Unsettled } from './progress.ts';
 import type { Simulated, SimulateOptions } from './simulate.ts';
 
 /**
@@ -58,15 +58,22 @@ export async function simulateInProcess(
   const { timeline, stage } = cluster;
   const environment = { system: stage.system, control, open: () => stage };
   const limitMs = spec.time * 1000 + spec.recoveryTimeoutMs + overheadMs;
-  const { history, faults, ended } = await timeline
+  const { history, faults, probes, ended } = await timeline
     .until(execute(spec, environment, { log, onSamples, onUsage, onProgress }), limitMs * 1e6)
     .catch(failure);
   const { settleMs, idleMs }: SimulateOptions = ended === 'aborted' ? {} : options;
-  const unsettled = await converge(cluster, spec, settleMs);
-  const run = { history, faults, ended, endNs: timeline.nowNs(), ...cluster.summary(history) };
+  const { behind, owing } = await converge(cluster, spec, settleMs);
+  const run = {
+    history,
+    faults,
+    probes,
+    ended,
+    endNs: timeline.nowNs(),
+    ...cluster.summary(history),
+  };
   const idle = idleMs === undefined ? {} : { idle: await leaveIdle(cluster, idleMs) };
   files.close();
-  return { ...run, ...unsettled, ...idle, down: cluster.down() };
+  return { ...run, behind, owing, ...idle, down: cluster.down() };
 }
 
 /** The observers that fill a run folder. */

@@ -13,6 +13,7 @@ import type { ClusterSummary, InProcessOptions } from '../../system-kind/simulat
 import { type BuiltinObservers, systems } from '../../systems/index.ts';
 import type { ProgramJob, ProgramRun } from '../programs/jobs.ts';
 import { simulateProgram } from '../programs/simulate-program.ts';
+import type { ProbeRecord } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { refuseUnobservable } from '../triggers/observable.ts';
 import type { Sighting } from '../triggers/observer.ts';
@@ -55,6 +56,7 @@ export interface Simulated extends ClusterSummary {
   readonly history: History;
   /** One per entry of the schedule, and one per retry. */
   readonly faults: readonly FaultRecord[];
+  readonly probes: readonly ProbeRecord[];
   readonly ended: 'exhausted' | 'aborted';
   /** Virtual time at the end, in ns. */
   readonly endNs: number;

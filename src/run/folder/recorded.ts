@@ -21,6 +21,7 @@ import { withOddValues } from '#workloads/odd-values';
 import { withValueSize } from '#workloads/value-size';
 import { systems } from '../../systems/index.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
+import { type ProbeRecord, probeSchema } from '../rules/probes.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { workloadsOf } from '../spec/known.ts';
 import { nodesOfClients, regionOfClient } from '../spec/placement.ts';
@@ -37,6 +38,8 @@ import { usageSchema } from './usage-file.ts';
 export interface Recorded extends RecordedTest {
   readonly folder: string;
   readonly history: History;
+  /** Empty in a run of an earlier release. */
+  readonly probes?: readonly ProbeRecord[];
   /** If omitted, the files in the folder are what the nodes printed. */
   readonly logs?: ReadonlyMap<string, NodeLog>;
   /** Such as a torn last line, if the harness was killed during a write. */
@@ -58,6 +61,7 @@ export async function readRecorded(folder: string): Promise<Recorded> {
     ...recorded,
     folder,
     history,
+    probes: await readLines(join(folder, runFiles.probes), probeSchema, (record) => record),
     ...(worldKindOf(recorded.spec).stampsLogs && { logs: unstampedLogs(folder) }),
     warnings: warnings.map((warning) => warning.message),
   };

@@ -4,6 +4,7 @@ export const runFiles = {
   spec: 'test.json',
   schedule: 'schedule.json',
   history: 'history.jsonl',
+  probes: 'probes.jsonl',
   samples: 'samples.jsonl',
   usage: 'usage.jsonl',
   log: 'run.log',

@@ -18,6 +18,7 @@ import type { HostInputs, ModuleBuild } from '../../system-kind/simulated-system
 import type { DebugResults, DebugTask } from '../debug/tasks.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import type { SentError } from '../execute/sent-error.ts';
+import type { ProbeRecord } from '../rules/probes.ts';
 import type { Supported } from '../spec/abilities.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import type { Sighting } from '../triggers/observer.ts';
@@ -55,6 +56,7 @@ export interface ProgramRun extends DebugResults {
   readonly spec: TestSpec;
   readonly history: History;
   readonly faults: readonly FaultRecord[];
+  readonly probes: readonly ProbeRecord[];
   readonly ended: 'exhausted' | 'aborted';
   /** Time 0 of the history on the simulation's timeline. */
   readonly originNs: number;

@@ -419,6 +419,8 @@ const simulationOptionsOf = ({ spec }: ProgramJob) => ({
   limitMs: spec.time * 1000 + 2 * spec.recoveryTimeoutMs + overheadMs,
 });
 
+const notExecuted = { history: [], faults: [], probes: [], ended: 'exhausted' } as const;
+
 export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
   const startSystem = await loadTest(job, host.print);
   const { time } = job.spec;
@@ -435,7 +437,7 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
       const test = new ProgramTest(job, host, simulation);
       const system = await test.start(startSystem).catch(failSeed);
       const executed: Executed = job.isTrial
-        ? { spec: fittedTest(job.spec, system), history: [], faults: [], ended: 'exhausted' }
+        ? { ...notExecuted, spec: fittedTest(job.spec, system) }
         : await test.execute(system);
       const supported = job.values && (await supportedWorkloads(job, system));
       await system[Symbol.asyncDispose]();

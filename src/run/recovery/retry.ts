@@ -1,9 +1,10 @@
 /** Sends requests to a healed cluster, outside the history, until one is served. */
 
 import type { Connection, Outcome } from '#packages/core/client/connection';
+import { isNotLeaderError } from '#packages/core/client/not-leader';
 import { getOrCreate } from '#packages/core/maps';
-import { quotedError } from '#packages/core/metrics/client-errors';
 import type { Core } from '../../system-kind/stall.ts';
+import type { ProbeRecord, RequestRecord, Step } from '../rules/probes.ts';
 
 export interface Probe {
   readonly request: unknown;
@@ -25,14 +26,34 @@ export const plainProbe = (request: unknown): Probe => ({
   errorOf: (outcome) => (outcome.kind === 'ok' ? undefined : outcome.error),
 });
 
-/** The error of a follower whose adapter does not declare it as a refusal. */
-const notLeader = /^421\b|(?:not|wrong|forward).{0,9}(?:leader|primary|master)|read.?only.replica/i;
+/** The same probe, for which the response of another node does not count. */
+export const directly = ({ request, errorOf }: Probe): Probe => ({
+  request,
+  isDirect: true,
+  errorOf: (outcome) =>
+    outcome.node === undefined
+      ? errorOf(outcome)
+      : (outcome.refusal ?? `redirected to ${outcome.node}`),
+});
+
+export interface Prober {
+  readonly core: Core;
+  readonly patience: Patience;
+  /** Has no effect once the run was stopped. */
+  readonly record: (record: ProbeRecord) => void;
+}
+
+/** The same prober without retries. */
+export const once = (prober: Prober, opTimeoutMs = prober.patience.opTimeoutMs): Prober => ({
+  ...prober,
+  patience: { opTimeoutMs, recoveryTimeoutMs: 0 },
+});
 
 /** Sends a probe to a node and, as long as they are not the leader, to the others. */
 function sender(core: Core, node: string) {
   const connections = new Map<string, Connection<unknown>>();
   return {
-    send: async (
+    attempt: async (
       { request, errorOf, isDirect }: Probe,
       timeoutMs: number,
     ): Promise<string | undefined> => {
@@ -40,7 +61,7 @@ function sender(core: Core, node: string) {
       for (const next of isDirect ? [node] : new Set([node, ...core.nodes])) {
         const connection = getOrCreate(connections, next, () => core.connect(next));
         error = errorOf(await connection.call(request, timeoutMs));
-        if (error === undefined || !notLeader.test(error) || core.signal.aborted) break;
+        if (error === undefined || !isNotLeaderError(error) || core.signal.aborted) break;
       }
       return error;
     },
@@ -52,74 +73,67 @@ function sender(core: Core, node: string) {
 
 const pausesMs = { first: 50, longest: 2000 };
 
-/**
- * Sends the probes in turn. Returns the first one's last error if none was served in time, unless
- * the run was stopped or the node has left the cluster.
- */
-export async function persistentError(
-  core: Core,
+/** The pause after this many failed attempts. */
+export const backoffNs = (attempts: number): number =>
+  Math.min(2 ** (attempts - 1) * pausesMs.first, pausesMs.longest) * 1e6;
+
+export type Result = Pick<RequestRecord, 'outcome' | 'attempts' | 'error'>;
+
+/** Sends the probes in turn until one is served. The error is the last one of the first probe. */
+export async function send(
+  { core, patience: { opTimeoutMs, recoveryTimeoutMs } }: Prober,
   node: string,
   probes: readonly Probe[],
-  { opTimeoutMs, recoveryTimeoutMs }: Patience,
-): Promise<string | undefined> {
+): Promise<Result> {
   const { clock, signal } = core;
   const deadlineNs = clock.nowNs() + recoveryTimeoutMs * 1e6;
   const longestMs = Math.max(opTimeoutMs, recoveryTimeoutMs / 2 / probes.length);
-  const { send, close } = sender(core, node);
+  const { attempt, close } = sender(core, node);
   signal.addEventListener('abort', close);
   try {
-    for (let growth = 1; !signal.aborted; growth *= 2) {
-      const timeoutMs = Math.min(growth * opTimeoutMs, longestMs);
-      const errors: string[] = [];
+    for (let attempts = 1; ; attempts += 1) {
+      const timeoutMs = Math.min(2 ** (attempts - 1) * opTimeoutMs, longestMs);
+      let error: string | undefined;
       for (const probe of probes) {
-        const error = await send(probe, timeoutMs);
-        if (error === undefined || signal.aborted) return undefined;
-        errors.push(error);
+        if (signal.aborted) return { outcome: 'failed', attempts };
+        const own = await attempt(probe, timeoutMs);
+        if (own === undefined) return { outcome: 'served', attempts };
+        error ??= own;
       }
-      if (clock.nowNs() >= deadlineNs) {
+      if (clock.nowNs() >= deadlineNs && !signal.aborted) {
         await core.learnMembers();
-        return core.nodes.includes(node) ? errors[0] : undefined;
+        return { outcome: core.nodes.includes(node) ? 'failed' : 'departed', attempts, error };
       }
-      const pauseNs = Math.min(growth * pausesMs.first, pausesMs.longest) * 1e6;
-      await clock.sleepUntil(Math.min(clock.nowNs() + pauseNs, deadlineNs), signal);
+      await clock.sleepUntil(Math.min(clock.nowNs() + backoffNs(attempts), deadlineNs), signal);
     }
-    return undefined;
   } finally {
     signal.removeEventListener('abort', close);
     close();
   }
 }
 
-/** A request that a node did not serve. */
-export interface Unserved {
-  readonly f: string;
-  readonly node: string;
-  readonly error: string;
+export interface Request extends Pick<RequestRecord, 'node' | 'f' | 'key' | 'isRead'> {
+  /** Alternatives: one of them must be served. */
+  readonly probes: readonly Probe[];
 }
 
 /**
- * The requests that still fail after `retry`. They are retried one at a time, because concurrent
- * transactions may abort each other. Once one has used up the patience, the others get one attempt.
+ * Sends and records the requests, and resolves with whether all were served. They are sent one at a
+ * time, because concurrent transactions may abort each other. Once one has used up the patience,
+ * the others get one attempt.
  */
-export async function stillUnserved<Request extends Omit<Unserved, 'error'>>(
+export async function retryEach(
+  prober: Prober,
+  step: Step,
   requests: readonly Request[],
-  patience: Patience,
-  retry: (request: Request, patience: Patience) => Promise<string | undefined>,
-): Promise<readonly Unserved[]> {
-  const unserved: Unserved[] = [];
-  for (const request of requests) {
-    const left = unserved.length === 0 ? patience : { ...patience, recoveryTimeoutMs: 0 };
-    const error = await retry(request, left);
-    if (error !== undefined) unserved.push({ f: request.f, node: request.node, error });
+): Promise<boolean> {
+  const { clock } = prober.core;
+  let areServed = true;
+  for (const { probes, ...request } of requests) {
+    const fromNs = clock.nowNs();
+    const result: Result = await send(areServed ? prober : once(prober), request.node, probes);
+    prober.record({ kind: 'request', step, ...request, ...result, fromNs, untilNs: clock.nowNs() });
+    areServed &&= result.outcome !== 'failed';
   }
-  return unserved;
+  return areServed;
 }
-
-/** `write at n1, n2 kept failing with "disk full"`. */
-export const unservedText = (unserved: readonly Unserved[]): string =>
-  [...Map.groupBy(unserved, ({ f }) => f)]
-    .map(([f, same]) => {
-      const nodes = same.map(({ node }) => node).join(', ');
-      return `${f} at ${nodes} kept failing with ${quotedError(same[0]?.error)}`;
-    })
-    .join(', and ');

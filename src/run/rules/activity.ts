@@ -1,4 +1,4 @@
-/** The evidence for a pass that a run lacks although nothing failed (docs/verdicts.md). */
+/** The rules on whether a test did enough to show anything. */
 
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
@@ -9,16 +9,9 @@ import { systems } from '../../systems/index.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import type { TestSpec } from '../spec/spec.ts';
-import type { FinishedRun } from './check.ts';
-import type { Finding } from './findings.ts';
+import type { Evidence, Rule, Violation } from './rule.ts';
 
-/** Records evidence that a healed cluster was asked for and did not give. */
-export const withheldRemark = 'evidence-withheld';
-
-/** Records final reads that were served, but not within the test's own timeout. */
-export const tooSlowRemark = 'final-reads-timed-out';
-
-type Run = Pick<FinishedRun, 'spec' | 'history'>;
+type Run = Pick<Evidence, 'spec' | 'history'>;
 
 /** Whether only a test that is too short sends no write. A custom workload may send none at all. */
 export const alwaysWrites = (
@@ -72,14 +65,19 @@ function noFinalOperation({ history }: Run): string | undefined {
     : `nothing was read back after the faults, which left no quorum: ${lost.node} stopped with ${quotedError(lost.error)}`;
 }
 
-/** `hasStalled`: whether the run has a liveness failure after the heal. */
-export function missingEvidence(run: Run, hasStalled: boolean): Finding[] {
-  if (phaseStartNs(run.history, 'end') === undefined) return [];
-  const withheld = remarksIn(run.history).filter(({ f }) => f === withheldRemark);
-  const slow = remarksIn(run.history).find(({ f }) => f === tooSlowRemark)?.error;
-  const idle = hasStalled ? undefined : (noWrite(run) ?? noFinalOperation(run) ?? slow);
-  return [
-    ...withheld.map(({ error = '' }) => ({ kind: 'withheld', reason: error }) as const),
-    ...(idle === undefined ? [] : [{ kind: 'idle', reason: idle } as const]),
-  ].map((one) => ({ ...one, valid: 'unknown' }));
-}
+const violationOf = (explanation: string | undefined): Violation[] =>
+  explanation === undefined ? [] : [{ explanation }];
+
+export const someWriteSucceeds: Rule = {
+  name: 'some-write-succeeds',
+  requires: 'At least one write of the workload succeeds.',
+  otherwise: 'idle',
+  check: (run) => violationOf(noWrite(run)),
+};
+
+export const quorumRemains: Rule = {
+  name: 'quorum-remains',
+  requires: 'The faults leave enough nodes for the final reads.',
+  otherwise: 'idle',
+  check: (run) => violationOf(noFinalOperation(run)),
+};

@@ -1,0 +1,256 @@
+/**
+ * Probes whether the running and connected nodes (the core) serve every kind of request, converge,
+ * and then stay quiet. Each function records what it saw, and resolves with whether to go on.
+ *
+ * A limit counts from the core's last progress, a commit or a completed probe: catching up may take
+ * long, but a stall may not.
+ */
+
+import type { Outcome } from '#packages/core/client/connection';
+import type { Invocation } from '#packages/core/history/operation';
+import { isReadOnly } from '#packages/core/metrics/read-only';
+import type { NodeStatus } from '#packages/core/node-status';
+import type { Stage } from '../../system-kind/stage.ts';
+import { type Core, stallMsOf, stallTimeouts, stallTimer } from '../../system-kind/stall.ts';
+import { laggingNodes, leaderChangesMax } from '../rules/replication.ts';
+import {
+  once,
+  type Probe,
+  type Prober,
+  plainProbe,
+  type Result,
+  retryEach,
+  send,
+} from './retry.ts';
+
+/**
+ * In election timeouts: without progress, for the second round of probes, in total, and of an idle
+ * period.
+ */
+const progressLimits = { stall: stallTimeouts, again: 10, total: 600, rest: 20 } as const;
+
+export const coreOf = (
+  { system, clock, sampleEveryMs }: Pick<Stage, 'system' | 'clock' | 'sampleEveryMs'>,
+  nodes: readonly string[],
+  signal: AbortSignal,
+): Core => ({
+  get nodes() {
+    return nodes.filter((node) => system.world.nodes.includes(node));
+  },
+  learnMembers: () => system.world.leaders(),
+  connect: (node) => system.connect(node),
+  statuses: async () => (await system.statuses()).filter(({ node }) => nodes.includes(node)),
+  owing: () => nodes.filter((node) => system.owing?.has(node)),
+  pollMs: sampleEveryMs,
+  clock,
+  signal,
+});
+
+export interface ProgressProber extends Prober {
+  readonly electionTimeoutMs: number;
+  /** One request of each kind that the system must serve. */
+  readonly requests: readonly Invocation[];
+  /** As in `WorkloadRequests`. */
+  substitutesFor(request: Invocation): readonly Probe[] | undefined;
+  /** As in `Stage`. On a busy machine, healthy nodes are slow. */
+  readonly isStrict: boolean;
+  /**
+   * Whether the last response ends the wait for the probes at once, instead of at the next poll.
+   */
+  readonly wakesOnResponse: boolean;
+}
+
+interface Sent {
+  readonly node: string;
+  readonly call: Invocation;
+}
+
+const subjectOf = ({ node, call }: Sent) => ({ node, f: call.f, isRead: isReadOnly(call) });
+
+/** Sends all probes to all nodes at once. The outcome is undefined if there was no response. */
+async function firstAttempts(
+  { core, requests, wakesOnResponse }: ProgressProber,
+  limit: Limit,
+): Promise<readonly (Sent & { readonly outcome: Outcome | undefined })[]> {
+  const sent = core.nodes.flatMap((node) => requests.map((call) => ({ node, call })));
+  const outcomes = new Map<Sent, Outcome>();
+  const answered = new AbortController();
+  const connections = sent.map((probe) => {
+    const connection = core.connect(probe.node);
+    void connection.call(probe.call, 2 * limit.totalMs).then((outcome) => {
+      if (outcomes.set(probe, outcome).size === sent.length) answered.abort();
+    });
+    return connection;
+  });
+  const ofMembers = (): Sent[] => sent.filter(({ node }) => core.nodes.includes(node));
+  const pending = (): number => ofMembers().filter((probe) => !outcomes.has(probe)).length;
+  const wake = wakesOnResponse ? answered.signal : undefined;
+  if (!(await untilStall(core, limit, pending, wake))) await core.learnMembers();
+  const attempts = ofMembers().map((probe) => ({ ...probe, outcome: outcomes.get(probe) }));
+  for (const connection of connections) connection.close();
+  return attempts;
+}
+
+/** Every node must serve every request. An error is not service, but may be temporary. */
+export async function probeService(prober: ProgressProber, isRepeat = false): Promise<boolean> {
+  const { clock, signal } = prober.core;
+  const fromNs = clock.nowNs();
+  const limit = limitOf(prober, isRepeat ? progressLimits.again : progressLimits.stall);
+  const attempts = await firstAttempts(prober, limit);
+  const round = { kind: 'request', attempts: 1, fromNs, untilNs: clock.nowNs() } as const;
+  for (const { outcome, ...sent } of attempts) {
+    prober.record({
+      ...round,
+      step: 'first',
+      ...subjectOf(sent),
+      ...(outcome?.kind === 'ok'
+        ? { outcome: 'served', redirectedTo: outcome.node }
+        : { outcome: outcome ? 'failed' : 'silent', error: outcome?.error }),
+    });
+  }
+  const silent = attempts.filter(({ outcome }) => outcome === undefined);
+  if (signal.aborted || !(await retrySilent(prober, silent, fromNs))) return false;
+  const rejected = attempts.flatMap(({ outcome, ...sent }) => {
+    const others = outcome && outcome.kind !== 'ok' && prober.substitutesFor(sent.call);
+    return others ? { ...subjectOf(sent), probes: [plainProbe(sent.call), ...others] } : [];
+  });
+  return retryEach(prober, 'healed', rejected);
+}
+
+/**
+ * A leader change after the heal may lose a request, so each probe is sent once more. Its usual
+ * timeout also reveals endless refusals, which look like silence.
+ */
+async function retrySilent(
+  prober: ProgressProber,
+  silent: readonly Sent[],
+  fromNs: number,
+): Promise<boolean> {
+  const errorOf: Probe['errorOf'] = (outcome) => {
+    if (outcome.kind === 'ok') return undefined;
+    return outcome.kind === 'fail' ? outcome.error : '';
+  };
+  let isServed = true;
+  for (const sent of silent) {
+    const result: Result =
+      isServed && !prober.isStrict
+        ? await send(once(prober), sent.node, [{ request: sent.call, errorOf }])
+        : { outcome: 'failed', attempts: 0 };
+    isServed &&= result.outcome !== 'failed';
+    prober.record({
+      kind: 'request',
+      step: 'healed',
+      ...subjectOf(sent),
+      ...result,
+      outcome: isServed ? result.outcome : 'silent',
+      fromNs,
+      untilNs: prober.core.clock.nowNs(),
+    });
+  }
+  return isServed;
+}
+
+/** -1 for nodes that report none. */
+const commitIndicesOf = (
+  { nodes }: Core,
+  statuses: readonly NodeStatus[],
+): readonly (readonly [node: string, commitIndex: number])[] =>
+  nodes.map((name) => [name, statuses.find(({ node }) => node === name)?.commitIndex ?? -1]);
+
+/** Defects that clients do not notice while a majority serves. */
+export interface Unsettled {
+  /** Nodes whose commit index lags, or that report none. */
+  readonly behind: readonly string[];
+  /** Nodes that left requests without any response, even an indeterminate one. */
+  readonly owing: readonly string[];
+}
+
+/** Waits until no node is behind or owes a response, or until the core stalls. */
+export async function settle(
+  core: Core,
+  limit: Limit,
+): Promise<Unsettled & { readonly statuses: readonly NodeStatus[] }> {
+  let left: Unsettled = { behind: [], owing: [] };
+  let last: readonly NodeStatus[] = [];
+  await untilStall(core, limit, (statuses) => {
+    last = statuses;
+    left = { behind: laggingNodes(commitIndicesOf(core, statuses)), owing: core.owing() };
+    return left.behind.length + left.owing.length;
+  });
+  return { ...left, statuses: last };
+}
+
+export async function probeConvergence(prober: ProgressProber): Promise<boolean> {
+  const { core } = prober;
+  const fromNs = core.clock.nowNs();
+  const found = await settle(core, limitOf(prober, progressLimits.stall));
+  const time = { fromNs, untilNs: core.clock.nowNs() };
+  if (found.behind.length + found.owing.length > 0) await core.learnMembers();
+  const indices = commitIndicesOf(core, found.statuses);
+  const owing = found.owing.filter((node) => core.nodes.includes(node));
+  prober.record({ kind: 'commits', indices: Object.fromEntries(indices), owing, ...time });
+  return laggingNodes(indices).length + owing.length === 0;
+}
+
+/** Leaves the cluster idle until a whole period passes without a leader change. */
+export async function probeIdleLeader(prober: ProgressProber): Promise<boolean> {
+  const { core, electionTimeoutMs } = prober;
+  for (let changes = 0; changes <= leaderChangesMax; changes += 1) {
+    const fromNs = core.clock.nowNs();
+    const before = newestLeader(await core.statuses());
+    const untilNs = fromNs + progressLimits.rest * electionTimeoutMs * 1e6;
+    await core.clock.sleepUntil(untilNs, core.signal);
+    const after = newestLeader(await core.statuses());
+    prober.record({ kind: 'idle', before, after, fromNs, untilNs });
+    if (before === after) return true;
+  }
+  return false;
+}
+
+function newestLeader(statuses: readonly NodeStatus[]): string {
+  const leaders = statuses.filter(({ role }) => role === 'leader');
+  const [newest] = leaders.toSorted((a, b) => b.term - a.term);
+  return newest === undefined ? 'none' : `${newest.node} in term ${newest.term}`;
+}
+
+const usualPollMs = 20;
+
+interface Limit {
+  /** The limit without progress. */
+  readonly stallMs: number;
+  readonly totalMs: number;
+}
+
+const limitOf = ({ electionTimeoutMs, isStrict }: ProgressProber, stall: number): Limit => ({
+  stallMs: stallMsOf(electionTimeoutMs, isStrict, stall),
+  totalMs: progressLimits.total * electionTimeoutMs,
+});
+
+/**
+ * Polls until `countLeft` is 0 or a signal is aborted (true), or until the core has stalled for too
+ * long (false).
+ */
+async function untilStall(
+  core: Core,
+  { stallMs, totalMs }: Limit,
+  countLeft: (statuses: readonly NodeStatus[]) => number,
+  done?: AbortSignal,
+): Promise<boolean> {
+  const { clock, pollMs = usualPollMs } = core;
+  const signal = done ? AbortSignal.any([core.signal, done]) : core.signal;
+  const fromNs = clock.nowNs();
+  const stalledNs = stallTimer(clock);
+  let fewest = { left: Number.POSITIVE_INFINITY, sinceNs: fromNs };
+  for (;;) {
+    const now = await core.statuses();
+    const left = countLeft(now);
+    if (signal.aborted || left === 0) return true;
+    const nowNs = clock.nowNs();
+    if (left < fewest.left) fewest = { left, sinceNs: nowNs };
+    const indices = commitIndicesOf(core, now).map(([, index]) => index);
+    const idleNs = Math.min(stalledNs(indices), nowNs - fewest.sinceNs);
+    if (idleNs >= stallMs * 1e6 || nowNs - fromNs >= totalMs * 1e6) return false;
+    await clock.sleepUntil(nowNs + pollMs * 1e6, signal);
+    if (done?.aborted) return true;
+  }
+}

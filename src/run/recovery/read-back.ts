@@ -1,0 +1,90 @@
+/** Reads new writes back: a node that discards its writes still acknowledges every other probe. */
+
+import { inspect } from 'node:util';
+import { isOnlyEventual } from '#checkers/consistency';
+import type { Invocation } from '#packages/core/history/operation';
+import type { Marker } from '#workloads/native';
+import { alwaysWrites } from '../rules/activity.ts';
+import { requestsOf } from '../rules/probes.ts';
+import { fewestInvisibleWrites } from '../rules/service.ts';
+import type { Recovery } from './recovery.ts';
+import { backoffNs, type Probe, plainProbe, send } from './retry.ts';
+
+/** The value that the other probes write. */
+const usualValue = 1;
+const firstValue = 100;
+const excerptLength = 100;
+
+/**
+ * These reads need not show the latest write: a decision is final, and a poll returns one batch.
+ */
+const partialReads = ['decide', 'poll', 'drain'];
+
+/**
+ * Writes new values until a read shows one of them, or one of `accepted`. Resolves with the number
+ * of values that it used, or with undefined if there is no point in trying another node.
+ */
+async function readBackAt(
+  recovery: Recovery,
+  node: string,
+  marker: Marker<unknown>,
+  { first, accepted }: { readonly first: number; readonly accepted: readonly number[] },
+): Promise<number | undefined> {
+  const { clock, signal } = recovery.core;
+  const fromNs = clock.nowNs();
+  const deadlineNs = fromNs + recovery.patience.recoveryTimeoutMs * 1e6;
+  const written: number[] = [];
+  let result: unknown;
+  const read: Probe = {
+    request: marker.read,
+    errorOf(outcome) {
+      if (outcome.kind !== 'ok') return outcome.error;
+      result = outcome.result;
+      return undefined;
+    },
+  };
+  for (;;) {
+    const value = first + written.length;
+    for (const probe of [plainProbe(marker.write(value)), read]) {
+      // The other probes decide whether a node serves.
+      if ((await send(recovery, node, [probe])).outcome !== 'served') return undefined;
+    }
+    written.push(value);
+    const seen = [...accepted, ...written].findLast(
+      (one) => marker.shows(result, one) || result === String(one),
+    );
+    const untilNs = clock.nowNs();
+    if (seen !== undefined || (untilNs >= deadlineNs && written.length >= fewestInvisibleWrites)) {
+      const lastRead = inspect(result, { breakLength: Infinity }).slice(0, excerptLength);
+      recovery.record({ kind: 'read-back', node, written, seen, lastRead, fromNs, untilNs });
+      return seen === undefined ? undefined : written.length;
+    }
+    await clock.sleepUntil(untilNs + backoffNs(written.length), signal);
+  }
+}
+
+export async function probeReadBack(recovery: Recovery): Promise<boolean> {
+  const { run, evidence, own, core } = recovery;
+  const { spec, workload, stage } = run;
+  if (!alwaysWrites(spec, workload)) return true;
+  const served = requestsOf(evidence.probes, 'first').filter(({ outcome }) => outcome === 'served');
+  const writers = served.flatMap(({ isRead, node, redirectedTo }) =>
+    isRead ? [] : (redirectedTo ?? node),
+  );
+  const isReadable = served.some(({ isRead }) => isRead);
+  const reserved = writers.length > 0 && isReadable ? stage.system.marker : undefined;
+  // Under last-writer-wins, a write from a clock that is behind loses to an earlier one.
+  const mayLose = isOnlyEventual(spec.consistencyModels);
+  const marker = reserved ?? (mayLose ? undefined : own.register());
+  if (marker === undefined) return true;
+  const isPartial = mayLose || partialReads.includes((marker.read as Invocation).f);
+  const accepted = isPartial ? [usualValue] : [];
+  const nodes = reserved ? writers : evidence.traits.writersOf('write').accepting;
+  let first = firstValue;
+  for (const node of core.nodes.filter((one) => nodes.includes(one))) {
+    const used = await readBackAt(recovery, node, marker, { first, accepted });
+    if (used === undefined || isPartial) break;
+    first += used;
+  }
+  return true;
+}

@@ -1,0 +1,60 @@
+/** The registry of rules. Of several liveness failures, the first one names the verdict. */
+
+import { algorithmOf } from '../../systems/index.ts';
+import type { TestSpec } from '../spec/spec.ts';
+import { quorumRemains, someWriteSucceeds } from './activity.ts';
+import { calmMajorityServes } from './calm-majority.ts';
+import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-reads.ts';
+import { inspectedRules, trafficIsBounded } from './monitored.ts';
+import {
+  calmLeaderStays,
+  newNodesJoin,
+  nodesEndAlike,
+  requestsAreAnswered,
+} from './replication.ts';
+import type { Evidence, Rule } from './rule.ts';
+import {
+  failedOperationsRecover,
+  followersServe,
+  healedClusterServes,
+  writesAreVisible,
+} from './service.ts';
+import { type Records, Traits } from './traits.ts';
+
+export const rules: readonly Rule[] = [
+  writesAreVisible,
+  healedClusterServes,
+  dataIsReadable,
+  nodesEndAlike,
+  requestsAreAnswered,
+  calmLeaderStays,
+  ...inspectedRules,
+  trafficIsBounded,
+  calmMajorityServes,
+  newNodesJoin,
+  replicasServeReads,
+  followersServe,
+  failedOperationsRecover,
+  someWriteSucceeds,
+  quorumRemains,
+  finalReadsInTime,
+];
+
+/** A run of an earlier release has no probes. */
+export type RecordedRun = Omit<Records, 'probes'> & {
+  readonly probes?: Records['probes'] | undefined;
+};
+
+export function evidenceIn({ spec, history, probes = [] }: RecordedRun): Evidence {
+  return { spec, history, probes, traits: new Traits({ spec, history, probes }) };
+}
+
+export function appliesTo({ limit }: Rule, { system, world }: TestSpec): boolean {
+  const [isBuiltIn, isSimulated] = [algorithmOf(system) !== undefined, world === 'sim'];
+  const kinds = {
+    programs: !isBuiltIn,
+    simulation: isSimulated,
+    'simulated built-in algorithms': isBuiltIn && isSimulated,
+  };
+  return limit === undefined || kinds[limit.to];
+}

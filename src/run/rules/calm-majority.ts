@@ -1,0 +1,61 @@
+/** The one rule on progress while faults last. */
+
+import { faults } from '#nemesis/index';
+import { attemptTimeoutMs } from '#packages/core/client/retries';
+import { quotedError } from '#packages/core/metrics/client-errors';
+import { playedFaultsOf } from '#packages/core/metrics/fault-windows';
+import { type PlayedFault, standstills } from '#packages/core/metrics/standstills';
+import { stallMsOf } from '../../system-kind/stall.ts';
+import { systems } from '../../systems/index.ts';
+import { membersAt } from '../execute/member-marks.ts';
+import { phaseStartNs } from '../execute/phase-marks.ts';
+import { workloadOf } from '../folder/recorded.ts';
+import { nodesOf } from '../spec/build-spec.ts';
+import { rolesOf } from '../spec/roles.ts';
+import { alwaysWrites } from './activity.ts';
+import { failedHeal } from './external-causes.ts';
+import type { Evidence, Rule, Violation } from './rule.ts';
+
+/** A fault that stops its nodes counts as a kill, whatever its kind. */
+const asKillIfStopping = ({ kind, ...fault }: PlayedFault): PlayedFault =>
+  kind === undefined || faults.get(kind)?.stopsNodes === true ? fault : { kind, ...fault };
+
+/**
+ * Intervals of stable faults in which a healthy, connected majority had requests and served none.
+ */
+function stallsUnderFaults({ history, spec }: Evidence): Violation[] {
+  // A partition that was not healed lasts longer than the history says.
+  if (failedHeal(history) !== undefined) return [];
+  const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions);
+  // Never longer than the recovery timeout.
+  const limitMs = Math.min(spec.recoveryTimeoutMs, stallMsOf(timeoutMs, false));
+  const endNs = phaseStartNs(history, 'heal') ?? history.at(-1)?.time ?? 0;
+  const nodes = nodesOf(spec);
+  const found = standstills(history, playedFaultsOf(history).map(asKillIfStopping), {
+    nodes,
+    membersAt: (ns) => membersAt(history, nodes, ns),
+    rolesOf: (members) => rolesOf(spec, members),
+    limitMs,
+    // An open loop overloads the system on purpose. The failures of a custom workload may be valid
+    // responses, such as "sold out".
+    separatesWrites: spec.openLoop === undefined && alwaysWrites(spec, workloadOf({ spec })),
+    endNs,
+    attemptMs: spec.sim?.clients.attemptTimeoutMs ?? attemptTimeoutMs,
+  });
+  return found.map(({ core, fromNs, untilNs, asked, only, error }) => ({
+    fromNs,
+    untilNs,
+    only,
+    explanation:
+      `${core.join(', ')} ${core.length === 1 ? 'was healthy' : 'were healthy and connected'} from ${(fromNs / 1e9).toFixed(1)} to ${(untilNs / 1e9).toFixed(1)} s, ` +
+      `but completed none of ${asked} ${only ?? 'requests'}${error === undefined ? '' : `: ${quotedError(error)}`}`,
+  }));
+}
+
+export const calmMajorityServes: Rule = {
+  name: 'calm-majority-serves',
+  requires:
+    'During the workload, neither reads nor writes [stall](liveness.md#during-faults) while a quorum is healthy.',
+  otherwise: 'liveness failure',
+  check: stallsUnderFaults,
+};

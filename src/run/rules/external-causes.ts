@@ -1,0 +1,36 @@
+/** What the host or the harness did to a cluster. The system is not to blame for it. */
+
+import { fieldOf } from '#packages/core/fields';
+import { remarksIn } from '#packages/core/history/long';
+import type { History, Operation } from '#packages/core/history/operation';
+
+const externalSignals: readonly unknown[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
+
+/** In the node's own last lines. */
+const exhaustedHost = /\b(?:ENOSPC|EDQUOT|EMFILE|ENFILE|ENOMEM|EROFS)\b/;
+
+/** Histories up to 0.5.0 have these facts only in their messages. */
+const stored = {
+  signal: /^it ended by (SIG[A-Z]+)\b/,
+  proxyFailure: /\bToxiproxy (?:did not|refused|at |server)/,
+};
+
+const hasExternalCause = ({ value, error = '' }: Operation): boolean =>
+  externalSignals.includes(fieldOf(value, 'signal') ?? stored.signal.exec(error)?.[1]) ||
+  exhaustedHost.test(error);
+
+export const isCrash = (op: Operation): boolean => op.f === 'node-exit' && !hasExternalCause(op);
+
+/** Exits with an external cause, or after injected corruption. These nodes are not restarted. */
+export const externalExits = (history: History): readonly Operation[] =>
+  remarksIn(history).filter(
+    (op) => op.f === 'node-lost' || (op.f === 'node-exit' && hasExternalCause(op)),
+  );
+
+/** The error of a heal that failed in the harness, so that a partition may have lasted. */
+export const failedHeal = (history: History): string | undefined =>
+  remarksIn(history).find(
+    ({ f, value, error = '' }) =>
+      f.startsWith('heal-') &&
+      (fieldOf(value, 'isHarnessFailure') ?? stored.proxyFailure.test(error)) === true,
+  )?.error;

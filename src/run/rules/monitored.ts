@@ -1,0 +1,40 @@
+/** The rules on what only a running simulation can measure. It records the exceeded limit. */
+
+import { type Stall, stallIn } from '../../system-kind/stall.ts';
+import { recordsOf } from './probes.ts';
+import type { Evidence, Rule } from './rule.ts';
+
+export const trafficIsBounded: Rule = {
+  name: 'traffic-is-bounded',
+  requires:
+    'There is no [message storm](liveness.md#message-storms-and-the-work-budget) at any time.',
+  otherwise: 'liveness failure',
+  limit: { to: 'simulation', reason: 'Only the simulator counts every message.' },
+  check({ history }) {
+    const stall = stallIn(history);
+    return stall?.rule === 'traffic-is-bounded' ? [stall] : [];
+  },
+};
+
+export const inspections = ({ probes }: Evidence, name: Stall['rule']): readonly Stall[] =>
+  recordsOf(probes, 'inspection').filter(({ rule }) => rule === name);
+
+const inspected = (name: Stall['rule'], requires: string): Rule => ({
+  name,
+  requires,
+  otherwise: 'liveness failure',
+  limit: {
+    to: 'simulated built-in algorithms',
+    reason: "The check forces compactions, and reads a node's memory.",
+  },
+  check: (evidence) => inspections(evidence, name),
+});
+
+export const inspectedRules: readonly Rule[] = [
+  inspected('transfer-completes', 'A leadership transfer completes.'),
+  inspected('membership-change-completes', 'A membership change completes.'),
+  inspected('follower-catches-up', 'A restarted follower catches up while clients write.'),
+  inspected('state-is-bounded', "A node's state does not grow under a load that adds no data."),
+  inspected('old-data-is-released', 'No node keeps an overwritten value in memory.'),
+  inspected('catch-up-keeps-leader', 'The leader stays while a follower installs a snapshot.'),
+];

@@ -1,0 +1,119 @@
+/**
+ * The records of `probes.jsonl`: what a healed cluster was asked, and how it responded. They hold
+ * no verdict. Probes follow the final reads and are not part of the history, so they can neither
+ * hide nor cause an anomaly.
+ */
+
+import { z } from 'zod';
+import { livenessRules } from '../../system-kind/stall.ts';
+
+const nodes = z.array(z.string()).readonly();
+const interval = { fromNs: z.number(), untilNs: z.number() };
+
+/** The traits that a system or its environment states. The others are inferred (traits.ts). */
+const declaredSchema = z.object({
+  leaderOnly: z.enum(['all', 'writes']).optional(),
+  /** Whether every node reports its commit index. */
+  reportsCommits: z.boolean(),
+});
+export type DeclaredTraits = z.infer<typeof declaredSchema>;
+
+const steps = [
+  /** One attempt at every node at once. A failure is retried as `healed`. */
+  'first',
+  'healed',
+  /** A key that the final reads gave up on, with a long timeout. */
+  'unread-key',
+  /** Two nodes in turn, which a leader change cannot explain. */
+  'alternation',
+  /** At a node whose first attempt another node served. */
+  'direct',
+  /** An operation that was still failing when the history ended. */
+  'repeat',
+] as const;
+
+export const probeSchema = z.discriminatedUnion('kind', [
+  /** `nodes` must make progress. */
+  z.object({ kind: z.literal('start'), nodes, declared: declaredSchema }),
+  /** A request with all of its retries. */
+  z.object({
+    kind: z.literal('request'),
+    step: z.enum(steps),
+    node: z.string(),
+    f: z.string(),
+    key: z.string().optional(),
+    isRead: z.boolean(),
+    attempts: z.number(),
+    /** `departed`: the node turned out to have left the cluster. */
+    outcome: z.enum(['served', 'failed', 'silent', 'departed']),
+    redirectedTo: z.string().optional(),
+    error: z.string().optional(),
+    ...interval,
+  }),
+  /** The keys that a node had not served when the final reads gave up, with one of them. */
+  z.object({
+    kind: z.literal('unread'),
+    node: z.string(),
+    count: z.number(),
+    key: z.string(),
+    redirectedTo: z.string().optional(),
+    error: z.string().optional(),
+  }),
+  /** Acknowledged writes of new values, each followed by a successful read. */
+  z.object({
+    kind: z.literal('read-back'),
+    node: z.string(),
+    written: z.array(z.number()).readonly(),
+    /** The written value that the last read returned, if any. */
+    seen: z.number().optional(),
+    lastRead: z.string(),
+    ...interval,
+  }),
+  /** The state of the replicas when they had converged or stalled. -1: no index was reported. */
+  z.object({
+    kind: z.literal('commits'),
+    indices: z.record(z.string(), z.number()),
+    /** The nodes that still owed clients a response. */
+    owing: nodes,
+    ...interval,
+  }),
+  /** The leader before and after a period without requests. */
+  z.object({ kind: z.literal('idle'), before: z.string(), after: z.string(), ...interval }),
+  /** A new node that exited, with its last log line. */
+  z.object({ kind: z.literal('failed-join'), node: z.string(), line: z.string() }),
+  /** A defect that was found in the memory of a simulated built-in node. */
+  z.object({
+    kind: z.literal('inspection'),
+    rule: z.enum(livenessRules),
+    explanation: z.string(),
+    ...interval,
+  }),
+  z.object({ kind: z.literal('end') }),
+]);
+
+export type ProbeRecord = z.infer<typeof probeSchema>;
+export type RecordOf<Kind extends ProbeRecord['kind']> = Extract<ProbeRecord, { kind: Kind }>;
+export type RequestRecord = RecordOf<'request'>;
+export type Step = RequestRecord['step'];
+
+export const recordsOf = <Kind extends ProbeRecord['kind']>(
+  probes: readonly ProbeRecord[],
+  kind: Kind,
+): RecordOf<Kind>[] => probes.filter((one): one is RecordOf<Kind> => one.kind === kind);
+
+export const requestsOf = (probes: readonly ProbeRecord[], step: Step): RequestRecord[] =>
+  recordsOf(probes, 'request').filter((one) => one.step === step);
+
+export const unservedIn = (probes: readonly ProbeRecord[], step: Step): RequestRecord[] =>
+  requestsOf(probes, step).filter(({ outcome }) => outcome === 'failed' || outcome === 'silent');
+
+/** The nodes that served their first probe of this kind themselves. */
+export function firstResponders(probes: readonly ProbeRecord[], isRead: boolean): string[] {
+  const alike = requestsOf(probes, 'first').filter((one) => one.isRead === isRead);
+  return [...Map.groupBy(alike, ({ node }) => node)].flatMap(([node, [first]]) =>
+    first?.outcome === 'served' && first.redirectedTo === undefined ? node : [],
+  );
+}
+
+export const areProbesCutShort = (probes: readonly ProbeRecord[]): boolean =>
+  probes.length > 0 && probes.at(-1)?.kind !== 'end';

@@ -1,0 +1,70 @@
+/** The rules on defects that clients do not notice while a majority serves. */
+
+import { quotedError } from '#packages/core/metrics/client-errors';
+import { recordsOf } from './probes.ts';
+import type { Rule } from './rule.ts';
+
+/** If no node reports an index, all are behind. */
+export function laggingNodes(indices: readonly (readonly [string, number])[]): string[] {
+  const highest = Math.max(0, ...indices.map(([, index]) => index));
+  return indices.flatMap(([node, index]) => (index < highest ? node : []));
+}
+
+export const nodesEndAlike: Rule = {
+  name: 'nodes-end-alike',
+  requires: 'The replicas converge on one commit index, if they report it.',
+  otherwise: 'liveness failure',
+  check: ({ probes }) =>
+    recordsOf(probes, 'commits').flatMap(({ indices, fromNs, untilNs }) => {
+      const behind = laggingNodes(Object.entries(indices));
+      const explanation = `${behind.join(', ')} did not reach the highest commit index`;
+      return behind.length === 0 ? [] : { explanation, fromNs, untilNs };
+    }),
+};
+
+export const requestsAreAnswered: Rule = {
+  name: 'requests-are-answered',
+  requires: 'Every request that reached a node gets a response.',
+  otherwise: 'liveness failure',
+  limit: {
+    to: 'simulated built-in algorithms',
+    reason: 'Other clients disconnect at their timeout, and a server may then drop the request.',
+  },
+  check: ({ probes }) =>
+    recordsOf(probes, 'commits').flatMap(({ owing, fromNs, untilNs }) => {
+      const explanation = `${owing.join(', ')} left client requests without a response`;
+      return owing.length === 0 ? [] : { explanation, fromNs, untilNs };
+    }),
+};
+
+/**
+ * One change may have an earlier cause, such as a delayed message or a removed member that
+ * transfers leadership.
+ */
+export const leaderChangesMax = 1;
+
+export const calmLeaderStays: Rule = {
+  name: 'calm-leader-stays',
+  requires:
+    'An idle cluster does not change its leader in two consecutive periods of 20 election timeouts.',
+  otherwise: 'liveness failure',
+  check: ({ probes }) =>
+    recordsOf(probes, 'idle')
+      .filter(({ before, after }) => before !== after)
+      .slice(leaderChangesMax)
+      .map(({ before, after, fromNs, untilNs }) => ({
+        explanation: `without any request the leader changed from ${before} to ${after}`,
+        fromNs,
+        untilNs,
+      })),
+};
+
+export const newNodesJoin: Rule = {
+  name: 'new-nodes-join',
+  requires: 'A new node that could not join during the faults can start after them.',
+  otherwise: 'inconclusive',
+  check: ({ probes }) =>
+    recordsOf(probes, 'failed-join').map(({ node, line }) => ({
+      explanation: `the new node ${node} kept exiting with ${quotedError(line)}`,
+    })),
+};

@@ -1,0 +1,116 @@
+/**
+ * The traits of a system that decide what may be required of it. Each is declared, or inferred here
+ * from the records of one run; rules and probes infer nothing themselves.
+ */
+
+import { readsOnlyFromLeader } from '#checkers/eventual/leader-only';
+import { keysOf } from '#checkers/lost-writes/accesses';
+import type { History } from '#packages/core/history/operation';
+import { type Pair, pairs } from '#packages/core/history/pairs';
+import { beforeFaults, isRedirected, responderOf } from '#packages/core/history/responders';
+import { getOrCreate } from '#packages/core/maps';
+import { isReadOnly } from '#packages/core/metrics/read-only';
+import type { Trait } from '#reports/run/results';
+import { workloadOf } from '../folder/recorded.ts';
+import type { TestSpec } from '../spec/spec.ts';
+import { type DeclaredTraits, type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
+
+export interface Records {
+  readonly spec: TestSpec;
+  readonly history: History;
+  readonly probes: readonly ProbeRecord[];
+}
+
+/** The nodes that serve a kind of request themselves, instead of refusing or redirecting it. */
+export type Servers = 'every node' | 'several nodes' | 'the leader' | 'unknown nodes';
+
+/** Whether every node served its own clients, and two the same keys, which rules out shards. */
+function allNodesServed(early: readonly Pair[], nodes: readonly string[]): boolean {
+  // Successive leaders would not get this far without a redirect or an error.
+  const end = early.findIndex((pair) => isRedirected(pair) || pair.completion?.type !== 'ok');
+  const direct = end < 0 ? early : early.slice(0, end);
+  const byKeys = Map.groupBy(direct, ({ invoke }) => keysOf(invoke).join());
+  return (
+    new Set(nodes).isSubsetOf(new Set(direct.map(responderOf))) &&
+    byKeys.entries().some(([keys, same]) => keys !== '' && new Set(same.map(responderOf)).size > 1)
+  );
+}
+
+/** One node, another, and the first again. */
+const alternations = 3;
+
+/** Traits are resolved on demand, because most tests of a hunt need none. `probes` may grow. */
+export class Traits {
+  readonly #records: Records;
+  readonly #beforeFaults = new Map<boolean, Servers>();
+
+  constructor(records: Records) {
+    this.#records = records;
+  }
+
+  get declared(): Partial<DeclaredTraits> {
+    return recordsOf(this.#records.probes, 'start')[0]?.declared ?? {};
+  }
+
+  serversOf(isRead: boolean): Servers {
+    if (this.#isLeaderOnly(isRead)) return 'the leader';
+    const early = getOrCreate(this.#beforeFaults, isRead, () => this.#serversBeforeFaults(isRead));
+    const served = requestsOf(this.#records.probes, 'alternation').filter(
+      (one) => one.isRead === isRead && one.outcome === 'served',
+    );
+    return early !== 'every node' && served.length >= alternations ? 'several nodes' : early;
+  }
+
+  /**
+   * The nodes whose clients had a write `f` acknowledged, and those whose clients had only definite
+   * failures. Without redirects, as in Maelstrom, the latter are the followers of a fixed leader.
+   */
+  writersOf(f: string): { readonly accepting: string[]; readonly rejecting: string[] } {
+    const writes = pairs(this.#records.history).filter(
+      ({ invoke }) => invoke.f === f && !isReadOnly(invoke),
+    );
+    const byNode = [...Map.groupBy(writes, ({ invoke }) => invoke.node ?? '')];
+    const where = (holds: (own: Pair[]) => boolean): string[] =>
+      byNode.flatMap(([node, own]) => (holds(own) ? node : []));
+    return {
+      accepting: where((own) => own.some(({ completion }) => completion?.type === 'ok')),
+      rejecting: where((own) => own.every(({ completion }) => completion?.type === 'fail')),
+    };
+  }
+
+  /** For summaries and reports. Empty for a single node, or if the run recorded no probes. */
+  list(): readonly Trait[] {
+    const { reportsCommits } = this.declared;
+    if (reportsCommits === undefined || this.#records.spec.nodes === 1) return [];
+    const servers = (name: string, isRead: boolean): Trait => ({
+      name,
+      value: this.serversOf(isRead),
+      isDeclared: this.#isLeaderOnly(isRead),
+    });
+    const commits = reportsCommits ? 'reported' : 'not reported';
+    return [
+      servers('reads at', true),
+      servers('writes at', false),
+      { name: 'commit index', value: commits, isDeclared: false },
+    ];
+  }
+
+  #isLeaderOnly(isRead: boolean): boolean {
+    const { leaderOnly } = this.declared;
+    return leaderOnly === 'all' || (leaderOnly === 'writes' && !isRead);
+  }
+
+  #serversBeforeFaults(isRead: boolean): Servers {
+    const { spec, history, probes } = this.#records;
+    const [write] = workloadOf({ spec }).repeatableWrites ?? [];
+    const early = beforeFaults(history).filter(({ invoke }) =>
+      isReadOnly(invoke) ? isRead : !isRead && invoke.f === write,
+    );
+    if (allNodesServed(early, recordsOf(probes, 'start')[0]?.nodes ?? [])) return 'every node';
+    const served = early.filter(({ completion }) => completion?.type === 'ok');
+    const isLeaderOnly = isRead
+      ? readsOnlyFromLeader(history)
+      : served.some(isRedirected) && new Set(served.map(responderOf)).size === 1;
+    return isLeaderOnly ? 'the leader' : 'unknown nodes';
+  }
+}

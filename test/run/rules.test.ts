@@ -1,0 +1,263 @@
+/** Each rule on written records: one run that satisfies it, and a similar one that does not. */
+
+import assert from 'node:assert/strict';
+import { findings } from '#src/run/analyze/findings';
+import { evidenceIn, rules } from '#src/run/rules/all';
+import { probeSchema } from '#src/run/rules/probes';
+import { buildSpec } from '#src/run/spec/build-spec';
+
+const nodes = ['n1', 'n2', 'n3'];
+const spec = buildSpec({ system: 'raft', nodes: 3, clients: 3, schedule: [] }, 1);
+const time = { fromNs: 30e9, untilNs: 40e9 };
+
+const remark = (s, f, rest) => ({ time: s * 1e9, type: 'info', process: 'nemesis', f, ...rest });
+const phase = (s, value) => remark(s, 'phase', { value });
+
+/** One operation of each node's client. `completion` gets the node. */
+const round = (s, f, completion = () => ({})) =>
+  nodes.flatMap((node, process) => {
+    const op = { time: s * 1e9, process, f, key: 'k', value: 1, node };
+    return [
+      { ...op, type: 'invoke' },
+      { ...op, type: 'ok', ...completion(node) },
+    ];
+  });
+
+const failing = () => ({ type: 'fail', error: 'no' });
+const redirected = round(1, 'write', () => ({ node: 'n1' }));
+
+/** Writes fail for this many seconds. */
+const outage = (seconds) =>
+  Array.from({ length: 20 }, (_, s) => round(s, 'write', s < seconds ? failing : undefined)).flat();
+
+function runOf({ main = round(1, 'write'), final = round(22, 'read'), probes = [], declared }) {
+  const lines = [
+    phase(0, 'main'),
+    ...main,
+    phase(20, 'heal'),
+    phase(21, 'final'),
+    ...final,
+    phase(30, 'end'),
+  ];
+  const start = { kind: 'start', nodes, declared: { reportsCommits: true, ...declared } };
+  return {
+    spec,
+    history: lines.map((line, index) => ({ ...line, index })),
+    probes: [start, ...probes, { kind: 'end' }].map((one) => probeSchema.parse(one)),
+  };
+}
+
+const probed = (...probes) => ({ probes });
+const request = (step, outcome, node = 'n2') => ({
+  kind: 'request',
+  step,
+  node,
+  f: 'write',
+  isRead: false,
+  attempts: 3,
+  outcome,
+  error: 'no',
+  ...time,
+});
+const servedOrNot = (step, ...before) =>
+  ['served', 'failed'].map((outcome) => probed(...before, request(step, outcome)));
+const refusal = request('direct', 'failed');
+const alternation = (last) => [
+  request('alternation', 'served', 'n1'),
+  request('alternation', 'served', 'n3'),
+  request('alternation', last, 'n1'),
+];
+const unread = { kind: 'unread', node: 'n2', count: 1, key: 'k', error: 'no' };
+const readBack = { kind: 'read-back', node: 'n1', written: [7, 8, 9], lastRead: 'null', ...time };
+const commits = { kind: 'commits', indices: { n1: 5, n2: 5, n3: 5 }, owing: [], ...time };
+const idle = (before, after) => ({ kind: 'idle', before, after, ...time });
+const lost = nodes.slice(1).map((node) => remark(2, 'node-lost', { node, error: 'corrupt' }));
+const stall = (rule) => remark(25, 'stall', { value: { rule, fromNs: 0 }, error: 'stuck' });
+const inspected = (rule) => [
+  rule,
+  'by inspection',
+  {},
+  probed({ kind: 'inspection', rule, explanation: 'found', ...time }),
+];
+
+/** The rule, the title, a run that satisfies it, and one that violates it. */
+const table = [
+  [
+    'writes-are-visible',
+    'unless a read shows one',
+    probed({ ...readBack, seen: 8 }),
+    probed(readBack),
+  ],
+  [
+    'writes-are-visible',
+    'only after several writes',
+    probed({ ...readBack, written: [7] }),
+    probed(readBack),
+  ],
+  [
+    'healed-cluster-serves',
+    'by unserved clients',
+    {},
+    { final: round(22, 'read', (node) => node === 'n2' && failing()) },
+  ],
+  [
+    'healed-cluster-serves',
+    'only by a failed retry',
+    ...servedOrNot('healed', request('first', 'failed')),
+  ],
+  [
+    'healed-cluster-serves',
+    'only by a member',
+    probed(request('healed', 'departed')),
+    probed(request('healed', 'silent')),
+  ],
+  [
+    'healed-cluster-serves',
+    'by a refusal, if every node had served',
+    { main: redirected, probes: [refusal] },
+    probed(refusal),
+  ],
+  [
+    'healed-cluster-serves',
+    'by a refusal, unless `leaderOnly` is declared',
+    { declared: { leaderOnly: 'writes' }, probes: [refusal] },
+    probed(refusal),
+  ],
+  [
+    'followers-serve',
+    'unless the leader changed',
+    ...['failed', 'served'].map((last) => ({
+      main: redirected,
+      probes: [...alternation(last), refusal],
+    })),
+  ],
+  ['data-is-readable', 'if a long timeout does not help', ...servedOrNot('unread-key', unread)],
+  [
+    'final-reads-in-time',
+    'if a long timeout helps',
+    ...servedOrNot('unread-key', unread).toReversed(),
+  ],
+  [
+    'replicas-serve-reads',
+    'by a redirect',
+    probed(unread),
+    probed({ ...unread, redirectedTo: 'n1' }),
+  ],
+  ['failed-operations-recover', 'by a failed repetition', ...servedOrNot('repeat')],
+  [
+    'nodes-end-alike',
+    'by a lower index',
+    probed(commits),
+    probed({ ...commits, indices: { n1: 5, n2: 4 } }),
+  ],
+  [
+    'requests-are-answered',
+    'by an open request',
+    probed(commits),
+    probed({ ...commits, owing: ['n3'] }),
+  ],
+  [
+    'calm-leader-stays',
+    'by a second change',
+    probed(idle('n1', 'n2'), idle('n2', 'n2')),
+    probed(idle('n1', 'n2'), idle('n2', 'n3')),
+  ],
+  [
+    'new-nodes-join',
+    'by an exit',
+    {},
+    probed({ kind: 'failed-join', node: 'n4', line: 'bad checksum' }),
+  ],
+  ['calm-majority-serves', 'after 30 election timeouts', { main: outage(7) }, { main: outage(12) }],
+  [
+    'traffic-is-bounded',
+    'by a storm',
+    ...['nodes-end-alike', 'traffic-is-bounded'].map((rule) => ({
+      final: [...round(22, 'read'), stall(rule)],
+    })),
+  ],
+  [
+    'some-write-succeeds',
+    'if all fail',
+    { main: round(1, 'write', (node) => node !== 'n1' && failing()) },
+    { main: round(1, 'write', failing) },
+  ],
+  [
+    'quorum-remains',
+    'without a final read',
+    { main: [...round(1, 'write'), ...lost] },
+    { main: [...round(1, 'write'), ...lost], final: [] },
+  ],
+  ...[
+    'transfer-completes',
+    'follower-catches-up',
+    'membership-change-completes',
+    'state-is-bounded',
+    'old-data-is-released',
+    'catch-up-keeps-leader',
+  ].map(inspected),
+];
+
+const violatedIn = (run) =>
+  rules.filter((rule) => rule.check(evidenceIn(run)).length > 0).map(({ name }) => name);
+
+/** The same records with other messages. */
+const reworded = (run) =>
+  JSON.parse(JSON.stringify(run), (key, value) =>
+    ['error', 'explanation', 'line', 'lastRead'].includes(key) ? 'anders' : value,
+  );
+
+describe('the rules', () => {
+  it('each have a case', () => {
+    assert.deepEqual(new Set(table.map(([name]) => name)), new Set(rules.map(({ name }) => name)));
+  });
+
+  for (const [name, title, good, bad] of table) {
+    it(`${String(name)} is violated ${String(title)}`, () => {
+      for (const form of [structuredClone, reworded]) {
+        assert.ok(!violatedIn(form(runOf(good))).includes(name));
+        assert.deepEqual(violatedIn(form(runOf(bad))), [name]);
+      }
+    });
+  }
+
+  const kindsIn = (run) => findings(run).map(({ kind, valid }) => [kind, valid]);
+
+  it('ignore the annotations of the history, unless there are no probes', () => {
+    const notes = [stall('nodes-end-alike'), remark(26, 'evidence-withheld', { error: 'no' })];
+    const run = runOf({ final: [...round(22, 'read'), ...notes] });
+    assert.deepEqual(kindsIn(run), []);
+    assert.deepEqual(kindsIn({ ...run, probes: [] }), [
+      ['not-recovered', false],
+      ['withheld', 'unknown'],
+    ]);
+  });
+
+  it('do not pass a run that ended during its probes', () => {
+    const run = runOf(probed(request('first', 'served')));
+    assert.deepEqual(kindsIn({ ...run, probes: run.probes.slice(0, -1) }), [
+      ['interrupted', 'unknown'],
+    ]);
+  });
+
+  it('recognize an external cause by its recorded fields', () => {
+    const lastWith = (f, value, probes = []) =>
+      kindsIn(
+        runOf({
+          main: [...round(1, 'write'), remark(2, f, { node: 'n2', value, error: 'anders' })],
+          probes,
+        }),
+      ).at(-1);
+    assert.deepEqual(lastWith('node-exit', { signal: 'SIGKILL' }), ['node-exit', 'unknown']);
+    assert.deepEqual(lastWith('node-exit', { signal: 'SIGSEGV' }), ['node-exit', false]);
+    const unserved = [request('healed', 'failed')];
+    assert.deepEqual(lastWith('heal-partition', { isHarnessFailure: true }, unserved), [
+      'fault-not-healed',
+      'unknown',
+    ]);
+    assert.deepEqual(lastWith('heal-kill', { isHarnessFailure: false }, unserved), [
+      'not-recovered',
+      false,
+    ]);
+  });
+});
