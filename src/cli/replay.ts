@@ -3,7 +3,7 @@
  * same.
  */
 
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { BadInput, exitCodes, Interrupted } from '#packages/core/errors';
@@ -24,8 +24,10 @@ import {
   defaultVariations,
   describeRealReplay,
   describeReplay,
+  type ReplayOptions,
+  replayAfter,
   replayReal,
-  replayRepro,
+  runStored,
 } from '../batch/hunt/repro/replay.ts';
 import { replayCommand as commandFor, type Repro, reproOf } from '../batch/hunt/repro/repro.ts';
 import {
@@ -33,14 +35,16 @@ import {
   isTooRare,
   tooRareReason,
 } from '../batch/hunt/repro/reproduction-rate.ts';
-import { recordSimulated, runSimulated } from '../batch/hunt/run-simulated.ts';
+import { runForReport, runSimulated } from '../batch/hunt/run-simulated.ts';
 import { findRepros } from '../batch/replay/find-repros.ts';
 import { ReproRuns, simulatedRun } from '../batch/replay/repro-runs.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
+import { whyUnchecked } from '../run/analyze/claims.ts';
 import { isSameFailure } from '../run/analyze/verdict.ts';
 import { readResults, readTest, writeWhole } from '../run/folder/folder.ts';
 import { runFiles } from '../run/folder/run-files.ts';
-import { runTest } from '../run/run-test.ts';
+import { finishTest, runTest } from '../run/run-test.ts';
+import { refuseNetworkInSimulation } from '../run/spec/network-of.ts';
 import { loadParts } from '../run/spec/parts.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
 import { resultKinds } from '../store/kinds.ts';
@@ -142,9 +146,14 @@ type ReproFlags = Flags & {
 const outcomeOf = (results: Results): Outcome => ({ result: results, exitCode: results.exitCode });
 
 /** A repro to report, and how its execution differs from the recorded one. */
-type Shown = Repro & { readonly warning?: string | undefined; readonly runs?: ReproRuns };
+type Shown = Repro & {
+  readonly warning?: string | undefined;
+  readonly runs?: ReproRuns;
+  /** Its run, if that is recorded already. */
+  readonly folder?: string | undefined;
+};
 
-/** Checks the repro as the hunt did, and then runs it once more for a run folder. */
+/** Checks the repro as the hunt did, and reports the run that decides. */
 async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags): Promise<Outcome> {
   if (flags.attempts !== undefined) {
     throw new BadInput('--attempts is for --world real: a simulated test is deterministic');
@@ -160,7 +169,9 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
   });
   const spec = { ...shown.spec, trace: true };
   const summary = shown.runs?.conclude().exitCode !== exitCodes.valid;
-  const { results, folder } = await runTest(spec, { ...options, summary, core: 'some' });
+  const { results, folder } = await (shown.folder === undefined
+    ? runTest(spec, { ...options, summary, core: 'some' })
+    : finishTest(shown.folder, { ...options, summary }));
   if (isDeterministic && !shell.signal.aborted) {
     // The commands that stop at the page's events must repeat this execution.
     const isStored = shown.spec === repro.spec && !(flags.adapter ?? flags.bin ?? flags.env);
@@ -194,7 +205,10 @@ async function tryRealRepro(shell: Shell, repro: Repro): Promise<Shown> {
 async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): Promise<Shown> {
   const status = statusLine(shell.stream);
   const runs = new ReproRuns(flags.path, repro, 1 + flags.variations);
-  const replayed = await replayRepro(repro, {
+  // A debugger attaches to a run of its own.
+  const store = flags.inspectPort === undefined ? flags.out : undefined;
+  refuseNetworkInSimulation(flags.network);
+  const options: ReplayOptions = {
     onRun: (number, outcome) => runs.add(number, simulatedRun(repro, number, outcome)),
     variations: flags.variations,
     knownFailures: flags.knownFailures,
@@ -205,14 +219,18 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
       if (count % 50 === 1)
         status.phase(`the execution has changed: trying variation ${count} of ${of}`);
     },
-  }).finally(() => status.end());
+  };
+  const stored = await runStored(repro, options, store);
+  const replayed = await replayAfter(stored, repro, options).finally(() => status.end());
   if (shell.signal.aborted) throw new Interrupted('stopped before the replay was finished');
   shell.line(describeReplay(replayed, repro));
   if (replayed.warning !== undefined) shell.line(replayed.warning);
   const { variation: spec } = replayed;
-  return spec
-    ? { ...reproOf({ spec, outcome: await recordSimulated(spec) }, repro.origin), runs }
-    : { ...repro, runs, warning: changeWarning(replayed, repro) };
+  if (spec === undefined)
+    return { ...repro, runs, folder: stored.folder, warning: changeWarning(replayed, repro) };
+  if (stored.folder !== undefined) rmSync(stored.folder, { recursive: true, force: true });
+  const { outcome, folder } = await runForReport(spec, { store });
+  return { ...reproOf({ spec, outcome }, repro.origin), runs, folder };
 }
 
 /** The results are those of the first run that fails in the same way, if any does. */
@@ -235,15 +253,15 @@ async function replayOnCluster(shell: Shell, repro: Repro, flags: ReproFlags): P
   if (shown === undefined) throw new Interrupted('stopped before there was anything to compare');
   shell.line(`its run folder: ${shown.folder}`);
   const results = withoutKnown(shell, shown.results, shown.verdict);
-  if (results.valid !== true || replayed.failed > 0 || !isTooRare(repro.again, replayed.passed)) {
-    return outcomeOf(results);
-  }
-  shell.line(`Inconclusive: ${tooRareReason}. Raise --attempts.`);
+  if (results.valid !== true || replayed.failed > 0) return outcomeOf(results);
+  const gap = replayed.passed === 0 ? whyUnchecked(repro.failure, shown.claims) : undefined;
+  if (gap === undefined && !isTooRare(repro.again, replayed.passed)) return outcomeOf(results);
+  shell.line(`Inconclusive: ${gap ?? `${tooRareReason}. Raise --attempts.`}`);
   return outcomeOf({
     ...results,
     valid: 'unknown',
     exitCode: exitCodes.unknown,
-    reasons: [tooRareReason],
+    reasons: [gap ?? tooRareReason],
   });
 }
 

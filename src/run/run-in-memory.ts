@@ -22,6 +22,8 @@ import type { TestSpec } from './spec/spec.ts';
 export interface InMemoryOptions extends SimulateOptions, Pick<CheckOptions, 'allowsStalls'> {
   /** The detectors to apply; by default all. */
   readonly by?: readonly FoundBy[] | undefined;
+  /** Programs: a finished run of the test, which is checked instead of a new one. */
+  readonly finished?: Simulated | undefined;
 }
 
 export interface InMemoryRun {
@@ -52,26 +54,28 @@ export async function runInMemory(
   let violation: Symptom | undefined;
   let crashContext: readonly string[] | undefined;
   let events = 0;
-  const run = await simulate(spec, {
-    ...options,
-    observe(event) {
-      events += 1;
-      const first = monitor?.observe(event);
-      if (first !== undefined) {
-        violation = { by: 'invariant', ...first, signature: `invariant: ${first.name}` };
-        found.abort();
-      }
-      options.observe?.(event);
-    },
-    onEnd(end) {
-      options.onEnd?.(end);
-      if (end.cause !== 'system') return;
-      crashContext ??= monitor?.contextOf(end.node, end.timeNs);
-      // Without client checkers, the run can stop here.
-      if (by.includes('crash') && !by.includes('checker')) found.abort();
-    },
-    signal: signal ? AbortSignal.any([found.signal, signal]) : found.signal,
-  });
+  const run =
+    options.finished ??
+    (await simulate(spec, {
+      ...options,
+      observe(event) {
+        events += 1;
+        const first = monitor?.observe(event);
+        if (first !== undefined) {
+          violation = { by: 'invariant', ...first, signature: `invariant: ${first.name}` };
+          found.abort();
+        }
+        options.observe?.(event);
+      },
+      onEnd(end) {
+        options.onEnd?.(end);
+        if (end.cause !== 'system') return;
+        crashContext ??= monitor?.contextOf(end.node, end.timeNs);
+        // Without client checkers, the run can stop here.
+        if (by.includes('crash') && !by.includes('checker')) found.abort();
+      },
+      signal: signal ? AbortSignal.any([found.signal, signal]) : found.signal,
+    }));
   const [crash] = by.includes('crash') ? run.brokenNodes : [];
   // The monitor's violation, if any, is added below.
   const monitored = monitor && { invariants: { valid: true, checked: events } };

@@ -20,7 +20,7 @@ import { systems } from '../systems/index.ts';
 import { type Analyzed, analyze } from './analyze/analyze.ts';
 import { recordReal } from './execute/record-real.ts';
 import { recordSimulated } from './execute/record-sim.ts';
-import type { SimulateOptions } from './execute/simulate.ts';
+import type { Simulated, SimulateOptions } from './execute/simulate.ts';
 import { createRunFolder, writeWhole } from './folder/folder.ts';
 import { dropLargeData } from './folder/node-data.ts';
 import { runFiles } from './folder/run-files.ts';
@@ -71,8 +71,32 @@ export interface RunOptions {
  */
 export async function runTest(given: TestSpec, options: RunOptions): Promise<Analyzed> {
   const spec = await prepare(given, options);
-  const folder = createRunFolder(options.store, spec.name, new Date());
+  const folder = newFolder(spec, options);
   await record(spec, folder, options);
+  return finishTest(folder, options);
+}
+
+/** The first half of `runTest` in simulation. It runs once, so the caller verifies determinism. */
+export async function simulateIntoFolder(
+  given: TestSpec,
+  options: RunOptions,
+): Promise<{ readonly folder: string; readonly run: Simulated }> {
+  const spec = await prepare(given, options);
+  const folder = newFolder(spec, options);
+  return {
+    folder,
+    run: await recordSimulated({ ...options, spec, folder, status: statusLine() }, false),
+  };
+}
+
+function newFolder({ name, schedule }: TestSpec, { store }: RunOptions): string {
+  const folder = createRunFolder(store, name, new Date());
+  writeWhole(folder, runFiles.schedule, `${JSON.stringify(schedule, null, 2)}\n`);
+  return folder;
+}
+
+/** The second half of `runTest`. */
+export async function finishTest(folder: string, options: RunOptions): Promise<Analyzed> {
   const output = options.summary === false ? undefined : options.words;
   const analyzed = await analyze(folder, output === undefined ? {} : { words: output });
   if (analyzed.results.exitCode === exitCodes.valid) dropLargeData(folder);
@@ -104,7 +128,6 @@ const recorders = { real: recordReal, sim: recordSimulated };
 
 /** Starts a cluster, executes the test on it, and leaves the history in the folder. */
 async function record(spec: TestSpec, folder: string, options: RunOptions): Promise<void> {
-  writeWhole(folder, runFiles.schedule, `${JSON.stringify(spec.schedule, null, 2)}\n`);
   const status = statusLine(options.words);
   try {
     await recorders[spec.world]({ ...options, spec, folder, status });

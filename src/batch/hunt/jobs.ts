@@ -27,7 +27,13 @@ export type HuntJob =
   | { readonly kind: 'verify'; readonly seed: number }
   | { readonly kind: 'attempt'; readonly tests: readonly Origin[] }
   | { readonly kind: 'guided'; readonly tests: readonly GuidedTest[] }
-  | ({ readonly kind: 'shrink'; readonly signature: string; readonly budgetMs: number } & Origin)
+  | ({
+      readonly kind: 'shrink';
+      readonly signature: string;
+      readonly budgetMs: number;
+      /** Of the run that failed. */
+      readonly traceHash?: string | undefined;
+    } & Origin)
   | { readonly kind: 'explain'; readonly repro: Repro; readonly command: string };
 
 /** The response to each kind of job. */

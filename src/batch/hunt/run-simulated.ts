@@ -4,9 +4,13 @@ import type { FaultRecord } from '#nemesis/schedule/player';
 import { Undecided } from '#packages/core/errors';
 import type { SourceCoverage } from '#packages/core/source-coverage';
 import type { FoundBy } from '../../run/analyze/verdict.ts';
+import type { Simulated } from '../../run/execute/simulate.ts';
+import { noteExecution } from '../../run/programs/run-program.ts';
 import { finishedRun, runInMemory } from '../../run/run-in-memory.ts';
+import { simulateIntoFolder } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Feature } from '../../sim/feature.ts';
+import { algorithmOf } from '../../systems/index.ts';
 import { featureCollector } from './builtin/protocol-features.ts';
 import type { SimCluster, SimEvent, Traced } from './builtin/simulator.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
@@ -68,8 +72,39 @@ export async function runSimulated(
   spec: TestSpec,
   options: SimulatedOptions = {},
 ): Promise<SimulatedOutcome> {
+  return outcomeOf(spec, options);
+}
+
+/**
+ * Also leaves a program's run in a folder below `store`, so that its report needs no second run.
+ * The report of a built-in algorithm does need one, which continues past a violation.
+ */
+export async function runForReport(
+  spec: TestSpec,
+  {
+    store,
+    ...options
+  }: Pick<SimulatedOptions, 'signal' | 'knownFailures'> & { readonly store?: string | undefined },
+): Promise<{ readonly outcome: SimulatedOutcome; readonly folder?: string }> {
+  if (store === undefined || algorithmOf(spec.system)) {
+    return { outcome: await runSimulated(spec, { ...options, hash: true }) };
+  }
+  const { signal } = options;
+  const { folder, run } = await simulateIntoFolder(
+    { ...spec, trace: true },
+    { store, core: 'some', ...(signal && { signal }) },
+  );
+  return { outcome: await outcomeOf(spec, options, run), folder };
+}
+
+async function outcomeOf(
+  spec: TestSpec,
+  options: SimulatedOptions,
+  ran?: Simulated,
+): Promise<SimulatedOutcome> {
   const collector = options.features === true ? featureCollector(spec) : undefined;
   const { run, verdict, claims, coverage } = await runInMemory(spec, {
+    finished: ran,
     by: options.by,
     ...(options.signal && { signal: options.signal }),
     observe: (event) => {
@@ -135,9 +170,14 @@ export function inconclusive(error: unknown): SimulatedOutcome {
   };
 }
 
-/** Runs the test of a repro: with every check and a trace hash, and verified to repeat. */
-export const recordSimulated = (spec: TestSpec): Promise<SimulatedOutcome> =>
-  runSimulated(spec, { hash: true, isVerified: true });
+/**
+ * Runs the test of a repro: with every check and a trace hash, and verified to repeat. The hash of
+ * an `earlier` run saves one of the two runs.
+ */
+export function recordSimulated(spec: TestSpec, earlier?: string): Promise<SimulatedOutcome> {
+  if (earlier !== undefined) noteExecution(spec, earlier);
+  return runSimulated(spec, { hash: true, isVerified: true });
+}
 
 /** In the order in which they decide a verdict. */
 const detectors: readonly FoundBy[] = ['invariant', 'crash', 'checker', 'liveness'];

@@ -65,8 +65,9 @@ async function respond(job: HuntJob): Promise<Response> {
   await loaded;
   if (job.kind === 'explain') return failurePage(job.repro, job.command, true);
   if (job.kind === 'shrink') {
-    const { seed, budgetMs, signature } = job;
-    return (await shrinkTest(testOf(job), seed, budgetMs, { signature, knownFailures })).repro;
+    const { seed, budgetMs, signature, traceHash } = job;
+    return (await shrinkTest(testOf(job), seed, budgetMs, { signature, knownFailures, traceHash }))
+      .repro;
   }
   if (job.kind === 'verify') {
     await runSimulated(testOf(job), { by: [], isVerified: true });

@@ -1,32 +1,30 @@
 /** The runs of one repro of a suite, and what they show together. */
 
 import { BadInput, exitCodes, messageOf, Undecided } from '#packages/core/errors';
-import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { plural } from '#reports/kit/text';
 import type { ReplayedRepro } from '#reports/replay/types';
 import { exitCodeOf, isSameFailure, symptomsIn, type Verdict } from '../../run/analyze/verdict.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
+import { couldFail, evidenceOf, type ReplayEvidence } from '../hunt/repro/evidence.ts';
 import { needsVariations } from '../hunt/repro/replay.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
 import { isTooRare, tooRareReason } from '../hunt/repro/reproduction-rate.ts';
 import type { Outcome } from '../hunt/runner.ts';
 
-export interface ReplayRun {
+export interface ReplayRun extends ReplayEvidence {
   readonly verdict: Verdict;
-  /** False if it proves nothing by passing, as when no fault took effect. */
-  readonly isEvidence: boolean;
   /** Further runs would add nothing. */
   readonly isLast?: boolean;
   readonly warning?: string | undefined;
+  /** A run folder that is not analyzed yet. */
+  readonly recording?: string | undefined;
   readonly folder?: string;
 }
 
 export const simulatedRun = (repro: Repro, number: number, outcome: Outcome): ReplayRun => ({
   verdict: outcome.verdict,
-  isEvidence:
-    repro.spec.schedule.length === 0 ||
-    faultWindowsOf(outcome.history).some((fault) => fault.outcome.kind === 'installed'),
+  ...evidenceOf(repro, outcome),
   isLast: number === 0 && !needsVariations(repro, outcome),
 });
 
@@ -133,12 +131,10 @@ export class ReproRuns {
     if (muted.some(({ verdict }) => isSameFailure(verdict, this.repro.failure))) {
       return { status: 'known', exitCode, detail: `the recorded failure (${where})` };
     }
-    const shown = decided.filter(
-      ({ verdict, isEvidence }) => isEvidence && verdict.kind !== 'idle',
-    );
+    const shown = decided.filter((run) => couldFail(run) && run.verdict.kind !== 'idle');
     if (shown.length === 0) {
       const reason = 'no run had both effective faults and enough responses to check';
-      return inconclusive(doubtIn(first.verdict) ?? reason);
+      return inconclusive(doubtIn(first.verdict) ?? decided.find(({ gap }) => gap)?.gap ?? reason);
     }
     if (this.isReal && isTooRare(this.repro.again, shown.length))
       return inconclusive(tooRareReason);

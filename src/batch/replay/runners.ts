@@ -1,6 +1,7 @@
 /** Runs the repros of a suite: simulated ones in worker threads, and real ones in processes. */
 
 import { messageOf } from '#packages/core/errors';
+import { whyUnchecked } from '../../run/analyze/claims.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
 import { parallelClusters } from '../hunt/real.ts';
 import { runRealInProcess } from '../hunt/real-process.ts';
@@ -23,14 +24,15 @@ export function simulatedRunner(
     signal?.aborted ? undefined : unlessAborted(pool.run(job) as Promise<T>, signal);
   return {
     workers,
-    run: ({ repro }, number) => request<ReplayRun>({ repro, number }),
+    run: ({ repro }, number) => request<ReplayRun>({ repro, number, store }),
     async report({ repro, failed: number, runs, file }) {
       if (number === undefined) return;
-      const added = await request<string>({ repro, number, store }).then(
+      const failed = runs.get(number) as ReplayRun;
+      const added = await request<string>({ repro, number, store, failed }).then(
         (folder) => folder !== undefined && { folder },
         (error: unknown) => ({ warning: `${file} has no report: ${messageOf(error)}` }),
       );
-      runs.set(number, { ...(runs.get(number) as ReplayRun), ...added });
+      runs.set(number, { ...failed, ...added });
     },
     [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
   };
@@ -59,6 +61,10 @@ export const realRunner = (
     if (results.valid !== 'unknown') discard(outcome);
     return options.signal?.aborted
       ? undefined
-      : { verdict, isEvidence: results.valid !== 'unknown' };
+      : {
+          verdict,
+          isEvidence: results.valid !== 'unknown',
+          gap: whyUnchecked(repro.failure, outcome.claims),
+        };
   },
 });

@@ -1,9 +1,10 @@
 /** A worker thread that replays simulated repros. */
 
+import { rmSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
-import { runTest } from '../../run/run-test.ts';
+import { finishTest, simulateIntoFolder } from '../../run/run-test.ts';
 import { loadParts } from '../../run/spec/parts.ts';
-import type { KnownFailure } from '../hunt/known/match.ts';
+import { type KnownFailure, newSymptoms } from '../hunt/known/match.ts';
 import { otherCloneWarning } from '../hunt/repro/load-repro.ts';
 import { runStored } from '../hunt/repro/replay.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
@@ -16,18 +17,23 @@ export interface ReplayJob {
   readonly repro: Repro;
   /** The variation; 0 is the stored test. */
   readonly number: number;
-  /** If given, the test is run into a folder below it, and the response is that folder. */
-  readonly store?: string;
+  /** Where run folders are created. */
+  readonly store: string;
+  /** A failed run to report. The response is then its analyzed folder. */
+  readonly failed?: ReplayRun;
 }
 
 const knownFailures = workerData as readonly KnownFailure[];
 
-serveJobs(async ({ repro, number, store }: ReplayJob): Promise<ReplayRun | string> => {
+serveJobs(async ({ repro, number, store, failed }: ReplayJob): Promise<ReplayRun | string> => {
   // For every job, because the adapters of two repros may have the same name.
   await loadParts(repro.spec);
   const spec = number === 0 ? repro.spec : variationOf(repro.spec, number);
-  if (store !== undefined) {
-    return (await runTest({ ...spec, trace: true }, { store, core: 'some' })).folder;
+  if (failed !== undefined) {
+    const options = { store, core: 'some' } as const;
+    const folder =
+      failed.recording ?? (await simulateIntoFolder({ ...spec, trace: true }, options)).folder;
+    return (await finishTest(folder, options)).folder;
   }
   if (number > 0)
     return simulatedRun(
@@ -35,6 +41,12 @@ serveJobs(async ({ repro, number, store }: ReplayJob): Promise<ReplayRun | strin
       number,
       await runSimulated(spec, { knownFailures }).catch(inconclusive),
     );
-  const { outcome } = await runStored(repro, { knownFailures });
-  return { ...simulatedRun(repro, 0, outcome), warning: otherCloneWarning(spec, outcome.host) };
+  const { outcome, folder } = await runStored(repro, { knownFailures }, store);
+  const hasFailed = newSymptoms(outcome.verdict).length > 0;
+  if (folder !== undefined && !hasFailed) rmSync(folder, { recursive: true, force: true });
+  return {
+    ...simulatedRun(repro, 0, outcome),
+    recording: hasFailed ? folder : undefined,
+    warning: otherCloneWarning(spec, outcome.host),
+  };
 });

@@ -17,7 +17,7 @@ import { clusterInWords, progressOn, type RunInFolder } from './run-in-folder.ts
 import { type Simulated, simulate } from './simulate.ts';
 
 /** Rejects as `simulate` does. */
-export async function recordSimulated(run: RunInFolder): Promise<void> {
+export async function recordSimulated(run: RunInFolder, isVerified = true): Promise<Simulated> {
   const { folder, status, core, signal, inspectPort } = run;
   const startedAt = new Date().toISOString();
   // Virtual time starts at 0, in histories as in traces.
@@ -28,7 +28,7 @@ export async function recordSimulated(run: RunInFolder): Promise<void> {
     core: core ?? 'all',
     hash: true,
     measure: true,
-    isVerified: true,
+    isVerified,
     inspectPort,
     files: { folder },
     ...(signal && { signal }),
@@ -57,6 +57,7 @@ export async function recordSimulated(run: RunInFolder): Promise<void> {
       ...(notes.length > 0 && { messageNotes: notes }),
     },
   });
+  return simulated;
 }
 
 async function decodedLog({ spec, signal }: RunInFolder, { events, captured }: Simulated) {

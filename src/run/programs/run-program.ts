@@ -17,12 +17,25 @@ const idle: SimWorker[] = [];
  * A hunt records and explains one test several times, and a fresh worker takes seconds to compile a
  * large program.
  */
-let lastVerified: { readonly spec: ProgramJob['spec']; readonly traceHash: string } | undefined;
+let earlier:
+  | { readonly spec: ProgramJob['spec']; readonly traceHash: string; readonly isVerified: boolean }
+  | undefined;
 
-/** Another process has had this execution, so a run that repeats it needs no second one. */
-export function noteVerified(spec: ProgramJob['spec'], traceHash: string): void {
-  lastVerified = { spec: { ...structuredClone(spec), trace: true }, traceHash };
+/**
+ * Lets an execution count as the first run of `runProgramTwice`. `isVerified`: two processes have
+ * had it, so the next run needs no fresh one.
+ */
+export function noteExecution(
+  spec: ProgramJob['spec'],
+  traceHash: string,
+  isVerified = false,
+): void {
+  if (!isVerified && earlierOf(spec)?.traceHash === traceHash) return;
+  earlier = { spec: { ...structuredClone(spec), trace: true }, traceHash, isVerified };
 }
+
+const earlierOf = (spec: ProgramJob['spec']): typeof earlier =>
+  isDeepStrictEqual({ ...spec, trace: true }, earlier?.spec) ? earlier : undefined;
 
 async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
   using worker = new SimWorker();
@@ -101,20 +114,20 @@ export async function runProgramTwice(
   const over = new AbortController();
   const both = AbortSignal.any([over.signal, ...(signal ? [signal] : [])]);
   const check = () => runFresh({ ...logged, files: undefined }, { signal: both });
-  const known = isDeepStrictEqual({ ...job.spec, trace: true }, lastVerified?.spec)
-    ? lastVerified
-    : undefined;
+  const known = earlierOf(job.spec);
+  const needsFresh = known?.isVerified === false && options.inspectPort === undefined;
   const checking = known === undefined ? check() : undefined;
   checking?.catch(() => undefined);
-  const run = await runProgram(logged, options).catch((error: unknown) => {
-    over.abort();
-    throw error;
-  });
-  if (run.traceHash === known?.traceHash) return run;
-  const again = await (checking ?? check());
+  const run = await (needsFresh ? runFresh : runProgram)(logged, options).catch(
+    (error: unknown) => {
+      over.abort();
+      throw error;
+    },
+  );
+  const again = run.traceHash === known?.traceHash ? run : await (checking ?? check());
   if (signal?.aborted) return run;
   if (run.traceHash === again.traceHash) {
-    noteVerified(job.spec, run.traceHash);
+    noteExecution(job.spec, run.traceHash, true);
     return run;
   }
   throw notDeterministic(job.spec, describeDifference(run, again));

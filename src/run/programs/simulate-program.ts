@@ -20,6 +20,7 @@ export async function simulateProgram(
     spec: migrated(spec),
     stopsAtCrash: core === 'some',
     files,
+    logsEvents: files !== undefined,
     findsFeatures: features,
     coversLines: options.coversLines,
     findsPoints,

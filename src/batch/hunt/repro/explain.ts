@@ -12,6 +12,7 @@ import type { Results } from '#reports/run/results';
 import type { ReportData } from '#reports/run/types';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { readReport } from '../../../run/analyze/render.ts';
+import { noteExecution } from '../../../run/programs/run-program.ts';
 import { runTest } from '../../../run/run-test.ts';
 import { factsOf } from './explain-facts.ts';
 import { type Replayed, replayRepro } from './replay.ts';
@@ -85,6 +86,7 @@ export const failurePage = async (
  * lost. Rejects with HarnessFailure if the simulation itself fails.
  */
 export async function explain(repro: Repro, command = '', isFresh = false): Promise<ReportData> {
+  if (isFresh && repro.traceHash !== undefined) noteExecution(repro.spec, repro.traceHash);
   const store = mkdtempSync(join(tmpdir(), 'dissent-explain-'));
   try {
     const { folder } = await runTest({ ...repro.spec, trace: true }, { store, core: 'some' });

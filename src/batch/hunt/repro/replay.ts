@@ -5,15 +5,16 @@
 
 import { plural } from '#reports/kit/text';
 import { failureTitle } from '#reports/verdict/failure-title';
+import { whyUnchecked } from '../../../run/analyze/claims.ts';
 import { overBudgetIn } from '../../../run/analyze/over-budget.ts';
 import { isSameFailure, type Verdict, withoutNumbers } from '../../../run/analyze/verdict.ts';
 import { hostDifferences } from '../../../run/programs/host-differences.ts';
-import { noteVerified } from '../../../run/programs/run-program.ts';
+import { noteExecution } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { type KnownFailure, newSymptoms } from '../known/match.ts';
 import { type RealOptions, type RealOutcome, runReal } from '../run-real.ts';
-import { recordSimulated, runSimulated } from '../run-simulated.ts';
+import { recordSimulated, runForReport, runSimulated } from '../run-simulated.ts';
 import { type Outcome, repeated, reproduce } from '../runner.ts';
 import { variationOf } from '../shrink/variations.ts';
 import { otherCloneWarning } from './load-repro.ts';
@@ -63,7 +64,22 @@ export interface ReplayOptions {
  * Rejects with HarnessFailure when the simulation itself fails.
  */
 export async function replayRepro(repro: Repro, options: ReplayOptions = {}): Promise<Replayed> {
-  const { outcome, differences } = await runStored(repro, options);
+  return replayAfter(await runStored(repro, options), repro, options);
+}
+
+interface StoredRun {
+  readonly outcome: Outcome;
+  readonly differences: readonly string[] | undefined;
+  /** Its run folder, not yet analyzed. */
+  readonly folder: string | undefined;
+}
+
+/** Completes a replay whose stored test has run. */
+export async function replayAfter(
+  { outcome, differences }: StoredRun,
+  repro: Repro,
+  options: ReplayOptions,
+): Promise<Replayed> {
   options.onRun?.(0, outcome);
   const { build, host } = outcome;
   const warning = otherCloneWarning(repro.spec, host);
@@ -76,19 +92,23 @@ export async function replayRepro(repro: Repro, options: ReplayOptions = {}): Pr
   };
 }
 
-/** Runs the stored test of a repro. */
+/** Runs the stored test of a repro; with `store`, as `runForReport` does. */
 export async function runStored(
   repro: Repro,
   { signal, knownFailures, onDifferences }: ReplayOptions,
-) {
-  const outcome = await runSimulated(repro.spec, { hash: true, signal, knownFailures });
+  store?: string,
+): Promise<StoredRun> {
+  const { outcome, folder } = await runForReport(repro.spec, { store, signal, knownFailures });
   const { host, traceHash = '' } = outcome;
   const differences = repro.host && host && hostDifferences(repro.host, host);
   if (differences?.length) onDifferences?.(differences);
-  if (traceHash === repro.traceHash) noteVerified(repro.spec, traceHash);
-  // Nothing explains the change, so check that the program is deterministic.
-  else if (differences?.length === 0 && !signal?.aborted) await recordSimulated(repro.spec);
-  return { outcome, differences };
+  if (traceHash === repro.traceHash) noteExecution(repro.spec, traceHash, true);
+  else if (!differences?.length && outcome.verdict.kind !== 'failed' && !signal?.aborted) {
+    // No input is known to explain why the failure is gone, so check that the program is
+    // deterministic.
+    await recordSimulated(repro.spec, traceHash);
+  }
+  return { outcome, differences, folder };
 }
 
 /** Whether the stored test may have missed its bug because its execution has changed. */
@@ -193,7 +213,7 @@ export interface RealReplayed {
   /** The runs that finished, and how many of them failed in the same way. */
   readonly attempts: number;
   readonly failed: number;
-  /** The runs that were valid. */
+  /** The runs that were valid, and checked for the failure. */
   readonly passed: number;
   /**
    * The first run that failed in the same way, else the first that failed, else the last. Undefined
@@ -233,7 +253,7 @@ export async function replayReal(
     const isNew = newSymptoms(outcome.verdict).length > 0;
     const weight = 2 * Number(isNew) + Number(isSame);
     if (weight > shownWeight || shownWeight === 0) [shown, shownWeight] = [outcome, weight];
-    if (outcome.results.valid === true) passed += 1;
+    if (outcome.results.valid === true && !whyUnchecked(failure, outcome.claims)) passed += 1;
     if (isSame) failed += 1;
     options.onAttempt?.(outcome, isSame);
     if (isSame && options.untilFailure === true) break;

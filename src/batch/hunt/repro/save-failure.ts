@@ -38,7 +38,8 @@ export interface FailureSource {
   readonly original: Repro;
   /** Its evidence, if that is known before its page is made. */
   readonly brief?: Omit<FailurePage, 'html'>;
-  verify?(): Promise<unknown>;
+  /** `command` replays the original. */
+  verify?(command: string): Promise<unknown>;
   /** Resolves with undefined if shrinking was interrupted. */
   shrink(): Promise<Repro | undefined>;
   /** `command` replays the repro. Resolves with undefined if it was interrupted. */
@@ -55,7 +56,7 @@ export function saveFailure(stemPath: string, source: FailureSource): SavedFailu
   return {
     unshrunk: { ...failureOf(source.original, first), ...source.brief, unshrunk: true },
     verify: async () =>
-      source.verify?.().catch((error: unknown) => {
+      source.verify?.(replayCommand(first.path)).catch((error: unknown) => {
         if (!(error instanceof Undecided)) return;
         rmSync(first.path, { force: true });
         throw error;

@@ -42,7 +42,7 @@ export interface Candidates<O extends Outcome> {
    * In a deterministic world: runs the final test with every check and a trace hash. Otherwise its
    * failure rate is measured.
    */
-  readonly record?: (spec: TestSpec) => Promise<O>;
+  readonly record?: (spec: TestSpec, traceHash: string | undefined) => Promise<O>;
   /** Deletes the files of a run that is no longer needed. */
   discard?(outcome: O): void;
 }
@@ -62,8 +62,8 @@ export interface ShrinkLimits {
 /** The longest delay of a timer. */
 const timerMaxMs = 2 ** 31 - 1;
 
-/** Recording a simulated test runs it twice with tracing, and so does its report once. */
-const runsPerRecord = 4;
+/** Recording a simulated test runs it in a new process, and its report runs it again. */
+const runsPerRecord = 3;
 
 /**
  * Runs one candidate at a time, and discards all runs but the smallest failing one. It preserves
@@ -119,7 +119,7 @@ class FailureShrinker<O extends Outcome> {
       break;
     }
     const { spec } = this.#smallest;
-    const recorded = await this.#candidates.record?.(spec);
+    const recorded = await this.#candidates.record?.(spec, this.#smallest.outcome.traceHash);
     const outcome = recorded && (showing(this.#signature, recorded) ?? recorded);
     if (outcome !== undefined) return reproOf({ spec, outcome }, this.#origin());
     const again = await this.#amplify(await this.#failureRate(spec));

@@ -1,5 +1,6 @@
 /** How the candidates of a simulated failure are run. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { BadInput, SeedFailure, Undecided } from '#packages/core/errors';
 import { type FoundBy, symptomsIn } from '../../../run/analyze/verdict.ts';
 import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
@@ -14,6 +15,7 @@ import {
   runSimulated,
   type SimulatedOutcome,
 } from '../run-simulated.ts';
+import type { Run } from '../runner.ts';
 import { drawTest, strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
 import { type Candidates, shrinkFailure } from './shrink-failure.ts';
@@ -48,7 +50,12 @@ interface Target {
   readonly signature?: string;
   /** A candidate in which the failure is a known one does not count. */
   readonly knownFailures?: readonly KnownFailure[];
+  /** Of the run that showed it. */
+  readonly traceHash?: string | undefined;
 }
+
+/** A hunt verifies a failure before it shrinks it, usually in the same thread. */
+let verified: Run<SimulatedOutcome> | undefined;
 
 function candidatesOf(
   system: string,
@@ -110,11 +117,16 @@ export async function shrinkTest(
   spec: TestSpec,
   seed: number,
   budgetMs: number,
-  { signature, knownFailures }: Target = {},
+  { signature, knownFailures, traceHash }: Target = {},
   passes = (): Error => notDeterministic(spec, 'One failed, and the other did not.'),
 ): Promise<ShrunkSeed> {
   const startedMs = performance.now();
-  const ran = await (budgetMs > 0 ? runSimulated(spec) : recordSimulated(spec));
+  const isSame =
+    verified?.outcome.traceHash === traceHash && isDeepStrictEqual(verified?.spec, spec);
+  const ran =
+    (isSame && verified?.outcome) ||
+    (await (budgetMs > 0 ? runSimulated(spec) : recordSimulated(spec, traceHash)));
+  verified = budgetMs > 0 ? undefined : { spec, outcome: ran };
   const outcome = showing(signature, ran) ?? ran;
   const { verdict } = outcome;
   if (verdict.kind !== 'failed') throw passes();

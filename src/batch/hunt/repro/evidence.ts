@@ -1,0 +1,25 @@
+/** Whether a simulated run without a repro's failure could have shown it. */
+
+import { gapsOfRun } from '#packages/core/claim';
+import { gapTexts } from '#reports/kit/claim-text';
+import { whyUnchecked } from '../../../run/analyze/claims.ts';
+import type { Outcome } from '../runner.ts';
+import type { Repro } from './repro.ts';
+
+export interface ReplayEvidence {
+  /** False if it proves nothing by passing, as when no fault took effect. */
+  readonly isEvidence: boolean;
+  /** A defect of the set-up that has the same consequence, with its remedy. */
+  readonly gap?: string | undefined;
+}
+
+export function evidenceOf({ spec, failure }: Repro, { claims }: Outcome): ReplayEvidence {
+  const injected = claims.filter(({ kind, mayBeChance }) => kind === 'fault' && !mayBeChance);
+  const missed = gapsOfRun(injected);
+  const isEvidence = spec.schedule.length === 0 || missed.length < injected.length;
+  const gap = whyUnchecked(failure, claims) ?? (isEvidence ? undefined : gapTexts(missed)[0]);
+  return { isEvidence, gap };
+}
+
+export const couldFail = ({ isEvidence, gap }: ReplayEvidence): boolean =>
+  isEvidence && gap === undefined;
