@@ -6,7 +6,8 @@
 
 import type { Counts, Miss, Observation } from './observation.ts';
 
-export const claimKinds = ['checker', 'invariant', 'fault'] as const;
+/** A scenario, such as a snapshot, is what a hunt should reach. It is always optional. */
+export const claimKinds = ['checker', 'invariant', 'fault', 'scenario'] as const;
 
 export interface Claim {
   readonly kind: (typeof claimKinds)[number];

@@ -64,7 +64,8 @@ export function campaignSentence(data: CampaignReportData): string {
   if (notRun.length > 0 && exitCode !== 0 && !interrupted) {
     return `${none} in ${done(data)}, but there was no time for ${plural(notRun.length, 'part')} of the plan: increase --minutes.`;
   }
-  return `${none} in ${done(data)}.`;
+  const hasGaps = data.hunts.some(({ untested = [] }) => untested.length > 0);
+  return `${none} in ${done(data)}${hasGaps ? ', but some claims were never tested' : ''}.`;
 }
 
 export const campaignWord = ({ exitCode, interrupted, valid }: CampaignReportData): string =>
@@ -85,10 +86,19 @@ const missingShards = ({ had, missing }: CampaignReportData['shards']): string =
     ? `Only shard ${had[0]} is included.`
     : `${missing.length} of ${had.length + missing.length} shards are missing: ${missing.join(', ')}.`;
 
+/** The hunts of a system often lack the same evidence. */
+const untestedNotes = ({ hunts }: CampaignReportData): Set<string> =>
+  new Set(
+    hunts.flatMap(({ system, untested = [] }) =>
+      untested.map((text) => plain(`In a hunt of ${system}, ${text}.`)),
+    ),
+  );
+
 /** Caveats, one sentence each. */
 export function campaignNotes(data: CampaignReportData): string[] {
   const { totals, notRun, shards, leftOut, interrupted, contest } = data;
   return [
+    ...untestedNotes(data),
     ...data.signatures.flatMap((row) =>
       entryLines(row).map(
         (line) => `${row.known === undefined ? 'New' : 'Known'} signature: ${line}`,

@@ -90,6 +90,8 @@ export interface HuntRow {
   readonly seconds: number;
   readonly undecided: number;
   readonly failures: number;
+  /** What it never tested, if that makes it inconclusive. One sentence each. */
+  readonly untested?: readonly string[];
   /** Of a guided hunt: its coverage over time, per shard. */
   readonly curves?: readonly (readonly (readonly [seconds: number, features: number])[])[];
 }

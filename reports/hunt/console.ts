@@ -1,9 +1,9 @@
 /** The summary of a hunt for a terminal. */
 
-import { gapsOfHunt } from '#packages/core/claim';
+import { type Claim, gapsOfHunt, isMissed } from '#packages/core/claim';
 import { shellWord } from '#packages/core/shell-word';
 import { aligned } from '../kit/aligned.ts';
-import { claimRows } from '../kit/claim-text.ts';
+import { claimRows, evidenceText } from '../kit/claim-text.ts';
 import { duration, grouped, plain, plural, shorten } from '../kit/text.ts';
 import { failureTitle } from '../verdict/failure-title.ts';
 import {
@@ -57,7 +57,12 @@ function coverageLines(result: HuntSummary): string[] {
   ]);
   const omitted = omittedTexts(result).map((text) => `  ${plain(text)}`);
   const { claims = [] } = result;
-  const evidence = claimRows(claims, gapsOfHunt(claims)).map((row) => row.map(plain));
+  const isOutOfReach = (claim: Claim): boolean => claim.kind === 'scenario' && isMissed(claim);
+  const evidence = claimRows(
+    claims.filter((one) => !isOutOfReach(one)),
+    gapsOfHunt(claims),
+  );
+  const outOfReach = claims.filter(isOutOfReach).map((one) => `  ${plain(evidenceText(one))}`);
   return [
     ...section('claims:', aligned(evidence)),
     ...section('reached:', table(countersOf(result))),
@@ -67,6 +72,7 @@ function coverageLines(result: HuntSummary): string[] {
       depthTexts(result).map((text) => `  ${plain(text)}`),
     ),
     ...section('faults not used (--nemesis names others):', omitted),
+    ...section('out of reach:', outOfReach),
   ];
 }
 

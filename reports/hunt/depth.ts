@@ -40,7 +40,8 @@ export function depthTexts({ protocol, tested, runs, claims = [] }: HuntSummary)
   return [
     electionsText(protocol),
     ...(timeout ? [`election timeout: ${timeout.ms} ms, ${sources[timeout.source]}`] : []),
-    `invariants checked: ${checked.join(', ') || 'none'}`,
+    // Results of older versions have no claims.
+    ...(claims.length === 0 ? [`invariants checked: ${checked.join(', ') || 'none'}`] : []),
     ...[...unchecked].map(([need, names]) => `NOT checked: ${names.join(', ')}; ${need}`),
   ];
 }

@@ -1,7 +1,7 @@
-/** Claims and their evidence as text, the same in every format. The strings are not escaped. */
+/** Claims and their evidence as text, the same in every format. */
 
 import { type Claim, isMissed, type MissedClaim } from '#packages/core/claim';
-import { grouped } from './text.ts';
+import { grouped, plain } from './text.ts';
 
 export const claimTitle = ({ kind, name }: Claim): string => `${kind} ${name}`;
 
@@ -18,14 +18,22 @@ export const statusText = (claim: Claim, gaps: readonly Claim[]): string =>
 
 export const claimHeads = ['claim', 'status', 'evidence'] as const;
 
+/** For a terminal: without remedies, which the reasons of the verdict give. */
 export const claimRows = (claims: readonly Claim[], gaps: readonly Claim[]): string[][] =>
-  claims.map((claim) => [claimTitle(claim), statusText(claim, gaps), evidenceText(claim)]);
+  claims.map((claim) =>
+    [
+      claimTitle(claim),
+      statusText(claim, gaps),
+      isMissed(claim) ? claim.observation.cause : evidenceText(claim),
+    ].map(plain),
+  );
 
 function gapText([first, ...others]: readonly [Claim, ...Claim[]]): string {
   const names = [first, ...others].map(({ name }) => name).join(', ');
   const [s, was] = others.length === 0 ? ['', 'was'] : ['s', 'were'];
   const what = {
-    checker: `the checker${s} ${names} had nothing to check`,
+    checker: `the checker${s} ${names} had no evidence`,
+    scenario: `the scenario${s} ${names} ${was} never reached`,
     invariant: `the invariant${s} ${names} ${was} never checked`,
     fault: `the planned fault${s} ${names} ${first.mayBeChance ? 'never took effect' : `${was} never tested`}`,
   };

@@ -103,7 +103,7 @@ function faultsTable({ faults }: Results, paint: Paint): string[] {
 }
 
 function claimsTable({ claims = [] }: Results, paint: Paint): string[] {
-  const rows = claimRows(claims, gapsOfRun(claims)).map((row) => row.map(plain));
+  const rows = claimRows(claims, gapsOfRun(claims));
   const [head = '', ...lines] = aligned([claimHeads, ...rows]);
   return rows.length === 0 ? [] : ['', paint('dim', head), ...lines];
 }

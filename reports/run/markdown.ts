@@ -9,7 +9,7 @@ import {
   runThresholdText,
   uptimeInWords,
 } from '../kit/availability-text.ts';
-import { claimHeads, claimRows } from '../kit/claim-text.ts';
+import { claimHeads, claimTitle, evidenceText, statusText } from '../kit/claim-text.ts';
 import { hitOf, recoveryOf } from '../kit/fault-name.ts';
 import { type LatencyTable, latencyTable } from '../kit/latency-table.ts';
 import { hasLeaders } from '../kit/leaders.ts';
@@ -229,7 +229,10 @@ function resourceUsage({ results: { resources, nodeCpu, harness } }: ReportData)
 }
 
 function claimsTable({ results: { claims = [] } }: ReportData): string[] {
-  const rows = claimRows(claims, gapsOfRun(claims)).map((row) => row.map(md));
+  const gaps = gapsOfRun(claims);
+  const rows = claims.map((one) =>
+    [claimTitle(one), statusText(one, gaps), evidenceText(one)].map(md),
+  );
   const heads = claimHeads.map((name) => [name, 'left'] as const);
   return rows.length === 0 ? [] : ['## Claims', table(heads, rows)];
 }

@@ -181,8 +181,8 @@ describe('election tests', () => {
     const summary = huntSummary(merge(parts).merged).join('\n');
     assert.match(summary, new RegExp(`elections: ${elections}.0 per test.* of 2 tests`));
     assert.match(summary, /election timeout: 300 ms, as declared/);
-    assert.match(summary, /invariants checked: .*election-safety/);
-    assert.match(summary, /NOT checked: state-machine-safety; add to events +apply: '/);
+    assert.match(summary, /invariant election-safety +tested/);
+    assert.match(summary, /NOT checked: state-machine-safety.*; add to events +apply: '/);
   });
 });
 

@@ -15,6 +15,7 @@ import type {
   RunRow,
 } from '#reports/campaign/types';
 import { reproSize } from '#reports/hunt/console';
+import { missingEvidence } from '#reports/hunt/coverage';
 import { titled } from '#reports/kit/fault-sentence';
 import { failureText } from '#reports/verdict/failure-title';
 import { groupNames, isOverlapping } from '../chaos/fault-groups.ts';
@@ -209,6 +210,18 @@ function counterRows({ hunts, systems }: Campaign): CounterRow[] {
     .toSorted((a, b) => least(a.counts) - least(b.counts));
 }
 
+const huntRow = ({ group, result }: CampaignHunt): CampaignReportData['hunts'][number] => ({
+  group,
+  system: result.system,
+  seeds: result.runs,
+  virtualSeconds: result.virtualSeconds,
+  seconds: result.seconds,
+  undecided: result.undecided,
+  failures: result.failures.length,
+  ...(result.valid === 'unknown' && { untested: missingEvidence(result) }),
+  ...(result.guidance && { curves: result.guidance.map(({ curve }) => curve) }),
+});
+
 const runRow = (run: CampaignRun): RunRow => ({
   system: run.system,
   group: run.group,
@@ -298,16 +311,7 @@ export function summaryOf(stored: Campaign, folder: string): CampaignReportData 
       system,
       kinds: kindsIn(runs).map((kind) => coverageRow(kind, faultsIn(runs, system))),
     })),
-    hunts: hunts.map(({ group, result }) => ({
-      group,
-      system: result.system,
-      seeds: result.runs,
-      virtualSeconds: result.virtualSeconds,
-      seconds: result.seconds,
-      undecided: result.undecided,
-      failures: result.failures.length,
-      ...(result.guidance && { curves: result.guidance.map(({ curve }) => curve) }),
-    })),
+    hunts: hunts.map(huntRow),
     counters: counterRows(campaign),
     runs: runs.slice(0, runsMax).map(runRow),
     runsLeft: Math.max(0, runs.length - runsMax),

@@ -18,9 +18,10 @@ export interface TestClaims {
   readonly isCutShort?: true;
 }
 
-/** Invariants are checked as events occur, whatever the clients see afterwards. */
+/** What nodes report about themselves counts, whatever the clients see afterwards. */
 const needsClients = ({ kind, name }: Claim): boolean =>
-  kind !== 'invariant' && name !== 'invariants';
+  kind === 'fault' ||
+  (kind === 'checker' && !['invariants', 'log-pattern', 'assertions'].includes(name));
 
 /** The misses of a test that shows nothing say little about the set-up. */
 const withoutEvidence = (claims: readonly Claim[], miss: Miss, isChance: boolean): Claim[] =>

@@ -3,7 +3,7 @@
  * reports as untested.
  */
 
-import { asOptional, type Claim, isMissed } from '#packages/core/claim';
+import { asOptional, type Claim, isMissed, sumOfClaims } from '#packages/core/claim';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -22,6 +22,7 @@ import { newSymptoms } from './known/match.ts';
 import { operationCounts } from './operation-counts.ts';
 import { showsElections } from './protocol-depth.ts';
 import type { Run } from './runner.ts';
+import { scenarioClaims } from './scenarios.ts';
 import type { HuntSubject } from './subject.ts';
 import { claimsOfTest, type TestClaims } from './test-claims.ts';
 
@@ -112,7 +113,10 @@ export function factsOf({ spec, outcome }: Run, subject: HuntSubject): TestFacts
     sequences: sequencesIn(entries),
     ...(elections !== undefined && showsElections(spec) && { elections }),
     outcomes: operationCounts(spec, history),
-    claims: claims.map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
+    claims: sumOfClaims([
+      ...claims.map((claim) => (isUnrequested(claim, subject) ? asOptional(claim) : claim)),
+      ...scenarioClaims(spec, claims),
+    ]),
     ...cutShort,
   };
 }

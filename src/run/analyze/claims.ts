@@ -3,6 +3,7 @@
 import type { Checker, CheckResult } from '#checkers/checker';
 import { observationOf } from '#checkers/observe';
 import { type Claim, combined, gapsOfRun, isMissed } from '#packages/core/claim';
+import { fieldOf } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
 import type { FaultWindow } from '#packages/core/metrics/faults';
 import { missed, type Observation } from '#packages/core/observation';
@@ -13,16 +14,26 @@ import type { TestSpec } from '../spec/spec.ts';
 /** A violation is named with the invariant's ID, as in `I1 election-safety`. */
 const withoutId = (name: string): string => name.replace(/^I\d+ /, '');
 
+function eventClaims({ observations = {}, eventCounts }: CheckResult): Claim[] {
+  const claims = Object.entries(observations).map(
+    ([name, observation]): Claim => ({
+      kind: 'invariant',
+      name: withoutId(name),
+      observation,
+      tests: 1,
+    }),
+  );
+  const snapshots = fieldOf(eventCounts, 'snapshotInstalled');
+  if (typeof snapshots !== 'number') return claims;
+  const observation = { kind: 'observed', counts: { 'snapshots installed': snapshots } } as const;
+  return [...claims, { kind: 'scenario', name: 'snapshot', observation, tests: 1 }];
+}
+
 /** A checker of declared invariants has one claim for each of them, instead of its own. */
 export function checkerClaims(checker: Checker, result: CheckResult, history: History): Claim[] {
   const { name } = checker;
   if (name === 'invariants' && (result.observations || result['checked'] === 0)) {
-    return Object.entries(result.observations ?? {}).map(([invariant, observation]) => ({
-      kind: 'invariant',
-      name: withoutId(invariant),
-      observation,
-      tests: 1,
-    }));
+    return eventClaims(result);
   }
   const observation = observationOf(checker, result, history);
   const chance = result.valid === 'unknown' && ({ mayBeChance: true } as const);
@@ -32,7 +43,7 @@ export function checkerClaims(checker: Checker, result: CheckResult, history: Hi
 const notInjected = (name: string, cause: string): Claim => ({
   kind: 'fault',
   name,
-  observation: missed({ cause, remedy: 'change its time or target, or leave it out' }),
+  observation: missed({ cause, remedy: 'give it more time or another target, or leave it out' }),
   tests: 1,
   mayBeChance: true,
 });
