@@ -55,7 +55,7 @@ export const libraryBugs: readonly {
     name: 'sim-hashicorp-695',
     source: 'https://github.com/hashicorp/raft/issues/695',
     system: 'hashicorp',
-    buggy: '1.8.0',
+    buggy: '1.7.3',
     matches: isUnsafe,
   },
   {
@@ -63,7 +63,7 @@ export const libraryBugs: readonly {
     name: 'sim-hashicorp-696',
     source: 'https://github.com/hashicorp/raft/issues/696',
     system: 'hashicorp',
-    buggy: '1.8.0',
+    buggy: '1.7.3',
     matches: ({ failure }) =>
       failure.by === 'liveness' && failure.explanation.includes('leadership transfer in progress'),
   },
@@ -72,7 +72,7 @@ export const libraryBugs: readonly {
     name: 'sim-hashicorp-697',
     source: 'https://github.com/hashicorp/raft/issues/697',
     system: 'hashicorp',
-    buggy: '1.8.0',
+    buggy: '1.7.3',
     matches: (witness) => isStuckAt(witness, /Installed remote snapshot\n.*term mis-match/),
   },
   {
@@ -81,7 +81,7 @@ export const libraryBugs: readonly {
     source: 'https://github.com/hashicorp/raft/pull/605',
     system: 'hashicorp',
     buggy: '1.7.0',
-    fixed: '1.8.0',
+    fixed: '1.7.3',
     matches: (witness) => isStuckAt(witness, 'pre-vote request since we have a leader: from=""'),
   },
   {
@@ -90,7 +90,7 @@ export const libraryBugs: readonly {
     source: 'https://github.com/hashicorp/raft/pull/477',
     system: 'hashicorp',
     buggy: '1.3.6',
-    fixed: '1.8.0',
+    fixed: '1.7.3',
     matches: (witness) =>
       witness.spec.schedule.some(({ fault }) => fault.kind === 'membership') &&
       isStuckAt(witness, 'received a requestVote with a newer term'),

@@ -27,11 +27,11 @@ const system: System = {
     await start();
     await call(leader, { op: 'add', node: at.node, address: hostPort(at.peer(at.node)) });
   },
-  remove: (at, [leader = at]) => call(leader, { op: 'remove', node: at.node }),
+  remove: (at, _, leader = at) => call(leader, { op: 'remove', node: at.node }),
   transfer: ({ node }, from) =>
     call(from, { op: 'transfer', node, address: hostPort(from.peer(node)) }),
   hunt: {
-    faults: ['power-loss', 'transfer', 'membership'],
+    faults: ['power-loss'],
     limits: { snapshot: [4, 16], trailing: [2, 8], batch: [1, 4] },
     coverage: { snapshot: 'Installed remote snapshot' },
   },
