@@ -40,6 +40,8 @@ const schema = z.strictObject({
   transfer: z.boolean().optional(),
   /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
   overlap: z.boolean().optional(),
+  /** `remove` and `demote` are skipped if they would leave fewer members. */
+  minMembers: z.int().min(1).optional(),
 });
 type Membership = z.infer<typeof schema>;
 
@@ -118,10 +120,16 @@ async function restore(changer: Changer): Promise<Changed> {
   return changed(changer, change, about);
 }
 
-async function remove(changer: Changer, targets: readonly Node[]): Promise<Changed> {
+async function remove(
+  changer: Changer,
+  targets: readonly Node[],
+  minMembers = 1,
+): Promise<Changed> {
   const change: Change = (members) => {
     const left = members.filter((node) => !targets.includes(node));
     if (left.length === 0) throw new Unavailable('no member would be left');
+    if (left.length < minMembers)
+      throw new Unavailable(`fewer than ${minMembers} members would be left`);
     return left.length === members.length ? undefined : left;
   };
   return changed(changer, change, { left: targets });
@@ -219,7 +227,10 @@ async function change(parameters: Membership, firing: Firing): Promise<Injected>
     return { kind: 'installed', detail, during };
   }
   if (kind === 'remove' || kind === 'demote') {
-    return { kind: 'installed', detail: { before, ...(await remove(changer, targets)), ...cut } };
+    return {
+      kind: 'installed',
+      detail: { before, ...(await remove(changer, targets, parameters.minMembers)), ...cut },
+    };
   }
   // An added member changes every node's quorum.
   return {

@@ -58,7 +58,7 @@ describe('election tests', () => {
   }
 
   it('leave most seeds to the storage of a system with disk faults and maintenance', () => {
-    assert.equal(electionTests({ system: 'etcd' }, 'sim', 14).length, 3);
+    assert.equal(electionTests({ system: 'etcd' }, 'sim', 18).length, 3);
     assert.equal(electionTests({ system: 'elect' }, 'sim', 9).length, 3);
   });
 

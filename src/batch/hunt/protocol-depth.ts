@@ -4,6 +4,7 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { systems } from '../../systems/index.ts';
 import type { ProtocolDepth } from '../formats/hunt-coverage.ts';
 import { electionTimeoutFor, type HistoryOf } from './election-timeout.ts';
+import { isElectionLayout } from './generate/focus.ts';
 import type { Outcome, Run } from './runner.ts';
 import type { HuntSubject } from './subject.ts';
 
@@ -35,7 +36,7 @@ async function protocolOf(
   run: HistoryOf,
 ): Promise<ProtocolDepth | undefined> {
   const needs: Record<string, string> = Object.assign({}, ...tests.map(invariantNeeds));
-  const test = tests.find(({ focus }) => focus === 'elections');
+  const test = tests.find(({ focus }) => isElectionLayout(focus));
   const hasEvents = tests.some((one) => offerFor(one)?.declared.length);
   if (test === undefined) return hasEvents || Object.keys(needs).length > 0 ? { needs } : undefined;
   return { needs, electionTimeout: await electionTimeoutFor(subject, test, run) };
@@ -70,7 +71,7 @@ export async function planProtocol(
   const unmeasured = await protocolOf(subject, tests, async () => []);
   if (unmeasured?.electionTimeout?.source !== 'assumed') return { protocol: unmeasured };
   const measure = () => protocolOf(subject, tests, run);
-  if (!canDefer || tests[0]?.focus === 'elections') return { protocol: await measure() };
+  if (!canDefer || isElectionLayout(tests[0]?.focus)) return { protocol: await measure() };
   let measured: ReturnType<typeof measure> | undefined;
   return {
     protocol: { needs: unmeasured.needs },

@@ -11,6 +11,7 @@ import { Pool } from '../pool.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
 import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
+import { isElectionLayout } from './generate/focus.ts';
 import { isGo } from './generate/program.ts';
 import { focusFor } from './generate/swarm.ts';
 import { CorpusFolder } from './guided/corpus-folder.ts';
@@ -125,7 +126,7 @@ async function runSeeds(
   seeds: readonly number[],
   deferredTimeout: DeferredTimeout | undefined,
 ): Promise<readonly Attempt[]> {
-  const isTimed = (seed: number): boolean => focusFor(subject, 'sim', seed) === 'elections';
+  const isTimed = (seed: number): boolean => isElectionLayout(focusFor(subject, 'sim', seed));
   if (deferredTimeout === undefined || !seeds.some(isTimed)) {
     return runner.run({ kind: 'attempt', tests: seeds.map((seed) => ({ seed })) });
   }

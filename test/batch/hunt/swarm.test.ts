@@ -39,6 +39,36 @@ describe('swarm tests', () => {
     assert.ok(!targets.some((target) => /leader|follower/.test(target)));
   });
 
+  it('use the declared operations, also during outages, unless they are excluded', () => {
+    const call = async () => [];
+    const basic = {
+      leads: async () => true,
+      members: call,
+      add: call,
+      remove: call,
+      transfer: call,
+    };
+    const changesIn = (specs: readonly TestSpec[]) =>
+      new Set(
+        specs.flatMap(({ schedule }) => schedule.flatMap(({ fault }) => fault['change'] ?? [])),
+      );
+    const specs = tests(register('swarm-operations', basic));
+    assert.ok(changesIn(specs).isSubsetOf(new Set(['add', 'remove', 'replace'])));
+    for (const kind of ['membership', 'transfer']) {
+      const overlaps = ({ schedule }: TestSpec) =>
+        schedule.some(
+          (one) =>
+            one.fault.kind === kind &&
+            schedule.some((cut) => cut.fault.kind === 'partition' && startsDuring(one, cut)),
+        );
+      assert.ok(specs.some(overlaps), kind);
+    }
+    const learners = tests(register('swarm-learners', { ...basic, demote: call, promote: call }));
+    assert.ok(changesIn(learners).isSupersetOf(new Set(['demote', 'restore'])));
+    const excluded = register('swarm-no-changes', { ...basic, excludeFaults: ['membership'] });
+    assert.equal(changesIn(tests(excluded)).size, 0);
+  });
+
   it('use what an adapter declares for its options, and say why they omit the rest', () => {
     const subject = register('swarm-declared', {
       options: { safe: true, snapshots: 5 },
@@ -164,7 +194,7 @@ describe('swarm tests', () => {
       }
     });
 
-    it('combine the features of each focus within any nine seeds', () => {
+    it('combine the features of each focus within any eleven seeds', () => {
       const repeats = ({ schedule }, pattern) =>
         schedule.some(({ fault }) => fault['pattern'] === pattern);
       const has = ({ schedule }, mode) => schedule.some(({ fault }) => fault['mode'] === mode);
@@ -178,9 +208,9 @@ describe('swarm tests', () => {
         'a failing disk on the leader': ({ schedule }) =>
           schedule.some(({ fault, target }) => fault['once'] === false && target === 'leader'),
       };
-      for (let from = 0; from + 9 <= specs.length; from += 1) {
+      for (let from = 0; from + 11 <= specs.length; from += 1) {
         for (const [name, fits] of Object.entries(foci)) {
-          assert.ok(specs.slice(from, from + 9).some(fits), `${name} from seed ${from}`);
+          assert.ok(specs.slice(from, from + 11).some(fits), `${name} from seed ${from}`);
         }
       }
     });
@@ -196,13 +226,13 @@ describe('swarm tests', () => {
       for (let from = 0; from < 25; from += 1) assert.ok(all.slice(from, from + 12).some(fits));
     });
 
-    it('test maintenance and the durability of a single node within any nine simulated seeds', () => {
+    it('test maintenance and the durability of a single node within any twelve simulated seeds', () => {
       const all = Array.from({ length: 44 }, (_, seed) =>
         programStrategy.generate({ system: 'etcd' }, seed),
       );
-      for (let from = 0; from + 9 <= all.length; from += 1) {
+      for (let from = 0; from + 12 <= all.length; from += 1) {
         const firsts = all
-          .slice(from, from + 9)
+          .slice(from, from + 12)
           .map(({ nodes, schedule }) => `${schedule[0]?.sequence} ${nodes}`);
         for (const wanted of ['crash-on-slow-disk 1', 'crash-in-maintenance 3'])
           assert.ok(firsts.includes(wanted), `${wanted} from seed ${from}`);
@@ -239,12 +269,27 @@ describe('swarm tests', () => {
       );
     });
 
-    it('inject disk errors on at most a minority', () => {
+    it('inject disk errors without a restart on at most a minority', () => {
       for (const { schedule, nodes } of specs) {
-        const errors = schedule.filter(({ fault }) => fault['mode'] === 'error');
+        const isRestarted = ({ at, target }: Entry) =>
+          schedule.some(
+            (one) => isCrash(one) && one.at > at && [target, 'all'].includes(one.target),
+          );
+        const errors = schedule.filter((one) => one.fault['mode'] === 'error' && !isRestarted(one));
         assert.ok(errors.length <= Math.max(1, (nodes - 1) / 2));
         assert.ok(errors.every(({ target }) => ['leader', 'one'].includes(target)));
       }
+    });
+
+    it('restart any node after a disk error', () => {
+      const targets = tests(subject, 120)
+        .filter(({ focus }) => focus === 'disk-errors')
+        .map(({ schedule }) => {
+          const error = schedule.find(({ fault }) => fault['mode'] === 'error');
+          assert.ok(schedule.some((one) => isCrash(one) && one.at > error.at + error.for));
+          return error.target;
+        });
+      assert.ok(new Set(targets).size > 1);
     });
 
     it('are determined by the seed, and keep explicit settings', () => {

@@ -5,6 +5,7 @@ import { type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { phases, type Sighting } from '../../../run/triggers/observer.ts';
 import { costOf } from '../generate/cost.ts';
+import { isElectionLayout } from '../generate/focus.ts';
 import { recurringOnly } from './recurring.ts';
 
 /** A test that reached a point, and where. */
@@ -80,7 +81,7 @@ function postponement({ name, on: { before } }: CrashPoint, kind: string): numbe
 }
 
 /** Election tests are long and have hardly any data to lose, but reach many rare points. */
-const isElection = ({ spec }: Route): boolean => spec.focus === 'elections';
+const isElection = ({ spec }: Route): boolean => isElectionLayout(spec.focus);
 
 /** The points that only they reach wait until the others have had about one try. */
 const electionPostponement = 7;

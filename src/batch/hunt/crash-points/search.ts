@@ -12,6 +12,7 @@ import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { isHarmful, type Sighting } from '../../../run/triggers/observer.ts';
 import type { CrashPointCoverage } from '../../formats/hunt-coverage.ts';
 import { declaredSpace } from '../generate/declared.ts';
+import { isElectionLayout } from '../generate/focus.ts';
 import { adapterFaultSpace, focusFor, kindsOf } from '../generate/swarm.ts';
 import type { HuntSubject } from '../subject.ts';
 import { Catalog, cheapest } from './catalog.ts';
@@ -87,7 +88,7 @@ export class CrashPointSearch {
       const isDue =
         this.#tests >= warmUp &&
         isAimed(seed) &&
-        focusFor(this.#subject, this.#world, seed) !== 'elections';
+        !isElectionLayout(focusFor(this.#subject, this.#world, seed));
       if (isDue) await this.#learnAllBut(lagAt(this.#tests));
       const spec = isDue ? this.#derive(seed) : undefined;
       const one = { isDerived: spec !== undefined, result: run(spec) };

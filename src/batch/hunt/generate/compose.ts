@@ -21,6 +21,7 @@ export function compose(slots: readonly Slot[], space: FaultSpace, endMs: number
   const entries = slots
     .flatMap((slot) => permitted(slot, space))
     .filter(({ at }) => at < endMs)
+    .map((slot) => (space.changes ? keepingTwoVoters(slot) : slot))
     .map(({ fault, ...entry }) => ({
       ...entry,
       for: Math.min(entry.for, endMs - entry.at),
@@ -29,6 +30,15 @@ export function compose(slots: readonly Slot[], space: FaultSpace, endMs: number
     .map((entry) => (isLeaderless ? withoutRoles(entry) : entry));
   return [...entriesOf(validateSchedule(entries, { nodes }))];
 }
+
+/**
+ * In libraries that apply a change once it is committed, the removal of one of two voters can
+ * leave the other without a quorum for good, as etcd-io/raft documents.
+ */
+const keepingTwoVoters = (slot: Slot): Slot =>
+  slot.fault.kind === 'membership' && ['remove', 'demote'].includes(String(slot.fault['change']))
+    ? { ...slot, fault: { ...slot.fault, minMembers: 2 } }
+    : slot;
 
 /** In this order, removing the later entries preserves the indices of the earlier ones. */
 export const inTimeOrder = (schedule: readonly ScheduleEntry[]): ScheduleEntry[] =>

@@ -1,6 +1,6 @@
 /** What a hunt may do to a system with an adapter, according to that adapter and this machine. */
 
-import { faults, isOffered, maintenance, shippedKinds } from '#nemesis/index';
+import { faults, isOffered, shippedKinds } from '#nemesis/index';
 import { pick, type Random } from '#packages/core/random/random';
 import { defaultOptions } from '../../../adapter/groups.ts';
 import { huntSpaceOf } from '../../../adapter/hunt-space.ts';
@@ -36,6 +36,9 @@ export function declaredSpace({ system, systemOptions = {} }: HuntSubject): Hunt
 export const isSingleNode = (subject: HuntSubject): boolean =>
   declaredSpace(subject)?.nodes?.every((count) => count === 1) === true;
 
+/** To declare an operation is to say that it is safe. */
+const operationKinds = ['maintenance', 'membership', 'transfer'];
+
 /** Why a default hunt does not use this kind; undefined if it does. */
 function whyOmitted(
   kind: string,
@@ -51,14 +54,16 @@ function whyOmitted(
     isOffered(fault, system.offers ?? []);
   if (!isSupported) return 'the adapter does not support it';
   if (isExcluded(kind, [subject.system])) return 'the adapter excludes it';
-  if (needsPeers(kind) && (subject.nodes ?? Math.max(...(space.nodes ?? [3]))) === 1) {
+  if (
+    (needsPeers(kind) || kind === 'membership') &&
+    (subject.nodes ?? Math.max(...(space.nodes ?? [3]))) === 1
+  ) {
     return 'there is only one node';
   }
   if (kind === 'damage' && space.faults?.includes(kind) && (subject.nodes ?? 3) < 3) {
     return 'the cluster cannot spare a node';
   }
-  // To declare a maintenance operation is to say that it is safe.
-  if (![...usualKinds, maintenance.kind, ...(space.faults ?? [])].includes(kind)) {
+  if (![...usualKinds, ...operationKinds, ...(space.faults ?? [])].includes(kind)) {
     return 'the adapter does not declare that this configuration tolerates it';
   }
   return worldKindOf({ world }).hasHosts ? lackHere(kind, subject.system)?.reason : undefined;

@@ -1,6 +1,7 @@
 /**
  * Election tests: few requests, slow links, and one election sequence after another. Bugs in a
- * consensus protocol need several leaders whose terms are cut short, and hardly any data.
+ * consensus protocol need several leaders whose terms are cut short, and hardly any data. Operation
+ * tests have the same layout, and mostly operation sequences.
  */
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
@@ -16,6 +17,7 @@ import { between } from './sequence.ts';
 import { chooseSequence } from './sequences.ts';
 import {
   allows,
+  diskTriggers,
   electionTimeoutOf,
   eventTriggers,
   type FaultSpace,
@@ -53,14 +55,27 @@ const maxRate = 50;
 /** Polls and periodic tasks cost by the second, so a long timeout gets fewer sequences. */
 const maxDurationMs = 26_000;
 
-function scheduleOf(random: Random, given: FaultSpace, fixedMs: number | undefined) {
+/** In an operation test, this many sequences include one election sequence. */
+const electionsOneIn = 4;
+
+function scheduleOf(
+  random: Random,
+  given: FaultSpace,
+  fixedMs: number | undefined,
+  hasOperations: boolean,
+) {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
   const space = { ...given, hopMs };
-  const duration = allows(given, 'maintenance') ? durations.withMaintenance : durations.usual;
+  const duration =
+    allows(given, 'maintenance') && !hasOperations ? durations.withMaintenance : durations.usual;
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
   // Shrinking tells consecutive sequences apart by their names.
-  const next = (previous?: string) => chooseSequence(random, 'election', space, previous);
+  const next = (previous?: string) => {
+    const isOperation =
+      hasOperations && (previous === undefined || random.below(electionsOneIn) > 0);
+    return chooseSequence(random, isOperation ? 'operation' : 'election', space, previous);
+  };
   const placed = chain(random, space, window, next);
   const endMs = fixedMs ?? placed.endMs;
   const fault = { kind: 'slow-link', direction: 'both', latencyMs: hopMs / 2, jitterMs: hopMs };
@@ -122,7 +137,10 @@ export function electionSpace(
   const t = Math.ceil(
     Math.min(subject.electionTimeoutMs ?? electionTimeoutOf(spec), (seconds * 1000) / minDuration),
   );
-  const space = faultSpaceOf(spec, kinds, t, eventTriggers(spec));
+  const space = faultSpaceOf(spec, kinds, t, [
+    ...eventTriggers(spec),
+    ...(spec.sim ? diskTriggers : []),
+  ]);
   return { ...space, holdsConnections: hasSimulatedSockets(spec) };
 }
 
@@ -135,16 +153,22 @@ export function withElections(
   subject: HuntSubject,
   kinds: readonly string[],
   seconds: number | undefined,
+  focus: 'elections' | 'operations' = 'elections',
 ): TestSpec {
-  const random = independentStream(spec.seed, 'elections');
+  const random = independentStream(spec.seed, focus);
   const space = electionSpace(spec, subject, kinds, seconds);
   return {
     ...spec,
     ...loadOf(spec, subject, space.t, random),
-    ...scheduleOf(random, space, seconds && Math.floor(seconds * 1000)),
+    ...scheduleOf(
+      random,
+      space,
+      seconds && Math.floor(seconds * 1000),
+      focus === 'operations' && spec.nodes > 2,
+    ),
     ...(spec.sim && { sim: simulationOf(spec.sim, subject, space.t, random) }),
     oddValues: subject.oddValues === true,
-    focus: 'elections',
+    focus,
     nemesis: [],
   };
 }

@@ -43,8 +43,14 @@ const ofReplicas = {
 } as const;
 
 const table = {
-  // `election-test.ts` chooses its load and its sequences.
+  // `election-test.ts` chooses the load and the sequences of these two.
   elections: { needs: [['partition']], needsReplicas: true, pace: 'low', workload: 'sensitive' },
+  operations: {
+    needs: [['partition'], ['transfer', 'membership']],
+    needsReplicas: true,
+    pace: 'low',
+    workload: 'sensitive',
+  },
   anything: {},
   // The more entries a node applies, the likelier a crash falls between two of its writes.
   recovery: {
@@ -102,6 +108,10 @@ const table = {
 export type FocusName = keyof typeof table;
 
 export const foci: Readonly<Record<FocusName, Focus>> = table;
+
+/** Whether tests with this focus have the layout of election tests. */
+export const isElectionLayout = (focus: string | undefined): focus is 'elections' | 'operations' =>
+  focus === 'elections' || focus === 'operations';
 
 /**
  * `sizes`: the cluster sizes that the hunt may use. The turns that do not fit are skipped, so a

@@ -205,3 +205,20 @@ export const diskErrors = relative((random, { t, spare, anchor }) =>
     return { at: i * t, for: between(random, t / 2, t), fault, target };
   }),
 );
+
+/**
+ * A node, most often a follower, goes on after a failed write, and then restarts from what that
+ * has left on its disk. The cluster then depends on it.
+ */
+export const diskErrorAndRestart = relative((random, space) => {
+  const { t, nodes } = space;
+  const target = pick(random, nodes);
+  const error = { code: pick(random, ['EIO', 'ENOSPC']), once: random.below(2) === 0 };
+  const errorMs = between(random, t / 2, t);
+  const at = errorMs + between(random, t / 4, 1.5 * t);
+  return [
+    { at: 0, for: errorMs, fault: { kind: 'disk', mode: 'error', ...error }, target },
+    { at, for: 10, fault: crash(random), target: pick(random, [target, target, 'all']) },
+    ...(nodes.length > 2 ? promote(random, { at: at + t, target }, space) : []),
+  ];
+});

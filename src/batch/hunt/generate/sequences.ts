@@ -7,6 +7,7 @@ import type { Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import * as election from './election-sequences.ts';
 import * as exposure from './exposures.ts';
+import * as operation from './operation-sequences.ts';
 import * as reaction from './reactions.ts';
 import * as recovery from './recovery-sequences.ts';
 import type { FaultSequence } from './sequence.ts';
@@ -36,6 +37,12 @@ const table = {
   'lost-messages': { family: 'election', generate: election.lostMessages },
   'interrupted-operation': { family: 'election', generate: election.interruptedOperation, needs: [hasOperations], weight: 3 },
 
+  'operation-in-outage': { family: 'operation', generate: operation.operationInOutage, needs: [hasOperations, canIsolate], weight: 2 },
+  'overlapping-operations': { family: 'operation', generate: operation.overlappingOperations, needs: [hasOperations], weight: 2 },
+  'crash-in-operation': { family: 'operation', generate: operation.crashInOperation, needs: [hasOperations, canCrash] },
+  'missed-change': { family: 'operation', generate: operation.missedChange, needs: [has('membership'), canIsolate] },
+  'former-voter': { family: 'operation', generate: operation.formerVoter, needs: [has('membership'), canIsolate] },
+
   crashes: { family: 'recovery', generate: recovery.crashes, needs: [canCrash] },
   'crash-loop': { family: 'recovery', generate: recovery.crashLoop, needs: [has('kill'), hasReplicas] },
   'crash-on-slow-disk': { family: 'recovery', generate: recovery.crashOnSlowDisk, needs: [canCrash, has('disk')] },
@@ -45,6 +52,7 @@ const table = {
   'bare-quorum': { family: 'recovery', generate: recovery.bareQuorum, needs: [canCrash, canIsolate] },
   'truncate-and-restart': { family: 'recovery', generate: recovery.truncateAndRestart, needs: [canCrash, canIsolate] },
   'disk-errors': { family: 'recovery', generate: recovery.diskErrors, needs: [has('disk')], weight: 0 },
+  'disk-error-and-restart': { family: 'recovery', generate: recovery.diskErrorAndRestart, needs: [canCrash, has('disk')], weight: 0 },
 
   'read-first': { family: 'exposure', generate: exposure.readFirst, weight: 2 },
   'every-replica': { family: 'exposure', generate: exposure.everyReplica, needs: [hasReplicas], weight: 4 },

@@ -10,7 +10,7 @@ import { known } from '../../../run/spec/known.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { canObserve, eventNamesOf } from '../../../run/triggers/observable.ts';
-import { systems } from '../../../systems/index.ts';
+import { adapterOf, systems } from '../../../systems/index.ts';
 
 /** What may be added to the schedule of a test. */
 export interface FaultSpace {
@@ -27,6 +27,8 @@ export interface FaultSpace {
   readonly triggers: readonly Trigger[];
   /** How many nodes can crash permanently without losing the quorum. */
   readonly spare: number;
+  /** For a system with an adapter: its optional membership changes. */
+  readonly changes?: { readonly canDemote: boolean; readonly canRejoin: boolean };
   /** The only style of partition, if the system supports no other. */
   readonly cutStyle?: CutStyle | undefined;
 }
@@ -54,6 +56,7 @@ export function faultSpaceOf(
   // Clock faults could add up to more than the drift that leases allow for.
   const isLeased = spec.systemOptions['reads'] === 'lease';
   const { leaderless } = withOptions(system, spec.systemOptions);
+  const adapter = adapterOf(spec.system);
   return {
     faults: faultsOf(kinds).filter(
       (fault) => isOffered(fault, system.offers ?? []) && !(isLeased && changesClocks(fault.kind)),
@@ -64,6 +67,9 @@ export function faultSpaceOf(
     triggers,
     spare: expendable(nodesOf(spec), rolesOf(spec)).length,
     cutStyle: system.cutStyle,
+    ...(adapter && {
+      changes: { canDemote: adapter.demote !== undefined, canRejoin: adapter.rejoin !== undefined },
+    }),
   };
 }
 

@@ -82,7 +82,23 @@ function withOrWithoutDisks(random: Random, space: FaultSpace, { disks }: Focus)
   return { ...space, faults: others, triggers: space.triggers.filter(({ disk }) => !disk) };
 }
 
-/** Disk errors come last, so that no restart repairs what they did. */
+/** The election timeouts that `disk-error-and-restart` may take. */
+const errorAndRestart = 8;
+
+/**
+ * A restart may reveal or repair what a disk error did, so the first error has one and the last
+ * none.
+ */
+function diskErrorsAround(random: Random, space: FaultSpace, lastMs: number, target: string) {
+  const { t } = space;
+  const early = { at: Math.max(t, lastMs - errorAndRestart * t), target };
+  const first = fits('disk-error-and-restart', space)
+    ? place('disk-error-and-restart', random, { ...space, anchor: early })
+    : [];
+  const anchor = { at: Math.max(lastMs, endOf(first)) + 2 * t, target };
+  return [...first, ...place('disk-errors', random, { ...space, anchor })];
+}
+
 function attempt(
   random: Random,
   whole: FaultSpace,
@@ -102,8 +118,12 @@ function attempt(
     (entry) => !isDiskError(entry),
   );
   if (!hasErrors) return inTimeOrder(entries);
-  const anchor = { at: lastMs + 2 * space.t, target: focus.disks === 'errors' ? 'leader' : 'one' };
-  const errors = place('disk-errors', random, { ...space, anchor });
+  const errors = diskErrorsAround(
+    random,
+    space,
+    lastMs,
+    focus.disks === 'errors' ? 'leader' : 'one',
+  );
   return inTimeOrder([...entries, ...compose(errors, space, endMs)]);
 }
 

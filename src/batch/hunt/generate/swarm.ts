@@ -10,7 +10,7 @@ import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { withDamagedFiles } from './damage.ts';
 import { declaredSpace, toleratedKinds, variedOptions } from './declared.ts';
 import { withElections } from './election-test.ts';
-import { type Focus, type FocusName, foci, focusOf } from './focus.ts';
+import { type Focus, type FocusName, foci, focusOf, isElectionLayout } from './focus.ts';
 import { withMagnitudes } from './magnitudes.ts';
 import type { Profile } from './profile.ts';
 import { realProfile } from './real-profile.ts';
@@ -167,8 +167,8 @@ export function generateAdapterTest(
     time: testSeconds(space),
     ...settings,
   });
-  if (name === 'elections')
-    return withElections(draft, subject, kinds, profile.fixedSeconds(subject, draft));
+  if (isElectionLayout(name))
+    return withElections(draft, subject, kinds, profile.fixedSeconds(subject, draft), name);
   const faults = adapterFaultSpace(subject, draft, kinds);
   const { schedule, ...size } = profile.plan(draft, subject, faults, focus, random('schedule'));
   const spec = withMagnitudes({ ...draft, ...size }, subject);

@@ -15,6 +15,7 @@ import type { ScriptedOperation } from '#packages/core/generator/script';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { systems } from '../../../systems/index.ts';
+import { isElectionLayout } from '../generate/focus.ts';
 import { leaveOutChunks } from './delta-debugging.ts';
 import { withHalfOfSites, withLowerRate } from './goroutines.ts';
 import { singleSequences } from './guesses.ts';
@@ -142,7 +143,7 @@ class Shrinker {
    * with some seeds, and only while the whole workload is still there.
    */
   async #keepOneSequence(): Promise<void> {
-    if (this.best.focus !== 'elections') return;
+    if (!isElectionLayout(this.best.focus)) return;
     const { nowMs, budgetMs } = this.#options;
     const untilMs = nowMs() + sequenceShare * budgetMs;
     await this.#keepsAny(singleSequences(this.best), runsPerSequence, untilMs);

@@ -1,0 +1,172 @@
+/**
+ * Sequences in which administrative operations overlap faults and each other. Each ends with as
+ * many voters as it began with, if its requests succeed.
+ */
+
+import type { FaultSpec } from '#nemesis/schedule/schedule';
+import { triggerTarget } from '#nemesis/schedule/trigger';
+import { pick, type Random } from '#packages/core/random/random';
+import {
+  between,
+  crash,
+  endOf,
+  type Generate,
+  isolate,
+  logUniform,
+  type Slot,
+} from './sequence.ts';
+import { allowedOf, allows, type FaultSpace } from './space.ts';
+
+interface Operation {
+  readonly fault: FaultSpec;
+  /** Restores the number of voters. */
+  readonly undo?: FaultSpec;
+}
+
+const transfer: FaultSpec = { kind: 'transfer', overlap: true };
+const maintenance: FaultSpec = { kind: 'maintenance' };
+const membership = (change: string): FaultSpec => ({ kind: 'membership', change });
+
+/** The ways in which a voter can leave. */
+function departures({ changes }: FaultSpace): readonly Operation[] {
+  const removal = {
+    fault: membership('remove'),
+    undo: membership(changes?.canRejoin ? 'restore' : 'add'),
+  };
+  const demotion = { fault: membership('demote'), undo: membership('restore') };
+  return [removal, changes?.canDemote ? demotion : removal];
+}
+
+const anyChange = (random: Random, space: FaultSpace): Operation =>
+  pick(random, [...departures(space), { fault: membership('add'), undo: membership('remove') }]);
+
+const anyOperation = (random: Random, space: FaultSpace): Operation =>
+  allows(space, 'transfer') && (!allows(space, 'membership') || random.below(3) === 0)
+    ? { fault: transfer }
+    : anyChange(random, space);
+
+/** An operation has nothing to heal. */
+const request = (at: number, fault: FaultSpec | undefined, target: string): readonly Slot[] =>
+  fault === undefined ? [] : [{ at, for: 1, fault, target }];
+
+const anyRole = (random: Random): string => pick(random, ['leader', 'follower']);
+
+const anyCut = (random: Random): FaultSpec => ({
+  ...isolate,
+  direction: pick(random, ['both', 'both', 'in', 'out']),
+  style: pick(random, ['drop', 'hold']),
+});
+
+const anyOutage = (random: Random, space: FaultSpace): FaultSpec =>
+  pick(random, allowedOf([anyCut(random), anyCut(random), crash(random)], space));
+
+/** An operation starts while the node that it concerns, or another, is cut off or down. */
+export const operationInOutage: Generate = (random, placement) => {
+  const { anchor, t, nodes } = placement;
+  const { fault, undo } = anyOperation(random, placement);
+  const target = pick(random, ['leader', pick(random, nodes)]);
+  const outage = {
+    ...anchor,
+    for: between(random, 2 * t, 4 * t),
+    fault: anyOutage(random, placement),
+    target,
+  };
+  return [
+    outage,
+    ...request(
+      anchor.at + logUniform(random, t / 20, 2 * t),
+      fault,
+      pick(random, [target, anyRole(random)]),
+    ),
+    ...request(endOf([outage]) + t, undo, 'one'),
+  ];
+};
+
+/**
+ * Operations that do not wait for each other. In half of the sequences the leader is in a minority,
+ * so that the first cannot commit before the next arrives.
+ */
+export const overlappingOperations: Generate = (random, placement) => {
+  const { anchor, t, nodes, hopMs = 1 } = placement;
+  const operations = Array.from({ length: between(random, 2, 3) }, () =>
+    anyOperation(random, placement),
+  );
+  const cut = { ...anyCut(random), shape: nodes.length > 3 ? 'halves' : 'isolate' };
+  const cuts =
+    random.below(2) === 0 ? [{ ...anchor, for: between(random, t / 2, 4 * t), fault: cut }] : [];
+  const undoAt = Math.max(anchor.at, endOf(cuts)) + 2 * t;
+  return [
+    ...cuts,
+    ...operations.flatMap(({ fault, undo }, i) => [
+      ...request(
+        anchor.at + between(random, 1, 4 * hopMs),
+        { ...fault, overlap: true },
+        anyRole(random),
+      ),
+      ...request(undoAt + i * hopMs, undo, 'one'),
+    ]),
+  ];
+};
+
+/** One node or all crash at a disk operation during an operation, or soon after it. */
+export const crashInOperation: Generate = (random, placement) => {
+  const { anchor, t, nodes, triggers, hopMs = 1 } = placement;
+  const { fault, undo } = anyOperation(random, placement);
+  const disks = triggers.filter(({ disk }) => disk === 'write' || disk === 'fsync');
+  const when =
+    disks.length > 0 && random.below(2) === 0
+      ? {
+          at: anchor.at,
+          on: { ...pick(random, disks), count: between(random, 1, 2 * nodes.length) },
+          target: pick(random, [triggerTarget, 'all']),
+        }
+      : {
+          at: anchor.at + logUniform(random, hopMs, 2 * t),
+          target: pick(random, ['leader', 'all']),
+        };
+  return [
+    ...request(anchor.at, fault, anyRole(random)),
+    { ...when, for: logUniform(random, 1, t), fault: crash(random) },
+    ...request(when.at + 3 * t, undo, 'one'),
+  ];
+};
+
+/**
+ * A node misses a membership change, and may learn it from a snapshot. It then perhaps restarts,
+ * and leads the next change.
+ */
+export const missedChange: Generate = (random, placement) => {
+  const { anchor, t, nodes } = placement;
+  const target = pick(random, nodes);
+  const { fault, undo } = anyChange(random, placement);
+  const backAt = anchor.at + 4 * t;
+  return [
+    { ...anchor, for: 4 * t, fault: anyOutage(random, placement), target },
+    ...request(anchor.at + t / 2, fault, 'follower'),
+    ...request(backAt - t / 2, maintenance, 'all'),
+    ...(random.below(2) === 0 ? [{ at: backAt + t, for: 1, fault: crash(random), target }] : []),
+    ...request(backAt + 2 * t, transfer, target),
+    ...request(backAt + 3 * t, undo, 'one'),
+  ];
+};
+
+/**
+ * A voter leaves but keeps running, and the leader is then cut off from the other voters. The node
+ * must count for neither side.
+ */
+export const formerVoter: Generate = (random, placement) => {
+  const { anchor, t } = placement;
+  const { fault, undo } = pick(random, departures(placement));
+  const cut = {
+    at: anchor.at + between(random, t, 3 * t),
+    for: between(random, 2 * t, 4 * t),
+    fault: anyCut(random),
+    target: 'leader',
+  };
+  return [
+    ...request(anchor.at, fault, anyRole(random)),
+    ...(random.below(2) === 0 ? request(anchor.at + t, maintenance, 'all') : []),
+    cut,
+    ...request(endOf([cut]) + between(random, -t, t), undo, 'one'),
+  ];
+};
