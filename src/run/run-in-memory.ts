@@ -93,10 +93,11 @@ export async function runInMemory(
 
 export const finishedRun = (
   given: TestSpec,
-  { spec = given, history, logs, logTimesMs, assertions, invariants }: Simulated,
+  { spec = given, history, probes, logs, logTimesMs, assertions, invariants }: Simulated,
 ): FinishedRun => ({
   spec,
   history,
+  probes,
   logs: logsInMemory(logs ?? new Map(), logTimesMs),
   ...(assertions && { assertions }),
   ...(invariants && { invariants }),

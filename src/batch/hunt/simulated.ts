@@ -20,6 +20,8 @@ import type { Attempt, HuntJob, WorkerData } from './jobs.ts';
 import { readKnown } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
 import { type DeferredTimeout, type Measurement, measuredMs } from './protocol-depth.ts';
+import type { FailurePage } from './repro/explain.ts';
+import type { Repro } from './repro/repro.ts';
 import { type SavedFailure, type SaveRequest, saveFailure } from './repro/save-failure.ts';
 import type { HuntLimits, HuntWorld } from './run-hunt.ts';
 import { runSimulated } from './run-simulated.ts';
@@ -192,23 +194,29 @@ function save(
 ): SavedFailure {
   const failure = newSymptoms(verdict).find((one) => one.signature === signature);
   if (!unshrunk || !failure) throw new TypeError('only a new failure can be saved');
-  const { spec } = unshrunk;
+  const { spec, traceHash } = unshrunk;
   const { by, name, explanation } = failure;
   const original = { ...unshrunk, failure: { by, name, explanation, signature } };
   let verifiedMs = 0;
   const shrink = (budgetMs: number) =>
-    unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs }), signal);
+    unlessAborted(request({ kind: 'shrink', seed, spec, signature, budgetMs, traceHash }), signal);
+  const explain = (repro: Repro, command: string) =>
+    unlessAborted(request({ kind: 'explain', repro, command }), signal);
+  let explained: { readonly command: string; readonly page: FailurePage | undefined } | undefined;
   // Verifying starts a process, which must not use up a small budget.
   const leftMs = (): number => Math.max(shrinkBudgetMs / 2, shrinkBudgetMs - verifiedMs);
   return saveFailure(join(out, `${spec.system}-${seed}`), {
     original,
-    async verify() {
+    async verify(command) {
+      // Without shrinking, the run for the report verifies the failure too.
+      if (shrinkBudgetMs === 0) explained = { command, page: await explain(original, command) };
+      if (explained?.page?.headline !== undefined) return;
       const startedMs = performance.now();
       await shrink(0);
       verifiedMs = performance.now() - startedMs;
     },
     shrink: async () => (shrinkBudgetMs === 0 ? original : shrink(leftMs())),
-    explain: (repro, command) =>
-      unlessAborted(request({ kind: 'explain', repro, command }), signal),
+    explain: async (repro, command) =>
+      command === explained?.command ? explained.page : explain(repro, command),
   });
 }
