@@ -70,18 +70,10 @@ describe('findings', () => {
     assert.deepEqual(kinds(complete, fault({ kind: 'installed' })), []);
   });
 
-  it('are inconclusive if a planned fault never took effect', () => {
-    assert.deepEqual(kinds(complete), [['fault-missing', 'unknown']]);
-    const skipped = fault({ kind: 'skipped', reason: 'nobody leads' });
-    assert.deepEqual(kinds(complete, skipped), [['fault-missing', 'unknown']]);
+  it('are inconclusive if a fault could not be injected', () => {
     assert.deepEqual(kinds(complete, fault({ kind: 'failed', error: 'EPERM' })), [
       ['fault-missing', 'unknown'],
     ]);
-  });
-
-  it('tolerate a skipped fault if another of its kind took effect', () => {
-    const skipped = fault({ kind: 'skipped', reason: 'nobody leads' });
-    assert.deepEqual(kinds(complete, skipped, fault({ kind: 'installed' })), []);
   });
 
   it('list exactly the required faults that never took effect', () => {

@@ -86,13 +86,18 @@ function whomItHit({
   };
 }
 
+/** Whether it was installed, and did not miss what it had to act on. */
+export const hadEffect = ({ outcome, observation }: FaultFigures): boolean =>
+  outcome.kind === 'installed' &&
+  (observation?.kind !== 'missed' || observation.isOptional === true);
+
 function kindCoverage(kind: string, faults: readonly FaultFigures[], nodes: number): KindCoverage {
   const own = faults.filter((fault) => fault.kind === kind);
   const count = (outcome: FaultFigures['outcome']['kind']) =>
     own.filter((fault) => fault.outcome.kind === outcome).length;
   const hit: Partial<Record<HitRole, number>> = {};
   for (const fault of own) {
-    if (fault.outcome.kind !== 'installed') continue;
+    if (!hadEffect(fault)) continue;
     for (const role of rolesOf(fault, nodes)) hit[role] = (hit[role] ?? 0) + 1;
   }
   return {

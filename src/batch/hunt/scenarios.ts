@@ -1,6 +1,7 @@
 /**
- * The scenarios in which mature consensus libraries have most of their bugs. A hunt reaches them only
- * with the help of the adapter, so its summary names the line to add. They never affect a verdict.
+ * The scenarios in which mature consensus libraries have most of their bugs. A hunt reaches them
+ * only with the help of the adapter, so its summary names the line to add. They never affect a
+ * verdict.
  */
 
 import { type Claim, isMissed } from '#packages/core/claim';

@@ -191,8 +191,10 @@ export function symptomsIn(verdict: Verdict): readonly Symptom[] {
 function untested(claims: readonly Claim[], checkers: CheckResults, found: readonly Finding[]) {
   const hasEndedEarly = found.some(({ kind }) => kind === 'interrupted');
   if (hasEndedEarly || verdictOf(checkers, found).kind === 'failed') return [];
-  const gaps = gapsOfRun(claims).filter(
-    ({ kind, name }) => kind !== 'checker' || checkers[name]?.valid === true,
+  const gaps = gapsOfRun(claims).filter(({ kind, name, observation: { cause } }) =>
+    kind === 'checker'
+      ? checkers[name]?.valid === true
+      : found.every(({ reason }) => !reason.endsWith(cause)),
   );
   return gapTexts(gaps).map((reason) => ({ valid: 'unknown', reason }) as const);
 }
