@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { degraded, direction, plansAround } from './degraded.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
 
 const schema = z.strictObject({
   kind: z.literal('bandwidth'),
@@ -18,7 +18,7 @@ type Bandwidth = z.infer<typeof schema>;
  */
 type Recorded = Partial<Bandwidth> & { readonly perConnection?: boolean };
 
-const throttle: Fault<Bandwidth> = degraded<Bandwidth>(
+const throttle: ShippedFault<Bandwidth> = degraded<Bandwidth>(
   {
     kind: 'bandwidth',
     summary: 'limits the bandwidth of the links of nodes, in bytes per second',
@@ -43,7 +43,7 @@ const throttle: Fault<Bandwidth> = degraded<Bandwidth>(
   ({ bytesPerSecond }) => ({ bytesPerSecond }),
 );
 
-export const bandwidth: Fault<Bandwidth> = {
+export const bandwidth: ShippedFault<Bandwidth> = {
   ...throttle,
   async inject(parameters, firing) {
     const injected = await throttle.inject(parameters, firing);

@@ -4,10 +4,11 @@
  */
 
 import { z } from 'zod';
+import { observed } from '#packages/core/observation';
 import { type Random, shuffle } from '#packages/core/random/random';
 import { onEach, untilAborted } from './act.ts';
 import { passedOver } from './eligible-targets.ts';
-import type { During, Fault, Firing, Plan } from './fault.ts';
+import type { During, Firing, Observe, Plan, ShippedFault } from './fault.ts';
 import { does } from './words.ts';
 import { type Node, Unavailable, type World } from './world/world.ts';
 
@@ -43,25 +44,33 @@ function chosenFrom(kinds: readonly string[], names: string): readonly string[] 
  * Counts how often each behaviour occurred during the fault. One that never occurred is no
  * evidence.
  */
-async function counted(nodes: readonly Node[], world: World): Promise<During> {
+async function counted(
+  nodes: readonly Node[],
+  world: World,
+): Promise<{ during: During; observe: Observe }> {
   const lies = liesIn(world);
   const before = await onEach(nodes, (node) => lies.told(node));
-  return async (_clock, signal) => {
+  const cause = 'none of these Byzantine behaviours was triggered';
+  let total = 0;
+  const during: During = async (_clock, signal) => {
     await untilAborted(signal);
     const told = await onEach(nodes, async (node) => {
       const now = Object.entries(await lies.told(node));
       const old = before[node] as Readonly<Record<string, number>>;
       const since = now.map(([lie, count]) => [lie, count - (old[lie] ?? 0)] as const);
+      for (const [, count] of since) total += Math.max(0, count);
       return Object.fromEntries(since.filter(([, count]) => count > 0));
     });
-    const isTold = Object.values(told).some((lies) => Object.keys(lies as object).length > 0);
-    return isTold
-      ? { told }
-      : { told, noEffect: 'none of these Byzantine behaviours was triggered' };
+    return total > 0 ? { told } : { told, noEffect: cause };
   };
+  const remedy = 'target the leader, or let the fault last longer';
+  return { during, observe: () => observed({ 'Byzantine actions': total }, { cause, remedy }) };
 }
 
-async function inject({ lies: wanted }: Byzantine, firing: Firing): ReturnType<Fault['inject']> {
+async function inject(
+  { lies: wanted }: Byzantine,
+  firing: Firing,
+): ReturnType<ShippedFault['inject']> {
   const { owner, targets, world, random } = firing;
   const lies = liesIn(world);
   const chosen = wanted === undefined ? drawn(lies.kinds, random) : chosenFrom(lies.kinds, wanted);
@@ -82,7 +91,7 @@ async function inject({ lies: wanted }: Byzantine, firing: Firing): ReturnType<F
     kind: 'installed',
     detail: { lies: chosen, ...passedOver({ reasons }) },
     drawn: { lies: chosen.join(', ') },
-    during: await counted(hit, world),
+    ...(await counted(hit, world)),
     ...(reasons.length > 0 ? { hit } : {}),
   };
 }
@@ -102,7 +111,7 @@ const plans = (nodes: readonly Node[]): readonly Plan<Byzantine>[] => [
   },
 ];
 
-export const byzantine: Fault<Byzantine> = {
+export const byzantine: ShippedFault<Byzantine> = {
   kind: 'byzantine',
   summary: 'makes as many nodes Byzantine as the algorithm tolerates',
   schema,

@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { pick } from '#packages/core/random/random';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
+import { watchClients } from './observe/network.ts';
 import { inStyle, isOrAre } from './words.ts';
 import type { CutStyle } from './world/world.ts';
 
@@ -14,7 +15,7 @@ const schema = z.strictObject({
   style: z.enum(['hold', 'drop', 'refuse']).default('drop'),
 });
 
-export const clientCut: Fault<z.infer<typeof schema>> = {
+export const clientCut: ShippedFault<z.infer<typeof schema>> = {
   kind: 'client-cut',
   summary: 'partitions clients from nodes that remain connected to their peers',
   schema,
@@ -39,8 +40,13 @@ export const clientCut: Fault<z.infer<typeof schema>> = {
     ];
   },
   async inject({ style }, { owner, targets, world }) {
+    const observe = watchClients(world, targets);
     const seen = await world.clients.cut(owner, targets, style);
-    return { kind: 'installed', detail: { style, cut: targets, ...(seen ? { seen } : {}) } };
+    return {
+      kind: 'installed',
+      observe,
+      detail: { style, cut: targets, ...(seen ? { seen } : {}) },
+    };
   },
   heal: (_, { owner, world }) => world.clients.heal(owner),
 };

@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { onEach, sleepFor } from './act.ts';
 import { onlyHit, passedOver } from './eligible-targets.ts';
-import type { During, Fault, Firing, Plan, Subject } from './fault.ts';
+import type { During, Firing, Plan, ShippedFault, Subject } from './fault.ts';
+import { watchClocks } from './observe/clocks.ts';
 import { does, possessive } from './words.ts';
 import { type Node, Unavailable } from './world/world.ts';
 
@@ -82,7 +83,7 @@ async function strobe(
   return { jumps };
 }
 
-export const clock: Fault<Clock> = {
+export const clock: ShippedFault<Clock> = {
   kind: 'clock',
   summary: 'skews node clocks (jump, drift or strobe), which affects timers and leases',
   schema,
@@ -111,6 +112,7 @@ export const clock: Fault<Clock> = {
     const measured = Object.fromEntries(eligible.map((node) => [node, readings[node]]));
     return {
       kind: 'installed',
+      observe: watchClocks(world, eligible, mode === 'drift' ? 'any' : 'wall'),
       detail: { mode, ...change, measured, ...passedOver({ reasons }) },
       ...onlyHit({ eligible, reasons }),
       ...(mode === 'strobe'

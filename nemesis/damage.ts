@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { Fault, Injected, Plan } from './fault.ts';
+import type { Observed, Plan, ShippedFault } from './fault.ts';
+import { watchDamage } from './observe/disks.ts';
 import { isOrAre, possessive } from './words.ts';
 import { type DiskDamage, type Node, Unavailable } from './world/world.ts';
 
@@ -32,14 +33,14 @@ function damageOf({ mode, sectors = 1, bytes = 4096 }: Damage, seed: number): Di
 }
 
 /** The corrupted files, for reports. */
-function filesHit(done: readonly unknown[]): Pick<Injected & { kind: 'installed' }, 'drawn'> {
+function filesHit(done: readonly unknown[]): Pick<Observed & { kind: 'installed' }, 'drawn'> {
   const files = done.flatMap(
     (text) => /^(.+): /s.exec(typeof text === 'string' ? text : '')?.[1] ?? [],
   );
   return files.length === 0 ? {} : { drawn: { files: [...new Set(files)].join(', ') } };
 }
 
-export const damage: Fault<Damage> = {
+export const damage: ShippedFault<Damage> = {
   kind: 'damage',
   onlyByName: true,
   summary:
@@ -99,6 +100,7 @@ export const damage: Fault<Damage> = {
     if (hit.length > 0) {
       return {
         kind: 'installed',
+        observe: watchDamage(world, hit),
         detail: { damaged, ...passedOver(passed) },
         ...onlyHit(passed),
         ...filesHit(Object.values(damaged)),

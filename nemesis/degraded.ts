@@ -1,8 +1,9 @@
 /** The common part of the faults that degrade links. */
 
 import { z } from 'zod';
-import type { Fault, Plan } from './fault.ts';
+import type { Plan, ShippedFault } from './fault.ts';
 import { linksAround, linkText, noLinks } from './links-around.ts';
+import { watchLinks } from './observe/network.ts';
 import { type Direction, directions } from './partition-links.ts';
 import type { LinkQuality, Node } from './world/world.ts';
 
@@ -15,17 +16,20 @@ interface Aimed {
 
 /** Builds a fault that applies `quality` to the links of its targets. */
 export const degraded = <Parameters extends Aimed>(
-  about: Omit<Fault<Parameters>, 'inject' | 'heal'>,
+  about: Omit<ShippedFault<Parameters>, 'inject' | 'heal'>,
   quality: (parameters: Parameters) => LinkQuality,
-): Fault<Parameters> => ({
+): ShippedFault<Parameters> => ({
   ...about,
   storageEffect: () => 'none',
   async inject(parameters, { owner, targets, world }) {
     const links = linksAround(targets, world.nodes, parameters.direction);
     if (links.length === 0) return noLinks;
+    const observe = watchLinks(world, links);
     const seen = await world.links.degrade(owner, links, quality(parameters));
     return {
       kind: 'installed',
+      affected: { links: links.map(linkText), isCut: false },
+      observe,
       detail: { ...quality(parameters), links: links.map(linkText), ...(seen ? { seen } : {}) },
     };
   },

@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { onEach, untilAborted } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { During, Fault, Firing, Plan } from './fault.ts';
+import type { During, Firing, Plan, ShippedFault } from './fault.ts';
+import { watchDiskCalls } from './observe/disks.ts';
 import { does, isOrAre, possessive } from './words.ts';
 import type { DiskEffects, Node } from './world/world.ts';
 
@@ -59,7 +60,7 @@ async function counted(
   };
 }
 
-export const disk: Fault<Disk> = {
+export const disk: ShippedFault<Disk> = {
   kind: 'disk',
   summary: 'injects disk errors (EIO, ENOSPC) or latency; a node that exits restarts on heal',
   schema,
@@ -107,12 +108,14 @@ export const disk: Fault<Disk> = {
       mode === 'slow'
         ? ({ kind: 'slow', fsyncMs } as const)
         : ({ kind: 'error', code, once, ...(only && { only }) } as const);
+    const observe = watchDiskCalls(world, eligible, trouble);
     const effects = await counted(eligible, firing);
     const seen = await onEach(eligible, (node) => world.disks.trouble(owner, node, trouble));
     const detail = { trouble, seen, ...passedOver(rest) };
     return {
       kind: 'installed',
       detail,
+      observe,
       ...onlyHit({ eligible, ...rest }),
       ...(effects === undefined ? {} : { during: effects }),
     };

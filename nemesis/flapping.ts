@@ -4,8 +4,9 @@ import { z } from 'zod';
 import { pick } from '#packages/core/random/random';
 import { sleepFor } from './act.ts';
 import { direction, plansAround } from './degraded.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
 import { linksAround, linkText, noLinks } from './links-around.ts';
+import { watchLinks } from './observe/network.ts';
 import type { CutStyle } from './world/world.ts';
 
 const styles: readonly CutStyle[] = ['hold', 'drop', 'refuse'];
@@ -21,7 +22,7 @@ const schema = z.strictObject({
 });
 type Flapping = z.infer<typeof schema>;
 
-export const flapping: Fault<Flapping> = {
+export const flapping: ShippedFault<Flapping> = {
   kind: 'flapping',
   summary: 'repeatedly partitions and reconnects nodes',
   schema,
@@ -42,9 +43,12 @@ export const flapping: Fault<Flapping> = {
   async inject({ style, upMs, downMs, ...parameters }, { owner, targets, world }) {
     const links = linksAround(targets, world.nodes, parameters.direction);
     if (links.length === 0) return noLinks;
+    const observe = watchLinks(world, links);
     const seen = await world.links.cut(owner, links, style);
     return {
       kind: 'installed',
+      affected: { links: links.map(linkText), isCut: false },
+      observe,
       detail: { style, flapping: links.map(linkText), ...(seen ? { seen } : {}) },
       during: async (clock, signal) => {
         let cuts = 1;

@@ -4,7 +4,7 @@ import { byName } from '#packages/core/by-name';
 import { BadInput } from '#packages/core/errors';
 import type { StorageEffect } from '#packages/core/metrics/faults';
 import * as all from './all.ts';
-import type { Fault, Texture } from './fault.ts';
+import type { Fault, ShippedFault, Texture } from './fault.ts';
 import { userFault } from './user-fault.ts';
 
 /** The Zod instance that validates faults; use it for their schemas. */
@@ -17,6 +17,7 @@ export type {
   FaultGroup,
   Firing,
   Injected,
+  Observe,
   Plan,
   Subject,
   Texture,
@@ -27,7 +28,7 @@ export type { Quantity } from './quantity.ts';
 /** Faults by kind. */
 export type Faults = ReadonlyMap<string, Fault>;
 
-const shipped: Faults = byName(Object.values<Fault>(all), ({ kind }) => kind, [
+const shipped: Faults = byName(Object.values<ShippedFault>(all), ({ kind }) => kind, [
   'partition',
   'flapping',
   'slow-link',

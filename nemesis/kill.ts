@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { onEach, sleepFor } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { During, Fault, Firing, Plan } from './fault.ts';
+import type { During, Firing, Plan, ShippedFault } from './fault.ts';
+import { signalled } from './observe/processes.ts';
 import { isOrAre } from './words.ts';
 
 const patterns = ['once', 'rolling', 'loop'] as const;
@@ -47,13 +48,16 @@ function plans(nodes: readonly string[]): readonly Plan<Kill>[] {
   ];
 }
 
-/** Restarts the killed nodes and kills the next group, until the signal is aborted. */
+/**
+ * Restarts the killed nodes and kills the next group, until the signal is aborted. Returns the
+ * number of rounds.
+ */
 async function keepKilling(
   parameters: Kill,
   { owner, world }: Firing,
   nodes: readonly string[],
   ...[clock, signal]: Parameters<During>
-): Promise<unknown> {
+): Promise<number> {
   const { downMs = defaults.downMs, upMs = defaults.upMs, pattern } = parameters;
   const groups = pattern === 'rolling' ? nodes.map((node) => [node]) : [nodes];
   let kills = 1;
@@ -64,10 +68,10 @@ async function keepKilling(
     await onEach(group, (node) => world.processes.kill(owner, node));
     kills += 1;
   }
-  return { kills };
+  return kills;
 }
 
-export const kill: Fault<Kill> = {
+export const kill: ShippedFault<Kill> = {
   kind: 'kill',
   summary: 'kills nodes (SIGKILL): once, rolling or in a loop; they restart from their disk',
   schema,
@@ -92,13 +96,17 @@ export const kill: Fault<Kill> = {
     const { pattern = defaults.pattern } = parameters;
     const first = pattern === 'rolling' ? eligible.slice(0, 1) : eligible;
     const killed = await onEach(first, (node) => world.processes.kill(owner, node));
+    let kills = 1;
+    const during: During = async (clock, signal) => {
+      kills = await keepKilling(parameters, firing, eligible, clock, signal);
+      return { kills };
+    };
     return {
       kind: 'installed',
+      observe: signalled(world, eligible, () => ({ 'nodes killed': kills * first.length })),
       detail: { killed, ...passedOver(rest) },
       ...onlyHit({ eligible, ...rest }),
-      ...(pattern === 'once'
-        ? {}
-        : { during: (clock, signal) => keepKilling(parameters, firing, eligible, clock, signal) }),
+      ...(pattern === 'once' ? {} : { during }),
     };
   },
   heal: (_, { owner, world }) => world.processes.release(owner),

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { degraded, direction, plansAround } from './degraded.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
 import { messagesOf, percent } from './words.ts';
 
 const schema = z.strictObject({
@@ -16,7 +16,7 @@ const schema = z.strictObject({
 });
 type Loss = z.infer<typeof schema>;
 
-export const loss: Fault<Loss> = degraded(
+export const loss: ShippedFault<Loss> = degraded(
   {
     kind: 'loss',
     summary: 'drops messages on the links of nodes; over TCP this appears as retransmission delay',

@@ -7,7 +7,8 @@ import { z } from 'zod';
 import { pick, shuffle } from '#packages/core/random/random';
 import { sleepFor } from './act.ts';
 import { eligibleTargets } from './eligible-targets.ts';
-import type { During, Fault, Firing } from './fault.ts';
+import type { During, Firing, ShippedFault } from './fault.ts';
+import { confirmed } from './observe/requests.ts';
 import { does } from './words.ts';
 import { type Maintenance, type Node, Unavailable, Unconfirmed } from './world/world.ts';
 
@@ -40,9 +41,14 @@ function candidates(maintenance: Maintenance, { operation }: Parameters, { rando
  * Repeats the operation on each node until the heal, also across its restarts. Counts how it ended.
  */
 const repeated =
-  (maintenance: Maintenance, operation: string, nodes: readonly Node[], everyMs: number): During =>
+  (
+    maintenance: Maintenance,
+    operation: string,
+    nodes: readonly Node[],
+    everyMs: number,
+    counts: { completed: number; unconfirmed: number },
+  ): During =>
   async (clock, signal) => {
-    const counts = { completed: 0, unconfirmed: 0 };
     const loops = nodes.map(async (node) => {
       for (let pauseMs = everyMs; await sleepFor(clock, pauseMs, signal); ) {
         const { kind } = await maintenance.run(node, operation, signal);
@@ -55,7 +61,7 @@ const repeated =
     return counts;
   };
 
-export const maintenance: Fault<Parameters> = {
+export const maintenance: ShippedFault<Parameters> = {
   kind: 'maintenance',
   summary: "runs the system's maintenance, such as compaction or vacuum, once or repeatedly",
   schema,
@@ -95,12 +101,14 @@ export const maintenance: Fault<Parameters> = {
       const hit = eligible.filter((node) => node in evidence);
       if (hit.length === 0) continue;
       const { everyMs } = parameters;
+      const later = { completed: 0, unconfirmed: 0 };
       return {
         kind: 'installed',
         detail: { operation, evidence },
+        observe: confirmed('operations confirmed', () => hit.length + later.completed),
         drawn: { operation },
         ...(hit.length < firing.targets.length && { hit }),
-        ...(everyMs !== undefined && { during: repeated(system, operation, hit, everyMs) }),
+        ...(everyMs !== undefined && { during: repeated(system, operation, hit, everyMs, later) }),
       };
     }
     throw new Unconfirmed(failures.join('; '));

@@ -4,8 +4,9 @@
  */
 
 import { z } from 'zod';
-import type { During, Fault, Firing, Injected, Plan } from './fault.ts';
+import type { During, Firing, Observed, Plan, ShippedFault } from './fault.ts';
 import { linkText } from './links-around.ts';
+import { confirmed } from './observe/requests.ts';
 import { partitionLinks } from './partition-links.ts';
 import type { Harm } from './schedule/harm.ts';
 import { isOrAre } from './words.ts';
@@ -146,9 +147,9 @@ async function replace(changer: Changer, target: Node): Promise<Changed> {
 async function replaceRest(
   changer: Changer,
   targets: readonly Node[],
+  changes: Changed[],
   signal: Parameters<During>[1],
 ): Promise<unknown> {
-  const changes: Changed[] = [];
   for (const target of targets) {
     if (signal.aborted) break;
     // Removed by another fault.
@@ -178,8 +179,8 @@ async function cutOff({ owner, targets, world, random }: Firing): Promise<readon
 /** Makes the change, and kills the leader once it has appended it. */
 async function withCrash(
   { owner, world }: Firing,
-  change: () => Promise<Injected>,
-): Promise<Injected> {
+  change: () => Promise<Observed>,
+): Promise<Observed> {
   const over = new AbortController();
   const crash = async (): Promise<Node | undefined> => {
     const leader = await operatorOf(world).changing(over.signal);
@@ -198,12 +199,12 @@ async function withCrash(
   return { ...injected, detail };
 }
 
-const inject = (parameters: Membership, firing: Firing): Promise<Injected> =>
+const inject = (parameters: Membership, firing: Firing): Promise<Observed> =>
   parameters.crash === true
     ? withCrash(firing, () => change(parameters, firing))
     : change(parameters, firing);
 
-async function change(parameters: Membership, firing: Firing): Promise<Injected> {
+async function change(parameters: Membership, firing: Firing): Promise<Observed> {
   const { targets, world } = firing;
   const [first, ...rest] = targets;
   const operator = operatorOf(world);
@@ -220,21 +221,27 @@ async function change(parameters: Membership, firing: Firing): Promise<Injected>
   const cut = parameters.cutOff === true ? { cut: await cutOff(firing) } : {};
   const before = world.nodes;
   const { change: kind } = parameters;
+  const later: Changed[] = [];
+  const installed = {
+    kind: 'installed',
+    observe: confirmed('changes confirmed', () => 1 + later.length),
+    ...(cut.cut && { affected: { links: cut.cut, isCut: false } }),
+  } as const;
   if (kind === 'replace' && first !== undefined) {
     const detail = { before, ...(await replace(changer, first)), ...cut };
-    if (rest.length === 0) return { kind: 'installed', detail };
-    const during: During = (_, signal) => replaceRest(changer, rest, signal);
-    return { kind: 'installed', detail, during };
+    if (rest.length === 0) return { ...installed, detail };
+    const during: During = (_, signal) => replaceRest(changer, rest, later, signal);
+    return { ...installed, detail, during };
   }
   if (kind === 'remove' || kind === 'demote') {
     return {
-      kind: 'installed',
+      ...installed,
       detail: { before, ...(await remove(changer, targets, parameters.minMembers)), ...cut },
     };
   }
   // An added member changes every node's quorum.
   return {
-    kind: 'installed',
+    ...installed,
     detail: { before, ...(await (kind === 'restore' ? restore : add)(changer)), ...cut },
     hit: before,
   };
@@ -271,7 +278,7 @@ function plans(nodes: readonly Node[]): readonly Plan<Membership>[] {
   ];
 }
 
-export const membership: Fault<Membership> = {
+export const membership: ShippedFault<Membership> = {
   kind: 'membership',
   summary: 'adds, removes or replaces cluster members under load',
   schema,

@@ -1,11 +1,13 @@
 /** Network partitions, one-way or symmetric. */
 
 import { z } from 'zod';
+import { observed } from '#packages/core/observation';
 import { pick, type Random } from '#packages/core/random/random';
 import { weighted } from '#packages/core/random/weighted';
 import { untilAborted } from './act.ts';
-import type { Aim, Fault, Firing, Injected, Plan, Subject } from './fault.ts';
+import type { Aim, Firing, Observed, Plan, ShippedFault, Subject } from './fault.ts';
 import { linkText } from './links-around.ts';
+import { watchLinks } from './observe/network.ts';
 import { type Cut, type Direction, directions, partitionLinks, shapes } from './partition-links.ts';
 import { inStyle, isOrAre } from './words.ts';
 import type { Link, Node } from './world/world.ts';
@@ -161,25 +163,31 @@ function holdConnections(
   { connections }: Partition,
   links: readonly Link[],
   { owner, world, random }: Firing,
-): Injected {
+): Observed {
   const choose = connections === 'one' ? (count: number) => random.below(count) : undefined;
   const held = world.links.hold?.(owner, links, choose);
   if (held === undefined) return { kind: 'skipped', reason: cannotHoldConnections };
   if (held.links.length === 0) {
     return { kind: 'skipped', reason: 'no connection is established on these links' };
   }
+  const names = [...new Set(held.links.map(linkText))];
+  const cause = 'no held connection carried data';
+  let heldBytes = 0;
   return {
     kind: 'installed',
-    detail: { style: 'hold', connections, held: [...new Set(held.links.map(linkText))] },
+    detail: { style: 'hold', connections, held: names },
+    affected: { links: names, isCut: false },
+    observe: () =>
+      observed({ 'bytes held': heldBytes }, { cause, remedy: 'let the fault last longer' }),
     async during(_clock, signal) {
       await untilAborted(signal);
-      const heldBytes = held.heldBytes();
-      return heldBytes > 0 ? { heldBytes } : { noEffect: 'no held connection carried data' };
+      heldBytes = held.heldBytes();
+      return heldBytes > 0 ? { heldBytes } : { noEffect: cause };
     },
   };
 }
 
-export const partition: Fault<Partition> = {
+export const partition: ShippedFault<Partition> = {
   kind: 'partition',
   summary:
     'partitions the network: isolate, each, halves, random-halves, bridge, majorities-ring, graph; one-way or symmetric',
@@ -207,9 +215,10 @@ export const partition: Fault<Partition> = {
     if (cut.kind === 'impossible') return { kind: 'skipped', reason: cut.reason };
     if (parameters.connections !== undefined) return holdConnections(parameters, cut.links, firing);
     const { style } = parameters;
+    const observe = watchLinks(world, cut.links);
     const seen = await world.links.cut(owner, cut.links, style);
     const detail = { style, cut: cut.links.map(linkText), ...(seen ? { seen } : {}) };
-    return { kind: 'installed', detail };
+    return { kind: 'installed', detail, affected: { links: detail.cut, isCut: true }, observe };
   },
   heal: (_, { owner, world }) => world.links.heal(owner),
 };

@@ -6,12 +6,13 @@
 import { z } from 'zod';
 import { onEach } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
+import { signalled } from './observe/processes.ts';
 import { isOrAre } from './words.ts';
 
 const schema = z.strictObject({ kind: z.literal('pause') });
 
-export const pause: Fault<z.infer<typeof schema>> = {
+export const pause: ShippedFault<z.infer<typeof schema>> = {
   kind: 'pause',
   summary: 'pauses nodes (SIGSTOP) and resumes them on heal',
   schema,
@@ -43,7 +44,8 @@ export const pause: Fault<z.infer<typeof schema>> = {
     if (eligible.length === 0) return { kind: 'skipped', reason: rest.reasons.join('; ') };
     const paused = await onEach(eligible, (node) => world.processes.pause(owner, node));
     const detail = { paused, ...passedOver(rest) };
-    return { kind: 'installed', detail, ...onlyHit({ eligible, ...rest }) };
+    const observe = signalled(world, eligible, () => ({ 'nodes paused': eligible.length }));
+    return { kind: 'installed', detail, observe, ...onlyHit({ eligible, ...rest }) };
   },
   heal: (_, { owner, world }) => world.processes.release(owner),
 };

@@ -3,7 +3,8 @@
 import { z } from 'zod';
 import { onEach } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { Fault, Plan } from './fault.ts';
+import type { Plan, ShippedFault } from './fault.ts';
+import { watchPowerLoss } from './observe/disks.ts';
 import { does } from './words.ts';
 
 const schema = z.strictObject({
@@ -28,7 +29,7 @@ export const sparesSetUp = (
 ): boolean =>
   !schedule.some(({ fault }) => fault['kind'] === 'power-loss' && fault['since'] === 'start');
 
-export const powerLoss: Fault<PowerLoss> = {
+export const powerLoss: ShippedFault<PowerLoss> = {
   kind: 'power-loss',
   summary: 'simulates power loss: unsynced writes are lost or torn; nodes restart on heal',
   schema,
@@ -69,7 +70,12 @@ export const powerLoss: Fault<PowerLoss> = {
     if (eligible.length === 0) return { kind: 'skipped', reason: rest.reasons.join('; ') };
     const lost = await onEach(eligible, (node) => world.processes.kill(owner, node, unsynced));
     const detail = { unsynced, lost, ...passedOver(rest) };
-    return { kind: 'installed', detail, ...onlyHit({ eligible, ...rest }) };
+    return {
+      kind: 'installed',
+      detail,
+      observe: watchPowerLoss(world, eligible),
+      ...onlyHit({ eligible, ...rest }),
+    };
   },
   heal: (_, { owner, world }) => world.processes.release(owner),
 };

@@ -3,8 +3,9 @@
 import { z } from 'zod';
 import { sleepFor } from './act.ts';
 import { direction, plansAround } from './degraded.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
 import { linksAround, linkText, noLinks } from './links-around.ts';
+import { watchLinks } from './observe/network.ts';
 
 const schema = z.strictObject({
   kind: z.literal('reset'),
@@ -14,7 +15,7 @@ const schema = z.strictObject({
 });
 type Reset = z.infer<typeof schema>;
 
-export const reset: Fault<Reset> = {
+export const reset: ShippedFault<Reset> = {
   kind: 'reset',
   summary: 'repeatedly resets the connections of nodes',
   schema,
@@ -29,9 +30,12 @@ export const reset: Fault<Reset> = {
   async inject(parameters, { targets, world }) {
     const links = linksAround(targets, world.nodes, parameters.direction);
     if (links.length === 0) return noLinks;
+    const observe = watchLinks(world, links, 'tcp');
     const seen = await world.links.reset(links);
     return {
       kind: 'installed',
+      affected: { links: links.map(linkText), isCut: false },
+      observe,
       detail: { reset: links.map(linkText), ...(seen ? { seen } : {}) },
       during: async (clock, signal) => {
         let resets = 1;

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { degraded, direction, plansAround } from './degraded.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
 
 const schema = z.strictObject({
   kind: z.literal('slicer'),
@@ -15,7 +15,7 @@ const schema = z.strictObject({
 });
 type Slicer = z.infer<typeof schema>;
 
-export const slicer: Fault<Slicer> = degraded(
+export const slicer: ShippedFault<Slicer> = degraded(
   {
     kind: 'slicer',
     // Simulated links carry whole messages.

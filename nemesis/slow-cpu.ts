@@ -6,7 +6,8 @@
 import { z } from 'zod';
 import { onEach, sleepFor } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { Fault, Firing } from './fault.ts';
+import type { Firing, ShippedFault } from './fault.ts';
+import { signalled } from './observe/processes.ts';
 import { does, percent } from './words.ts';
 
 const schema = z.strictObject({
@@ -18,7 +19,7 @@ const schema = z.strictObject({
 });
 type SlowCpu = z.infer<typeof schema>;
 
-export const slowCpu: Fault<SlowCpu> = {
+export const slowCpu: ShippedFault<SlowCpu> = {
   kind: 'slow-cpu',
   summary: 'throttles nodes to a fraction of CPU time (alternating SIGSTOP and SIGCONT)',
   schema,
@@ -58,13 +59,14 @@ export const slowCpu: Fault<SlowCpu> = {
           () => false,
         ),
       );
+    let stops = 1;
+    let missed = 0;
     return {
       kind: 'installed',
+      observe: signalled(world, eligible, () => ({ pauses: stops * eligible.length - missed })),
       detail: { share, stopped: await stop(), ...passedOver(rest) },
       ...onlyHit({ eligible, ...rest }),
       during: async (clock, signal) => {
-        let stops = 1;
-        let missed = 0;
         while (await sleepFor(clock, periodMs * (1 - share), signal)) {
           await world.processes.release(owner);
           if (!(await sleepFor(clock, periodMs * share, signal))) break;

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { degraded, direction, plansAround } from './degraded.ts';
-import type { Fault } from './fault.ts';
+import type { ShippedFault } from './fault.ts';
 import { messagesOf } from './words.ts';
 
 const schema = z.strictObject({
@@ -15,7 +15,7 @@ const schema = z.strictObject({
 });
 type SlowLink = z.infer<typeof schema>;
 
-export const slowLink: Fault<SlowLink> = degraded(
+export const slowLink: ShippedFault<SlowLink> = degraded(
   {
     kind: 'slow-link',
     summary: 'adds latency and jitter to the links of nodes, in one or both directions',

@@ -2,8 +2,9 @@
 
 import { z } from 'zod';
 import { sleepFor } from './act.ts';
-import type { During, Fault, Firing } from './fault.ts';
+import type { During, Firing, ShippedFault } from './fault.ts';
 import { operatorOf } from './membership.ts';
+import { confirmed } from './observe/requests.ts';
 import { type Node, type RequestOptions, Unavailable, Unconfirmed } from './world/world.ts';
 
 const schema = z.strictObject({
@@ -55,9 +56,9 @@ async function handOver(
 async function keepTransferring(
   firing: Firing,
   { everyMs, ...options }: RequestOptions & { readonly everyMs: number },
+  later: Transferred[],
   ...[clock, signal]: Parameters<During>
 ): Promise<unknown> {
-  const later: Transferred[] = [];
   while (await sleepFor(clock, everyMs, signal)) {
     await handOver(firing, [], options).then(
       (one) => later.push(one),
@@ -69,7 +70,7 @@ async function keepTransferring(
   return { later };
 }
 
-export const transfer: Fault<Transfer> = {
+export const transfer: ShippedFault<Transfer> = {
   kind: 'transfer',
   summary: 'transfers leadership, once or repeatedly',
   schema,
@@ -88,10 +89,12 @@ export const transfer: Fault<Transfer> = {
   ],
   async inject({ everyMs, overlap }, firing) {
     const detail = await handOver(firing, firing.targets, { overlap });
-    if (everyMs === undefined) return { kind: 'installed', detail };
+    const later: Transferred[] = [];
+    const observe = confirmed('transfers confirmed', () => 1 + later.length);
+    if (everyMs === undefined) return { kind: 'installed', detail, observe };
     const during: During = (clock, signal) =>
-      keepTransferring(firing, { everyMs, overlap }, clock, signal);
-    return { kind: 'installed', detail, during };
+      keepTransferring(firing, { everyMs, overlap }, later, clock, signal);
+    return { kind: 'installed', detail, observe, during };
   },
   heal: () => Promise.resolve(),
 };

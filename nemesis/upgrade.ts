@@ -6,8 +6,9 @@
 import { z } from 'zod';
 import { sleepFor } from './act.ts';
 import { eligibleTargets, onlyHit, passedOver } from './eligible-targets.ts';
-import type { During, Fault, Firing } from './fault.ts';
+import type { During, Firing, ShippedFault } from './fault.ts';
 import { operatorOf } from './membership.ts';
+import { signalled } from './observe/processes.ts';
 import { isOrAre } from './words.ts';
 import type { Node } from './world/world.ts';
 
@@ -37,16 +38,16 @@ async function restartRest(
   { options, upMs = 300 }: Upgrade,
   nodes: readonly Node[],
   ...[clock, signal]: Parameters<During>
-): Promise<unknown> {
+): Promise<Record<Node, unknown>> {
   const restarted: Record<Node, unknown> = {};
   for (const node of nodes) {
     if (!(await sleepFor(clock, upMs, signal))) break;
     restarted[node] = await restart(firing, node, options);
   }
-  return { restarted };
+  return restarted;
 }
 
-export const upgrade: Fault<Upgrade> = {
+export const upgrade: ShippedFault<Upgrade> = {
   kind: 'upgrade',
   summary: 'rolling upgrade: restarts nodes one by one with another build or other options',
   schema,
@@ -69,11 +70,17 @@ export const upgrade: Fault<Upgrade> = {
     const [first, ...later] = eligible;
     if (first === undefined) return { kind: 'skipped', reason: rest.reasons.join('; ') };
     const restarted = { [first]: await restart(firing, first, parameters.options) };
+    let count = 1;
     return {
       kind: 'installed',
+      observe: signalled(firing.world, eligible, () => ({ 'nodes upgraded': count })),
       detail: { restarted, ...passedOver(rest) },
       ...onlyHit({ eligible, ...rest }),
-      during: (clock, signal) => restartRest(firing, parameters, later, clock, signal),
+      async during(clock, signal) {
+        const others = await restartRest(firing, parameters, later, clock, signal);
+        count += Object.keys(others).length;
+        return { restarted: others };
+      },
     };
   },
   heal: (_, { owner, world }) => world.processes.release(owner),

@@ -9,7 +9,7 @@
 
 import { HarnessFailure } from '#packages/core/errors';
 import type { AffectedLinks } from '#packages/core/metrics/standstills';
-import { missed, type Observation } from '#packages/core/observation';
+import { isObservation, missed, type Observation } from '#packages/core/observation';
 import { type Random, stream } from '#packages/core/random/random';
 import { type Roles, uniformRoles } from '#packages/core/roles';
 import type { During, Injected, Observe } from '../fault.ts';
@@ -431,7 +431,11 @@ const asError = (error: unknown): Error =>
 
 async function observationOf(observe: Observe): Promise<Observation> {
   try {
-    return await observe();
+    const observation: unknown = await observe();
+    if (isObservation(observation)) return observation;
+    throw new Error(
+      `observe returned ${JSON.stringify(observation)}, which is neither a positive count nor a miss`,
+    );
   } catch (error) {
     const cause = `its effect could not be measured: ${messageOf(error)}`;
     return missed({ cause, remedy: 'fix that error, and run the test again' });

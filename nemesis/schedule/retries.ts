@@ -1,7 +1,7 @@
 /**
- * Runs a generated schedule, then retries the faults that other faults kept from ever taking
- * effect. Otherwise a run on a healthy system could be inconclusive by chance. Retries follow the
- * schedule one at a time, so they neither shift it nor block each other.
+ * Runs a generated schedule, then retries the faults that other faults or bad timing kept from ever
+ * taking effect. Otherwise a run on a healthy system could be inconclusive by chance. Retries
+ * follow the schedule one at a time, so they neither shift it nor block each other.
  */
 
 import {
@@ -59,6 +59,20 @@ function blockedAmong(records: readonly FaultRecord[]): (skipped: FaultRecord) =
   };
 }
 
+/** Tracks the entries that were injected and reached nothing, while no other of their kind did. */
+function chanceMisses(schedule: readonly PlannedFault[]) {
+  const unlucky = new Set<number>();
+  const observed = new Set<string>();
+  function missedByChance({ f, value: { index, observation } }: FaultEvent): boolean {
+    if (observation?.kind === 'observed') observed.add(f);
+    if (observation?.kind !== 'missed' || !observation.mayBeChance || observed.has(f)) return false;
+    if (schedule[index]?.entry.on !== undefined) return false;
+    unlucky.add(index);
+    return true;
+  }
+  return { missedByChance, unlucky };
+}
+
 /**
  * `required`: cells of the coverage matrix, such as `kill:leader`, that must take effect in
  * addition to one fault of each kind.
@@ -75,6 +89,7 @@ export function playWithRetries(options: PlayOptions, required: readonly string[
   // only the timed entries count as pending.
   const hasTriggers = schedule.some(({ entry }) => entry.on !== undefined);
   const due = new Set(schedule.filter(({ entry }) => entry.on === undefined));
+  const { missedByChance, unlucky } = chanceMisses(schedule);
   let isRetrying = false;
   let isOver = false;
 
@@ -85,6 +100,7 @@ export function playWithRetries(options: PlayOptions, required: readonly string[
     if (planned && (kind === 'installed' || kind === 'failed')) {
       for (const goal of goalsOf(planned)) open.delete(goal);
     }
+    if (planned && missedByChance(event)) open.add(planned.fault.kind);
     options.report(event);
   };
   const rest = (ms: number) => clock.sleepUntil(clock.nowNs() + ms * 1e6, signal);
@@ -115,7 +131,7 @@ export function playWithRetries(options: PlayOptions, required: readonly string[
       const goals = goalsOf(planned).filter((goal) => open.has(goal));
       const cell = cellOf(planned.fault.kind, planned.entry.target);
       if (goals.length === 0 || retried.has(cell) || signal.aborted) continue;
-      if (!wasBlocked(first[index] as FaultRecord)) continue;
+      if (!unlucky.has(index) && !wasBlocked(first[index] as FaultRecord)) continue;
       isRetrying = true;
       retried.add(cell);
       retries.push(await retry(planned, schedule.length + retries.length));

@@ -109,6 +109,7 @@ export class StrikeLog {
       },
       operator: world.operator,
       lies: world.lies,
+      meters: world.meters,
       limitsEachConnection: world.limitsEachConnection,
       leaders: () => world.leaders(),
       ...(world.lastLeaders && { lastLeaders: world.lastLeaders.bind(world) }),

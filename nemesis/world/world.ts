@@ -4,6 +4,7 @@
  */
 
 import type { CallGap } from '#packages/faulty-folder/model/calls';
+import type { Meters } from './meters.ts';
 
 export type Node = string;
 
@@ -244,6 +245,8 @@ export interface World {
     effects?(node: Node): Promise<DiskEffects | undefined>;
     release(owner: string): Promise<void>;
   };
+  /** The evidence that faults reach their objects. */
+  readonly meters?: Meters | undefined;
   /** Byzantine faults. Omitted if the system tolerates none. */
   readonly lies?: Lies | undefined;
   /** Administrative requests. Omitted if the cluster supports none. */

@@ -46,9 +46,14 @@ export function sumOfCounts(a: Counts = {}, b: Counts = {}): Record<string, numb
   return Object.fromEntries(sum);
 }
 
-/** Evidence outweighs every miss, and a miss that tells of the set-up outweighs one by chance. */
-const weightOf = ({ observation, mayBeChance }: Claim): number =>
-  observation.kind === 'observed' ? 4 : (mayBeChance ? 0 : 2) + (observation.isOptional ? 0 : 1);
+/**
+ * A bypass discredits all evidence. Evidence outweighs every other miss, and a miss that tells of
+ * the set-up outweighs one by chance.
+ */
+function weightOf({ observation, mayBeChance }: Claim): number {
+  if (observation.kind === 'observed') return 4;
+  return observation.isBypassed ? 5 : (mayBeChance ? 0 : 2) + (observation.isOptional ? 0 : 1);
+}
 
 /** Of two records of the same claim. Associative and commutative, so shards merge in any order. */
 export function combined(a: Claim, b: Claim): Claim {

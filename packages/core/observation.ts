@@ -11,6 +11,10 @@ export interface Miss {
    * The miss is reported, but does not make a run inconclusive.
    */
   readonly isOptional?: true;
+  /** Another attempt may well succeed, as when a fault fell between two writes. */
+  readonly mayBeChance?: true;
+  /** Traffic bypassed the proxies, so network namespaces may reach it. */
+  readonly isBypassed?: true;
 }
 
 /**

@@ -46,6 +46,8 @@ export interface FolderStatus {
   readonly effects: Effects;
   /** The active faults, without one-time errors that have fired. */
   readonly faults: readonly FolderFault[];
+  /** Changes of files and directories since the folder was mounted. */
+  readonly changes: number;
   /** Changes that no sync covers. */
   readonly unsynced: { readonly changes: number; readonly names: number };
   /** The number of changes that were written back early to stay within the limits. */

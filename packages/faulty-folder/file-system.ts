@@ -91,6 +91,10 @@ export class FileSystem {
     return { changes, names: this.#model.pendingOperations };
   }
 
+  get changes(): number {
+    return this.#model.sequence;
+  }
+
   get writtenBack(): number {
     return this.#contents.writtenBack;
   }

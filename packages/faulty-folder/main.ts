@@ -58,6 +58,7 @@ async function end(isLazy: boolean, code = 0): Promise<void> {
 const statusOf = (loss?: Loss): FolderStatus => ({
   effects: faults.effects,
   faults: faults.active,
+  changes: files.changes,
   unsynced: files.unsynced,
   writtenBack: files.writtenBack,
   ...(loss === undefined ? {} : { loss }),

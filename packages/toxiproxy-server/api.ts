@@ -97,6 +97,14 @@ export const routes: readonly Route[] = [
     handle: ({ proxies }) => ({ status: 200, text: metricsOf(proxies.all()) }),
   },
   {
+    methods: ['GET'],
+    path: '/source-ports',
+    handle: ({ proxies }) =>
+      ok(
+        Object.fromEntries(proxies.all().map(({ name, sourcePorts }) => [name, [...sourcePorts]])),
+      ),
+  },
+  {
     methods: ['POST'],
     path: '/reset',
     handle: async ({ proxies }) => {

@@ -21,6 +21,8 @@ export interface ConnectionOptions {
   readonly toxics: () => readonly Toxic[];
   /** The proxy's byte counters. */
   readonly traffic: ProxyTraffic;
+  /** Receives the local port of the connection to the upstream. */
+  readonly sourcePorts: Set<number>;
   /** Called when both sockets have closed. */
   readonly onClosed: () => void;
 }
@@ -43,7 +45,10 @@ export class Connection {
     const { host, port } = options.upstream;
     // Half-open: the end of one direction must not end the other.
     this.#upstream = connect({ host, port, family: 4, allowHalfOpen: true, noDelay: true });
-    this.#upstream.once('connect', () => this.#start());
+    this.#upstream.once('connect', () => {
+      options.sourcePorts.add(this.#upstream.localPort ?? 0);
+      this.#start();
+    });
     this.#watch(this.#client, 'upstream');
     this.#watch(this.#upstream, 'downstream');
   }

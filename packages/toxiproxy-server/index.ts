@@ -11,6 +11,7 @@
  * - `bandwidth` toxics with the same `shared-...` name share their rate across connections and
  *   proxies.
  * - Changing toxics never waits for a peer, so it cannot deadlock on one that does not read.
+ * - `/source-ports` lists the ports from which each proxy has dialled its upstream.
  * - `/metrics` is always enabled, and counts bytes as they pass, not when the connection closes.
  * - It listens on loopback only. Bad addresses, negative attributes and toxicities outside 0..1 get
  *   status 400.

@@ -13,6 +13,8 @@ export class ToxicProxy {
   listen: HostPort;
   upstream: HostPort;
   readonly traffic = noTraffic();
+  /** The ports from which it has dialled its upstream. */
+  readonly sourcePorts = new Set<number>();
   readonly #seed: number;
   #server: Server | undefined;
   #toxics: readonly Toxic[] = [];
@@ -118,6 +120,7 @@ export class ToxicProxy {
       label: `${this.name}/${this.#accepted}`,
       toxics: () => this.#toxics,
       traffic: this.traffic,
+      sourcePorts: this.sourcePorts,
       onClosed: () => this.#connections.delete(connection),
     });
     this.#connections.add(connection);

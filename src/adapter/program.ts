@@ -14,6 +14,7 @@ import { HarnessFailure } from '#packages/core/errors';
 import { type FixedAddress, hostNamesOf } from '#packages/core/fixed-addresses';
 import type { Roles } from '#packages/core/roles';
 import type { ClockKind } from '../cluster/clock-support.ts';
+import type { Doubts } from '../cluster/doubts.ts';
 import { limits } from '../cluster/limits.ts';
 import type { NodeCommand } from '../cluster/machine.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
@@ -25,6 +26,7 @@ import { realRecorder } from '../system-kind/events/real-events.ts';
 import type { EventRecorder } from '../system-kind/events/recorder.ts';
 import { atOf } from './at.ts';
 import { relayListeners, startRelays, unknownSourceAdvice } from './crossings.ts';
+import { doubtsAbout } from './doubts.ts';
 import { electionTimeoutOf, logSourcesOf } from './events.ts';
 import { untilLeads } from './first-leader.ts';
 import { type Layout, layoutOf } from './groups.ts';
@@ -33,7 +35,7 @@ import { Joins } from './joins.ts';
 import { listenAdvice } from './listen/advice.ts';
 import { fixedAddresses } from './listen/declared.ts';
 import { routeRedirects } from './listen/redirects.ts';
-import { adapterError, describeWithStack, Mistake } from './mistakes.ts';
+import { adapterError, describeWithStack, isUserFile, Mistake } from './mistakes.ts';
 import { type OperatorHooks, userOperator } from './operator.ts';
 import { Poll, PollTimeout } from './poll.ts';
 import { accepts } from './probes.ts';
@@ -132,6 +134,7 @@ interface Polls {
 class Nodes implements UserProgram, OperatorHooks {
   readonly answersPeers = true;
   readonly mayBypassProxies = true;
+  readonly doubts: Doubts | undefined;
   readonly clock?: ClockKind;
   readonly disk?: 'folder';
   readonly listeners: readonly string[];
@@ -177,6 +180,7 @@ class Nodes implements UserProgram, OperatorHooks {
       ...relayListeners(this.#relayed, [...nodes, ...spares]),
       ...(this.#relayed.addresses === 'http-proxy' ? [httpProxyListener] : []),
     ];
+    this.doubts = isLocal && isUserFile(options.file) ? doubtsAbout(system) : undefined;
     // Clock and disk faults cannot reach into a container.
     if (system.engine === undefined && faultyClocks) this.clock = system.clock ?? 'process';
     if (system.engine === undefined && faultyDisks && system.disk !== 'none') this.disk = 'folder';

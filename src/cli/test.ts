@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import { exampleFile } from '../batch/example-file.ts';
 import { systemGiven } from '../batch/system-argument.ts';
-import { runTest } from '../run/run-test.ts';
+import { runUnbypassed } from '../run/run-unbypassed.ts';
 import { buildSpec } from '../run/spec/build-spec.ts';
 import { optionValue } from '../run/spec/subjects.ts';
 import { type SystemFlag, systems } from '../systems/index.ts';
@@ -36,7 +36,7 @@ async function run(shell: Shell, given: string, flags: Flags): Promise<Outcome> 
   const spec = buildSpec(request, flags.seed ?? randomInt(2 ** 31));
   if (flags.dryRun) return showPlan(spec, shell);
   const options = { ...runOptions(flags, shell), ...(hosts === undefined ? {} : { hosts }) };
-  const { results } = await runTest(spec, options);
+  const { results } = await runUnbypassed(spec, options);
   return { result: results, exitCode: results.exitCode };
 }
 

@@ -18,6 +18,8 @@ export interface NodeClock {
   adjust(offsetMs: number, rate: number, isDrift: boolean): Promise<ClockReading>;
   /** Sets the rate without stepping the clock. Idempotent. */
   restore(rate: number): Promise<void>;
+  /** Whether the program has ever read the skewed clock; undefined if that is not known. */
+  wasRead?(): Promise<boolean | undefined>;
 }
 
 /** Below this rate, a node's timers would practically never fire. */

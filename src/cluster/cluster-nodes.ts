@@ -4,14 +4,17 @@
 
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import { type LyingNode, type LyingNodes, liesOf } from '#nemesis/world/lying-nodes';
+import type { Meters } from '#nemesis/world/meters';
 import { all } from '#nemesis/world/serial';
 import type { Node, World } from '#nemesis/world/world';
 import type { Support } from './clock-support.ts';
 import { clocksOf, type NodeClock } from './clocks.ts';
 import type { DevicesOf, NodeDevices } from './devices.ts';
 import { type DiskNode, disksOf, type NodeDisk } from './disks.ts';
+import type { Doubts } from './doubts.ts';
 import { FolderDisk } from './folder-disk.ts';
 import type { Folders } from './folders.ts';
+import { isServedByOthers } from './foreign-server.ts';
 import { limits } from './limits.ts';
 import type { NodeCommand, OnNodeReady } from './machine.ts';
 import type { NetworkPower } from './network/network.ts';
@@ -20,6 +23,7 @@ import type { ExternalClock } from './outer-clock.ts';
 import { createExternalClock } from './outer-clocks.ts';
 import { ownedProcesses, type PowerOff } from './owned-processes.ts';
 import type { ClusterPlan, NodePlan } from './plan.ts';
+import { StrayFiles } from './stray-files.ts';
 
 export interface NodesParts {
   readonly plan: ClusterPlan;
@@ -35,6 +39,7 @@ export interface NodesParts {
   readonly clock: Support | undefined;
   /** The data folders of nodes without `devices`; undefined disables disk faults. */
   readonly folders: Folders | undefined;
+  readonly doubts?: Doubts | undefined;
   readonly command: (nodePlan: NodePlan) => Promise<NodeCommand>;
   readonly probe: (nodePlan: NodePlan, timeoutMs: number) => Promise<unknown>;
   /** Whether the node was removed from the cluster, in which case its exit is expected. */
@@ -59,6 +64,7 @@ export interface Nodes {
   readonly clocks: World['clocks'];
   readonly disks: World['disks'];
   readonly lies: World['lies'];
+  readonly meters: Meters;
   /** Deletes the data of a node that is down. */
   readonly wipe: (node: Node) => Promise<void>;
   /** Removes the files that exited nodes leave outside their folders. */
@@ -77,18 +83,19 @@ export function createNodes(parts: NodesParts): Nodes {
   const clocks = new Map<Node, NodeClock>();
   const externalClocks: ExternalClock[] = [];
   const diskNodes = new Map<Node, DiskNode>();
+  const foreignServers = new Set<Node>();
   const byzantineNodes = new Map<Node, LyingNode>();
   for (const [node, nodePlan] of plan.nodes) {
     const hooks = devices?.(nodePlan, () => child);
     const externalClock = hooks
       ? undefined
       : createExternalClock(parts.clock, node, nodePlan.folder, () => child);
-    const disk = hooks?.disk ?? externalDisk(parts, nodePlan);
+    const disk = hooks?.disk ?? externalDisk(parts, nodePlan, () => child.pid);
     let lateRestart: Promise<void> = Promise.resolve();
     const child: NodeProcess = createNode(
       parts,
       nodePlan,
-      { hooks, clock: externalClock, disk },
+      { hooks, clock: externalClock, disk, foreignServers },
       (exit) => {
         if (exit.expected === undefined) exits.push(exit);
         parts.onExit(exit);
@@ -126,12 +133,24 @@ export function createNodes(parts: NodesParts): Nodes {
     processes,
     clocks: clocksOf(clocks, noClocks),
     disks: disks.world,
+    meters: metersOf(diskNodes, clocks, foreignServers),
     lies: parts.lying && liesOf({ ...parts.lying, nodeOf: nodeIn(byzantineNodes) }),
     wipe: (node) => wipe(plan, folders, node),
     cleanUp: () => all(externalClocks.map((externalClock) => externalClock.cleanUp())),
     exits,
   };
 }
+
+const metersOf = (
+  disks: ReadonlyMap<Node, DiskNode>,
+  clocks: ReadonlyMap<Node, NodeClock>,
+  foreignServers: ReadonlySet<Node>,
+): Meters => ({
+  hasForeignServer: (node) => foreignServers.has(node),
+  hasReadClock: async (node) => clocks.get(node)?.wasRead?.(),
+  disk: async (node) => disks.get(node)?.disk.read(),
+  strayFiles: async (node) => disks.get(node)?.disk.strayFiles?.(),
+});
 
 /** The disk stops first, because a triggered power loss must not wait for the network. */
 function withNetwork(diskOff: PowerOff, network: NetworkPower | undefined): PowerOff {
@@ -158,10 +177,15 @@ const nodeIn =
   };
 
 /** The disk of a program without hooks; undefined if disk faults are unsupported. */
-function externalDisk({ folders }: NodesParts, nodePlan: NodePlan): FolderDisk | undefined {
+function externalDisk(
+  { folders, doubts }: NodesParts,
+  nodePlan: NodePlan,
+  pid: () => number | undefined,
+): FolderDisk | undefined {
   if (folders === undefined) return undefined;
   const reason = folders.reason ?? `there is no folder for ${nodePlan.node}`;
-  return new FolderDisk(nodePlan, folders.folder(nodePlan.node) ?? reason);
+  const strays = doubts?.strayFiles ? new StrayFiles(nodePlan, pid) : undefined;
+  return new FolderDisk(nodePlan, folders.folder(nodePlan.node) ?? reason, strays);
 }
 
 async function wipe(plan: ClusterPlan, folders: Folders | undefined, node: Node): Promise<void> {
@@ -177,21 +201,26 @@ interface FaultTargets {
   readonly hooks: NodeDevices | undefined;
   readonly clock: ExternalClock | undefined;
   readonly disk: NodeDisk | undefined;
+  /** Receives the node if faults cannot reach its server. */
+  readonly foreignServers: Set<Node>;
 }
 
 function createNode(
-  { damaged, command, probe, hasLeft, failedJoin, nowNs, readyTimeoutMs, onNodeReady }: NodesParts,
+  parts: NodesParts,
   nodePlan: NodePlan,
-  { hooks, clock, disk }: FaultTargets,
+  { hooks, clock, disk, foreignServers }: FaultTargets,
   onUnexpectedExit: (exit: NodeExit) => void,
 ): NodeProcess {
   const { node, machine, dataDir, logFile } = nodePlan;
-  return new NodeProcess({
+  const { damaged, command, probe, hasLeft, failedJoin, nowNs, readyTimeoutMs, onNodeReady } =
+    parts;
+  let nodeCommand: NodeCommand;
+  const child: NodeProcess = new NodeProcess({
     node,
     command: async () => {
       await machine.makeFolder(dataDir);
       await disk?.starting?.();
-      const nodeCommand = await command(nodePlan);
+      nodeCommand = await command(nodePlan);
       return clock === undefined
         ? nodeCommand
         : { ...nodeCommand, env: await clock.environment(nodeCommand.env ?? {}) };
@@ -204,6 +233,10 @@ function createNode(
       await clock?.started();
       const status = await probe(nodePlan, timeoutMs);
       await clock?.ready();
+      await disk?.ready?.(nodeCommand);
+      const pid = parts.doubts?.foreignServer ? child.pid : undefined;
+      if (pid && (await isServedByOthers(pid, nodePlan.clientListen.port)))
+        foreignServers.add(node);
       return status;
     },
     nowNs,
@@ -220,6 +253,7 @@ function createNode(
     onResumed: async () => hooks?.resumed(),
     readyTimeoutMs: readyTimeoutMs(node) ?? limits.nodeReady,
   });
+  return child;
 }
 
 /** Restarts a node that crashed from an injected disk error, unless another fault keeps it down. */

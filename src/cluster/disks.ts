@@ -5,6 +5,7 @@
 
 import { Claims } from '#nemesis/world/claims';
 import type { DamagedNodes } from '#nemesis/world/damaged-nodes';
+import type { DiskReading } from '#nemesis/world/meters';
 import { all, serial } from '#nemesis/world/serial';
 import {
   type DiskDamage,
@@ -18,6 +19,7 @@ import {
 import { type Random, stream } from '#packages/core/random/random';
 import type { DiskOperation } from '#packages/faulty-folder/commands';
 import type { CallGap } from '#packages/faulty-folder/model/calls';
+import type { NodeCommand } from './machine.ts';
 import type { ExpectedExit } from './node-process.ts';
 import type { PowerOff } from './owned-processes.ts';
 
@@ -32,6 +34,11 @@ export interface NodeDisk {
   readonly choosesFiles?: boolean;
   /** Called before every start of the process. */
   starting?(): Promise<void>;
+  /** Called when that process is ready. */
+  ready?(command: NodeCommand): Promise<void>;
+  /** See `Meters`. */
+  read(): Promise<DiskReading | undefined>;
+  strayFiles?(): Promise<readonly string[] | undefined>;
   /** Makes everything written so far durable. */
   settle?(): Promise<void>;
   /**

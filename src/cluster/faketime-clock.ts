@@ -9,7 +9,7 @@
  *   firing.
  */
 
-import { readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { type ClockReading, type Node, Unavailable } from '#nemesis/world/world';
 import type { Freezable } from '#packages/process-clock/group';
 import { mapsOf } from '#packages/process-clock/memory';
@@ -45,6 +45,9 @@ export class FaketimeClock implements ExternalClock {
   readonly #group: Freezable;
   readonly #faketime: Faketime;
   #offsetMs = 0;
+  #wasRead = false;
+  /** Whether the file system records access times. */
+  #showsReads = false;
   /** Processes that may have left something in shared memory. */
   readonly #pids = new Set<number>();
 
@@ -94,6 +97,8 @@ export class FaketimeClock implements ExternalClock {
     await this.#write();
     const { pid } = this.#group;
     const spec = await readFile(this.#faketime.file, 'utf8');
+    this.#showsReads = pid !== undefined && (await this.#isAccessed());
+    await utimes(this.#faketime.file, 0, new Date());
     const unmeasured =
       pid === undefined
         ? `${this.#node} is down; it gets its clock when it starts`
@@ -104,6 +109,17 @@ export class FaketimeClock implements ExternalClock {
       );
     }
     return { offsetMs: Math.round(this.#offsetMs * 100) / 100, rate: 1, unmeasured, caveat };
+  }
+
+  /** The library reads its file whenever the program reads the clock. */
+  async wasRead(): Promise<boolean | undefined> {
+    if (!this.#showsReads) return undefined;
+    this.#wasRead ||= await this.#isAccessed();
+    return this.#wasRead;
+  }
+
+  async #isAccessed(): Promise<boolean> {
+    return (await stat(this.#faketime.file)).atimeMs > 0;
   }
 
   /** Nothing to restore: the rate never changes, and offsets persist. */
@@ -121,6 +137,8 @@ export class FaketimeClock implements ExternalClock {
   async #write(): Promise<void> {
     const { file } = this.#faketime;
     await writeFile(`${file}.new`, offsetSpec(this.#offsetMs));
+    await utimes(`${file}.new`, 0, new Date());
+    await this.wasRead();
     await rename(`${file}.new`, file);
   }
 }

@@ -5,15 +5,19 @@
 
 import { createReadStream } from 'node:fs';
 import { describeLoss } from '#nemesis/world/discarded';
+import type { DiskReading } from '#nemesis/world/meters';
 import { type DiskDamage, type DiskEffects, Unavailable } from '#nemesis/world/world';
 import type { Random } from '#packages/core/random/random';
 import type { DiskOperation } from '#packages/faulty-folder/commands';
 import type { FaultyFolder } from '#packages/faulty-folder/faulty-folder';
 import type { CallGap } from '#packages/faulty-folder/model/calls';
+import { bytesIn } from '#packages/faulty-folder/model/loss';
 import type { DiscardUnsynced, NodeDisk, NumberedDiskFault } from './disks.ts';
 import { damageFiles, whyNoDamage } from './file-damage.ts';
 import { emptyFolder } from './folders.ts';
+import type { NodeCommand } from './machine.ts';
 import type { ExpectedExit } from './node-process.ts';
+import type { StrayFiles } from './stray-files.ts';
 
 export class FolderDisk implements NodeDisk {
   readonly choosesFiles = true;
@@ -25,6 +29,12 @@ export class FolderDisk implements NodeDisk {
   /** The counts of failed calls and of log lines when the process started. */
   #failedBefore = 0;
   #linesBefore = 0;
+  readonly #strays: StrayFiles | undefined;
+  /** The changes that do not show where the node keeps its state: set-up, and restarts. */
+  #ignoredChanges = 0;
+  /** Set until a restarted node is ready. */
+  #changesAtRestart: number | undefined;
+  #bytesAtRisk = 0;
 
   /**
    * `mounted`: the mount at `dataDir`, or why there is none, in which case only corruption works.
@@ -33,7 +43,9 @@ export class FolderDisk implements NodeDisk {
   constructor(
     { dataDir, logFile }: { readonly dataDir: string; readonly logFile: string },
     mounted: FaultyFolder | string,
+    strays?: StrayFiles,
   ) {
+    this.#strays = strays;
     this.#dataDir = dataDir;
     this.#logFile = logFile;
     this.#mounted = mounted;
@@ -44,17 +56,46 @@ export class FolderDisk implements NodeDisk {
   }
 
   async starting(): Promise<void> {
+    await this.#strays?.starting();
     this.#linesBefore = await countLines(this.#logFile);
     if (typeof this.#mounted === 'string') return;
     await this.#mounted.powerOn();
     // Files that exist before the first start belong to the installation, so make them durable.
     if (!this.#hasStarted) await this.settle();
+    const { effects, changes } = await this.#mounted.status();
+    if (this.#hasStarted) this.#changesAtRestart ??= changes;
     this.#hasStarted = true;
-    this.#failedBefore = (await this.#mounted.status()).effects.failed;
+    this.#failedBefore = effects.failed;
+  }
+
+  async ready(command: NodeCommand): Promise<void> {
+    this.#strays?.ready(command);
+    if (this.#changesAtRestart === undefined) return;
+    const { changes } = await this.#folder().status();
+    this.#ignoredChanges += changes - (this.#changesAtRestart ?? changes);
+    this.#changesAtRestart = undefined;
+  }
+
+  async read(): Promise<DiskReading | undefined> {
+    if (typeof this.#mounted === 'string') return undefined;
+    const { effects, changes } = await this.#mounted.status();
+    const isWritten = (this.#changesAtRestart ?? changes) > this.#ignoredChanges;
+    return { ...effects, isWritten, bytesAtRisk: this.#bytesAtRisk };
+  }
+
+  /** Beside a data directory that is in use, a file that is never read is taken for a log. */
+  async strayFiles(): Promise<readonly string[] | undefined> {
+    const strays = this.#strays;
+    if (strays === undefined) return undefined;
+    const isUnused = strays.recovered.size === 0 && (await this.read())?.isWritten === false;
+    return isUnused ? strays.written() : [...strays.recovered];
   }
 
   async settle(): Promise<void> {
-    if (typeof this.#mounted !== 'string') await this.#mounted.settle();
+    this.#strays?.settle();
+    if (typeof this.#mounted === 'string') return;
+    await this.#mounted.settle();
+    this.#ignoredChanges = (await this.#mounted.status()).changes;
   }
 
   async setTroubles(troubles: readonly NumberedDiskFault[]): Promise<unknown> {
@@ -82,9 +123,13 @@ export class FolderDisk implements NodeDisk {
   async powerOff(): Promise<DiscardUnsynced> {
     const folder = this.#folder();
     await folder.powerOff();
+    this.#strays?.noteOpenFiles();
     return async (unsynced, random) => {
       try {
-        return describeLoss(await folder.lose(unsynced, random.below(2 ** 31)), unsynced);
+        const loss = await folder.lose(unsynced, random.below(2 ** 31));
+        this.#bytesAtRisk = bytesIn(loss);
+        this.#strays?.crashed();
+        return describeLoss(loss, unsynced);
       } finally {
         // Otherwise the harness's own next access to the directory would block forever.
         await folder.powerOn();
@@ -98,6 +143,7 @@ export class FolderDisk implements NodeDisk {
   }
 
   async damage(damage: DiskDamage, random: Random): Promise<string> {
+    this.#strays?.crashed();
     return this.#onBackingFiles((files) => damageFiles(files, damage, random));
   }
 

@@ -25,6 +25,7 @@ import {
 } from '#packages/process-clock/line';
 import { Preload, whyWaitsBreak } from '#packages/process-clock/preload';
 import { eventually } from '#packages/process-clock/proc';
+import { watchReads } from '#packages/process-clock/reads';
 import type { Clocks } from '#packages/process-clock/state';
 import { descendantsOf } from '#packages/process-clock/tree';
 import { runOnExit } from './afterwards.ts';
@@ -68,6 +69,9 @@ export class ProcessClock implements ExternalClock {
   /** Why a new process could not be patched. The next clock change throws it. */
   #startError: string | undefined;
 
+  #wasRead: boolean | undefined;
+  #endWatch: ReturnType<typeof watchReads> | undefined;
+
   readonly #isBare: boolean;
   #preload: { readonly files: Preload; readonly remove: () => Promise<void> } | undefined;
   /** Why a patch would break the program's timed waits, as of its last start. */
@@ -88,8 +92,22 @@ export class ProcessClock implements ExternalClock {
       await this.#assertWaitsWork();
       const offsetNs = BigInt(Math.round(offsetMs * 1e6));
       await this.#change(jumpedBy(this.#wall, offsetNs), fixedRate(rate));
-      return this.#isBare ? { ...this.#read(), caveat: bareCaveat } : this.#read();
+      const reading = this.#read();
+      const { pid } = this.#group;
+      if (!this.#wasRead && pid !== undefined) this.#endWatch = watchReads(descendantsOf(pid));
+      return this.#isBare ? { ...reading, caveat: bareCaveat } : reading;
     });
+  }
+
+  async wasRead(): Promise<boolean | undefined> {
+    await this.#serialize('', () => this.#collectReads());
+    return this.#wasRead;
+  }
+
+  async #collectReads(): Promise<void> {
+    const end = this.#endWatch;
+    this.#endWatch = undefined;
+    if (end !== undefined) this.#wasRead = await end();
   }
 
   async restore(rate: number): Promise<void> {
@@ -130,6 +148,7 @@ export class ProcessClock implements ExternalClock {
   }
 
   async #change(jumped: LinearClock, rate: bigint): Promise<void> {
+    await this.#collectReads();
     const isNewRate = rate !== this.#rate;
     const fromNow = (): ClockSetting => {
       this.#wall = atRate(jumped, wallNowNs() + ms, rate);

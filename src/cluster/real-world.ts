@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { DamagedNodes } from '#nemesis/world/damaged-nodes';
 import type { LyingNodes } from '#nemesis/world/lying-nodes';
 import { MembersInForce } from '#nemesis/world/members-in-force';
+import type { Meters } from '#nemesis/world/meters';
 import { all } from '#nemesis/world/serial';
 import type { Node, Operator, World } from '#nemesis/world/world';
 import type { Address } from '#packages/core/address';
@@ -20,6 +21,7 @@ import type { DiskProfile } from '#packages/faulty-folder/model/profile';
 import { type ClockKind, processClockSupport, type Support } from './clock-support.ts';
 import { createNodes } from './cluster-nodes.ts';
 import type { DevicesOf } from './devices.ts';
+import type { Doubts } from './doubts.ts';
 import { type Folders, startFolders } from './folders.ts';
 import { startGuardian } from './guardian.ts';
 import { limits } from './limits.ts';
@@ -130,6 +132,7 @@ export interface Program<View extends NodeView> {
    * Whether nodes might bypass the proxies, so that link faults must prove that they took effect.
    */
   readonly mayBypassProxies?: boolean;
+  readonly doubts?: Doubts | undefined;
   /** The Byzantine behaviours that `devices` supports. Default: none. */
   readonly lying?: Omit<LyingNodes, 'nodeOf'> | undefined;
   /**
@@ -223,6 +226,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
   readonly clocks: World['clocks'];
   readonly disks: World['disks'];
   readonly lies: World['lies'];
+  readonly meters: Meters;
   readonly #wipe: (node: Node) => Promise<void>;
   readonly #plan: ClusterPlan;
   readonly #children: ReadonlyMap<Node, NodeProcess>;
@@ -245,6 +249,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
     readonly clocks: World['clocks'];
     readonly disks: World['disks'];
     readonly lies: World['lies'];
+    readonly meters: Meters;
     readonly wipe: (node: Node) => Promise<void>;
     readonly exits: readonly NodeExit[];
     readonly owned: AsyncDisposableStack;
@@ -263,6 +268,7 @@ class Cluster<View extends NodeView> implements RealCluster<View> {
     this.clocks = parts.clocks;
     this.disks = parts.disks;
     this.lies = parts.lies;
+    this.meters = { ...parts.meters, ...parts.network.meters };
     this.#wipe = parts.wipe;
     this.#plan = parts.network.plan;
     this.#children = parts.children;
@@ -429,6 +435,7 @@ function startMembers<View extends NodeView>(
 const networkNeedsOf = (program: Program<NodeView>) => ({
   listeners: program.listeners ?? [],
   fixed: program.fixed,
+  doubts: program.doubts,
   answersPeers: program.answersPeers === true,
   mayBypassProxies: program.mayBypassProxies === true,
 });
@@ -491,6 +498,7 @@ export async function startCluster<View extends NodeView>(
     seed: options.seed,
     devices: program.devices,
     lying: program.lying,
+    doubts: program.doubts,
     clock:
       program.clock &&
       (options.hosts?.length ? remoteClock : await processClockSupport(program.clock)),

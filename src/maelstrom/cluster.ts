@@ -1,5 +1,6 @@
 /** A cluster of Maelstrom nodes: processes, the network between them, services and clients. */
 
+import { linkText } from '#nemesis/links-around';
 import { Unavailable, type World } from '#nemesis/world/world';
 import type { Connection } from '#packages/core/client/connection';
 import { BadInput } from '#packages/core/errors';
@@ -71,6 +72,12 @@ function worldOf({ nodes, leaders, faults, durable }: ClusterOptions, network: N
     links: network.links,
     clients: { cut: cannot('way from clients'), heal: done },
     ...(durable ? faults : withoutRestarts(faults)),
+    meters: {
+      ...faults.meters,
+      areLinksOptional: true,
+      links: async (links) =>
+        links.map((link) => ({ 'messages sent': network.sentMessages.get(linkText(link)) ?? 0 })),
+    },
   };
 }
 

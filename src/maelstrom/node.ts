@@ -26,7 +26,7 @@ export interface MaelstromNode {
 
 export interface Runtime {
   readonly startNode: (node: string, events: NodeEvents) => Promise<MaelstromNode>;
-  readonly faults: Pick<World, 'processes' | 'clocks' | 'disks'>;
+  readonly faults: Pick<World, 'processes' | 'clocks' | 'disks' | 'meters'>;
 }
 
 /** Tells a durable node its data directory. */

@@ -110,14 +110,14 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
   const events = new SimulatedEvents(context, { patterns }, electionTimeoutOf(options));
   const nodes = new Map<string, ProgramNode>();
   const damaged = new DamagedNodes(new MembersInForce(context.nodes));
-  const { processes, clocks, disks } = programFaults(simulation, nodes, damaged);
+  const { processes, clocks, disks, meters } = programFaults(simulation, nodes, damaged);
   let stopped: Network | undefined;
   const cluster = await startCluster({
     nodes: context.nodes,
     seed,
     signal,
     startNode: startNodeIn(context, patterns.length > 0 ? events : undefined, nodes),
-    faults: { processes, clocks, disks },
+    faults: { processes, clocks, disks, meters },
     leaders: () => events.recorder.leaders(),
     timers: timersOf(simulation),
     ...clusterOptions(options),

@@ -27,6 +27,9 @@ export interface Loss {
   readonly undone: readonly UndoneOperation[];
 }
 
+export const bytesIn = ({ unsynced, failed }: Loss): number =>
+  [...unsynced, ...failed].reduce((sum, { bytes }) => sum + bytes, 0);
+
 export const describeOperation = (kind: string, paths: readonly string[]): string =>
   `${kind} of ${paths.join(' to ')}`;
 

@@ -126,7 +126,7 @@ export async function attach(
       .filter(({ role }) => role === 'leader')
       .sort((a, b) => b.term - a.term)
       .map(({ node }) => node);
-  const { clients, clientLine, address, description } = await startClientProxies(
+  const { clients, meters, clientLine, address, description } = await startClientProxies(
     endpoints,
     context,
     starting,
@@ -142,7 +142,7 @@ export async function attach(
   const owned = starting.move();
   return {
     ...session,
-    world: { ...unsupportedFaults, nodes, leaders, clients, nowNs },
+    world: { ...unsupportedFaults, nodes, leaders, clients, nowNs, meters },
     external: true,
     statuses,
     // Other users may write to it all the time, so its replicas need never be equal.

@@ -9,6 +9,7 @@ import { clientsOver } from '../../cluster/network/links.ts';
 import { bypassedText } from '../../cluster/network/network.ts';
 import { createProxies } from '../../cluster/network/proxy-fleet.ts';
 import { toxiproxyOptions } from '../../cluster/network/proxy-layer.ts';
+import { clientMeter } from '../../cluster/network/traffic-meters.ts';
 import { reservePorts } from '../../cluster/ports.ts';
 import { startToxiproxy } from '../../cluster/toxiproxy/discover.ts';
 import { connectProxies } from '../../cluster/toxiproxy/proxies.ts';
@@ -18,6 +19,7 @@ import type { StartContext } from '../../system-kind/system.ts';
 export interface ClientProxies {
   readonly description: string;
   readonly clients: World['clients'];
+  readonly meters: World['meters'];
   readonly address: (node: string) => Address;
   readonly clientLine: (node: string) => LineProxy;
 }
@@ -58,5 +60,7 @@ export async function startClientProxies(
   const lines = proxiedLines(proxies, ['upstream', 'downstream'], seed);
   owner.defer(() => lines.stop());
   const description = bypassProxies ? bypassedText : `${server.kind} ${server.version}`;
-  return { description, clients: clientsOver(lines), address, clientLine };
+  const meters =
+    server.kind === 'embedded' ? { clients: clientMeter(api, (node) => `${prefix}-${node}`) } : {};
+  return { description, clients: clientsOver(lines), meters, address, clientLine };
 }

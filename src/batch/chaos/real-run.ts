@@ -12,7 +12,8 @@ import type { Results } from '#reports/run/results';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
-import { type RunOptions, runTest } from '../../run/run-test.ts';
+import type { RunOptions } from '../../run/run-test.ts';
+import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import { buildSpec } from '../../run/spec/build-spec.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { CampaignFault, CampaignRun } from '../formats/campaign.ts';
@@ -89,7 +90,7 @@ export async function runReal(
   try {
     // Left by a killed campaign.
     rmSync(join(store, spec.name), { recursive: true, force: true });
-    const made = await runTest(spec, { ...run, store, summary: false });
+    const made = await runUnbypassed(spec, { ...run, store, summary: false });
     const { results } = made;
     const hasFailed = isFailure(results.exitCode);
     if (run.signal?.aborted === true && !hasFailed) return undefined;

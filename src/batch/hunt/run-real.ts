@@ -12,7 +12,8 @@ import { findings } from '../../run/analyze/findings.ts';
 import { withSymptoms } from '../../run/analyze/signature.ts';
 import { failedChecker, verdictOf } from '../../run/analyze/verdict.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
-import { type RunOptions, runTest } from '../../run/run-test.ts';
+import type { RunOptions } from '../../run/run-test.ts';
+import { runUnbypassed } from '../../run/run-unbypassed.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import type { Sighting } from '../../run/triggers/observer.ts';
 import { type KnownFailure, withKnown } from './known/match.ts';
@@ -68,7 +69,7 @@ export async function runReal(
 }
 
 /** An uncaught exception stops this test and its cluster, instead of the process. */
-async function runContained(spec: TestSpec, options: RunOptions): ReturnType<typeof runTest> {
+async function runContained(spec: TestSpec, options: RunOptions): ReturnType<typeof runUnbypassed> {
   const failed = new AbortController();
   const signal = AbortSignal.any([failed.signal, ...(options.signal ? [options.signal] : [])]);
   let isOver = false;
@@ -79,7 +80,7 @@ async function runContained(spec: TestSpec, options: RunOptions): ReturnType<typ
     failed.abort(new HarnessFailure(`uncaught exception: ${text}`, { cause: error }));
     return true;
   };
-  return catchingUncaught(handle, () => runTest(spec, { ...options, signal })).finally(() => {
+  return catchingUncaught(handle, () => runUnbypassed(spec, { ...options, signal })).finally(() => {
     isOver = true;
     failed.signal.throwIfAborted();
   });

@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
+import type { DiskReading } from '#nemesis/world/meters';
 import { type DiskDamage, type Node, Unavailable } from '#nemesis/world/world';
 import type { Random } from '#packages/core/random/random';
 import type { DiscardUnsynced, NodeDisk } from '../../cluster/disks.ts';
@@ -18,6 +19,9 @@ export class InProcessDisk implements NodeDisk {
   readonly #node: Node;
   readonly #faults: InProcessFaults;
   readonly #logFile: string;
+  /** A node exits at its first failed call. */
+  #failed = 0;
+  #bytesAtRisk = 0;
 
   constructor(node: Node, faults: InProcessFaults, logFile: string) {
     this.#node = node;
@@ -35,6 +39,7 @@ export class InProcessDisk implements NodeDisk {
 
   async powerOff(): Promise<DiscardUnsynced | undefined> {
     const left = await this.#faults.powerOff();
+    this.#bytesAtRisk = left?.writes.reduce((sum, { bytes }) => sum + bytes, 0) ?? 0;
     if (left === undefined) return undefined;
     return async (unsynced, random) => {
       const { file, syncedBytes, writes } = left;
@@ -53,6 +58,15 @@ export class InProcessDisk implements NodeDisk {
     return Promise.resolve(undefined);
   }
 
+  async read(): Promise<DiskReading> {
+    return {
+      isWritten: existsSync(this.#logFile),
+      bytesAtRisk: this.#bytesAtRisk,
+      failed: this.#failed,
+      delayed: this.#faults.delayedSyncs,
+    };
+  }
+
   async damage(damage: DiskDamage, random: Random): Promise<string> {
     if (!existsSync(this.#logFile)) {
       throw new Unavailable(`${this.#node} has no log that can be damaged`);
@@ -69,7 +83,10 @@ export class InProcessDisk implements NodeDisk {
     isDamaged: boolean,
   ): Promise<ExpectedExit | undefined> {
     const why = classifyExit(code, lines, isDamaged);
-    if (why?.kind === 'stopped') this.#faults.ended();
+    if (why?.kind === 'stopped') {
+      this.#failed += 1;
+      this.#faults.ended();
+    }
     return why;
   }
 }

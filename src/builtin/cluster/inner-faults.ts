@@ -30,6 +30,8 @@ const sumOf = (a: Counts, b: Counts): Counts =>
   );
 
 export class InProcessFaults {
+  /** A lower bound, because a killed process loses its unreported count. */
+  delayedSyncs = 0;
   readonly #plan: NodePlan;
   readonly #hooks: FaultHooks;
   readonly #listener: () => DeviceOwner;
@@ -105,16 +107,24 @@ export class InProcessFaults {
    * but does not respond.
    */
   async deliver(): Promise<FaultsSeen | undefined> {
-    return this.#request((timeoutMs) => this.#hooks.faults(this.#plan, this.wanted, timeoutMs));
+    return this.#exchange(() => this.wanted);
   }
 
   read(): Promise<FaultsSeen | undefined> {
-    return this.#request((timeoutMs) => this.#hooks.faults(this.#plan, undefined, timeoutMs));
+    return this.#exchange(() => undefined);
   }
 
   /** Returns undefined if the node exited before responding. */
   powerOff(): Promise<Unsynced | undefined> {
     return this.#request((timeoutMs) => this.#hooks.powerOff(this.#plan, timeoutMs));
+  }
+
+  async #exchange(set: () => NodeFaults | undefined): Promise<FaultsSeen | undefined> {
+    const seen = await this.#request((timeoutMs) =>
+      this.#hooks.faults(this.#plan, set(), timeoutMs),
+    );
+    this.delayedSyncs += seen?.delayed ?? 0;
+    return seen;
   }
 
   /** Retries until the node, which may still be starting, responds or stops running. */

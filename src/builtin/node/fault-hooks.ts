@@ -57,6 +57,8 @@ export interface FaultsSeen {
   readonly clockMs: number;
   readonly faults: NodeFaults;
   readonly spent: readonly string[];
+  /** The syncs that were delayed since the last response. */
+  readonly delayed?: number;
   /** How often this process has shown each Byzantine behaviour. Omitted if it has none. */
   readonly told?: Readonly<Record<string, number>>;
 }
@@ -102,6 +104,7 @@ const response = z.discriminatedUnion('kind', [
     clockMs: finite,
     faults: nodeFaults,
     spent: z.array(z.string()),
+    delayed: z.int().exactOptional(),
     told: z.record(z.string(), z.number()).exactOptional(),
   }),
   z.strictObject({

@@ -19,6 +19,7 @@ export class FaultyDisk {
   /** The current WAL file. */
   #log: WatchedFile | undefined;
   #isOff = false;
+  #delayed = 0;
 
   constructor(troubles: readonly DiskFault[]) {
     this.#troubles = troubles;
@@ -67,10 +68,18 @@ export class FaultyDisk {
     return this.#log?.unsynced ?? { syncedBytes: 0, writes: [] };
   }
 
-  /** Added to every sync. */
-  get slownessMs(): number {
+  /** The syncs that were delayed since the last call. */
+  takeDelayed(): number {
+    const delayed = this.#delayed;
+    this.#delayed = 0;
+    return delayed;
+  }
+
+  /** The delay of a sync that begins now, in ms. */
+  delaySync(): number {
     let sum = 0;
     for (const trouble of this.#troubles) if (trouble.kind === 'slow') sum += trouble.fsyncMs;
+    if (sum > 0) this.#delayed += 1;
     return sum;
   }
 
@@ -150,7 +159,7 @@ class WatchedFile implements ByteFile {
         }
         done(failed);
       });
-    const { slownessMs } = this.#disk;
+    const slownessMs = this.#disk.delaySync();
     // Delay before syncing, so that the data really is unsynced during the delay.
     if (slownessMs === 0) start();
     else setTimeout(() => this.#disk.isOff || start(), slownessMs);

@@ -294,7 +294,14 @@ export class RunningNode {
     }
     const faults = { clock: this.#clock.line, troubles: disk.troubles, lies: this.#lies };
     const told = Object.fromEntries(this.#adversary.told ?? []);
-    return { kind: 'faults', clockMs: this.#clock.nowMs(), faults, spent: disk.spent, told };
+    return {
+      kind: 'faults',
+      clockMs: this.#clock.nowMs(),
+      faults,
+      spent: disk.spent,
+      delayed: disk.takeDelayed(),
+      told,
+    };
   }
 
   #tick(): void {

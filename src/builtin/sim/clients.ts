@@ -35,6 +35,11 @@ export class ClientPort {
     this.#parts = parts;
   }
 
+  /** The connections of clients so far. */
+  get opened(): number {
+    return this.#opened;
+  }
+
   get cut(): CutStyle | undefined {
     return this.#cut;
   }

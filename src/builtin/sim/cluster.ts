@@ -298,6 +298,15 @@ export class PortableCluster {
         const leading = statuses.filter(({ role }) => role === 'leader');
         return leading.sort((a, b) => b.term - a.term).map(({ node }) => node);
       },
+      meters: {
+        links: async (links) =>
+          links.map(({ from, to }) => ({
+            'messages sent': this.#network.link(from, to).sentMessages,
+          })),
+        clients: async (nodes) =>
+          nodes.map((node) => ({ 'connection attempts': portOf(this.#ports, node).opened })),
+        disk: async (node) => nodeOf(node).disk.reading,
+      },
       lies: lying && liesOf({ ...lying, nodeOf }),
     };
   }

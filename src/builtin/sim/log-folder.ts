@@ -197,7 +197,7 @@ class SimLogFile implements LogFile<unknown> {
     sync.done = done;
     sync.batch = this.#disk.lastBatch;
     const bits = mix(key ^ timeline.course, sync.batch);
-    const ms = draw(fsyncMs, bits) + this.#disk.slownessMs;
+    const ms = draw(fsyncMs, bits) + this.#disk.delaySync();
     const transferNs = Math.round(speed.syncMs(this.#unsyncedBytes) * 1e6);
     this.#unsyncedBytes = 0;
     this.#busyUntilNs = Math.max(timeline.nowNs(), this.#busyUntilNs) + transferNs;

@@ -3,6 +3,7 @@
  * wherever the simulator does. It cannot be corrupted, which needs bytes; `SimDisk` can.
  */
 
+import type { DiskReading } from '#nemesis/world/meters';
 import type { DiskDamage, DiskTrouble, Unsynced } from '#nemesis/world/world';
 import { Unavailable } from '#nemesis/world/world';
 import { mix } from '../../sim/mix.ts';
@@ -140,6 +141,7 @@ class Device {
   readonly spent = new Set<DiskTrouble>();
   fsyncs = 0;
   calls = 0;
+  readonly effects = { failed: 0, delayed: 0, bytesAtRisk: 0 };
   /** The number of log files created. */
   files = 0;
 
@@ -185,6 +187,15 @@ export class MemoryDisk {
     return this.#device.fsyncs;
   }
 
+  get reading(): DiskReading {
+    return { ...this.#device.effects, isWritten: this.#device.calls > 0 };
+  }
+
+  /** Call it before the crash. */
+  recordPowerLoss(): void {
+    this.#device.effects.bytesAtRisk = this.unsynced.bytes;
+  }
+
   /** The approximate file size. */
   get bytesWritten(): number {
     return this.batches.bytes;
@@ -220,10 +231,11 @@ export class MemoryDisk {
     );
   }
 
-  /** Added to every fsync by faults, in ms. */
-  get slownessMs(): number {
+  /** The delay that faults add to an fsync that begins now, in ms. */
+  delaySync(): number {
     let sum = 0;
     for (const one of this.#device.troubles) if (one.kind === 'slow') sum += one.fsyncMs;
+    if (sum > 0) this.#device.effects.delayed += 1;
     return sum;
   }
 
@@ -312,6 +324,7 @@ export class MemoryDisk {
       if (trouble.kind !== 'error' || this.#device.spent.has(trouble)) continue;
       if (trouble.only === undefined ? !applies(trouble.code) : call === 'write') continue;
       if (trouble.once) this.#device.spent.add(trouble);
+      this.#device.effects.failed += 1;
       const words = trouble.code === 'EIO' ? 'i/o error' : 'no space left on device';
       return new DiskError(`${trouble.code}: ${words}, ${call} (injected)`);
     }

@@ -287,6 +287,7 @@ export class SimNode implements SimProcess {
     if (was === 'starting') this.#startPartly();
     this.#leave();
     const loss = witness && unsynced !== 'kept' && { discarded: this.#describeLoss(unsynced) };
+    if (unsynced !== 'kept') this.disk.recordPowerLoss();
     this.#folder.crash(unsynced);
     this.disk.crash(unsynced);
     if (!this.#folder.exists(walFileName)) this.disk.unlink();

@@ -5,6 +5,7 @@
 
 import type { Node, World } from '#nemesis/world/world';
 import type { FixedAddress } from '#packages/core/fixed-addresses';
+import type { Doubts } from '../doubts.ts';
 import type { Guardian } from '../guardian.ts';
 import type { Machine } from '../machine.ts';
 import type { ClusterPlan } from '../plan.ts';
@@ -49,6 +50,7 @@ export interface NetworkRequest extends NetworkOptions {
   readonly fixed?: readonly FixedAddress[] | undefined;
   readonly answersPeers: boolean;
   readonly mayBypassProxies: boolean;
+  readonly doubts?: Doubts | undefined;
   readonly here: Machine;
   readonly guardian: Pick<Guardian, 'guard'>;
   /** The run folder. */
@@ -79,7 +81,8 @@ export interface NetworkPower {
   off(node: Node): Promise<() => Promise<number>>;
 }
 
-export interface Network extends Pick<World, 'links' | 'clients' | 'limitsEachConnection'> {
+export interface Network
+  extends Pick<World, 'links' | 'clients' | 'limitsEachConnection' | 'meters'> {
   readonly plan: ClusterPlan;
   /** What carries the links, for the report. */
   readonly description: string;

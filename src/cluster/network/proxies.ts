@@ -9,6 +9,7 @@
 import { connectHosts, type RemoteMachine } from '../hosts/remote-machine.ts';
 import { orderedPairs } from '../plan.ts';
 import { linesBothWays } from './both-ways.ts';
+import { bypassWatcher } from './bypass-signs.ts';
 import { bypassedLinks } from './bypassed.ts';
 import { proxiedLines } from './lines.ts';
 import { linksOver } from './links.ts';
@@ -17,6 +18,7 @@ import { packetLinks, replaceable } from './packet-links.ts';
 import { bytesCarried, type Evidence, provenLinks } from './proven-links.ts';
 import { proxyEvidence } from './proxy-evidence.ts';
 import { startProxyLayer } from './proxy-layer.ts';
+import { linkMeter } from './traffic-meters.ts';
 
 /** Losing a host is a failure of the harness. */
 async function connectAll(
@@ -83,7 +85,11 @@ export async function proxyNetwork(
       ? []
       : [[node, { host, listeners: [peerListen, clientListen] }] as const];
   });
-  const cutPackets = async () => replace(await packetLinks(new Map(filtered)));
+  let isFiltered = false;
+  const cutPackets = async (): Promise<void> => {
+    replace(await packetLinks(new Map(filtered)));
+    isFiltered = true;
+  };
   return {
     plan,
     description,
@@ -92,6 +98,12 @@ export async function proxyNetwork(
     limitsEachConnection: !layer.isEmbedded && remotes.length === 0,
     clients,
     clientLine,
+    meters: {
+      ...layer.meters,
+      // Packet filters act on traffic that the proxies do not count.
+      links: async (on) => (isFiltered ? undefined : linkMeter(evidence)(on)),
+      watchBypass: bypassWatcher(request, plan, layer.local, owner),
+    },
     evidence,
     cutPackets: filtered.length > 0 ? cutPackets : undefined,
   };

@@ -19,6 +19,7 @@ import { type LineProxy, proxiedLines } from './lines.ts';
 import { clientsOver } from './links.ts';
 import { bypassedText, type Network, type NetworkRequest } from './network.ts';
 import { createProxies, type ProxyFleet } from './proxy-fleet.ts';
+import { clientMeter } from './traffic-meters.ts';
 
 export interface Layout {
   readonly machines: ReadonlyMap<Node, Machine>;
@@ -29,11 +30,13 @@ export interface Layout {
 }
 
 export interface ProxyLayer
-  extends Pick<Network, 'plan' | 'description' | 'clients' | 'clientLine'> {
+  extends Pick<Network, 'plan' | 'description' | 'clients' | 'clientLine' | 'meters'> {
   /** Distinguishes this cluster's names from others on the same server. */
   readonly prefix: string;
   /** Whether this machine's server is Dissent's own, also if it was started separately. */
   readonly isEmbedded: boolean;
+  /** This machine's server. */
+  readonly local: Proxies;
   /** The Toxiproxy server of each machine that has one. */
   readonly servers: ReadonlyMap<Machine, Proxies>;
   /** The proxies with these names, under the same keys. */
@@ -94,10 +97,9 @@ export async function startProxyLayer(
     owner.use(trackProxy(layout.servers?.size ? undefined : toxiproxy.pid));
   void toxiproxy.died.then(request.onHarnessFailure);
   signal.throwIfAborted();
-  const servers = new Map<Machine, Proxies>([
-    [here, connectProxies(toxiproxy.url, { timeoutMs: limits.proxyRequest })],
-    ...(layout.servers ?? []),
-  ]);
+  const local = connectProxies(toxiproxy.url, { timeoutMs: limits.proxyRequest });
+  const isEmbedded = toxiproxy.version.includes('embedded');
+  const servers = new Map<Machine, Proxies>([[here, local], ...(layout.servers ?? [])]);
   const fleetOf = new Map<string, ProxyFleet>();
   for (const [machine, server] of servers) {
     const own = plan.proxies.filter((proxy) => proxy.machine === machine);
@@ -116,7 +118,11 @@ export async function startProxyLayer(
   return {
     plan,
     prefix,
-    isEmbedded: toxiproxy.version.includes('embedded'),
+    isEmbedded,
+    local,
+    meters: isEmbedded
+      ? { clients: clientMeter(local, (node) => plan.clientProxies.get(node)) }
+      : {},
     servers,
     lines,
     description: request.bypassProxies ? bypassedText : `${toxiproxy.kind} ${toxiproxy.version}`,

@@ -1,6 +1,6 @@
-/** The kernel's table of TCP sockets, from /proc. Linux only. */
+/** The kernel's socket tables, from /proc. Linux only. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { Address } from '#packages/core/address';
 
@@ -89,11 +89,38 @@ async function listenersOf(path: string): Promise<readonly TcpSocket[]> {
 /** The listening addresses in the network namespace of process `pid`. */
 export async function listeningIn(
   pid: number,
-): Promise<readonly (Address & { readonly isWildcard: boolean })[]> {
+): Promise<readonly (Address & { readonly isWildcard: boolean; readonly inode: string })[]> {
   const tables = await Promise.all([
     listenersOf(`/proc/${pid}/net/tcp`),
     // A kernel may be built without IPv6.
     listenersOf(`/proc/${pid}/net/tcp6`).catch(() => []),
   ]);
-  return tables.flat().map(({ local }) => ({ ...local, isWildcard: /^[0.]+$/.test(local.host) }));
+  return tables
+    .flat()
+    .map(({ local, inode }) => ({ ...local, inode, isWildcard: /^[0.]+$/.test(local.host) }));
+}
+
+const readTables = (protocol: 'tcp' | 'udp'): string[] =>
+  [`/proc/self/net/${protocol}`, `/proc/self/net/${protocol}6`]
+    .filter(existsSync)
+    .map((file) => readFileSync(file, 'latin1'));
+
+/** Their table has the same columns. The remote port of an unconnected socket is 0. */
+export const udpSockets = (): readonly Pick<TcpSocket, 'local' | 'remote' | 'inode'>[] =>
+  readTables('udp').flatMap(socketsIn);
+
+/** Fixed in the kernel. The table has the remaining time, in ticks of 10 ms. */
+const timeWaitMs = 60_000;
+
+/** The connections to these ports that were closed recently, except by a reset. */
+export function closedConnectionsTo(
+  ports: readonly number[],
+  withinMs: number,
+): readonly { readonly source: number; readonly port: number }[] {
+  const line = /^ *\d+: \w+:(\w+) \w+:(\w+) 06 \S+ 03:(\w+)/gm;
+  return [...readTables('tcp').join('').matchAll(line)].flatMap(([, ...fields]) => {
+    const [local = 0, remote = 0, ticks = 0] = fields.map((hex) => Number.parseInt(hex, 16));
+    const [source, port] = ports.includes(local) ? [remote, local] : [local, remote];
+    return ports.includes(port) && timeWaitMs - 10 * ticks <= withinMs ? [{ source, port }] : [];
+  });
 }

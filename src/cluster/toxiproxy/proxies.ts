@@ -57,6 +57,8 @@ export interface Proxies {
    * counts a connection only when it ends.
    */
   carried(): Promise<ReadonlyMap<string, ByteCounts> | undefined>;
+  /** By proxy, the ports from which it has dialled. Undefined for upstream Toxiproxy. */
+  sourcePorts(): Promise<Readonly<Record<string, readonly number[]>> | undefined>;
 }
 
 /** Bytes since the proxy was created, by direction. */
@@ -95,6 +97,7 @@ export function connectProxies(
       const text = await client.getVersion();
       return /"version":\s*"([^"]*)"/.exec(text)?.[1] ?? text.trim();
     },
+    sourcePorts: () => sourcePortsOf(client),
     carried: async () => {
       try {
         const { text } = await request(
@@ -111,6 +114,15 @@ export function connectProxies(
       }
     },
   };
+}
+
+async function sourcePortsOf({ api, host }: Client): ReturnType<Proxies['sourcePorts']> {
+  try {
+    return (await api.get<Record<string, number[]>>(`${host}/source-ports`)).data;
+  } catch (error) {
+    if (isRefusal(error, 404)) return undefined;
+    throw error;
+  }
 }
 
 const sample =

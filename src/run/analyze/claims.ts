@@ -53,7 +53,14 @@ const injected: Observation = { kind: 'observed', counts: { injections: 1 } };
 
 function injectionClaim({ kind: name, outcome, observation }: FaultWindow): Claim {
   if (outcome.kind === 'installed') {
-    return { kind: 'fault', name, observation: observation ?? injected, tests: 1 };
+    const mayBeChance = observation?.kind === 'missed' && observation.mayBeChance;
+    return {
+      kind: 'fault',
+      name,
+      observation: observation ?? injected,
+      tests: 1,
+      ...(mayBeChance && { mayBeChance }),
+    };
   }
   return notInjected(name, outcome.kind === 'failed' ? outcome.error : outcome.reason);
 }

@@ -1,7 +1,7 @@
 /**
- * The clients' proof that a kill or a pause did not reach the server: a write that a node
- * acknowledged while it was down. Reads are no proof, because a client library may serve them from
- * a buffer or end an empty poll by itself.
+ * The clients' proof that a kill, a pause or a client partition did not reach the server: a write
+ * that a node acknowledged while it was down. Reads are no proof, because a client library may
+ * serve them from a buffer or end an empty poll by itself.
  */
 
 import { remarksIn } from '#packages/core/history/long';
@@ -22,7 +22,7 @@ interface Outage {
   readonly untilNs: number;
 }
 
-/** From when a node was seen killed or paused until its heal began. */
+/** From when a node was seen killed, paused or isolated until its heal began. */
 function outagesIn(history: History): readonly Outage[] {
   const injections = injectionsIn(history);
   const all = faultWindowsOf(history).flatMap(({ index, kind: fault, strikes = [] }) => {
@@ -42,7 +42,12 @@ function outagesIn(history: History): readonly Outage[] {
     );
   return (
     all
-      .filter((one) => one.kind === 'killed' || (one.kind === 'paused' && !isRestarted(one)))
+      .filter(
+        (one) =>
+          one.kind === 'killed' ||
+          one.kind === 'no-clients' ||
+          (one.kind === 'paused' && !isRestarted(one)),
+      )
       // For an outage that ended before the heal, as in a kill loop, the history does not say when
       // the restart began. In virtual time, a loop's last restart ends at the very instant at which
       // its heal begins.
@@ -58,6 +63,11 @@ function outagesIn(history: History): readonly Outage[] {
       }))
   );
 }
+
+const explanationOf = (state: string): string =>
+  state === 'no-clients'
+    ? 'isolated from clients. Either the client uses another address than the one that it is given'
+    : `${state}. Either the server is not a descendant of the node's command (for containers set \`engine\`)`;
 
 /**
  * One message per outage during which its node served. Completions must name the node that
@@ -84,9 +94,7 @@ export function servedWhileDown(history: History): readonly { node: string; erro
   }
   return [...counts].map(([{ fault, state, node, fromNs }, count]) => ({
     node,
-    error:
-      `the fault ${fault} at ${(fromNs / 1e9).toFixed(1)} s had no effect: ${node} acknowledged ${count} ${count === 1 ? 'write' : 'writes'} while it was ${state}. ` +
-      "Either the server is not a descendant of the node's command (for containers set `engine`), or the client does not wait for that node's response",
+    error: `the fault ${fault} at ${(fromNs / 1e9).toFixed(1)} s had no effect: ${node} acknowledged ${count} ${count === 1 ? 'write' : 'writes'} while it was ${explanationOf(state)}, or the client does not wait for that node's response`,
   }));
 }
 

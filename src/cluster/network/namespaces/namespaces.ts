@@ -21,6 +21,7 @@ import type { Network, NetworkRequest } from '../network.ts';
 import { type Evidence, provenLinks } from '../proven-links.ts';
 import { createProxies } from '../proxy-fleet.ts';
 import { startProxyLayer } from '../proxy-layer.ts';
+import { linkMeter } from '../traffic-meters.ts';
 import { maxNodes, reserveSubnet, type Subnet } from './addresses.ts';
 import { FixedRoutes } from './fixed-routes.ts';
 import { type Gateway, startGateway } from './gateway.ts';
@@ -226,6 +227,7 @@ export async function namespaceNetwork(
     links: request.mayBypassProxies ? provenLinks(faults, evidence) : faults,
     clients: layer.clients,
     clientLine: layer.clientLine,
+    meters: { ...layer.meters, links: linkMeter(evidence) },
     evidence,
     power: request.halfOpen ? power : undefined,
     cutPackets: undefined,

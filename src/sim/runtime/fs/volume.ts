@@ -12,7 +12,7 @@ import { independentStream } from '#packages/core/random/random';
 import type { CallOperation } from '#packages/faulty-folder/model/calls';
 import { CrashModel } from '#packages/faulty-folder/model/crash-model';
 import { type Call, type DiskError, fails } from '#packages/faulty-folder/model/errors';
-import { describeOperation } from '#packages/faulty-folder/model/loss';
+import { bytesIn, describeOperation } from '#packages/faulty-folder/model/loss';
 import { type DiskProfile, defaultDiskProfile } from '#packages/faulty-folder/model/profile';
 import { plural } from '#reports/kit/text';
 import type { ProcessDisk } from '../../process.ts';
@@ -45,6 +45,10 @@ export class Volume implements ProcessDisk {
   fsyncs = 0;
   writtenBytes = 0;
   powerLosses = 0;
+  /** What was not durable at the latest power loss. */
+  bytesAtRisk = 0;
+  /** Where something has changed since `settle`. */
+  readonly written = { data: false, elsewhere: false };
   isDamaged = false;
   /** True time, as the machine's process has reached it. */
   nowMs: () => number = () => 0;
@@ -132,7 +136,7 @@ export class Volume implements ProcessDisk {
     if (kind === 'creation' && syscall !== 'link') this.#throwInjected('space', syscall, early);
     const paths = entries.map(({ path }) => this.#relative(path));
     this.record?.('disk', describeOperation(kind, paths));
-    this.#beforeChange();
+    this.#beforeChange(paths.at(-1) ?? '');
     const exchanged = entries.at(-2)?.inode;
     this.#model.recordOperation({
       kind,
@@ -164,7 +168,7 @@ export class Volume implements ProcessDisk {
       'disk',
       `write to ${this.#nameOf(file)} (${plural(bytes.length, 'byte')} at offset ${offset})`,
     );
-    this.#beforeChange(file);
+    this.#beforeChange(this.#nameOf(file), file);
     if (bytes.length > 0) this.#model.recordChange(file, file.contents.write(offset, bytes));
   }
 
@@ -177,7 +181,7 @@ export class Volume implements ProcessDisk {
     const early = this.#announce('truncate', this.#nameOf(file));
     if (size > file.contents.size) this.#throwInjected('space', 'ftruncate', early);
     this.record?.('disk', `truncation of ${this.#nameOf(file)} (to ${plural(size, 'byte')})`);
-    this.#beforeChange(file);
+    this.#beforeChange(this.#nameOf(file), file);
     this.#model.recordChange(file, file.contents.truncate(size));
   }
 
@@ -205,12 +209,21 @@ export class Volume implements ProcessDisk {
     this.#model.syncAll();
   }
 
+  /** See `World['disks']`. */
+  settle(): void {
+    this.syncAll();
+    this.written.data = false;
+    this.written.elsewhere = false;
+  }
+
   crash(unsynced: Unsynced): string | undefined {
     this.#hasFailedEarly = false;
     if (unsynced === 'kept') return undefined;
     this.powerLosses += 1;
     const random = independentStream(this.#key, `torn/${this.powerLosses}`);
-    const text = describeLoss(this.#model.losePower(unsynced, random), unsynced);
+    const loss = this.#model.losePower(unsynced, random);
+    this.bytesAtRisk = bytesIn(loss);
+    const text = describeLoss(loss, unsynced);
     this.record?.(text === nothingDiscarded ? 'disk' : 'discarded', text);
     return text;
   }
@@ -254,7 +267,8 @@ export class Volume implements ProcessDisk {
     this.#model.recordClose(inode);
   }
 
-  #beforeChange(file?: File): void {
+  #beforeChange(name: string, file?: File): void {
+    this.written[name.startsWith('/') ? 'elsewhere' : 'data'] = true;
     const { sequence } = this.#model;
     this.onChange(() => this.#model.rollBack(sequence, file));
     if (file !== undefined) file.modifiedMs = Date.now();

@@ -17,6 +17,8 @@ export class Machine {
   readonly key: number;
   /** The wall clock, in ms since the simulation's epoch. */
   readonly clock = new NodeClock(0);
+  /** Timers and file timestamps count too. */
+  readonly clockReads = { wall: 0, monotonic: 0 };
   readonly volume: Volume;
   /** The number of processes started so far. */
   starts = 0;
@@ -70,6 +72,7 @@ export class Machine {
 
   /** Follows the rate of the wall clock, but never jumps. */
   monotonicMs(trueNs: number): number {
+    this.clockReads.monotonic += 1;
     return this.clock.nowMs(trueNs) - this.#jumpedMs;
   }
 
@@ -79,6 +82,7 @@ export class Machine {
 
   /** The wall clock at a reading of `sinceBootNs`, since the simulation's epoch. */
   wallNsAt(sinceBootNs: number): number {
+    this.clockReads.wall += 1;
     return sinceBootNs - this.#bootNs + Math.round(this.#jumpedMs * 1e6);
   }
 

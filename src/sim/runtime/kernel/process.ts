@@ -127,6 +127,7 @@ export class VirtualProcess {
   }
 
   wallMs(): number {
+    this.machine.clockReads.wall += 1;
     return epochMs + Math.floor(this.machine.clock.nowMs(this.#readClock()));
   }
 

@@ -230,6 +230,11 @@ export class TcpNetwork implements FaultyLinks {
     return new Map([...this.#routes].map(([name, route]) => [name, route.sentBytes]));
   }
 
+  /** Creates none: the order of routes affects a run. */
+  existingLink(from: string, to: string): Route | undefined {
+    return this.#routes.get(`${from}->${to}`);
+  }
+
   link(from: string, to: string): Route {
     const name = `${from}->${to}`;
     let route = this.#routes.get(name);

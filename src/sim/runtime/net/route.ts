@@ -43,6 +43,8 @@ export class Route {
   /** The number of connections opened so far. */
   connections = 0;
   sentBytes = 0;
+  /** The connections that faults have reset. */
+  severed = 0;
   readonly #latencyMs: Spread;
   readonly #loss: number;
   #freeNs = 0;
@@ -97,6 +99,7 @@ export class Route {
   }
 
   break(): void {
+    this.severed += this.senders.size;
     for (const sender of this.senders) sender.sever();
   }
 }
