@@ -104,12 +104,21 @@ export type NodeLog = (
   visit: (text: string, number: number, timeMs?: number) => boolean,
 ) => void | Promise<void>;
 
+/** What a system's adapter says about its logs. */
+export interface LogRules {
+  readonly fatal: readonly RegExp[];
+  readonly ignore: readonly RegExp[];
+  /** Whether it names log files. */
+  readonly hasFiles: boolean;
+}
+
 export interface CheckContext {
   readonly history: History;
   /** The run folder, if there is one. It contains the node logs. */
   readonly folder?: string;
   /** What each node printed, by node. If omitted, the files `nodes/<n>/log` of `folder`. */
   readonly logs?: ReadonlyMap<string, NodeLog>;
+  readonly logRules?: LogRules | undefined;
   /** When the time runs out, the verdict is `unknown` and says how much was checked. */
   readonly timeLimitMs: number;
   /**

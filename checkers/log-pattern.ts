@@ -5,10 +5,13 @@ import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BadInput } from '#packages/core/errors';
 import { forEachLine } from '#packages/core/history/index';
-import { remarksIn } from '#packages/core/history/long';
-import { isRustFrame } from '#packages/core/rust-backtrace';
+import { logFileMark } from '#packages/core/log-marks';
+import { missed } from '#packages/core/observation';
 import { stableText } from '#packages/core/stable-text';
-import type { CheckContext, Checker, CheckResult, NodeLog } from './checker.ts';
+import type { CheckContext, CheckResult, NodeLog, ShippedChecker } from './checker.ts';
+import { excusesIn } from './logs/excuses.ts';
+import { type Report, ReportReader } from './logs/reports.ts';
+import { counted } from './observe.ts';
 
 /** A line of a node's log that matches the pattern. */
 export interface LogMatch {
@@ -24,21 +27,22 @@ export interface LogMatch {
 export interface LogPatternResult extends CheckResult {
   /** The number of logs that were read; 0 if there are none. */
   readonly files: number;
+  /** The number of lines in them. */
+  readonly lines?: number;
   /** The number of matching lines. `matches` holds the first of them. */
   readonly matchCount: number;
   readonly matches: readonly LogMatch[];
 }
 
 export interface LogPatternOptions {
-  /** Tested on every line. Flags `g` and `y` make no difference. Default: `troublePattern`. */
+  /**
+   * Tested on every line. Flags `g` and `y` make no difference. By default, the runtimes' own
+   * reports and fatal log levels match.
+   */
   readonly pattern?: RegExp;
   /** Default `log-pattern`. */
   readonly name?: string;
 }
-
-/** Common messages of a crashing program. Built-in nodes begin their last line with FATAL. */
-export const troublePattern =
-  /^\W*fatal\b|\bpanic(?:ked)?\b|\binvariant\b.*\b(?:broken|violated)\b|\buncaught\b|\bunhandled\b.*\brejection\b|\bassertion (?:failed|error)\b|\bAssertionError\b|\bsegmentation fault\b|\bheap out of memory\b/i;
 
 /**
  * Begins the line that the simulator adds to a Go server's log where a goroutine stalls. Its
@@ -47,37 +51,12 @@ export const troublePattern =
 export const stallMarker = 'dissent: a goroutine stalls at';
 export const threadStallMarker = 'dissent: a thread stalls at';
 
-/**
- * The history events for a node exit that a fault caused. Their `error` is the line that the node
- * logged. For an external program that line is unknown, and a panic spans many, so the `error` ends
- * with the range of lines that the affected process wrote.
- */
-const faultExitEvents: readonly string[] = ['node-stopped', 'node-lost'];
-const linesOfProcess = /\(lines (\d+) to (\d+) of its log\)$/;
-
-/** Returns a test of whether a line of a node's log belongs to an exit that a fault caused. */
-function excuses(history: CheckContext['history']) {
-  const lines = new Set<string>();
-  const ranges: { readonly node: string; readonly from: number; readonly to: number }[] = [];
-  for (const { f, node, error } of remarksIn(history)) {
-    if (!faultExitEvents.includes(f) || node === undefined) continue;
-    lines.add(`${node}: ${error}`);
-    const [, from, to] = linesOfProcess.exec(error ?? '') ?? [];
-    if (to !== undefined) ranges.push({ node, from: Number(from), to: Number(to) });
-  }
-  return (node: string, text: string, number: number): boolean =>
-    lines.has(`${node}: ${text}`) ||
-    ranges.some((one) => one.node === node && number >= one.from && number <= one.to);
-}
-
 const limits = {
   /**
    * Matches reported with their text; an error loop can log millions. As many again are kept if
    * they differ from those.
    */
   matches: 100,
-  /** Characters of a line that are matched, since a pattern may take quadratic time. */
-  tested: 8192,
   /** Characters of a line that are shown. */
   shown: 500,
 } as const;
@@ -86,19 +65,22 @@ const limits = {
  * Reports each line of `<folder>/nodes/<n>/log` that matches a pattern. It is valid without logs,
  * and unknown if a log cannot be read in time.
  */
-export function logPattern(options: LogPatternOptions = {}): Checker {
-  const { pattern = troublePattern, name = 'log-pattern' } = options;
+export function logPattern(options: LogPatternOptions = {}): ShippedChecker {
+  const { pattern, name = 'log-pattern' } = options;
   // Global and sticky patterns keep `lastIndex`, so the next line would be searched from its
   // middle.
-  const stateless = new RegExp(pattern.source, pattern.flags.replace(/[gy]/g, ''));
+  const stateless = pattern && new RegExp(pattern.source, pattern.flags.replace(/[gy]/g, ''));
   return {
     name,
-    // A node must exit when an injected fault breaks its disk, so the line that it logs then is
-    // expected.
     summary:
       options.pattern === undefined
         ? 'no node logged a fatal error, a panic, a broken invariant or an uncaught error'
         : `no node logged anything that matches ${String(stateless)}`,
+    observationIn: counted('lines', 'log lines read', {
+      cause: 'the nodes logged nothing',
+      remedy: 'if they log to files, name those in logs.files',
+      isOptional: true,
+    }),
     judges: 'nodes',
     check: (context) => search(context, stateless),
   };
@@ -116,21 +98,28 @@ export function logsInFolder(folder: string | undefined): ReadonlyMap<string, No
   );
 }
 
-async function search(context: CheckContext, pattern: RegExp): Promise<LogPatternResult> {
+async function search(context: CheckContext, pattern?: RegExp): Promise<LogPatternResult> {
   const deadline = performance.now() + context.timeLimitMs;
   const { logs = logsInFolder(context.folder) } = context;
-  const found: Found = { matches: [], distinct: new Set(), count: 0, late: false };
-  const isExpected = excuses(context.history);
+  const found: Found = {
+    matches: [],
+    distinct: new Set(),
+    count: 0,
+    lines: 0,
+    hasFile: false,
+    late: false,
+  };
+  const { fatal = [], ignore = [], hasFiles = false } = context.logRules ?? {};
+  const isExcused = excusesIn(context.history);
   const unreadable: string[] = [];
   let done = 0;
   for (const [node, log] of logs) {
+    const reader = new ReportReader(pattern ? [pattern, ...fatal] : fatal, !pattern, (report) => {
+      const isIgnored = report.lines.some((line) => ignore.some((one) => one.test(line)));
+      if (!isIgnored && !isExcused(node, report)) keep(matchOf(node, report), found);
+    });
     try {
-      const isExcused = (text: string, number: number): boolean =>
-        text.startsWith(stallMarker) ||
-        text.startsWith(threadStallMarker) ||
-        isExpected(node, text, number);
-      const tested = { log, file: join('nodes', node, 'log'), pattern, isExcused };
-      await searchFile(tested, deadline, found);
+      await searchFile(log, reader, deadline, found);
     } catch (error) {
       if (!(error instanceof BadInput)) throw error;
       unreadable.push(error.message);
@@ -139,7 +128,13 @@ async function search(context: CheckContext, pattern: RegExp): Promise<LogPatter
     done += 1;
   }
   found.matches.sort((a, b) => (a.timeMs ?? 0) - (b.timeMs ?? 0));
-  const figures = { files: done, matchCount: found.count, matches: found.matches };
+  const figures = {
+    files: done,
+    matchCount: found.count,
+    matches: found.matches,
+    lines: found.lines,
+    ...(hasFiles && logs.size > 0 && !found.hasFile && { observation: noFile }),
+  };
   if (found.count > 0) return { ...violation(found), ...figures };
   if (found.late) {
     const reason = `out of time (${context.timeLimitMs} ms) after ${done} of ${logs.size} logs`;
@@ -153,53 +148,49 @@ interface Found {
   readonly matches: LogMatch[];
   readonly distinct: Set<string>;
   count: number;
+  lines: number;
+  /** Whether any of the adapter's log files existed. */
+  hasFile: boolean;
   late: boolean;
 }
 
-interface Searched {
-  readonly log: NodeLog;
-  readonly file: string;
-  readonly pattern: RegExp;
-  readonly isExcused: (line: string, number: number) => boolean;
-}
+const noFile = missed({
+  cause: 'no node wrote a file of logs.files',
+  remedy: 'correct its paths, which are relative to the working directory of a node',
+});
+
+const matchOf = (node: string, { text, number, timeMs }: Report): LogMatch => ({
+  file: join('nodes', node, 'log'),
+  line: number,
+  text: text.trim().slice(0, limits.shown),
+  ...(timeMs !== undefined && { timeMs }),
+});
 
 async function searchFile(
-  { log, file, pattern, isExcused }: Searched,
+  log: NodeLog,
+  reader: ReportReader,
   deadline: number,
   found: Found,
 ): Promise<void> {
-  let isInBacktrace = false;
   await log((text, number, timeMs) => {
-    const isTrouble = pattern.test(
-      text.length > limits.tested ? text.slice(0, limits.tested) : text,
-    );
-    // A backtrace passes through functions such as `catch_unwind` in `panic.rs`.
-    isInBacktrace =
-      text === 'stack backtrace:'
-        ? found.count > 0
-        : isInBacktrace && isRustFrame(text.slice(0, limits.shown));
-    if (isTrouble && !isInBacktrace && !isExcused(text, number)) {
-      found.count += 1;
-      keep(
-        {
-          file,
-          line: number,
-          text: text.trim().slice(0, limits.shown),
-          ...(timeMs !== undefined && { timeMs }),
-        },
-        found,
-      );
+    if (text.startsWith(logFileMark)) found.hasFile = true;
+    else if (!text.startsWith(stallMarker) && !text.startsWith(threadStallMarker)) {
+      found.lines += 1;
+      reader.line(text, number, timeMs);
     }
     // Reading the clock for every line would cost more than the search.
     found.late = number % 1024 === 0 && performance.now() > deadline;
     return !found.late;
   });
+  reader.end();
 }
 
 /**
  * A flood of one error must not crowd out another, which may be a different bug or an earlier node.
  */
-function keep(match: LogMatch, { matches, distinct }: Found): void {
+function keep(match: LogMatch, found: Found): void {
+  const { matches, distinct } = found;
+  found.count += 1;
   if (matches.length >= 2 * limits.matches) return;
   const text = `${match.file} ${stableText(match.text)}`;
   if (matches.length < limits.matches || !distinct.has(text)) matches.push(match);

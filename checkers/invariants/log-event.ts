@@ -24,6 +24,8 @@ export interface Matched extends Captured {
   readonly line?: string;
   /** The program prints the line only when its content is durable. */
   readonly isDurable?: boolean;
+  /** Another thread's text may have joined its last value. */
+  readonly mayBeSpliced?: true;
   /** False if the program may apply entries out of order. */
   readonly isOrdered?: boolean;
   /** Of a custom invariant, which `ev` names. */
@@ -35,12 +37,18 @@ export interface Matched extends Captured {
 export type DeclaredPattern = readonly [
   key: string,
   ev: string,
-  details?: { readonly invariants: readonly string[]; readonly isOptional: boolean },
+  details?: {
+    readonly invariants: readonly string[];
+    readonly isOptional: boolean;
+    readonly isPreset: boolean;
+  },
 ];
 
 export interface LogEvent extends TraceEvent, Matched {
   /** How long before `timeNs` the node may have decided to print the line. */
   readonly lateNs?: number;
+  /** `stdout`, `stderr` or the name of a log file. */
+  readonly source?: string;
   /** In `started`. */
   readonly declared?: readonly DeclaredPattern[];
   /** In `started`: an undisturbed node has this long to persist what it logs. */

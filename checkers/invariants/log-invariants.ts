@@ -51,11 +51,18 @@ const isStronger = (fact: Fact, known: Fact | undefined): boolean =>
   known === undefined || (fact.rank !== undefined && contradicts(fact, known));
 
 /**
- * Lines that are close in time tell no order between nodes, or between kinds of event: a node that
+ * Lines that are close in time tell no order between nodes, streams or kinds of event: a node that
  * logs a batch after its sync may print a promise before the acceptance that preceded it.
  */
 function isInOrder(earlier: Fact, { rule, event }: Fact): boolean {
-  if (rule.form === 'unique' || (rule.per !== 'cluster' && !rule.against)) return true;
+  if (rule.form === 'unique') return true;
+  const isOneSource = earlier.event.source === event.source;
+  if (rule.per !== 'cluster' && !rule.against && isOneSource) return true;
+  // A log file may repeat the console's lines at any later time.
+  const hasFile = [earlier.event, event].some(
+    ({ source }) => source !== 'stdout' && source !== 'stderr',
+  );
+  if (!isOneSource && hasFile && earlier.event.node === event.node) return false;
   return earlier.event.timeNs < event.timeNs - (event.lateNs ?? 0);
 }
 
@@ -114,8 +121,9 @@ export class LogInvariants {
     this.checked.add(rule.invariant ? catalogue[rule.invariant].name : event.ev);
     if (rule.per === 'cluster') return this.#compare(this.#cluster, fact);
     if (rule.invariant !== 'I7') return this.#inNode(node, fact);
-    const isCompared = this.#compareWith(node.applied.get(fact.key), fact);
-    keep(node.applied, fact);
+    const own = { ...fact, key: `${fact.key}\n${event.source}` };
+    const isCompared = this.#compareWith(node.applied.get(own.key), own);
+    keep(node.applied, own);
     return isCompared;
   }
 

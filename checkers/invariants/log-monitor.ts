@@ -10,6 +10,7 @@ import type { LogEvent } from './log-event.ts';
 import { type Conflict, LogInvariants } from './log-invariants.ts';
 import { observationsOf } from './observations.ts';
 import { ranksOf } from './rank.ts';
+import { withoutSplices } from './without-splices.ts';
 
 const milestones = new Set(['started', 'becomeLeader', 'becomeFollower', 'snapshotInstalled']);
 
@@ -98,11 +99,13 @@ export function logMonitor(
   const context: LogEvent[] = [];
   const counts = new Map<string, number>();
   const nodes = new Set<string>();
+  const leaders = new Set<string>();
   let declared: LogEvent['declared'];
-  return {
+  return withoutSplices({
     observe(event) {
       declared ??= event.declared;
       const { ev, line } = event;
+      if (ev === 'becomeLeader') leaders.add(event.node);
       nodes.add(event.node);
       invariants.observe(event);
       if (ev !== 'started' && ev !== 'stepDown') counts.set(ev, (counts.get(ev) ?? 0) + 1);
@@ -126,10 +129,11 @@ export function logMonitor(
             counts,
             exempt,
             nodes: nodes.size,
+            leaders: leaders.size,
           }),
           unmatched: (declared ?? []).flatMap(([key, ev]) => (counts.has(ev) ? [] : key)),
         },
       };
     },
-  };
+  });
 }

@@ -54,6 +54,8 @@ export interface Evidence {
   /** By node: the kind of fault after which its own lines were not compared. */
   readonly exempt: ReadonlyMap<string, string>;
   readonly nodes: number;
+  /** How many nodes have led. */
+  readonly leaders: number;
 }
 
 /** Older traces do not list a pattern's invariants. Its first rule needs no optional group. */
@@ -87,10 +89,12 @@ function observationOf(
   const { lines, compared, withoutOrder, disorder, hasMixedFormats } =
     evidence.tallies.get(name) ?? new Tally();
   const isAlone = evidence.nodes === 1;
-  // A single node needs no votes, and a miss of `apply` is reported once.
-  const isOptional =
-    name === applyOrder ||
-    patterns.every(([key, , details]) => details?.isOptional || (isAlone && key === 'vote'));
+  // A single node needs no votes, and neither does the first leader of a cluster that others join.
+  const mayBeAbsent = ([key, , details]: DeclaredPattern) =>
+    details?.isOptional ||
+    (key === 'vote' && (isAlone || (details?.isPreset && evidence.leaders < 2)));
+  // A miss of `apply` is reported once.
+  const isOptional = name === applyOrder || patterns.every(mayBeAbsent);
   const optional = isOptional && ({ isOptional } as const);
   if (disorder !== undefined && (lines === 0 || hasMixedFormats)) {
     const remedy = 'capture a value that begins with a decimal integer, as (7, node-a) does';

@@ -3,6 +3,7 @@
  * its place in the source.
  */
 
+import { pythonThreadEnd } from './fatal-lines.ts';
 import { applicationPlace } from './rust-backtrace.ts';
 
 export interface Panic {
@@ -53,8 +54,15 @@ const pythonLibrary = /"<frozen |\/lib(?:64)?\/python[\d.]+\/(?!(?:site|dist)-pa
 
 /** The exception is the first unindented line, and the innermost frame is the last. */
 const python: Parser = (lines, from) => {
-  if (!lines[from]?.endsWith('Traceback (most recent call last):')) return undefined;
-  const to = lastWhile(lines, from, /^\s/) + 1;
+  const heading = lines.slice(from, from + (pythonThreadEnd.test(lines[from] ?? '') ? 5 : 1));
+  const start = heading.findIndex((line) => line.endsWith('Traceback (most recent call last):'));
+  if (start === -1) return undefined;
+  const next = lastWhile(lines, from + start, /^\s/) + 1;
+  // Other threads may print in between.
+  const skipped = lines
+    .slice(next, next + 40)
+    .findIndex((line) => /^[A-Za-z_][\w.<>]*(?:: |:?$)/.test(line));
+  const to = next + Math.max(0, skipped);
   const frames = lines.slice(from, to).flatMap((line) => {
     const [, file, number] = /^\s+File "(?:.*\/)?([^/]*)", line (\d+)/.exec(line) ?? [];
     return file === undefined
@@ -87,6 +95,42 @@ const java: Parser = (lines, from) => {
   };
 };
 
+/** With the first own place of both accesses, in an order that does not depend on the timing. */
+const goRace: Parser = (lines, from) => {
+  if (!lines[from]?.endsWith('WARNING: DATA RACE')) return undefined;
+  const stacks = lines
+    .slice(from, from + 200)
+    .join('\n')
+    .split('\n\n', 2);
+  const places = stacks.flatMap(
+    (stack) =>
+      /^ +(?!runtime\.|internal\/|sync[./])\S+\n +(?:.*\/)?(\S+\.go:\d+)/m.exec(stack)?.[1] ?? [],
+  );
+  return { to: from, message: placed('data race', places.sort().join(', ') || undefined) };
+};
+
+/** With the first frame outside the sanitizer's own library. */
+const sanitizer: Parser = (lines, from) => {
+  const [, message] =
+    /(?:ERROR|WARNING): (\w+Sanitizer: .+?)(?: on | \(|: |$)/.exec(lines[from] ?? '') ?? [];
+  if (message === undefined) return undefined;
+  const [place] = lines
+    .slice(from, from + 40)
+    .filter(
+      (line) =>
+        /^ +#\d/.test(line) && !/libsanitizer|compiler-rt|\/usr\/include|\/rustc\//.test(line),
+    )
+    .flatMap((line) => /[ /]([\w.-]+\.\w+:\d+)/.exec(line)?.[1] ?? []);
+  return { to: from, message: placed(message, place) };
+};
+
+const cpp: Parser = (lines, from) => {
+  const [, type] =
+    /^terminate called after throwing an instance of '(.*)'/.exec(lines[from] ?? '') ?? [];
+  const what = type && /^ +what\(\): +(.*)/.exec(lines[from + 1] ?? '')?.[1];
+  return what ? { to: from + 1, message: `${type}: ${what}` } : undefined;
+};
+
 /** Go, Node, and an error that Rust's `main` returns. */
 const oneLine: Parser = (lines, from) => {
   const message = lines[from] ?? '';
@@ -95,15 +139,18 @@ const oneLine: Parser = (lines, from) => {
     : undefined;
 };
 
+const exceptionParsers = [rust, python, java, oneLine];
+const allParsers = [...exceptionParsers, goRace, sanitizer, cpp];
+
 /** Python prints this between the tracebacks of a cause and of its exception. */
 const chainedException = /^(?:The|During handling of the) above exception/;
 
 /** In the order of the log. */
-export function panicsIn(lines: readonly string[]): Panic[] {
+export function panicsIn(lines: readonly string[], parsers = allParsers): Panic[] {
   const panics: Panic[] = [];
   for (let from = 0; from < lines.length; from += 1) {
-    const found =
-      rust(lines, from) ?? python(lines, from) ?? java(lines, from) ?? oneLine(lines, from);
+    let found: ReturnType<Parser>;
+    for (const parse of parsers) found ??= parse(lines, from);
     if (found === undefined) continue;
     const cause = chainedException.test(lines[from - 2] ?? '') ? panics.pop() : undefined;
     panics.push({ from: cause?.from ?? from, ...found });
@@ -111,6 +158,10 @@ export function panicsIn(lines: readonly string[]): Panic[] {
   }
   return panics;
 }
+
+/** Without the reports of detectors and of C++, which never name an exit. */
+export const exceptionsIn = (lines: readonly string[]): Panic[] =>
+  panicsIn(lines, exceptionParsers);
 
 /** An exception that more lines than these follow was handled. */
 const shutdownLines = 5;

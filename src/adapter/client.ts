@@ -20,6 +20,7 @@ import {
   isAdapterBug,
   Mistake,
   messageOf,
+  SuspectResponse,
   UnexplainedResponse,
 } from './mistakes.ts';
 import { isAborted, isRefusal } from './system.ts';
@@ -39,7 +40,7 @@ export interface Dialler<Request> {
   /** Reports a bug in the adapter's code. */
   onAdapterBug(what: string): void;
   /** Receives the description of a response that the adapter cannot classify. */
-  onUnexplained(what: string): void;
+  onUnexplained(what: string, isSuspect: boolean): void;
   /** Overrides the pause after every node has refused a request. */
   readonly retryPauseMs?: number | undefined;
   /**
@@ -225,7 +226,8 @@ class UserConnection<Request extends { readonly f: string }> implements Connecti
     }
     this.#disconnect(node);
     if (this.#closing.signal.aborted) return { kind: 'unknown', error: closedError };
-    if (error instanceof UnexplainedResponse) this.#dialler.onUnexplained(messageOf(error));
+    if (error instanceof UnexplainedResponse)
+      this.#dialler.onUnexplained(messageOf(error), error instanceof SuspectResponse);
     if (error instanceof TimedOut) return { kind: 'unknown', error: 'no response in time' };
     if (isAdapterBug(error)) return this.#adapterBug(call.f, error);
     return { kind: 'unknown', error: messageOf(error) };

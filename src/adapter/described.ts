@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { problemsIn } from '#packages/core/shape';
-import { eventProblems } from '../system-kind/events/schema.ts';
+import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { modelFromDescription } from './consistency-model.ts';
 import {
   checkedSystem,
@@ -83,6 +83,15 @@ function serverOf(server: NonNullable<Described['server']>): Server {
   };
 }
 
+function logsOf(described: Described): NonNullable<System['logs']> {
+  const { files, ...patterns } = described.logs ?? {};
+  if (files === undefined) return patterns;
+  return {
+    ...patterns,
+    files: (at) => [files].flat().map((file) => filled(file, nodeValues(described, at))),
+  };
+}
+
 function systemOf(adapter: Adapter, source: string): System {
   const { described, dial } = adapter;
   const { name, groups, server, endpoints, consistencyModel, options, needsRestart, client } =
@@ -100,6 +109,7 @@ function systemOf(adapter: Adapter, source: string): System {
     ...(described.form && { form: (all) => formCluster(adapter, all) }),
     ...(groups && { groups: Object.fromEntries(eachGroup) }),
     ...(server && { server: serverOf(server) }),
+    ...(described.logs && { logs: logsOf(described) }),
     ...(endpoints && { endpoints }),
     ...(described.hunt && { hunt: described.hunt }),
     ...(consistencyModel !== undefined && {
@@ -125,6 +135,7 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
   refuse([
     ...problemsIn(yamlSchema, value, 'the file'),
     ...eventProblems(Object(value).events, source),
+    ...logProblems(Object(value).logs, source),
   ]);
   const described = value as Described;
   const grpc =

@@ -4,14 +4,13 @@
  * operator starts them again.
  */
 
-import { troublePattern } from '#checkers/log-pattern';
+import { stripVTControlCharacters } from 'node:util';
 import type { Node } from '#nemesis/world/world';
+import { fatalKindOf } from '#packages/core/fatal-lines';
 import { isStackFrame, precedesExit } from '#packages/core/panic';
 
 /** Panics and aborts have other codes. */
 const errorExitCode = 1;
-
-const fatalPrefix = /^\W*fatal\b/i;
 
 /**
  * Python, Java and Node exit with the error code after one. Its frames decide, because its first
@@ -50,12 +49,16 @@ export class Joins {
    */
   onExit(node: Node, code: number | null, lines: readonly string[]): string | undefined {
     if (code !== errorExitCode || !this.#states.has(node)) return undefined;
-    const last = lines.findLast((line) => line.trim() !== '') ?? 'no output';
-    if (endsInException(lines) || troublePattern.test(last.replace(fatalPrefix, '')))
-      return undefined;
+    // Go's loggers append a stack, with each function above its place.
+    const isFrame = (i: number): boolean => /^\t\S+\.go:\d/.test(lines[i] ?? '');
+    const last =
+      lines.findLast((line, i) => line.trim() !== '' && !isFrame(i) && !isFrame(i + 1)) ??
+      'no output';
+    const kind = fatalKindOf(stripVTControlCharacters(last).replace(/^fatal error/i, 'fatal'));
+    if (endsInException(lines) || (kind !== undefined && kind !== 'level')) return undefined;
     this.#states.set(node, 'exited');
     this.#lastLines.set(node, last);
     // The log checker skips a line that equals the explanation.
-    return fatalPrefix.test(last) ? last : `it could not join: ${last}`;
+    return kind === 'level' ? last : `it could not join: ${last}`;
   }
 }

@@ -13,6 +13,9 @@ export class UnexplainedResponse extends Error {
   override readonly name = 'UnexplainedResponse';
 }
 
+/** The same after other responses were understood, so the server may be at fault. */
+export class SuspectResponse extends UnexplainedResponse {}
+
 /**
  * An emulated command does not apply to the key's value, such as an append to a number. A retry
  * would fail again.

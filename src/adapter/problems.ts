@@ -18,7 +18,8 @@ import {
   wrongShape,
 } from '#packages/core/shape';
 import { clockKinds } from '../cluster/clock-support.ts';
-import { eventProblems } from '../system-kind/events/schema.ts';
+import { logPatternFields } from '../system-kind/events/log-rules.ts';
+import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { framings } from '../system-kind/message-format.ts';
 import { programOperations } from './client-program/clients.ts';
 import { hasVersions, localPackage, remotePackage, versionOption } from './go/source.ts';
@@ -205,6 +206,7 @@ const groupsField = z.object({ groups: groupsSchema(groupSchema) });
 export const systemSchema = fieldsOf(
   {
     ...systemData,
+    logs: fieldsOf({ files: aFunction, ...logPatternFields }),
     ...nodeFields,
     // Checked below, since it may be a function of the options.
     groups: z.unknown(),
@@ -343,7 +345,11 @@ function problemsOf(value: unknown): readonly string[] {
     return [`its default export is ${shown(value)}; allowed: an object {name, command, connect}`];
   }
   const system = value as System;
-  const shapes = [...problemsIn(systemSchema, system), ...eventProblems(system.events)];
+  const shapes = [
+    ...problemsIn(systemSchema, system),
+    ...eventProblems(system.events),
+    ...logProblems(system.logs),
+  ];
   const has = (...fields: readonly (keyof System)[]): boolean =>
     fields.some((field) => system[field] !== undefined);
   return [

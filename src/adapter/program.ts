@@ -16,12 +16,12 @@ import type { Roles } from '#packages/core/roles';
 import type { ClockKind } from '../cluster/clock-support.ts';
 import type { Doubts } from '../cluster/doubts.ts';
 import { limits } from '../cluster/limits.ts';
+import type { LogSources } from '../cluster/log-capture.ts';
 import type { NodeCommand } from '../cluster/machine.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import type { NodePlan } from '../cluster/plan.ts';
 import type { ClusterAccess, Program, StartUp } from '../cluster/real-world.ts';
 import { temporaryFolder } from '../cluster/temporary-folder.ts';
-import { type FollowedLogs, followLogs } from '../system-kind/events/followed-logs.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
 import type { EventRecorder } from '../system-kind/events/recorder.ts';
 import { atOf } from './at.ts';
@@ -35,6 +35,7 @@ import { Joins } from './joins.ts';
 import { listenAdvice } from './listen/advice.ts';
 import { fixedAddresses } from './listen/declared.ts';
 import { routeRedirects } from './listen/redirects.ts';
+import { LogFiles } from './log-files.ts';
 import { adapterError, describeWithStack, isUserFile, Mistake } from './mistakes.ts';
 import { type OperatorHooks, userOperator } from './operator.ts';
 import { Poll, PollTimeout } from './poll.ts';
@@ -159,13 +160,15 @@ class Nodes implements UserProgram, OperatorHooks {
   readonly #temporary = new Map<string, { readonly TMPDIR: string }>();
   #initialMembers: readonly string[] = [];
   #members: readonly string[] = [];
-  #logs: FollowedLogs | undefined;
+  readonly #logFiles: LogFiles;
+  #backingDir: StartUp['backingDir'] = () => undefined;
   #listening: StartUp['listening'] = async () => [];
   #httpLinks: HttpLinks | undefined;
 
   constructor(options: UserProgramOptions) {
     const { system, nodes, spares = [], faultyDisks, faultyClocks = true, isLocal } = options;
     this.#options = options;
+    this.#logFiles = new LogFiles(system);
     this.layout = layoutOf(system, nodes, options.options);
     this.fixed = fixedAddresses(system, [...nodes, ...spares]);
     this.recorder =
@@ -227,6 +230,7 @@ class Nodes implements UserProgram, OperatorHooks {
 
   async startUp({ start, backingDir, listening }: StartUp): Promise<void> {
     this.#listening = listening;
+    this.#backingDir = backingDir;
     for (const [stage, nodes] of this.layout.stages.entries()) {
       if (stage > 0) await this.#provision(nodes, backingDir);
       await this.#startInOrder(nodes, start).catch(async (error: unknown) => {
@@ -263,7 +267,7 @@ class Nodes implements UserProgram, OperatorHooks {
   }
 
   async prepare(plans: readonly NodePlan[], members: readonly string[]): Promise<AsyncDisposable> {
-    const { system, isLocal, onHarnessFailure } = this.#options;
+    const { isLocal, onHarnessFailure } = this.#options;
     await using links = new AsyncDisposableStack();
     if (this.fixed.length > 0) links.use(routeRedirects(this.fixed, plans));
     links.use(await startRelays(this.#relayed, plans, onHarnessFailure));
@@ -271,7 +275,6 @@ class Nodes implements UserProgram, OperatorHooks {
       const hostOf = (node: string) => this.at(node).host(node);
       this.#httpLinks = links.use(httpLinks(plans, hostOf, onHarnessFailure));
     }
-    if (isLocal && (system.events !== undefined || system.roleIn !== undefined)) this.#followLogs();
     if (!isLocal) await this.#checkHosts(members);
     return links.move();
   }
@@ -324,7 +327,6 @@ class Nodes implements UserProgram, OperatorHooks {
     const [program, ...args] = this.#accounts.get(plan.node)?.wrap(words) ?? words;
     this.#polls.delete(plan.node);
     if (this.layout.setupOf(plan.node).joined !== undefined) this.#joining.add(plan.node);
-    this.#logs?.restart(plan.node);
     const start = this.recorder.started(plan.node);
     const [hostname] = hostNamesOf(this.fixed, plan.node);
     // One file per start, because the assertion SDK truncates the file that it opens.
@@ -332,6 +334,7 @@ class Nodes implements UserProgram, OperatorHooks {
     return {
       file: program,
       args,
+      logs: this.#logSources(at, cwd),
       env: {
         ANTITHESIS_SDK_LOCAL_OUTPUT: assertions,
         ...(hostname !== undefined && { HOSTNAME: hostname }),
@@ -565,21 +568,32 @@ class Nodes implements UserProgram, OperatorHooks {
 
   #loggedStatus(node: string): Status {
     if (!this.recorder.logsLeaders) return { leads: false };
-    this.#logs?.poll();
     const own = this.recorder.leaderships().find((one) => one.node === node);
     if (own !== undefined) return { leads: true, term: own.term, shard: own.shard };
     return { leads: false, answer: 'no line of its log makes it the leader by `events.leader`' };
   }
 
-  #followLogs(): void {
-    const files = new Map([...this.#plans].map(([node, { logFile }]) => [node, logFile]));
-    this.#logs = this.#owned.use(
-      followLogs(files, (node, line, lateNs) => {
-        this.recorder.line(node, line, { lateNs });
-        const change = this.#options.system.roleIn?.(line);
+  #logSources(at: At, cwd: string | undefined): LogSources {
+    const { system, file, isLocal, onHarnessFailure } = this.#options;
+    const { node } = at;
+    let files: readonly string[];
+    try {
+      files = this.#logFiles.of(at, cwd, this.#backingDir(node));
+    } catch (error) {
+      throw adapterError(file, `logs.files: ${describeWithStack(error)}`, error);
+    }
+    if (!isLocal) return { files };
+    return {
+      files,
+      onLine: (line, origin) => {
+        this.recorder.line(node, line, origin);
+        const change = system.roleIn?.(line);
         if (change !== undefined) this.recorder.changed(node, change);
-      }),
-    );
+      },
+      isLeaving: () => this.hasLeft(node),
+      onError: (error) =>
+        onHarnessFailure(`cannot record the log of ${node}: ${describeWithStack(error)}`),
+    };
   }
 }
 

@@ -35,7 +35,10 @@ export interface Target {
   /** The adapter's file, or the name of a shipped system. */
   readonly file: string;
   readonly external: boolean;
-  readonly context: Pick<StartContext<unknown>, 'onBadInput' | 'onHarnessFailure' | 'onWarning'>;
+  readonly context: Pick<
+    StartContext<unknown>,
+    'onBadInput' | 'onHarnessFailure' | 'onWarning' | 'onSuspectResponse'
+  >;
   readonly retryPauseMs?: number | undefined;
   readonly needsStart?: Dialler<never>['needsStart'];
   /** What native clients know about the run. Default: `runOf`. */
@@ -77,7 +80,11 @@ const diallerOf = <Request extends { readonly f: string }>(
   connect: leaderOnly(target, connect),
   retryPauseMs: target.retryPauseMs,
   needsStart: target.needsStart,
-  onUnexplained: (what) => target.context.onBadInput(new Undecided(`${target.file}: ${what}`)),
+  onUnexplained(what, isSuspect) {
+    const { context, file } = target;
+    if (isSuspect && context.onSuspectResponse?.(what)) return;
+    context.onBadInput(new Undecided(`${file}: ${what}`));
+  },
   onAdapterBug(what) {
     const error = failure(target, what);
     if (error instanceof BadInput) target.context.onBadInput(error);

@@ -5,6 +5,7 @@
 
 import type { Address } from '#packages/core/address';
 import type { Events, PresetName } from '../system-kind/events/events.ts';
+import type { LogPatterns } from '../system-kind/events/log-rules.ts';
 import type { Framing } from '../system-kind/message-format.ts';
 import type { ClientSide } from './client-api.ts';
 
@@ -416,6 +417,11 @@ export interface System extends NodeSetup, ClientSide {
    * invariants and `event` triggers. With `leader`, a system needs no `leads`.
    */
   readonly events?: Events | PresetName;
+  /** Where nodes log besides stdout and stderr, and which lines fail a test. */
+  readonly logs?: LogPatterns & {
+    /** A node's log files, relative to its working directory. A file's name may contain `*`. */
+    files?(at: At): readonly string[];
+  };
   /** The `.proto` files of the gRPC messages between nodes, relative to the adapter. */
   readonly proto?: string | readonly string[];
   /** A command that decodes the messages of simulated nodes for reports: see docs/messages.md. */

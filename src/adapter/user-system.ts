@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
+import { logsInFolder } from '#checkers/log-pattern';
 import { BadInput, HarnessFailure } from '#packages/core/errors';
 import { storeRequests } from '#packages/core/kv/probes';
 import { isLargeInteger } from '#packages/core/large-integers';
@@ -11,11 +12,13 @@ import { type NetworkKind, networkKinds } from '../cluster/network/network.ts';
 import { bytesCarried, silenceWatch } from '../cluster/network/proven-links.ts';
 import { exitText, NodeNotReady } from '../cluster/node-process.ts';
 import { type RealCluster, startCluster } from '../cluster/real-world.ts';
+import { logRulesOf } from '../system-kind/events/log-rules.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../system-kind/system.ts';
 import { methodsOf } from './client-program/clients.ts';
 import { openClients } from './clients.ts';
 import { watched } from './driver-errors.ts';
 import { electionTimeoutOf, eventOfferOf } from './events.ts';
+import { firstExceptionIn, withException } from './first-exception.ts';
 import { nativeServer } from './go/server.ts';
 import { hasVersions, versionOption, versionPattern } from './go/source.ts';
 import { hasLeads, isLeaderless } from './groups.ts';
@@ -52,7 +55,13 @@ const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
     onUnexpectedExit: (exit) =>
       exit.expected === undefined
         ? context.onNodeExit(exit.node, exitText(exit), undefined, exit.signal)
-        : context.onNodeExit(exit.node, exit.expected.line, exit.expected.kind),
+        : context.onNodeExit(
+            exit.node,
+            exit.expected.line,
+            exit.expected.kind,
+            null,
+            exit.expected.lines,
+          ),
   });
 
 /** Attributes a node's failure to start to the adapter, and adds advice. */
@@ -118,6 +127,12 @@ function warnOfUnreadLogs(system: System, file: string, context: StartContext<un
   else throw new BadInput(`${reason}.\nnext: add \`leads\``);
 }
 
+const exceptionQuoter =
+  (folder: string) =>
+  async (error: unknown): Promise<never> => {
+    throw withException(error, await firstExceptionIn(logsInFolder(folder)));
+  };
+
 async function start(
   system: System,
   path: string | undefined,
@@ -134,11 +149,14 @@ async function start(
   const program = starting.use(
     userProgram({ ...context, system, file, ...cwd, options, isLocal, executable: built?.file }),
   );
+  const quoteException = exceptionQuoter(context.folder);
   const cluster = starting.use(
-    await startNodes(program, context).catch(explainStartFailure(file, system, context)),
+    await startNodes(program, context)
+      .catch(explainStartFailure(file, system, context))
+      .catch(quoteException),
   );
   await program.openLinks();
-  await untilServing(system, file, program, cluster, context);
+  await untilServing(system, file, program, cluster, context).catch(quoteException);
   const session = starting.use(
     await openClients(cluster, {
       system,
@@ -150,11 +168,11 @@ async function start(
       isUp: (node) => cluster.pid(node) !== undefined,
       address: (node) => cluster.clientAddress(node),
       at: (node) => program.at(node),
-    }),
+    }).catch(quoteException),
   );
   const verifyLinks = () =>
     untilLinksAreUsed(file, cluster, session.requests ?? [], (node) => session.connect(node));
-  if (context.faultyLinks === true) await verifyLinks();
+  if (context.faultyLinks === true) await verifyLinks().catch(quoteException);
   const silentNodes = silenceWatch(nodes, cluster.evidence);
   await silentNodes();
   const withLog = (await statuses(cluster)).filter((one) => one.commitIndex !== undefined);
@@ -243,6 +261,7 @@ export const userSystem = (system: System, file?: string): SystemKind<Options> =
   requests: storeRequests,
   electionTimeoutMs: (options) => electionTimeoutOf(system, options),
   events: () => eventOfferOf(system),
+  logRules: () => logRulesOf(system.logs),
   controls: (options) => options,
   start: (context) => start(watched(system, context), file, context),
 });

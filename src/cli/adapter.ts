@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { logsInFolder } from '#checkers/log-pattern';
 import { BadInput, exitCodes, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withoutUndefined } from '#packages/core/fields';
 import { namespacesAdvice } from '../adapter/user-system.ts';
@@ -12,6 +13,7 @@ import { worldOf } from '../batch/world.ts';
 import type { NetworkKind } from '../cluster/network/network.ts';
 import { type AdapterCheck, checkAdapter } from '../run/doctor/adapter-check.ts';
 import { checkRealEvents } from '../run/doctor/event-check.ts';
+import { exceptionChecks } from '../run/doctor/log-check.ts';
 import { checkOperations } from '../run/doctor/operation-check.ts';
 import { checkSimulation } from '../run/doctor/simulation-check.ts';
 import { createRunFolder } from '../run/folder/folder.ts';
@@ -45,8 +47,22 @@ async function linkProblem(system: RunningSystem): Promise<string | undefined> {
   }
 }
 
+/** Returns a function that prints the first exception in the nodes' logs, once. */
+function exceptionPrinter(folder: string, shell: Shell): () => Promise<void> {
+  let shown: AdapterCheck | undefined;
+  return async () => {
+    if (shown !== undefined) return;
+    [shown] = await exceptionChecks(logsInFolder(folder));
+    if (shown !== undefined) shell.line(checkLine(shown));
+  };
+}
+
 /** Prints what starting the system has shown. Returns why its links cannot be used, if so. */
-async function reportStart(system: RunningSystem, shell: Shell): Promise<string | undefined> {
+async function reportStart(
+  system: RunningSystem,
+  shell: Shell,
+  printException: () => Promise<void>,
+): Promise<string | undefined> {
   const { nodes } = system.world;
   shell.line(
     system.external
@@ -54,6 +70,7 @@ async function reportStart(system: RunningSystem, shell: Shell): Promise<string 
       : `✓ ${nodes.length} nodes start and respond`,
   );
   const links = await linkProblem(system);
+  await printException();
   if (system.verifyLinks !== undefined) {
     shell.line(links === undefined ? '✓ peer traffic goes through the links' : `? ${links}`);
   }
@@ -171,13 +188,9 @@ async function checkSimulated(
   return { result: { valid, checks, workloads }, exitCode: exitCodeOfValid(valid) };
 }
 
-async function checkReal(
-  shell: Shell,
-  kind: SystemKind,
-  flags: Flags,
-  folder: string,
-): Promise<Outcome> {
-  const start: Start = (network) =>
+const starter =
+  (shell: Shell, kind: SystemKind, flags: Flags, folder: string): Start =>
+  (network) =>
     startAlone(kind, {
       folder: network === flags.network ? folder : join(folder, 'namespaces'),
       systemOptions: flags.systemOptions,
@@ -186,14 +199,27 @@ async function checkReal(
       signal: shell.signal,
       onNodeExit: (node, message) => shell.line(`✗ ${node}: ${message}`),
     });
+
+async function checkReal(
+  shell: Shell,
+  kind: SystemKind,
+  flags: Flags,
+  folder: string,
+): Promise<Outcome> {
+  const start = starter(shell, kind, flags, folder);
   const { system, broken } = await startOrDiagnose(start, flags, shell);
   await using running = new AsyncDisposableStack();
   running.use(system);
   const { nodes } = system.world;
+  const printException = exceptionPrinter(folder, shell);
+  if (broken.aborted) await printException();
   broken.throwIfAborted();
-  const links = await reportStart(system, shell);
+  const links = await reportStart(system, shell, printException);
   const options = kind.options.parse(flags.systemOptions ?? {});
-  const print = (check: AdapterCheck): void => shell.line(checkLine(check));
+  const print = async (check: AdapterCheck): Promise<void> => {
+    if (check.problem !== undefined) await printException();
+    shell.line(checkLine(check));
+  };
   const ofClients = await checkAdapter(system, shell.signal, print, {
     nativeWorkloads: kind.nativeWorkloads,
     roles: kind.roles?.(nodes, options),
@@ -201,7 +227,7 @@ async function checkReal(
     isEventual: kind.consistencyModels?.(options).includes('eventual') === true,
   });
   const ofLogs = broken.aborted ? [] : await checkRealEvents(kind, options, system, folder);
-  ofLogs.forEach(print);
+  for (const check of ofLogs) await print(check);
   const checks = [...ofClients, ...ofLogs];
   const hasFailed = checks.some(({ problem }) => problem !== undefined);
   // An unexplained response makes a test inconclusive, but here the adapter is what is tested.

@@ -162,15 +162,16 @@ export class FolderDisk implements NodeDisk {
   ): Promise<ExpectedExit | undefined> {
     const last = lines.findLast((line) => line.trim() !== '') ?? 'no last words';
     const how = code === null ? 'by a signal' : `with exit code ${code}`;
-    // The log checker parses this range, so that it does not report a panic that the fault caused.
-    const written = `lines ${this.#linesBefore + 1} to ${await countLines(this.#logFile)}`;
-    const ended = `it ended ${how}: ${last} (${written} of its log)`;
+    const logLines = [this.#linesBefore + 1, await countLines(this.#logFile)] as const;
+    const ended = `it ended ${how}: ${last} (lines ${logLines.join(' to ')} of its log)`;
     const failed = await this.#failedSinceStart();
     if (failed > 0) {
       const line = `${failed} calls to its disk failed (injected), and ${ended}`;
-      return { kind: 'stopped', line };
+      return { kind: 'stopped', line, lines: { logLines } };
     }
-    return isDamaged ? { kind: 'lost', line: `its files are damaged, and ${ended}` } : undefined;
+    return isDamaged
+      ? { kind: 'lost', line: `its files are damaged, and ${ended}`, lines: { logLines } }
+      : undefined;
   }
 
   async #failedSinceStart(): Promise<number> {

@@ -14,6 +14,7 @@ import { eventually, hasProc } from '#packages/process-clock/proc';
 import { newMark, ProcessTree, rootAt } from '#packages/process-clock/tree';
 import { inContainer } from './container.ts';
 import type { Guardian } from './guardian.ts';
+import { LogCapture, streamFile } from './log-capture.ts';
 import { recordLogTimes } from './log-times.ts';
 import type { ExitStatus, NodeCommand, RunningProcess } from './machine.ts';
 import { Gate } from './throttle/gate.ts';
@@ -62,8 +63,13 @@ export interface Pipes {
 
 function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipes) {
   const { file, args, mark } = marked(command);
+  const capture = command.logs && new LogCapture(logFile, command.logs);
   // Not a pipe through the harness: a node's last output is kept when the harness dies.
-  const log = createWriteStream(logFile, { fd: openSync(logFile, 'a') });
+  const open = (stream: 'stdout' | 'stderr') => {
+    const path = capture ? streamFile(logFile, stream) : logFile;
+    return createWriteStream(path, { fd: openSync(path, 'a') });
+  };
+  const [stdout, stderr] = [open('stdout'), open('stderr')];
   try {
     const child = execa(file, args, {
       detached: true,
@@ -71,8 +77,8 @@ function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipe
       buffer: false,
       reject: false,
       stdin: 'pipe',
-      stdout: pipes === undefined ? log : 'pipe',
-      stderr: pipes?.stderr === true ? 'pipe' : log,
+      stdout: pipes === undefined ? stdout : 'pipe',
+      stderr: pipes?.stderr === true ? 'pipe' : stderr,
       ...(command.env === undefined ? {} : { env: command.env }),
       ...(command.cwd === undefined ? {} : { cwd: command.cwd }),
     });
@@ -84,11 +90,22 @@ function spawn(node: string, command: NodeCommand, logFile: string, pipes?: Pipe
     stdin.on('error', () => undefined);
     pipes?.connect(child.nodeChildProcess);
     const ended = new Promise<ExitStatus>((done) => {
-      child.nodeChildProcess.once('exit', (code, signal) => done({ code, signal }));
+      child.nodeChildProcess.once('exit', (code, signal) => {
+        capture?.flush();
+        done({ code, signal });
+      });
     });
-    return { tree: new ProcessTree(rootAt(pid, mark)), ended, closeStdin: () => stdin.end() };
+    const closeStdin = (): void => {
+      capture?.stopping();
+      stdin.end();
+    };
+    return { tree: new ProcessTree(rootAt(pid, mark)), ended, closeStdin, capture };
+  } catch (error) {
+    capture?.close();
+    throw error;
   } finally {
-    log.destroy();
+    stdout.destroy();
+    stderr.destroy();
   }
 }
 
@@ -120,7 +137,7 @@ export async function launch(
   guardian: Pick<Guardian, 'guard' | 'release'>,
   pipes?: Pipes,
 ): Promise<RunningProcess> {
-  const { tree, ended, closeStdin } = spawn(node, enteringCwd(command), logFile, pipes);
+  const { tree, ended, closeStdin, capture } = spawn(node, enteringCwd(command), logFile, pipes);
   const { pid, mark } = tree.root;
   const gate = new Gate(tree);
   const running: RunningProcess = {
@@ -131,12 +148,21 @@ export async function launch(
     ...(hasProc && command.container === undefined && metered(tree, gate)),
     isSeen: (state, withinMs) =>
       eventually(() => (state === 'stopped' ? tree.isStopped() : gate.isResumed()), withinMs),
-    isEmpty: (withinMs) => eventually(() => tree.isEmpty(), withinMs),
+    async isEmpty(withinMs) {
+      const isEmpty = await eventually(() => tree.isEmpty(), withinMs);
+      // The next process of the node may start now.
+      if (isEmpty) capture?.close();
+      return isEmpty;
+    },
   };
   // The logs of the harness's own sidecars have other names, and are in no report.
   const stopStamping = basename(logFile) === 'log' ? recordLogTimes(logFile) : undefined;
   void ended.then(async () => {
+    // A container engine's helpers may outlive its client, and the next start does not wait for
+    // them.
+    if (command.container !== undefined) capture?.close();
     while (!tree.isEmpty()) await delay(orphanPollMs, undefined, { ref: false });
+    capture?.close();
     stopStamping?.();
     await guardian.release(pid).catch(() => undefined);
   });

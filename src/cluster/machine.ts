@@ -10,6 +10,7 @@ import type { Container } from './container.ts';
 import type { Guardian } from './guardian.ts';
 import { launch } from './launch.ts';
 import { limits } from './limits.ts';
+import type { LogSources } from './log-capture.ts';
 import { type Sockets, socketsOf } from './network/direct-connections.ts';
 import { freePorts, type PortRange } from './ports.ts';
 import type { Gate } from './throttle/gate.ts';
@@ -21,6 +22,8 @@ export interface NodeCommand {
   /** Added to the harness's environment; undefined removes a variable. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
+  /** If omitted, the program writes both its streams to the log itself. */
+  readonly logs?: LogSources;
   /** Whether `cwd` may be on the fault-injecting file system. */
   readonly hasFaultyCwd?: boolean;
   /** Set if the command is a container engine's client, and the program runs in this container. */

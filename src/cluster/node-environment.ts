@@ -8,6 +8,7 @@ export const withNodeEnv = (command: NodeCommand, ofTest: NodeCommand['env']): N
   ...command,
   env: {
     ...(process.env['RUST_BACKTRACE'] === undefined && rustBacktraces),
+    PYTHONUNBUFFERED: '1',
     ...command.env,
     ...ofTest,
   },

@@ -1,6 +1,7 @@
 /** A node's child process: starts, kills, pauses and resumes it, and detects crashes. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ExitLines } from '#checkers/logs/excuses';
 import { crashExcerpt } from './last-words.ts';
 import { limits } from './limits.ts';
 import type { ExitStatus, Machine, NodeCommand, OnNodeReady, RunningProcess } from './machine.ts';
@@ -56,6 +57,8 @@ export interface ExpectedExit {
   readonly kind: 'stopped' | 'lost';
   /** The log line that explains the exit. */
   readonly line: string;
+  /** The log check exempts them. */
+  readonly lines?: ExitLines;
   /** A new node could not join. The operator restarts it. */
   readonly isJoin?: true;
 }

@@ -1,30 +1,54 @@
 /** `--events`: the protocol events in the stderr of Maelstrom nodes. */
 
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { wrongShape } from '#packages/core/shape';
+import { z } from 'zod';
+import type { LogRules } from '#checkers/checker';
+import { fieldsOf, problemsIn, wrongShape } from '#packages/core/shape';
 import { readUserYaml } from '#packages/core/user-files/yaml';
 import { outside } from '../sim/runtime/kernel/running.ts';
 import type { Events, PresetName } from '../system-kind/events/events.ts';
 import { followLogs } from '../system-kind/events/followed-logs.ts';
+import { type LogPatterns, logPatternFields, logRulesOf } from '../system-kind/events/log-rules.ts';
 import { type Pattern, patternsOf } from '../system-kind/events/patterns.ts';
 import { presets } from '../system-kind/events/presets.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
-import { eventProblems } from '../system-kind/events/schema.ts';
+import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import type { StartContext } from '../system-kind/system.ts';
 import { electionTimeoutOf, type Options } from './options.ts';
 import { logFileOf } from './run-files.ts';
 
-/** `source` is a preset, or a YAML file with the field `events`. Throws BadInput. */
-export function patternsIn(source: string | undefined): readonly Pattern[] {
-  if (source === undefined) return [];
-  if (Object.hasOwn(presets, source)) return patternsOf(source as PresetName);
+interface Declared {
+  readonly events?: Events;
+  readonly logs?: LogPatterns;
+}
+
+const logsField = z.object({ logs: fieldsOf(logPatternFields).optional() });
+
+/** `source` is a preset, or a YAML file with the field `events` or `logs`. Throws BadInput. */
+function declaredIn(source: string | undefined): Declared {
+  if (source === undefined) return {};
+  if (Object.hasOwn(presets, source)) return { events: { preset: source as PresetName } };
   return outside(() => {
-    const events: unknown = Object(readUserYaml(source, 'the events')).events;
-    const problems = events === undefined ? ['events is missing'] : eventProblems(events, source);
-    if (problems.length === 0) return patternsOf(events as Events);
+    const declared: Declared = Object(readUserYaml(source, 'the events'));
+    const { events, logs } = declared;
+    const problems = [
+      ...(events === undefined && logs === undefined ? ['events is missing'] : []),
+      ...eventProblems(events, source),
+      ...problemsIn(logsField, { logs }),
+      ...logProblems(logs, source),
+    ];
+    if (problems.length === 0) return declared;
     throw wrongShape(source, 'a declaration of events', problems, 'protocol-events.md');
   });
 }
+
+export const patternsIn = (source: string | undefined): readonly Pattern[] =>
+  patternsOf(declaredIn(source).events);
+
+/** A stored run can be analyzed without its file. */
+export const logRulesIn = (source = ''): LogRules =>
+  logRulesOf(outside(() => existsSync(source)) ? declaredIn(source).logs : {});
 
 /** Follows the logs of real nodes until `owner` is disposed. Call `onStart` before each start. */
 export function followEvents(

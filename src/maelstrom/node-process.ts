@@ -110,7 +110,8 @@ async function createProcesses(
     onNodeReady: context.onNodeReady,
     onExit(exit) {
       const { node, expected } = exit;
-      if (expected !== undefined) context.onNodeExit(node, expected.line, expected.kind);
+      if (expected !== undefined)
+        context.onNodeExit(node, expected.line, expected.kind, null, expected.lines);
       else
         pipes.get(node)?.events?.onExit(
           exitLines(exit).filter((line) => line !== ''),

@@ -10,7 +10,7 @@ import { programFaults } from '../sim/runtime/program-faults.ts';
 import { SimulatedEvents } from '../system-kind/events/simulated-events.ts';
 import type { SimulatedContext, SimulatedSystem } from '../system-kind/simulated-system.ts';
 import { startCluster } from './cluster.ts';
-import { patternsIn } from './events.ts';
+import { logRulesIn, patternsIn } from './events.ts';
 import type { Network } from './network.ts';
 import { dataDirVariable, type Runtime, stdoutReader } from './node.ts';
 import { clusterOptions, electionTimeoutOf, type Options } from './options.ts';
@@ -61,6 +61,7 @@ function startNodeIn(
   const { simulation, print } = context;
   const { logStderr, durable } = context.options as Options;
   const command = commandOf(context.options as Options);
+  const mayIgnorePanics = logRulesIn((context.options as Options).events).ignore.length > 0;
   return async (name, { onLine, onExit, onStop, ready }) => {
     const dataDir = `/dissent-sim/${name}/data`;
     let stdout = stdoutReader(onLine);
@@ -73,10 +74,11 @@ function startNodeIn(
         return durable ? { ...command, env: { [dataDirVariable]: dataDir } } : command;
       },
       ready,
+      mayIgnorePanics,
       onStdout: (text) => stdout.write(text),
       onLine(line) {
         events?.recorder.line(name, line);
-        if (logStderr) print?.(name, line);
+        if (logStderr && line.trim() !== '') print?.(name, line);
       },
       onStop(timeNs) {
         events?.stopped(name, timeNs);

@@ -22,6 +22,8 @@ export interface NodeEnd {
   readonly cause: EndCause;
   /** A fault corrupted its log, so it correctly refuses to start for the rest of the run. */
   readonly isForGood: boolean;
+  /** After a disk fault: the first and last line that its process logged. */
+  readonly logLines?: readonly [from: number, to: number];
   /** The message that it was handling, if any. */
   readonly during?: string;
 }

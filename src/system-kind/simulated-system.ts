@@ -25,6 +25,8 @@ export interface SimulatedContext
   readonly onEvent?: (event: LogEvent) => void;
   /** Called when a node exits by itself. */
   readonly onEnd: (end: NodeEnd) => void;
+  /** A response made no sense, unlike earlier ones. Returns whether the history records that. */
+  readonly onSuspectResponse?: ((what: string) => boolean) | undefined;
 }
 
 /** Identifies the build of a Go server. A seed repeats its run only on the same one. */

@@ -3,7 +3,8 @@
  */
 
 import type { z } from 'zod';
-import type { CheckResult } from '#checkers/checker';
+import type { CheckResult, LogRules } from '#checkers/checker';
+import type { ExitLines } from '#checkers/logs/excuses';
 import type { ReplicaEvidence } from '#checkers/replicas';
 import type { CutStyle, NodePart, World } from '#nemesis/world/world';
 import type { Call, Connection } from '#packages/core/client/connection';
@@ -70,6 +71,7 @@ export interface StartContext<Options>
     message: string,
     fault?: 'stopped' | 'lost',
     signal?: string | null,
+    lines?: ExitLines,
   ) => void;
   readonly onNodeReady?: OnNodeReady | undefined;
   /**
@@ -79,6 +81,8 @@ export interface StartContext<Options>
   readonly onHarnessFailure: (reason: string) => void;
   /** Called when the user's program turns out to be unusable during the run, which ends it. */
   readonly onBadInput: (error: BadInput | Undecided) => void;
+  /** A response made no sense, unlike earlier ones. Returns whether the history records that. */
+  readonly onSuspectResponse?: ((what: string) => boolean) | undefined;
   /**
    * Called when code that the adapter loaded, such as a database driver, throws outside any call.
    */
@@ -180,6 +184,8 @@ export interface SystemKind<Options = unknown>
   readonly protocol?: Protocol;
   /** External programs: the protocol events from their logs and statuses. */
   events?(options: Options): EventOffer;
+  /** External programs: what the log check adds and exempts. */
+  logRules?(options: Options): LogRules;
   /** Built-in algorithms: the `program` of a `SimCluster` with these options. */
   simulated?(options: Options): SimProgram;
 }

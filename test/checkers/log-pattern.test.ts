@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { logPattern, stallMarker, troublePattern } from '#checkers/log-pattern';
+import { logPattern, stallMarker } from '#checkers/log-pattern';
+import { fatalKindOf } from '#packages/core/fatal-lines';
+import { whileStopping } from '#packages/core/log-marks';
+import { upgradeExits } from '#src/run/folder/former-exits';
 
 describe('log-pattern', () => {
   let folder = '';
@@ -52,17 +55,23 @@ describe('log-pattern', () => {
   });
 
   it('ignores the line range logged by a process that a fault terminated', async () => {
-    const error =
-      'its files are damaged, and it ended with exit code 2: +0x1ea (lines 3 to 5 of its log)';
+    const value = { logLines: [3, 5] };
     const ended = (node: string) =>
       [
-        { index: 0, time: 1, type: 'info', process: 'nemesis', f: 'node-lost', node, error },
+        { index: 0, time: 1, type: 'info', process: 'nemesis', f: 'node-lost', node, value },
       ] as const;
     const verdictFor = async (node: string) =>
       (await logPattern().check({ history: ended(node), folder, timeLimitMs: 60_000 })).valid;
     log('n1', 'ready\nready\nstarted\nfatal error: fault\npanic: page 7\n');
     assert.equal(await verdictFor('n1'), true);
     assert.equal(await verdictFor('n2'), false);
+    const former = {
+      ...ended('n1')[0],
+      value: undefined,
+      error: 'it ended (lines 3 to 5 of its log)',
+    };
+    upgradeExits([former]);
+    assert.deepEqual(former.value, value);
     log('n1', 'ready\npanic: too early\nstarted\nfatal error: fault\nend\n');
     assert.equal(await verdictFor('n1'), false);
     log('n1', 'ready\nready\nstarted\nfatal error: fault\nend\npanic: too late\n');
@@ -87,12 +96,18 @@ describe('log-pattern', () => {
   it('passes clean logs and counts them', async () => {
     log('n1', 'leader in term 3 (was candidate)\n');
     log('n2', '');
-    assert.deepEqual(await check(), { valid: true, files: 2, matchCount: 0, matches: [] });
+    assert.deepEqual(await check(), {
+      valid: true,
+      files: 2,
+      lines: 1,
+      matchCount: 0,
+      matches: [],
+    });
   });
 
   it('passes without a run folder or logs, and ignores other files', async () => {
     const without = await logPattern().check({ history: [], timeLimitMs: 1000 });
-    assert.deepEqual(without, { valid: true, files: 0, matchCount: 0, matches: [] });
+    assert.deepEqual(without, { valid: true, files: 0, lines: 0, matchCount: 0, matches: [] });
     assert.equal((await check())['files'], 0);
     log('n1', 'fine');
     writeFileSync(join(folder, 'nodes', 'n1', 'trace.jsonl'), 'panic');
@@ -120,6 +135,27 @@ describe('log-pattern', () => {
     assert.equal(found.anomalies?.length, 100);
   });
 
+  it('exempts a report by any of its lines, but not the next report', async () => {
+    const dead = (error: string) =>
+      `Exception in thread T:\nTraceback (most recent call last):\n  File "a.py", line 1\n${error}\n`;
+    const panic = (text: string) => `thread 'a' panicked at a.rs:1:1:\n${text}\n`;
+    log(
+      'n1',
+      `${dead('OSError: drill')}${dead('KeyError: 1')}${panic('drill')}${panic('gap')}a drill\n`,
+    );
+    const logRules = { fatal: [], ignore: [/drill/], hasFiles: false };
+    const found = await logPattern().check({ history: [], folder, logRules, timeLimitMs: 60_000 });
+    assert.partialDeepStrictEqual(found, { matchCount: 2, matches: [{ line: 5 }, { line: 11 }] });
+  });
+
+  it('exempts a fatal level of a node that is being stopped, but no panic', async () => {
+    log('n1', ['\x1b[31mFATAL\x1b[0m closed', 'panic: closed'].map(whileStopping).join('\n'));
+    assert.partialDeepStrictEqual(await check(), {
+      matchCount: 1,
+      matches: [{ text: 'panic: closed' }],
+    });
+  });
+
   it('distinguishes crashes from routine log lines', () => {
     const crashes = [
       'thread main panicked at src/x.rs',
@@ -129,6 +165,22 @@ describe('log-pattern', () => {
       'unhandled promise rejection',
       'AssertionError [ERR_ASSERTION]: 1 !== 2',
       'FATAL ERROR: Reached heap limit - JavaScript heap out of memory',
+      '2026-01-02 10:00:00,123 FATAL [main] no entry',
+      '10:00:00.123 [pool-1 thread] FATAL kv.Log - no entry',
+      '2026-01-02 10:00:00,123 - raft - CRITICAL - no entry',
+      'CRITICAL:root:no entry',
+      '2026-01-02T10:00:00Z\tfatal\tkv/log.go:7\tno entry',
+      '{"ts":1,"level":"fatal","msg":"no entry"}',
+      '{"level":60,"msg":"no entry"}',
+      'time="2026-01-02 10:00" level=fatal msg="no entry"',
+      'FATA[0001] no entry',
+      'F0102 10:00:00.123456 17 log.cc:7] Check failed: a < b',
+      '[7] 2026/01/02 10:00:00.1 [FTL] no entry',
+      '[2026-01-02 10:00:00.123] [critical] no entry',
+      '2026-01-02 10:00:00 UTC [7] PANIC:  could not fsync',
+      '2026/01/02 10:00:00 panic: no entry',
+      '10:00:00 ERROR kv::raft: task 7 panicked',
+      'INFO node 2: invariant violated: two leaders',
     ];
     const routine = [
       'ready',
@@ -136,9 +188,31 @@ describe('log-pattern', () => {
       'cut off a torn tail of 12 bytes at offset 900 of log: checksum',
       'nobody leads in term 4, as far as this node knows',
       'companicable',
+      'INFO installed panic hook',
+      'panic hook installed',
+      'INFO build: release, panic=abort',
+      'panic=abort',
+      '  panic: abort',
+      'Uncaught exception handler installed',
+      'INFO uncaught exceptions are logged',
+      'Uncaught exceptions will be reported',
+      'WARN 3 uncaught-up followers',
+      'INFO no invariant violated',
+      'invariant checks: 120 passed, 0 violated',
+      'stats: panicked=0',
+      'fatal errors: 0',
+      '  "fatal": false,',
+      '10:00:00 INFO put key FATAL ok',
+      '10:00:00 log level: FATAL',
+      '10:00:00 entering CRITICAL section',
+      '{"level":"info","msg":"put","value":"panic: FATAL"}',
+      'JVM flags: -XX:+HeapDumpOnOutOfMemoryError',
+      '2026-01-02 10:00:00 UTC [7] FATAL:  the database system is starting up',
+      '2026-01-02 10:00:00 UTC [7] app@db FATAL:  terminating connection',
+      'ERROR recovered from panic: bad request',
     ];
     assert.deepEqual(
-      [...crashes, ...routine].filter((line) => troublePattern.test(line)),
+      [...crashes, ...routine].filter((line) => fatalKindOf(line)),
       crashes,
     );
   });

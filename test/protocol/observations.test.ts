@@ -14,7 +14,7 @@ import { patternsOf } from '#src/system-kind/events/patterns';
 import { EventRecorder } from '#src/system-kind/events/recorder';
 import { eventProblems } from '#src/system-kind/events/schema';
 
-/** Each further argument is the log of one node. */
+/** Each further argument is the log of one node. A line may end with `@FILE`. */
 function check(declared: Events | PresetName, ...logs: readonly string[][]) {
   assert.deepEqual(eventProblems(declared), []);
   const events: LogEvent[] = [];
@@ -29,7 +29,8 @@ function check(declared: Events | PresetName, ...logs: readonly string[][]) {
   });
   for (const [i, lines] of logs.entries()) {
     recorder.started(`n${i + 1}`);
-    for (const line of lines) recorder.line(`n${i + 1}`, line);
+    for (const [line = '', source = 'stdout'] of lines.map((one) => one.split('@')))
+      recorder.line(`n${i + 1}`, line, { source });
   }
   const result = checkEvents(
     events,
@@ -80,6 +81,8 @@ describe('observations of declared invariants', () => {
     const { result, misses } = check('etcd', ['1 became follower at term 2'], []);
     assert.deepEqual(result['unmatched'], ['leader', 'candidate', 'vote', 'snapshot']);
     assert.deepEqual(misses, ['I1 election-safety: no line matched events.leader']);
+    const elected = check('etcd', ['became leader at term 2'], ['became leader at term 3']);
+    assert.match(elected.misses.join(), /no line matched events.vote/);
     assert.match(check('hashicorp-raft', ['election won: tally=2']).misses.join(), /lack a value/);
   });
 
@@ -102,6 +105,20 @@ describe('observations of declared invariants', () => {
     assert.match(promises('bob:10', 'alice:9').misses.join(), /"alice:9" cannot be ordered/);
     assert.match(promises('beta', 'alpha').misses.join(), /"beta" contains no integer/);
     assert.deepEqual(promises('None', 'Some(1)', 'Some(2)').misses, []);
+  });
+
+  it('drops a spliced line only if its late line break follows', () => {
+    const lines = [...applied(1), 'applied 2 xGET /key'];
+    assert.deepEqual(check({ apply }, [...lines, ''], applied(1, 2)).violated, []);
+    assert.equal(check({ apply }, lines, applied(1, 2)).violated.length, 1);
+    assert.equal(check({ apply }, [...lines, '', 'applied 3 y'], applied(3)).violated.length, 1);
+  });
+
+  it('compares no order between the copies of a line in two streams', () => {
+    const events = { apply, monotonic: { index: 'applied (?<value>\\d+)' } };
+    const inFile = (...indexes: number[]) => applied(...indexes).map((line) => `${line}@app.log`);
+    assert.deepEqual(check(events, [...applied(1, 2), ...inFile(1, 2)]).violated, []);
+    assert.equal(check(events, inFile(2, 1)).violated.length, 2);
   });
 
   it('requires a process to apply indexes in order', () => {

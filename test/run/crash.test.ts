@@ -50,9 +50,9 @@ describe('the headline of a crash', () => {
     'rust-thread': 'Node failure: n2 logged “called `Option::unwrap()` on a `None` value (a.rs:3)”',
     'python-assert': 'Node failure: n2 logged “AssertionError (c.py:6)”',
     'python-chained': 'Node crash: n2 exited with “RuntimeError: log has a gap at 7 (b.py:4)”',
-    'java-bare': 'Node crash: n2 exited with “java.lang.StackOverflowError (A.java:1)”',
+    'java-bare': 'Node failure: n2 logged “java.lang.StackOverflowError (A.java:1)”',
     'java-cause':
-      'Node crash: n2 exited with “java.lang.IllegalStateException: cannot apply entry 7 (A.java:1), caused by java.lang.IndexOutOfBoundsException: Index 7 out of bounds for length 0”',
+      'Node failure: n2 logged “java.lang.IllegalStateException: cannot apply entry 7 (A.java:1), caused by java.lang.IndexOutOfBoundsException: Index 7 out of bounds for length 0”',
   })) {
     it(`quotes ${name} at the end of a long log`, async () => {
       assert.equal((await explained('served\n'.repeat(5000) + fixture(name))).headline, expected);

@@ -51,6 +51,18 @@ const go = (name, root) =>
   `example.com/kv/raft.(*log).${name}(0xc01)\n\t${root}kv/raft/log.go:12 +0x1\n`;
 
 describe('the signatures of a run', () => {
+  it('keeps the signature that an exit had before its report was recognized', async () => {
+    const log =
+      "terminate called after throwing an instance of 'std::logic_error'\n  what():  gap\n";
+    const history = [exit(1, 'n1', log, 'by SIGABRT')];
+    const { run, verdict, signatures } = await checked({ n1: log }, { history });
+    assert.deepEqual(signatures, ['crash: std::logic_error: gap']);
+    const signature =
+      "crash: SIGABRT: terminate called after throwing an instance of 'std::logic_error'";
+    const muted = await withKnown(verdict, run, [{ source: 'old', signature, conditions: [] }]);
+    assert.equal(muted.symptoms[0].known, 'old');
+  });
+
   it('are the same on a machine that is too slow to find the operation to blame', async () => {
     const history = [
       ['write', 1],

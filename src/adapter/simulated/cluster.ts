@@ -132,9 +132,9 @@ export class AdapterCluster {
   #createNode(node: string, home: string): ProgramNode {
     const { program, events } = this;
     const { simulation, onEnd, goModule } = this.#context;
-    const onLine = (line: string): void => {
-      events.recorder.line(node, line);
-      if (this.#system.roleIn === undefined) return;
+    const onLine = (line: string, source: string): void => {
+      events.recorder.line(node, line, { source });
+      if (this.#system.roleIn === undefined || line.trim() === '') return;
       simulation.harness.at(0, () => {
         const change = this.#system.roleIn?.(line);
         if (change !== undefined) events.recorder.changed(node, change);
@@ -147,6 +147,7 @@ export class AdapterCluster {
           args,
           env = {},
           cwd = home,
+          logs,
         } = await program.command(this.planOf(node), this.world.nodes);
         simulation.harness.machine.volume.syncAll();
         const own = {
@@ -158,11 +159,20 @@ export class AdapterCluster {
           ),
           ANTITHESIS_SDK_LOCAL_OUTPUT: assertionsPath,
         };
-        return { words: [file, ...args], cwd, env: own, hasInput: false, goModule };
+        return {
+          words: [file, ...args],
+          cwd,
+          env: own,
+          hasInput: false,
+          goModule,
+          logFiles: logs?.files,
+        };
       },
       ready: async () => program.isUp?.(this.planOf(node), limits.statusRequest),
       startTimeoutMs: program.startTimeoutMs?.(node) ?? limits.nodeReady,
       onLine,
+      isLeaving: () => program.hasLeft?.(node) === true,
+      mayIgnorePanics: this.#system.logs?.ignore !== undefined,
       onStop: (timeNs) => events.stopped(node, timeNs),
       failedJoin: (code, lines) => program.failedJoin?.(node, code, lines),
       onEnd: (end) => program.hasLeft?.(node) || onEnd(end),

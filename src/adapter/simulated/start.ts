@@ -12,6 +12,7 @@ import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simula
 import type { Session } from '../../system-kind/system.ts';
 import type { Launcher } from '../client-program/launcher.ts';
 import { isClient, programSession } from '../client-program/session.ts';
+import { firstException, withException } from '../first-exception.ts';
 import { hasLeads, isLeaderless } from '../groups.ts';
 import { refuseLeftoverData } from '../leftover-data.ts';
 import { callAdapter } from '../program.ts';
@@ -89,6 +90,7 @@ function targetOf(
   const { simulation, signal, retryPauseMs } = context;
   const { world, program } = cluster;
   const hooks: Target['context'] = {
+    onSuspectResponse: context.onSuspectResponse,
     onBadInput: (error) => simulation.abort(error),
     onHarnessFailure: (reason) => simulation.abort(new HarnessFailure(reason)),
   };
@@ -136,20 +138,22 @@ export async function startAdapter(
   const { simulation } = context;
   const cluster = new AdapterCluster(system, file, context);
   const { world } = cluster;
+  const exception = () =>
+    firstException(context.nodes.map((node) => [node, cluster.node(node).log.text().split('\n')]));
   try {
     await cluster.start();
     await form(system, file, cluster);
     await untilAllJoined(file, system, world);
     await untilServing(system, cluster);
   } catch (error) {
-    throw await startFailure(error, file, cluster, context.seed);
+    throw withException(await startFailure(error, file, cluster, context.seed), exception());
   }
   const launcher = simulatedLauncher(simulation);
   const target = targetOf(system, file, cluster, context);
   const session = await openSession(target, launcher, context).catch((error: Error) => {
     const advice = startDateAdvice(error.message);
     if (advice !== undefined) error.message += `\nnote: ${advice}`;
-    throw error;
+    throw withException(error, exception());
   });
   const statuses: SimulatedSystem['statuses'] = async () =>
     [...(await cluster.views())].map(([node, { role, term, status }]) => {

@@ -196,6 +196,7 @@ export function referenceProblems(described: Described): Problems {
     ...Object.entries(groups).flatMap(([name, group]) =>
       inNode(`groups.${name}.`, group, ports, known, slots),
     ),
+    ...inTexts('logs.files', described.logs?.files, known),
     ...inCommand('peers', described.peers, ofPeer),
     ...Object.entries(lists).flatMap(([name, { each, of = 'all' }]) => [
       ...inTexts(`lists.${name}.each`, each, ofPeer),

@@ -1,7 +1,7 @@
 /** Sends one request of a YAML client, and turns its response into a result or an error. */
 
 import { hasPadding } from '#workloads/value-size';
-import { Mistake } from '../mistakes.ts';
+import { Mistake, SuspectResponse } from '../mistakes.ts';
 import { type At, aborted, refused } from '../system.ts';
 import type { Values } from '../template.ts';
 import { classify, hintedLeader, type Kind } from './classify.ts';
@@ -165,7 +165,16 @@ export class Exchange {
     if (value !== undefined) return { response, value };
     const next =
       'add client.read.missing if it means "no value", `decode` if the value is encoded, or else `refused` or `indeterminate`';
-    throw unexplained('read', response, 'holds no JSON value', next);
+    throw this.#undecodable('read', response, 'holds no JSON value', next);
+  }
+
+  #undecodable(f: 'read' | 'cas', response: Response, problem: string, next: string): Error {
+    const wasUnderstood = f === 'read' ? this.#seen.hasReadValue : this.#seen.fields.has(f);
+    if (!wasUnderstood || saysNotFound(response) || saysNotLeader(response))
+      return unexplained(f, response, problem, next);
+    return new SuspectResponse(
+      `the response of ${this.#at.node} to a ${f} ${problem} (${excerpt(response)}), although earlier ones were understood, so the server may be wrong; only if it means to send this, ${next}`,
+    );
   }
 
   #values(own: Readonly<Record<string, string>>): Values {
@@ -183,7 +192,7 @@ export class Exchange {
   #requireJson(f: 'read' | 'cas', response: Response): void {
     if (!response.text || parseJson(response.text) !== undefined) return;
     const next = `match it with client.${f}.${f === 'read' ? 'missing' : 'no'}, \`refused\` or \`indeterminate\``;
-    throw unexplained(f, response, 'is not JSON, so it has no `field`', next);
+    throw this.#undecodable(f, response, 'is not JSON, so it has no `field`', next);
   }
 
   #refuseErrorBody(f: Operation, response: Response, isAck: boolean, field?: string): void {

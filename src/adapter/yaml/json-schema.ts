@@ -41,9 +41,17 @@ function eventsSchema(): z.ZodType {
   const preset = z.enum(Object.keys(presets));
   const kinds = Object.entries(eventKinds).map(([key, { example }]) => [
     key,
-    entry(settings).describe(`A regular expression for the log line, such as '${example}'.`),
+    entry(
+      key === 'apply' ? settings.extend({ ordered: z.boolean().optional() }) : settings,
+    ).describe(`A regular expression for the log line, such as '${example}'.`),
   ]);
-  const fields = { ...Object.fromEntries(kinds), preset, unique: custom, monotonic: custom };
+  const fields = {
+    ...Object.fromEntries(kinds),
+    preset,
+    unique: custom,
+    monotonic: custom,
+    optional: z.array(z.string()),
+  };
   return z.union([preset, z.strictObject(fields).partial()]);
 }
 

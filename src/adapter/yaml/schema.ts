@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { allowed, chosenBy, fieldsOf } from '#packages/core/shape';
+import { type LogPatterns, logPatternFields } from '../../system-kind/events/log-rules.ts';
 import { describedModel } from '../consistency-model.ts';
 import {
   clientProgramData,
@@ -133,6 +134,7 @@ export interface Described
   };
   readonly endpoints?: readonly string[];
   readonly consistencyModel?: z.infer<typeof describedModel>;
+  readonly logs?: LogPatterns & { readonly files?: string | readonly string[] };
   readonly peers?: string;
   readonly lists?: Readonly<Record<string, NodeList>>;
   readonly proto?: string | readonly string[];
@@ -347,6 +349,13 @@ const programSchema = fieldsOf({ program: command, ...clientProgramData }, ['pro
 export const yamlSchema = fieldsOf(
   {
     ...systemData,
+    logs: fieldsOf({
+      files: allowed(
+        z.union([z.string().min(1), z.array(z.string().min(1)).min(1)]),
+        "a path in quotes, such as '{dir}/server.log', or a list of them",
+      ),
+      ...logPatternFields,
+    }),
     ...nodeFields,
     groups: groupsSchema(fieldsOf({ ...groupData, ...nodeFields })),
     server: fieldsOf(

@@ -72,6 +72,8 @@ export interface Attempt {
   readonly traceHash?: string | undefined;
   /** Of a new simulated failure: its repro before shrinking and verification. */
   readonly unshrunk?: Repro | undefined;
+  /** Its simulated test, if a server sent a response that made no sense. */
+  readonly unexplained?: TestSpec;
   /** With `findsPoints`: the test, and the crash points that it reached. */
   readonly spec?: TestSpec;
   readonly sightings?: readonly Sighting[] | undefined;

@@ -39,6 +39,7 @@ import type { Run, RunTest } from './runner.ts';
 import { shrinkFailure } from './shrink/shrink-failure.ts';
 import type { HuntSubject } from './subject.ts';
 import { factsOf, searchSpace } from './tested.ts';
+import { isUnexplained, unexplainedKeptMax, withReplay } from './unexplained.ts';
 
 export interface RealSettings {
   /**
@@ -195,6 +196,7 @@ export async function openReal(
   }
   const runTest = runnerOf(subject, options, { store, findsPoints: points !== undefined });
   const space = searchSpace(subject, realStrategy);
+  let unexplained = 0;
 
   /** An interrupted run has no verdict, unless it had failed by then. */
   async function testSpec(planned: TestSpec): Promise<TestedSeed | undefined> {
@@ -202,9 +204,10 @@ export async function openReal(
     const spec = earlier ? { ...earlier.spec, seed: planned.seed } : planned;
     const outcome = earlier?.outcome ?? (await runTest(spec));
     if (outcome === undefined) return undefined;
-    const { verdict } = outcome;
+    const isKept = isUnexplained(outcome) && unexplained++ < unexplainedKeptMax;
+    const verdict = isKept ? withReplay(outcome.verdict, outcome.folder) : outcome.verdict;
     const logged = await logCoverage({ ...outcome, spec });
-    if (verdict.kind !== 'failed') {
+    if (verdict.kind !== 'failed' && !isKept) {
       discard(outcome);
       if (signal?.aborted === true) return undefined;
     }
@@ -217,7 +220,7 @@ export async function openReal(
       coverage: { ...coverageOf(outcome, space['faults']), ...logged },
       facts: factsOf({ spec, outcome }, subject),
       save: (request) => saveRun({ spec, outcome }, request, runTest, options),
-      discard: () => discard(outcome),
+      ...(!isKept && { discard: () => discard(outcome) }),
     };
   }
 

@@ -6,6 +6,7 @@
 import { join } from 'node:path';
 import { HarnessFailure, SeedFailure } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
+import { runTest } from '../../run/run-test.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
 import { Pool } from '../pool.ts';
 import { crashPointSearchOf } from './crash-points/search.ts';
@@ -31,6 +32,7 @@ import { requireNative } from './source-coverage.ts';
 import { drawTest, strategyOf } from './strategies.ts';
 import type { HuntSubject } from './subject.ts';
 import { searchSpace } from './tested.ts';
+import { unexplainedKeptMax, withReplay } from './unexplained.ts';
 
 export interface SimulatedSettings {
   /** Worker threads. Default: one per core. */
@@ -82,7 +84,6 @@ export async function openSimulated(
   const guide = guideOf(subject, options, (tests) => runner.run({ kind: 'guided', tests }));
   await runner.verify(seed + shard.index - 1);
   const usualSize = guide === undefined ? seedsPerJob : guidedSeedsPerJob;
-  const space = searchSpace(subject, strategyOf(subject.system, 'sim'));
   const generated = (seeds: readonly number[]) =>
     guide?.attempt(seeds) ?? runSeeds(runner, subject, seeds, deferredTimeout);
   const searched = (seeds: readonly number[]) =>
@@ -97,13 +98,14 @@ export async function openSimulated(
         }),
       ),
     );
+  const keep = unexplainedKeeper(options);
   resources.use(points);
   const opened = resources.move();
   return {
     world: 'sim',
     workers,
     repeats: true,
-    space,
+    space: searchSpace(subject, strategyOf(subject.system, 'sim')),
     omittedFaults: omittedKinds(subject, 'sim'),
     // A test of a Go or native server takes seconds, which the rest of a job would add to the time
     // budget and to a failure's report.
@@ -112,12 +114,26 @@ export async function openSimulated(
     crashPoints: () => points?.coverage() ?? [],
     async attempt(seeds) {
       const attempts = await (searched(seeds) ?? generated(seeds));
-      return (await withFailed(attempts, failed, runner)).map((one) => ({
-        ...one,
-        save: (wanted) => save(one, wanted, request, options),
-      }));
+      return (await withFailed(await Promise.all(attempts.map(keep)), failed, runner)).map(
+        (one) => ({
+          ...one,
+          save: (wanted) => save(one, wanted, request, options),
+        }),
+      );
     },
     [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
+}
+
+/** Runs such a test again, into a run folder. */
+function unexplainedKeeper({ out, signal }: HuntLimits) {
+  let kept = 0;
+  return async (attempt: Attempt): Promise<Attempt> => {
+    if (attempt.unexplained === undefined || kept >= unexplainedKeptMax) return attempt;
+    kept += 1;
+    const options = { store: join(out, 'runs'), core: 'some', ...(signal && { signal }) } as const;
+    const { folder } = await runTest(attempt.unexplained, options);
+    return { ...attempt, verdict: withReplay(attempt.verdict, folder) };
   };
 }
 

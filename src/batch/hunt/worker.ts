@@ -14,6 +14,7 @@ import type { Run } from './runner.ts';
 import { shrinkTest } from './shrink/shrink-simulated.ts';
 import { drawTest } from './strategies.ts';
 import { factsOf } from './tested.ts';
+import { isUnexplained } from './unexplained.ts';
 
 type Response = HuntResponses[HuntJob['kind']];
 
@@ -49,6 +50,7 @@ async function attempt(origin: Origin, isGuided: boolean): Promise<Attempt> {
   const observed = findsPoints && { spec, sightings: outcome.sightings };
   return {
     ...observed,
+    ...(isUnexplained(outcome) && { unexplained: spec }),
     seed,
     verdict,
     virtualSeconds: endNs / 1e9,

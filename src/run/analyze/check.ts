@@ -8,6 +8,7 @@ import { asOptional, type Claim, sumOfClaims } from '#packages/core/claim';
 import type { History } from '#packages/core/history/operation';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { FaultFigures } from '#packages/core/metrics/types';
+import { systems } from '../../systems/index.ts';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
@@ -81,6 +82,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     history,
     timeLimitMs,
     isToldInFull: !isBrief,
+    logRules: systems.get(run.spec.system)?.logRules?.(run.spec.systemOptions),
     ...(folder !== undefined && { folder }),
     ...(logs && { logs }),
   };

@@ -1,10 +1,18 @@
 /** The distinct crashes of a run, each with the panic or exception that its node logged. */
 
 import { basename, dirname, join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { type LogMatch, type LogPatternResult, logsInFolder } from '#checkers/log-pattern';
+import { fatalKindOf } from '#packages/core/fatal-lines';
 import { remarksIn } from '#packages/core/history/long';
 import type { Operation } from '#packages/core/history/operation';
-import { isStackFrame, type Panic, panicsIn, precedesExit } from '#packages/core/panic';
+import {
+  exceptionsIn,
+  isStackFrame,
+  type Panic,
+  panicsIn,
+  precedesExit,
+} from '#packages/core/panic';
 import { stableText } from '#packages/core/stable-text';
 import type { Crash, Results } from '#reports/run/results';
 import {
@@ -125,7 +133,7 @@ async function exited(
   { node = '', time, error = 'no reason known' }: Operation,
 ): Promise<SignedCrash> {
   const excerpt = await excerptBefore(logOf(run, node), error);
-  const panic = panicsIn(excerpt.lines).at(-1);
+  const panic = exceptionsIn(excerpt.lines).at(-1);
   const isCause = panic !== undefined && precedesExit(excerpt.lines, panic.to);
   const bare = { crash: { node, message: error }, signature: crashSignature(causeOf(error)) };
   const found = isCause ? quoted(node, panic, excerpt) : bare;
@@ -145,6 +153,9 @@ const isLogged = ({ error = '' }: Operation, matches: readonly LogMatch[] = []):
       error.includes(text.slice(0, 200)) || (crashStart.test(text) && /\.go:\d/.test(error)),
   );
 
+const isAbort = ({ text }: LogMatch): boolean =>
+  fatalKindOf(stripVTControlCharacters(text)) === 'abort';
+
 /**
  * Fatal errors in logs, the earliest first, and then the exits that neither they nor a fault
  * explain. One for each signature.
@@ -163,7 +174,18 @@ export async function crashesIn(
   }
   all.sort((a, b) => (a.crash.timeMs ?? Number.MAX_VALUE) - (b.crash.timeMs ?? Number.MAX_VALUE));
   for (const exit of exits) {
-    if (!isLogged(exit, byNode.get(exit.node ?? ''))) all.push(await exited(run, exit));
+    const own = byNode.get(exit.node ?? '') ?? [];
+    const ofExit = await exited(run, exit);
+    const cause = own.findLast((match) => isAbort(match) || isLogged(exit, [match]));
+    const at = all.findLastIndex(
+      ({ crash: { node, lines } }) =>
+        node === exit.node && cause && lines && lines[0] <= cause.line,
+    );
+    const report = all[at];
+    if (report === undefined) all.push(ofExit);
+    // Releases that did not recognize the report named the crash by its exit.
+    else if (report.signature !== ofExit.signature)
+      all[at] = { formerSignature: ofExit.signature, ...report };
   }
   return all.filter(
     (one, i) => all.findIndex(({ signature }) => signature === one.signature) === i,

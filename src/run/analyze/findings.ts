@@ -16,6 +16,7 @@ import { exceededAllowances } from './node-cpu.ts';
 import { overBudgetIn } from './over-budget.ts';
 import { ruleFindings } from './rule-findings.ts';
 import { servedWhileDownRemark } from './served-while-down.ts';
+import { unexplainedIn } from './unexplained-response.ts';
 
 export interface Finding {
   readonly kind:
@@ -26,6 +27,7 @@ export interface Finding {
     | 'fault-not-healed'
     | 'interrupted'
     | 'driver-error'
+    | 'unexplained-response'
     | 'silent-nodes'
     | 'no-value'
     /** A healed cluster did not give the evidence that it was asked for. */
@@ -51,6 +53,7 @@ export function findings(
 ): readonly Finding[] {
   return [
     ...driverErrors(recorded),
+    ...unexplainedResponse(recorded),
     ...interrupted(recorded),
     ...(measured ? [...missingFaults(recorded, measured), ...emptyCells(recorded, measured)] : []),
     ...unreachedNodes(recorded),
@@ -60,6 +63,11 @@ export function findings(
     ...ruleFindings(recorded, allowsStalls),
     ...withoutValue(recorded),
   ];
+}
+
+function unexplainedResponse({ history }: FinishedRun): Finding[] {
+  const reason = unexplainedIn(history);
+  return reason === undefined ? [] : [{ kind: 'unexplained-response', valid: 'unknown', reason }];
 }
 
 const driverErrors = ({ history }: FinishedRun): Finding[] =>

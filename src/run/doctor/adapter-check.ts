@@ -265,7 +265,7 @@ interface Declared {
 export async function checkAdapter(
   system: RunningSystem,
   signal: AbortSignal,
-  onCheck: (check: AdapterCheck) => void,
+  onCheck: (check: AdapterCheck) => void | Promise<void>,
   {
     nativeWorkloads = [],
     roles = uniformRoles(system.world.nodes),
@@ -274,10 +274,10 @@ export async function checkAdapter(
   }: Declared = {},
 ): Promise<readonly AdapterCheck[]> {
   const checks: AdapterCheck[] = [];
-  const note = (name: string, problem: string | undefined): void => {
+  const note = async (name: string, problem: string | undefined): Promise<void> => {
     const check = problem === undefined ? { name } : { name, problem };
     checks.push(check);
-    onCheck(check);
+    await onCheck(check);
   };
   const [node = roles.servers[0] ?? ''] = await system.world.leaders();
   for (const [name, all] of questions) {
@@ -287,12 +287,12 @@ export async function checkAdapter(
     const isChange = ({ f }: Call): boolean => f !== 'read';
     if (calls.length === 0 || (all.some(isChange) && !calls.some(isChange))) continue;
     const connection = system.connect(node);
-    note(name, await ask(connection, calls, isEventual));
+    await note(name, await ask(connection, calls, isEventual));
     connection.close();
   }
   if (system.serves?.({ f: 'acquire', key: 'check-lock' }) !== false) {
     const connection = system.connect(node);
-    note('a lock has one holder, and its tokens increase', await askForLock(connection));
+    await note('a lock has one holder, and its tokens increase', await askForLock(connection));
     connection.close();
   }
   let isKillDue = survivesKills && system.external !== true;
@@ -300,7 +300,7 @@ export async function checkAdapter(
     if (!isKillDue || session.marker === undefined) return;
     isKillDue = false;
     const problem = await afterKill(system, session, session.marker, roles, isEventual);
-    note('an acknowledged write survives a killed node', problem);
+    await note('an acknowledged write survives a killed node', problem);
   };
   for (const name of nativeWorkloads) {
     if (signal.aborted) throw new Interrupted('stopped before all checks were done');
@@ -308,7 +308,7 @@ export async function checkAdapter(
     await using session = workload && (await system.session?.(workload));
     if (workload === undefined || session === undefined) continue;
     const problem = await checkNativeClient(workload, session, node, signal);
-    note(`the ${name} client returns correct results`, problem);
+    await note(`the ${name} client returns correct results`, problem);
     if (system.marker === undefined && !unrepeatable.includes(name)) await checkKill(session);
   }
   await checkKill(system);

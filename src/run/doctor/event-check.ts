@@ -6,12 +6,14 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '#checkers/checker';
 import { ranksOf } from '#checkers/invariants/rank';
+import { logsInFolder } from '#checkers/log-pattern';
 import { plain, plural } from '#reports/kit/text';
 import { huntSpaceOf } from '../../adapter/hunt-space.ts';
 import type { EventOffer, PatternMatches } from '../../system-kind/protocol.ts';
 import { adapterOf, invariants, type RunningSystem, type SystemKind } from '../../systems/index.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { AdapterCheck } from './adapter-check.ts';
+import { logChecks } from './log-check.ts';
 
 type Declared = EventOffer['declared'][number];
 
@@ -24,7 +26,7 @@ function checkOf(declared: Declared, found: PatternMatches | undefined): Adapter
   if (found === undefined) {
     const name = `${field} matches no line`;
     const problem =
-      'Compare the pattern with the logs. A node must print each line to stdout or stderr, unbuffered.';
+      'Compare the pattern with the logs. A node must flush each line to stdout, stderr or a file in logs.files.';
     return isRequired(declared)
       ? { name, problem }
       : { name: `${name} of this short run`, isOpen: true };
@@ -122,6 +124,7 @@ export async function checkRealEvents(
   await sleep(pollMs);
   const result = await invariants().check({ history: [], folder, timeLimitMs: Infinity });
   return [
+    ...(await logChecks(logsInFolder(folder), kind.logRules?.(options))),
     ...eventChecks(offer, system.patternMatches?.()),
     ...invariantChecks(result),
     ...(hasFiles(folder) ? powerLossChecks(kind) : []),

@@ -1,12 +1,14 @@
 /** Checks that an adapter's system can be simulated. */
 
 import type { SystemKind } from '../../system-kind/system.ts';
+import { unstampedLogs } from '../folder/node-logs.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
 import { runInMemory } from '../run-in-memory.ts';
 import { buildSpec, type TestRequest } from '../spec/build-spec.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
+import { exceptionChecks, logChecks } from './log-check.ts';
 
 /** A restart and, if there are patterns to try, a pause that deposes the leader. */
 function faultsFor(kind: SystemKind, options: unknown, restarts: boolean) {
@@ -52,14 +54,17 @@ export async function checkSimulation(
   const writes = run.events?.some(
     ({ kind, text }) => kind === 'disk' && /^write to [^/]/.test(text),
   );
+  const logs = unstampedLogs(folder);
   const checks = [
     { name: `${nodes} nodes start in simulation${isNative ? ', as native programs' : ''}` },
+    ...(await exceptionChecks(logs)),
     { name: 'two runs of a seed are identical' },
     {
       name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
       ...(verdict.kind === 'failed' && { problem: verdict.explanation }),
       ...(verdict.kind === 'undecided' && { problem: verdict.reason }),
     },
+    ...(await logChecks(logs, kind.logRules?.(options))),
     ...eventChecks(kind.events?.(options), run.matches),
     ...invariantChecks(run.invariants),
     ...(writes ? powerLossChecks(kind) : []),

@@ -20,6 +20,7 @@ import {
 } from '../../systems/index.ts';
 import { silentNodesOf } from '../analyze/silent-nodes.ts';
 import { watchLag } from '../analyze/starvation.ts';
+import { remarkUnexplained } from '../analyze/unexplained-response.ts';
 import { type Circumstances, writeTest } from '../folder/folder.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
 import { watchDirectories } from '../folder/removed-directories.ts';
@@ -106,10 +107,16 @@ function listenersOf(
     if (!control.signal.aborted) control.remark({ f: 'driver-error', error });
   };
   return {
-    onNodeExit(node, error, fault, signal) {
-      const value = signal ? { value: { signal } } : {};
+    onNodeExit(node, error, fault, signal, lines) {
+      const value = signal ? { signal } : lines;
       // An exit during the start makes the start fail, or is retried there.
-      if (isUp()) control.remark({ f: `node-${fault ?? 'exit'}`, node, error, ...value });
+      if (isUp())
+        control.remark({
+          f: `node-${fault ?? 'exit'}`,
+          node,
+          error,
+          ...(value && { value }),
+        });
       if (control.phase !== 'recording') log(`${node} ended: ${error}`);
       if (!kind.endsWithNode || fault !== undefined) return;
       if (control.phase === 'recording') control.stop('a node exited');
@@ -122,6 +129,7 @@ function listenersOf(
       remarkError(error);
       control.stop('a driver failed');
     },
+    onSuspectResponse: (what) => remarkUnexplained(control, what),
     onBadInput(error) {
       remarkError(error.message);
       control.fail(error);

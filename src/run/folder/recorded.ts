@@ -30,6 +30,7 @@ import { parseSpec } from '../spec/spec.ts';
 import { worldKindOf } from '../spec/worlds.ts';
 import { parseJson, validated } from './document.ts';
 import { type RecordedTest, readTest } from './folder.ts';
+import { upgradeExits } from './former-exits.ts';
 import { unstampedLogs } from './node-logs.ts';
 import { runFiles } from './run-files.ts';
 import { usageSchema } from './usage-file.ts';
@@ -57,6 +58,7 @@ export async function readRecorded(folder: string): Promise<Recorded> {
   const { history, warnings } = read;
   // A malformed history must not get a verdict.
   validateHistory(history, read);
+  upgradeExits(history);
   return {
     ...recorded,
     folder,

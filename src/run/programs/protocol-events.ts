@@ -28,7 +28,7 @@ export function violationWatch(spec: TestSpec): (event: LogEvent) => boolean {
   };
   const invariants = new LogInvariants([worst]);
   return (event) => {
-    invariants.observe(event);
+    if (!event.mayBeSpliced) invariants.observe(event);
     // The run goes on to show whether entries applied out of order make replicas diverge.
     return invariants.conflicts.some(({ name }) => name !== applyOrder);
   };

@@ -29,6 +29,7 @@ import type { ProgramSimulator } from '../../system-kind/simulator.ts';
 import type { Stage } from '../../system-kind/stage.ts';
 import type { Timeline } from '../../system-kind/timeline.ts';
 import { systems } from '../../systems/index.ts';
+import { remarkUnexplained } from '../analyze/unexplained-response.ts';
 import { RunControl } from '../execute/control.ts';
 import { type Environment, type Executed, execute } from '../execute/execute.ts';
 import { trafficRemark } from '../execute/link-traffic.ts';
@@ -164,6 +165,7 @@ class ProgramTest {
       print: files && ((what, text) => this.#host.print(`${what}: ${plainLines(text)}\n`)),
       followsEvents: spec.sim?.followsEvents === true,
       onEvent: (event) => this.#onProtocolEvent(event),
+      onSuspectResponse: (what) => remarkUnexplained(this.#control, what),
       onEnd: (end) => this.#onEnd(end),
     });
   }
@@ -298,10 +300,16 @@ class ProgramTest {
   }
 
   #onEnd(end: NodeEnd): void {
-    const { node, error, cause, isForGood, timeNs } = end;
+    const { node, error, cause, isForGood, timeNs, logLines } = end;
     this.#ends.push(end);
     const f = cause === 'system' ? 'node-exit' : isForGood ? 'node-lost' : 'node-stopped';
-    this.#control.remark({ time: timeNs - this.originNs, f, node, error });
+    this.#control.remark({
+      time: timeNs - this.originNs,
+      f,
+      node,
+      error,
+      ...(logLines && { value: { logLines } }),
+    });
     if (this.#control.phase === 'recording') this.#stopAfterCrash();
   }
 

@@ -5,57 +5,18 @@
 
 import fs from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import { assertionFiles, reachedAssertionIn } from '#checkers/assertions';
 import type { Trigger, WatchEvents } from '#nemesis/schedule/trigger';
+import { sizeOf, Tail } from '../../cluster/tail.ts';
 
 const pollMs = 10;
 
 /** Listing the files costs more than reading them, and new ones appear only when a node starts. */
 const pollsPerListing = 10;
 
-const chunkBytes = 256 * 1024;
-
 /** Only the start of a longer line is matched. */
 const maxLineLength = 64 * 1024;
-
-const sizeOf = (path: string): number => fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-
-/** Follows a growing file line by line. */
-class Tail {
-  readonly #path: string;
-  readonly #decoder = new StringDecoder('utf8');
-  #offset: number;
-  #partial = '';
-
-  constructor(path: string, offset: number) {
-    this.#path = path;
-    this.#offset = offset;
-  }
-
-  /** The lines completed since the last call. */
-  *lines(): Generator<string> {
-    const size = sizeOf(this.#path);
-    if (size < this.#offset) [this.#offset, this.#partial] = [0, ''];
-    if (size === this.#offset) return;
-    const fd = fs.openSync(this.#path, 'r');
-    try {
-      const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, size - this.#offset));
-      while (this.#offset < size) {
-        const read = fs.readSync(fd, buffer, 0, buffer.length, this.#offset);
-        if (read === 0) return;
-        this.#offset += read;
-        const text = this.#partial + this.#decoder.write(buffer.subarray(0, read));
-        const lines = text.split(/\r?\n/).map((line) => line.slice(0, maxLineLength));
-        this.#partial = lines.pop() ?? '';
-        yield* lines;
-      }
-    } finally {
-      fs.closeSync(fd);
-    }
-  }
-}
 
 interface Source {
   /** Relative to the run folder. */
@@ -97,7 +58,7 @@ export const fileEvents =
     const tails = new Map<string, Tail>();
     const list = (startOf: (path: string) => number): void => {
       for (const path of files(folder).map((file) => join(folder, file))) {
-        if (!tails.has(path)) tails.set(path, new Tail(path, startOf(path)));
+        if (!tails.has(path)) tails.set(path, Tail.after(path, startOf(path)));
       }
     };
     let polls = 0;
@@ -105,8 +66,8 @@ export const fileEvents =
       polls += 1;
       if (polls % pollsPerListing === 0) list(() => 0);
       for (const [path, tail] of tails) {
-        for (const line of tail.lines()) {
-          const text = match(line);
+        for (const line of tail.linesAt(path)) {
+          const text = match(line.slice(0, maxLineLength).replace(/\r$/, ''));
           if (text !== undefined) listener({ node: basename(dirname(path)), text });
         }
       }

@@ -70,7 +70,7 @@ export function launch(
     process.cwd = cwd;
     process.simulation.nativeMachines.add(process.machine);
     // Without a locale, Java reads and writes ASCII.
-    const own = { LANG: 'C.UTF-8', ...rustBacktraces, ...env };
+    const own = { LANG: 'C.UTF-8', PYTHONUNBUFFERED: '1', ...rustBacktraces, ...env };
     const input = startNative(process, {
       ...command,
       file,

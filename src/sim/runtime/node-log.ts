@@ -1,16 +1,32 @@
 /** Everything that the processes of one simulated node have printed. */
 
+interface Chunk {
+  readonly timeNs: number;
+  readonly text: string;
+}
+
 export class SimLog {
-  readonly #chunks: { readonly timeNs: number; readonly text: string }[] = [];
+  readonly #complete: Chunk[] = [];
+  readonly #unfinished: () => Chunk;
   /** The number of chunks before the latest process. */
   #processStart = 0;
+
+  /** `unfinished` returns the lines that the running process has begun. */
+  constructor(unfinished: () => Chunk) {
+    this.#unfinished = unfinished;
+  }
+
+  get #chunks(): readonly Chunk[] {
+    const last = this.#unfinished();
+    return last.text === '' ? this.#complete : [...this.#complete, last];
+  }
 
   startProcess(): void {
     this.#processStart = this.#chunks.length;
   }
 
   append(text: string, timeNs: number): void {
-    if (text !== '') this.#chunks.push({ timeNs, text });
+    if (text !== '') this.#complete.push({ timeNs, text });
   }
 
   text(chunks = this.#chunks.length): string {
@@ -26,14 +42,11 @@ export class SimLog {
     return recent.map(({ text }) => text).join('');
   }
 
-  /**
-   * The lines of the latest process, in the form that the log checker reads: it excuses them after
-   * an injected failure.
-   */
-  linesOfProcess(): string {
+  /** The first and last line of the latest process. */
+  linesOfProcess(): readonly [from: number, to: number] {
     const first = this.text(this.#processStart).split('\n').length;
     const last = this.text().replace(/\n$/, '').split('\n').length;
-    return `(lines ${first} to ${last} of its log)`;
+    return [first, last];
   }
 
   /** When each line began, as `stamped` has it. */

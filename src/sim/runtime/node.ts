@@ -3,7 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect, stripVTControlCharacters } from 'node:util';
 import type { Unsynced } from '#nemesis/world/world';
-import { panicsIn } from '#packages/core/panic';
+import { whileStopping } from '#packages/core/log-marks';
+import { exceptionsIn } from '#packages/core/panic';
 import type { NodeClock } from '../clock.ts';
 import { unit } from '../mix.ts';
 import type { NodeEnd, SimProcess } from '../process.ts';
@@ -17,13 +18,14 @@ import type { Simulation } from './kernel/simulation.ts';
 import { startDateAdvice } from './kernel/start-date.ts';
 import { type Command, launch, pipeNs } from './launch.ts';
 import { programFrames } from './loader/stacks.ts';
+import { followLogFiles } from './log-files.ts';
 import { SimLog } from './node-log.ts';
-import { OutputLines, type Stream } from './output-lines.ts';
+import { OutputLines } from './output-lines.ts';
 
 /** Every function is called in an event of the harness. */
 export interface NodeProgram {
   /** Called before every start. */
-  command(): Promise<Command>;
+  command(): Promise<Command & { readonly logFiles?: readonly string[] | undefined }>;
   /** Rejects while the node is not ready. If omitted, it is ready at once. */
   ready?(): Promise<unknown>;
   readonly startTimeoutMs?: number;
@@ -33,7 +35,11 @@ export interface NodeProgram {
    * Receives each complete line. It must not start timers or I/O: it may run in an event of the
    * node.
    */
-  onLine?(line: string): void;
+  onLine?(line: string, source: string): void;
+  /** Whether the node is being removed from the cluster. */
+  isLeaving?(): boolean;
+  /** Whether its adapter exempts fatal log lines, so that a panic may not fail the run. */
+  readonly mayIgnorePanics?: boolean;
   /** Its process has ended, and last ran at this time. */
   onStop?(timeNs: number): void;
   /** Explains the exit of a new node that could not join. `lines` is the tail of its log. */
@@ -55,7 +61,7 @@ export class ProgramNode implements SimProcess {
   readonly machine: Machine;
   readonly clock: NodeClock;
   readonly disk: Volume;
-  readonly log = new SimLog();
+  readonly log = new SimLog(() => ({ timeNs: this.#printedNs, text: this.#lines.unfinished() }));
   end: NodeEnd | undefined;
   /** The end of the log of its latest process. */
   tail = '';
@@ -65,6 +71,7 @@ export class ProgramNode implements SimProcess {
   #starting: Promise<void> | undefined;
   #input: (text: string) => void = () => undefined;
   readonly #lines = new OutputLines();
+  #printedNs = 0;
   #pausedNs = 0;
   #isPaused = false;
 
@@ -154,6 +161,10 @@ export class ProgramNode implements SimProcess {
     };
     try {
       const command = await this.#program.command();
+      if (command.logFiles?.length)
+        followLogFiles(process, command.logFiles, (file, text) =>
+          this.#output(process, file, text),
+        );
       const delayMs = startMs.min + (startMs.max - startMs.min) * unit(process.bits('start'));
       const env = { ...command.env, ...this.#simulation.nodeEnv };
       this.#input = launch(process, { ...command, env }, delayMs);
@@ -184,7 +195,7 @@ export class ProgramNode implements SimProcess {
       throw new Error(`${this.id} exited at its start: ${this.end.error}`);
   }
 
-  #output(process: VirtualProcess, stream: Stream, text: string): void {
+  #output(process: VirtualProcess, stream: string, text: string): void {
     const program = this.#program;
     if (stream === 'stdout' && program.onStdout !== undefined) {
       this.#simulation.note(process.key, text);
@@ -194,36 +205,40 @@ export class ProgramNode implements SimProcess {
       return;
     }
     this.tail = (this.tail + text).slice(-tailCharacters);
-    this.log.append(text, this.#simulation.timeline.nowNs());
+    this.#printedNs = this.#simulation.timeline.nowNs();
     this.#onLines(stream, this.#lines.write(stream, text));
-    if (text.includes(' panicked at ') && this.#isNative && !this.#hasDiskFault())
-      this.#simulation.onPanic?.();
+    const isPanic = text.includes(' panicked at ') && this.#isNative && !program.mayIgnorePanics;
+    if (isPanic && !this.#hasDiskFault()) this.#simulation.onPanic?.();
   }
 
-  #onLines(stream: Stream, lines: string): void {
+  #append(source: string, text: string): void {
+    const { record, timeline } = this.#simulation;
+    const marked = this.#program.isLeaving?.() ? text.replace(/.+/g, whileStopping) : text;
+    this.log.append(marked.endsWith('\n') ? marked : `${marked}\n`, timeline.nowNs());
+    record?.(this.id, source === 'stdout' ? source : 'stderr', text);
+  }
+
+  #onLines(source: string, lines: string): void {
     if (lines === '') return;
-    const { record, onNodeEvent } = this.#simulation;
-    record?.(this.id, stream, lines);
+    const { onNodeEvent } = this.#simulation;
+    this.#append(source, lines);
     const advice = startDateAdvice(lines);
     if (advice !== undefined) this.#simulation.notice(advice);
-    for (const line of lines.split('\n')) {
-      if (line.trim() === '') continue;
-      onNodeEvent?.({
-        node: this.id,
-        source: 'log',
-        text: stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''),
-      });
-      this.#program.onLine?.(line);
+    for (const line of lines.split('\n').slice(0, -1)) {
+      if (line.trim() !== '')
+        onNodeEvent?.({
+          node: this.id,
+          source: 'log',
+          text: stripVTControlCharacters(line.slice(0, maxLineLength)).replace(/\r$/, ''),
+        });
+      this.#program.onLine?.(line, source);
     }
   }
 
   /** An unfinished line is shown but never matched: its last number may be cut short. */
   #stopped(): void {
-    const { record, timeline } = this.#simulation;
-    for (const stream of ['stdout', 'stderr'] as const) {
-      const rest = this.#lines.take(stream);
-      if (rest !== '') record?.(this.id, stream, rest);
-    }
+    const { timeline } = this.#simulation;
+    for (const [source, rest] of this.#lines.take()) this.#append(source, rest);
     this.#program.onStop?.(this.#isPaused ? this.#pausedNs : timeline.nowNs());
   }
 
@@ -234,13 +249,20 @@ export class ProgramNode implements SimProcess {
     this.#isPaused = false;
     const { isDamaged } = this.disk;
     const reason = this.#nativePanic(exit) ?? outside(() => describeExit(exit, this.tail));
-    const expected =
-      isDamaged || hasDiskFailed
-        ? `${reason} ${this.log.linesOfProcess()}`
-        : this.#program.failedJoin?.(exit.code, this.tail.split('\n'));
+    const logLines = (isDamaged || hasDiskFailed) && this.log.linesOfProcess();
+    const expected = logLines
+      ? `${reason} (lines ${logLines.join(' to ')} of its log)`
+      : this.#program.failedJoin?.(exit.code, this.tail.split('\n'));
     const cause = expected === undefined ? 'system' : 'injected';
     const timeNs = this.#simulation.timeline.nowNs();
-    this.end = { node: this.id, timeNs, error: expected ?? reason, cause, isForGood: isDamaged };
+    this.end = {
+      node: this.id,
+      timeNs,
+      error: expected ?? reason,
+      cause,
+      isForGood: isDamaged,
+      ...(logLines && { logLines }),
+    };
     this.#note(`exited with code ${exit.code}`);
     this.#program.onEnd(this.end);
     // A server may take seconds to abort, and so miss the restart at the heal. If it does not come
@@ -271,7 +293,7 @@ export class ProgramNode implements SimProcess {
 
 function causeIn(log: string): string | undefined {
   const lines = log.split('\n');
-  const panics = panicsIn(lines);
+  const panics = exceptionsIn(lines);
   // In Rust, one panic causes others through closed channels and poisoned locks.
   const panic = panics.find(({ from }) => lines[from]?.includes('panicked at')) ?? panics.at(-1);
   return panic && (crashIn(lines.slice(panic.from).join('\n')) ?? panic.message);

@@ -1,22 +1,25 @@
 /** Joins the writes of a process into lines: Rust's `eprintln!` makes one write per argument. */
 
-export type Stream = 'stdout' | 'stderr';
-
 export class OutputLines {
-  readonly #rest = { stdout: '', stderr: '' };
+  /** By stream or file. */
+  readonly #rest = new Map<string, string>();
 
   /** The lines that this write completes, with their line breaks. */
-  write(stream: Stream, text: string): string {
+  write(source: string, text: string): string {
     const end = text.lastIndexOf('\n') + 1;
-    const complete = end === 0 ? '' : this.take(stream) + text.slice(0, end);
-    this.#rest[stream] += text.slice(end);
-    return complete;
+    const rest = this.#rest.get(source) ?? '';
+    this.#rest.set(source, end === 0 ? rest + text : text.slice(end));
+    return end === 0 ? '' : rest + text.slice(0, end);
   }
 
-  /** Removes the unfinished line. */
-  take(stream: Stream): string {
-    const rest = this.#rest[stream];
-    this.#rest[stream] = '';
-    return rest;
+  unfinished(): string {
+    return [...this.#rest.values()].filter(Boolean).join('\n');
+  }
+
+  /** Removes the unfinished lines. */
+  take(): (readonly [source: string, text: string])[] {
+    const unfinished = [...this.#rest].filter(([, text]) => text !== '');
+    this.#rest.clear();
+    return unfinished;
   }
 }

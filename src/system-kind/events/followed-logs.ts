@@ -1,50 +1,9 @@
 /** Tails the nodes' logs. */
 
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
-import { StringDecoder } from 'node:string_decoder';
-import { maxLineLength } from './patterns.ts';
+import { Tail } from '../../cluster/tail.ts';
 
 /** A tenth of a short election timeout. */
 const pollMs = 25;
-const chunkBytes = 64 * 1024;
-
-/** The file may not exist yet. */
-class FollowedLog {
-  readonly #file: string;
-  readonly #onLine: (line: string) => void;
-  readonly #chunk = Buffer.alloc(chunkBytes);
-  readonly #decoder = new StringDecoder('utf8');
-  #fd: number | undefined;
-  #rest = '';
-
-  constructor(file: string, onLine: (line: string) => void) {
-    this.#file = file;
-    this.#onLine = onLine;
-  }
-
-  poll(): void {
-    if (this.#fd === undefined && !existsSync(this.#file)) return;
-    this.#fd ??= openSync(this.#file, 'r');
-    for (;;) {
-      const bytes = readSync(this.#fd, this.#chunk);
-      if (bytes === 0) return;
-      const lines = this.#decoder.write(this.#chunk.subarray(0, bytes)).split('\n');
-      lines[0] = this.#rest + lines[0];
-      // An overlong line is passed on shortened, but still overlong.
-      this.#rest = (lines.pop() ?? '').slice(0, maxLineLength + 1);
-      for (const line of lines) this.#onLine(line);
-    }
-  }
-
-  dropUnfinished(): void {
-    this.#decoder.end();
-    this.#rest = '';
-  }
-
-  close(): void {
-    if (this.#fd !== undefined) closeSync(this.#fd);
-  }
-}
 
 export interface FollowedLogs extends Disposable {
   /** Delivers all lines written so far. */
@@ -63,15 +22,11 @@ export function followLogs(
 ): FollowedLogs {
   let lastPollMs = performance.now();
   const lateNs = (): number => Math.ceil(performance.now() - lastPollMs + pollMs) * 1e6;
-  const logs = new Map(
-    [...files].map(([node, file]) => [
-      node,
-      new FollowedLog(file, (line) => onLine(node, line, lateNs())),
-    ]),
-  );
+  const logs = new Map([...files].map(([node, file]) => [node, { file, tail: new Tail() }]));
   const poll = (): void => {
     const startMs = performance.now();
-    for (const log of logs.values()) log.poll();
+    for (const [node, { file, tail }] of logs)
+      for (const line of tail.linesAt(file)) onLine(node, line, lateNs());
     lastPollMs = startMs;
   };
   const timer = setInterval(poll, pollMs);
@@ -79,12 +34,11 @@ export function followLogs(
     poll,
     restart(node) {
       poll();
-      logs.get(node)?.dropUnfinished();
+      logs.get(node)?.tail.takeUnfinished();
     },
     [Symbol.dispose]() {
       clearInterval(timer);
       poll();
-      for (const log of logs.values()) log.close();
     },
   };
 }

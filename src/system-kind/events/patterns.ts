@@ -74,12 +74,10 @@ export function patternsOf(declared: Events | PresetName = {}): readonly Pattern
     }),
   );
   const optional = ['snapshot', ...(own.optional ?? [])];
-  return [...standard, ...custom].map((pattern) => {
-    const { key, isPreset } = pattern;
-    // A preset's other lines depend on the library's version and log format.
-    const isExtra = isPreset && key !== 'leader' && pattern.event.rule === undefined;
-    return { ...pattern, isOptional: isExtra || optional.includes(key) };
-  });
+  return [...standard, ...custom].map((one) => ({
+    ...one,
+    isOptional: optional.includes(one.key),
+  }));
 }
 
 /** The invariants that a pattern's groups allow to check. */
@@ -123,7 +121,19 @@ function eventOf(common: Matched, match: RegExpExecArray): Matched {
   return event;
 }
 
-export function eventsIn(patterns: readonly Pattern[], printed: string): Matched[] {
+/** Whether a match ends with its line, or else with a captured value or with fixed text. */
+export type Ending = 'line' | 'value' | 'text';
+
+function endingOf({ input, index, 0: matched, groups = {} }: RegExpExecArray): Ending {
+  if (index + matched.length === input.length) return 'line';
+  return Object.values(groups).some((value) => value && matched.endsWith(value)) ? 'value' : 'text';
+}
+
+export function eventsIn(
+  patterns: readonly Pattern[],
+  printed: string,
+  mayBeSpliced?: (ev: string, ending: Ending) => boolean,
+): Matched[] {
   if (printed.length > maxLineLength) return [];
   const plain = printed.includes('\x1b') ? stripVTControlCharacters(printed) : printed;
   const line = plain.endsWith('\r') ? plain.slice(0, -1) : plain;
@@ -132,7 +142,8 @@ export function eventsIn(patterns: readonly Pattern[], printed: string): Matched
     for (const { regex, text } of alternatives) {
       const match = line.includes(text) ? regex.exec(line) : null;
       if (match === null) continue;
-      events.push(eventOf(event, match));
+      const isSuspect = mayBeSpliced?.(event.ev, endingOf(match));
+      events.push(eventOf(isSuspect ? { ...event, mayBeSpliced: true } : event, match));
       break;
     }
   }

@@ -6,6 +6,7 @@ import { precedes } from '#checkers/invariants/rank';
 import type { TraceWriter } from '#packages/core/trace-writer';
 import type { PatternMatches } from '../protocol.ts';
 import { eventsIn, hasPattern, invariantsOf, type Pattern } from './patterns.ts';
+import { Splices } from './splices.ts';
 
 export const roleEvents = {
   leader: 'becomeLeader',
@@ -52,6 +53,7 @@ export class EventRecorder {
   readonly #lastBallots = new Map<string, string>();
   /** By node: its last report through `changed`. */
   readonly #parsed = new Map<string, string>();
+  readonly #splices = new Splices();
   #lastPolledTerm = 0;
 
   constructor(options: RecorderOptions) {
@@ -71,8 +73,12 @@ export class EventRecorder {
     const trace = this.#options.openTrace(node, incarnation);
     this.#traces.set(node, trace);
     const declared = patterns.map((pattern): DeclaredPattern => {
-      const { key, event, isOptional } = pattern;
-      return [key, event.ev, { invariants: invariantsOf(pattern, invariantName), isOptional }];
+      const { key, event, isOptional, isPreset } = pattern;
+      return [
+        key,
+        event.ev,
+        { invariants: invariantsOf(pattern, invariantName), isOptional, isPreset },
+      ];
     });
     trace.event({ ev: 'started', ...(patterns.length > 0 && { persistMs, declared }) });
     return incarnation;
@@ -83,8 +89,12 @@ export class EventRecorder {
   }
 
   /** A complete line of the node's current process. */
-  line(node: string, text: string, timing?: Pick<LogEvent, 'lateNs'>): void {
-    for (const event of eventsIn(this.#options.patterns, text)) {
+  line(node: string, text: string, origin?: Pick<LogEvent, 'lateNs' | 'source'>): void {
+    if (this.#splices.isProof(node, text)) this.#traces.get(node)?.event({ ev: 'spliced' });
+    const events = eventsIn(this.#options.patterns, text, (ev, ending) =>
+      this.#splices.isSuspect(node, ev, ending),
+    );
+    for (const event of events) {
       const { ev, ballot, group } = event;
       const { count = 0, first = { node, ...event } } = this.matches.get(ev) ?? {};
       this.matches.set(ev, { count: count + 1, first });
@@ -93,7 +103,7 @@ export class EventRecorder {
       if (ev === roleEvents.follower || ev === roleEvents.candidate) {
         this.#depose(group, (one) => one.node === node);
       }
-      this.#traces.get(node)?.event({ ...event, ...role, ...timing });
+      this.#traces.get(node)?.event({ ...event, ...role, ...origin });
     }
   }
 

@@ -1,4 +1,4 @@
-/** Validates `events`. */
+/** Validates `events` and `logs`. */
 
 import { existsSync } from 'node:fs';
 import { types } from 'node:util';
@@ -29,10 +29,12 @@ const unknownField = (path: Path, known: readonly string[]): Problem[] => [
   [path, `is not known; there are: ${known.join(', ')}`],
 ];
 
-function groupProblem(
-  pattern: RegExp,
-  { required, optional, example }: Groups,
-): string | undefined {
+/** The groups of a pattern in `logs` have no meaning. */
+const anyLine: Groups = { required: [], optional: [], example: 'checksum mismatch' };
+
+function groupProblem(pattern: RegExp, groups: Groups): string | undefined {
+  if (groups === anyLine) return pattern.test('') ? 'matches even an empty line' : undefined;
+  const { required, optional, example } = groups;
   const names = groupNames(pattern);
   const allowed = [...required, ...optional, 'group'];
   const notIn = (list: readonly string[]) => (name: string) =>
@@ -155,16 +157,28 @@ function problemsOf(events: unknown): Problem[] {
   return optional.flatMap((key, i) => oneOf(['optional', i], key, keys));
 }
 
-/** One line per problem. If the value is the field `events` of a YAML file, each names its line. */
-export function eventProblems(events: unknown, yamlFile = ''): string[] {
-  const problems = events === undefined ? [] : problemsOf(events);
+export const eventProblems = (events: unknown, yamlFile = ''): string[] =>
+  linesOf('events', events === undefined ? [] : problemsOf(events), yamlFile);
+
+/** Only of the patterns: the form of the other fields is for a schema to check. */
+export function logProblems(logs: unknown, yamlFile = ''): string[] {
+  const problems = ['fatal', 'ignore'].flatMap((key) => {
+    const given: unknown = Object(logs)[key];
+    const isEmpty = given === undefined || (Array.isArray(given) && given.length === 0);
+    return isEmpty ? [] : patternProblems([key], given, anyLine);
+  });
+  return linesOf('logs', problems, yamlFile);
+}
+
+/** One line per problem. If they are in the field `name` of a YAML file, each names its line. */
+function linesOf(name: string, problems: readonly Problem[], yamlFile: string): string[] {
   const yaml =
     problems.length > 0 &&
     existsSync(yamlFile) &&
-    parseUserYaml(readUserText(yamlFile, 'the events'), yamlFile);
+    parseUserYaml(readUserText(yamlFile, `the ${name}`), yamlFile);
   return problems.map(([path, text]) => {
-    const place = yaml ? `${yamlFile}:${lineOfField(yaml, ['events', ...path])}: ` : '';
+    const place = yaml ? `${yamlFile}:${lineOfField(yaml, [name, ...path])}: ` : '';
     const field = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`));
-    return `${place}events${field.join('')} ${text}`;
+    return `${place}${name}${field.join('')} ${text}`;
   });
 }

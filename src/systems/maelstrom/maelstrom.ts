@@ -15,7 +15,7 @@ import { BadInput } from '#packages/core/errors';
 import { writeEdn } from '#packages/core/history/write-edn';
 import { shellWord } from '#packages/core/shell-word';
 import { startCluster } from '../../maelstrom/cluster.ts';
-import { followEvents, patternsIn } from '../../maelstrom/events.ts';
+import { followEvents, logRulesIn, patternsIn } from '../../maelstrom/events.ts';
 import { figuresOf } from '../../maelstrom/figures.ts';
 import { realRuntime } from '../../maelstrom/node-process.ts';
 import {
@@ -170,6 +170,7 @@ export const maelstrom: SystemKind<Options> = {
   endsWithNode: true,
   electionTimeoutMs: electionTimeoutOf,
   events: ({ events }) => offerOf(patternsIn(events)),
+  logRules: ({ events }) => logRulesIn(events),
   figures: figuresOf,
   files: (results, history) => ({
     'results.edn': resultsEdn(results),

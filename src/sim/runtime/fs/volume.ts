@@ -71,6 +71,10 @@ export class Volume implements ProcessDisk {
    * to be injected.
    */
   onCall: ((operation: CallOperation, path: string) => DiskError | undefined) | undefined;
+  /** Sees absolute paths, and written bytes. Has no effect on the run. */
+  follower:
+    | { named(path: string, inode: Inode): void; written(file: File, bytes: Uint8Array): void }
+    | undefined;
   /** The latest name of everything that the program has named. */
   readonly #paths = new WeakMap<Inode, string>();
   #dataPath = '';
@@ -159,6 +163,7 @@ export class Volume implements ProcessDisk {
   write(file: File, offset: number, bytes: Uint8Array): void {
     this.#throwInjected('write', 'write', this.#announce('write', this.#nameOf(file)));
     this.store(file, offset, bytes);
+    this.follower?.written(file, bytes);
   }
 
   /** A write through a mapping, which cannot fail. */
@@ -260,6 +265,7 @@ export class Volume implements ProcessDisk {
 
   /** Call when a file or directory is opened, so that the event log can name it. */
   opened(path: string, inode: Inode): void {
+    this.follower?.named(path, inode);
     this.#paths.set(inode, this.#relative(path));
   }
 

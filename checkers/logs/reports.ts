@@ -1,0 +1,84 @@
+/** Groups a fatal log line with the lines that belong to it, such as its message and its stack. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { type FatalKind, fatalKindOf, pythonThreadEnd } from '#packages/core/fatal-lines';
+import { stoppingMark } from '#packages/core/log-marks';
+import { isStackFrame } from '#packages/core/panic';
+
+export interface Report {
+  /** Undefined if a user's pattern matched. */
+  readonly kind: FatalKind | undefined;
+  /** Its first line as printed, with its number and time. */
+  readonly text: string;
+  readonly number: number;
+  readonly timeMs: number | undefined;
+  /** Without colour codes. */
+  readonly lines: string[];
+}
+
+/** A pattern may take quadratic time in the characters of a line. */
+const limits = { characters: 8192, lines: 200 };
+
+const continuation =
+  /^(?:\s|$|Caused by: |future: |SUMMARY: |(?:Previous )?(?:read|write) (?:at|of) |Goroutine \d|\S+\(.*\)$|(?:The|During handling of the) above exception)/i;
+
+/** Rust's message follows its place, and Python's exception its frames. */
+function isMessage({ lines }: Report, line: string): boolean {
+  const [first = ''] = lines;
+  if (lines.length === 1) return /panicked at .*:$/.test(first) && !line.includes('panicked at');
+  return (
+    pythonThreadEnd.test(first) && /^\s/.test(lines.at(-1) ?? '') && /^[\w.]+(?::|$)/.test(line)
+  );
+}
+
+export class ReportReader {
+  readonly #patterns: readonly RegExp[];
+  readonly #knowsRuntimes: boolean;
+  readonly #onReport: (report: Report) => void;
+  #open: Report | undefined;
+  #isStopping = false;
+  #isInTraceback = false;
+
+  constructor(
+    patterns: readonly RegExp[],
+    knowsRuntimes: boolean,
+    onReport: (report: Report) => void,
+  ) {
+    this.#patterns = patterns;
+    this.#knowsRuntimes = knowsRuntimes;
+    this.#onReport = onReport;
+  }
+
+  line(text: string, number: number, timeMs?: number): void {
+    const start = text.slice(0, limits.characters);
+    const line = (start.includes('\x1b') ? stripVTControlCharacters(start) : start).trimEnd();
+    const kind = this.#kindOf(line);
+    const isFirst =
+      kind !== undefined || this.#patterns.some((one) => one.test(start) || one.test(line));
+    const open = this.#open;
+    if (
+      open &&
+      (isMessage(open, line) || (!isFirst && (continuation.test(line) || isStackFrame(line))))
+    ) {
+      if (open.lines.push(line) >= limits.lines) this.end();
+      return;
+    }
+    this.end();
+    if (isFirst) this.#open = { kind, text, number, timeMs, lines: [line] };
+  }
+
+  end(): void {
+    if (this.#open) this.#onReport(this.#open);
+    this.#open = undefined;
+  }
+
+  #kindOf(line: string): FatalKind | undefined {
+    // Python quotes its source, which may contain any words.
+    const isSource = this.#isInTraceback && line.startsWith(' ');
+    this.#isInTraceback = isSource || line.endsWith('(most recent call last):');
+    const isSkipped = isSource || this.#isStopping || !this.#knowsRuntimes;
+    this.#isStopping = line === stoppingMark;
+    const kind = isSkipped ? undefined : fatalKindOf(line);
+    return kind && !isStackFrame(line) ? kind : undefined;
+  }
+}

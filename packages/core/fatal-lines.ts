@@ -1,0 +1,91 @@
+/** Recognizes the first line of a report in which a runtime or a program states its own failure. */
+
+import { isFatalLevel, isRoutineLevel, parseLogLine } from './log-level.ts';
+
+/**
+ * - `abort`: the runtime ends the process.
+ * - `panic`: a panic, a failed assertion or a detector's report, which the process may survive.
+ * - `thread`: an exception has ended a thread or a task.
+ * - `level`: the program logs at its fatal level.
+ */
+export type FatalKind = 'abort' | 'panic' | 'thread' | 'level';
+
+/** Python prints a traceback after each of these. */
+export const pythonThreadEnd =
+  /Exception in thread (?!").{1,200}:$|Exception ignored in thread started by|^Process [\w:-]+-\d+:$|\bTask exception was never retrieved/;
+
+/** Most are not anchored, because another thread may have left its line unfinished. */
+const reports: readonly (readonly [FatalKind, RegExp])[] = [
+  // Rust, and Go's HTTP servers
+  ['panic', /\bthread .{1,200} panicked at |\bpanicked at (?:'|\S+:\d)/],
+  ['abort', /^memory allocation of \d+ bytes failed/],
+  ['panic', /\bhttp2?: panic serving |\[Recovery\] .{1,40} panic recovered/],
+  // Race detectors and sanitizers
+  ['panic', /WARNING: (?:DATA RACE$|ThreadSanitizer: )|:\d+:\d+: runtime error: /],
+  ['abort', /==\d+== ?(?:ERROR|WARNING): (?!Leak)\w+Sanitizer: /],
+  // Java
+  ['panic', /(?:^|: |" )java\.lang\.(?:OutOfMemory|StackOverflow)Error(?::|$| thrown)/],
+  ['abort', /^# A fatal error has been detected by the Java|^Terminating due to java\.lang\./],
+  ['panic', /\bAssertionError(?:$|[:([]| \[)/],
+  ['thread', /Exception in thread ".{0,200}" /],
+  ['thread', pythonThreadEnd],
+  // Node
+  ['panic', /UnhandledPromiseRejectionWarning: (?!Unhandled)|JavaScript heap out of memory/],
+  // C, C++ and the shell that started them
+  ['abort', /: Assertion [`'‘].*['’] failed|^terminate called |^libc\+\+abi: terminating/],
+  [
+    'abort',
+    /^\*\*\* .{1,40} detected \*\*\*|^double free or corruption|^corrupted (?:size|double)/,
+  ],
+  ['abort', /^(?:free|malloc|realloc|munmap_chunk)\(\): (?:invalid|double|corrupted|unaligned)/],
+  ['panic', /\d Segmentation fault\b/],
+];
+
+/** What follows a word in a setting, a count or the name of a handler. */
+const mention =
+  /^s?(?:["']?(?:=|: ?(?:0|false|true|none|abort|unwind)(?:$|[,;}]))|[ -](?:handl|hook|count|check))/i;
+const negation = /\b(?:no|not|never|if|unless|whether)\b/i;
+
+/** A program's own words, at the start of its message. */
+const opening =
+  /^(?:panic(?=[:!]|$| (?:at|in|occurred)\b)|panicked\b|segmentation fault|fatal(?: runtime)? error(?=:)|uncaught(?=:)|uncaught ?[\w.]*(?:exception|error|panic)\b|unhandled ?(?:promise )?rejection\b)/i;
+/** These say the same anywhere in a message. */
+const statement =
+  /\binvariant\b[^,;=]{0,120}?(?<!\b0 )\b(?:broken|violated)\b|\bassertion (?:failed|error)\b/i;
+/** These do so above the info level. */
+const complaint =
+  /\bpanicked\b|(?<=: )panic(?=: )|\buncaught (?:exception|error)(?=:| in\b)|(?<=: )segmentation fault/i;
+
+function states(phrase: RegExp, text: string): boolean {
+  const found = phrase.exec(text);
+  if (found === null) return false;
+  const end = found.index + found[0].length;
+  const [before, lastWords] = [text.slice(0, found.index), found[0].split(' ').slice(-3, -1)];
+  const near = [...before.trimEnd().split(' ').slice(-2), ...lastWords].join(' ');
+  return !mention.test(text.slice(end)) && !negation.test(near);
+}
+
+/** Every rule needs one of these, and most lines have none. */
+const hint =
+  /pani|fata|ftl|pnc|crit|emerg|":\s?60\b|^F\d|uncaught|unhandled|assert|invariant|segmentation|exception|sanitizer|data race|runtime error|memory|overflow|^process |terminat|detected|corrupt|\(\): /i;
+
+/** `line` has no colour codes. */
+export function fatalKindOf(line: string): FatalKind | undefined {
+  if (!hint.test(line)) return undefined;
+  const report = reports.find(([, pattern]) => pattern.test(line));
+  if (report !== undefined) return report[0];
+  const { level, message } = parseLogLine(line);
+  const isStated =
+    line.startsWith('panic: ') ||
+    states(opening, message) ||
+    states(statement, line) ||
+    (!isRoutineLevel(level) && states(complaint, line));
+  if (isStated) return 'panic';
+  if (isFatalLevel(level)) return /^d?p/.test(level ?? '') ? 'panic' : 'level';
+  const isFatal = states(/^\W*fatal(?![\w-]| errors)/i, line) || states(/^fatal(?=:)/i, message);
+  return isFatal && level === undefined ? 'level' : undefined;
+}
+
+/** How correct programs, too, give up when they are stopped or their disk fails. */
+export const mayBeDeliberate = (kind: FatalKind | undefined): boolean =>
+  kind === 'thread' || kind === 'level';

@@ -1,0 +1,15 @@
+/** Lines that the harness adds to a node's log, and that the log check reads. */
+
+import { stripVTControlCharacters } from 'node:util';
+import { fatalKindOf, mayBeDeliberate } from './fatal-lines.ts';
+
+/** A file's name follows. */
+export const logFileMark = 'dissent: reading the log file ';
+
+export const stoppingMark = 'dissent: the node was being stopped or removed when it logged:';
+
+/** A line of a node that is being stopped, as it goes into the log. */
+export const whileStopping = (line: string): string =>
+  mayBeDeliberate(fatalKindOf(stripVTControlCharacters(line.slice(0, 8192)).trimEnd()))
+    ? `${stoppingMark}\n${line}`
+    : line;

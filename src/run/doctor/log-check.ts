@@ -1,0 +1,34 @@
+/** What the nodes' logs show during the validation of an adapter. */
+
+import type { LogRules, NodeLog } from '#checkers/checker';
+import { logPattern } from '#checkers/log-pattern';
+import { observationOf } from '#checkers/observe';
+import { plain } from '#reports/kit/text';
+import { firstExceptionIn } from '../../adapter/first-exception.ts';
+import type { AdapterCheck } from './adapter-check.ts';
+
+type Logs = ReadonlyMap<string, NodeLog>;
+
+/** A remark, because the node may have handled it. */
+export async function exceptionChecks(logs: Logs): Promise<AdapterCheck[]> {
+  const name = await firstExceptionIn(logs);
+  return name === undefined ? [] : [{ name, isOpen: true }];
+}
+
+/** Only problems: whatever would fail every test, or make it inconclusive. */
+export async function logChecks(
+  logs: Logs,
+  logRules: LogRules | undefined,
+): Promise<AdapterCheck[]> {
+  const checker = logPattern();
+  const result = await checker.check({ history: [], logs, logRules, timeLimitMs: Infinity });
+  const [first] = result.anomalies ?? [];
+  if (first !== undefined) {
+    const problem = 'If this line is harmless, match it with logs.ignore.';
+    return [{ name: 'no node logs a fatal error', details: [plain(first.explanation)], problem }];
+  }
+  const seen = observationOf(checker, result, []);
+  return seen.kind === 'missed' && !seen.isOptional
+    ? [{ name: seen.cause, problem: `next: ${seen.remedy}` }]
+    : [];
+}

@@ -1,0 +1,30 @@
+package main
+
+import (
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"runtime/debug"
+	"time"
+)
+
+var count int
+
+func fail(http.ResponseWriter, *http.Request) { panic("no entry") }
+
+func main() {
+	switch os.Args[1] {
+	case "panic":
+		fail(nil, nil)
+	case "handler":
+		http.Get(httptest.NewServer(http.HandlerFunc(fail)).URL)
+	case "race":
+		go func() { count++ }()
+		time.Sleep(500 * time.Millisecond)
+		count++
+	case "handled":
+		defer func() { log.Printf("request failed: %v\n%s", recover(), debug.Stack()) }()
+		fail(nil, nil)
+	}
+}
