@@ -1,4 +1,6 @@
-/** Drops the lines that two threads may have written, of the nodes where that is known to happen. */
+/**
+ * Drops the lines that two threads may have written, of the nodes where that is known to happen.
+ */
 
 import type { EventMonitor } from './check-events.ts';
 import type { LogEvent } from './log-event.ts';

@@ -1,4 +1,7 @@
-/** The evidence of administrative faults, which are injected only once the cluster confirms one request. */
+/**
+ * The evidence of administrative faults, which are injected only once the cluster confirms one
+ * request.
+ */
 
 import type { Observe } from '../fault.ts';
 

@@ -8,7 +8,9 @@ const chunk = Buffer.allocUnsafe(256 * 1024);
 /** The rest of a longer line is dropped. */
 const maxLineLength = 16 * 1024 * 1024;
 
-/** If this many bytes before the offset have changed, the file was truncated and has grown again. */
+/**
+ * If this many bytes before the offset have changed, the file was truncated and has grown again.
+ */
 const rememberedBytes = 64;
 
 export const sizeOf = (path: string): number =>

@@ -1,6 +1,6 @@
 /**
- * Python's `print` writes its line break separately, so another thread's text may join a line of the
- * same stream and lengthen its last value. The late line break then leaves an empty line.
+ * Python's `print` writes its line break separately, so another thread's text may join a line of
+ * the same stream and lengthen its last value. The late line break then leaves an empty line.
  */
 
 import type { Ending } from './patterns.ts';
