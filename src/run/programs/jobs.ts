@@ -109,7 +109,7 @@ export type Request = { readonly job: ProgramJob } | 'abort' | 'interrupt' | 'he
 export type Response =
   | { readonly kind: 'progress'; readonly progress: Parameters<OnProgress> }
   | { readonly kind: 'slow'; readonly test: SlowTest }
-  | { readonly kind: 'print'; readonly text: string }
+  | { readonly kind: 'print' | 'slow-build'; readonly text: string }
   | { readonly kind: 'done'; readonly run: ProgramRun }
   | { readonly kind: 'failed'; readonly error: SentError }
   | { readonly kind: 'heap'; readonly bytes: number; readonly residentBytes: number }

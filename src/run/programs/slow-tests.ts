@@ -22,7 +22,8 @@ export const slowTestMs = 10_000;
 
 const channelName = 'dissent-slow-tests';
 
-export function announceSlowTest(test: SlowTest): void {
+/** A string is advice on the program's build. */
+export function announceSlowTest(test: SlowTest | string): void {
   const channel = new BroadcastChannel(channelName);
   channel.postMessage(test);
   channel.close();
@@ -46,8 +47,14 @@ export function printSlowTests(
   const channel = new BroadcastChannel(channelName);
   let printedMs = Number.NEGATIVE_INFINITY;
   let hasAdvised = false;
+  let hasNamedBuild = false;
   channel.onmessage = (event) => {
-    const test = (event as { data: SlowTest }).data;
+    const test = (event as { data: SlowTest | string }).data;
+    if (typeof test === 'string') {
+      if (!hasNamedBuild) print(`note: ${test}`);
+      hasNamedBuild = true;
+      return;
+    }
     if (performance.now() - printedMs < 0.9 * slowTestMs) return;
     printedMs = performance.now();
     print(describe(test));

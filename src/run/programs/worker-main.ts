@@ -43,7 +43,15 @@ async function respond(job: ProgramJob): Promise<Response> {
     onSlow: (test) => send({ kind: 'slow', test }),
     print: (text) => send({ kind: 'print', text }),
   };
-  if (job.debug === undefined) return { kind: 'done', run: await runJob(job, jobHost) };
+  if (job.debug === undefined) {
+    const run = await runJob(job, jobHost);
+    // Line coverage needs an unoptimized build.
+    if (run.isNative && !job.coversLines) {
+      const text = await (await import('../../sim/runtime/native/build-cost.ts')).buildAdvice();
+      if (text !== undefined) send({ kind: 'slow-build', text });
+    }
+    return { kind: 'done', run };
+  }
   const { runDebugTask } = await import('../debug/run-task.ts');
   return { kind: 'done', run: await runDebugTask(job, job.debug, jobHost, takeInterrupt) };
 }

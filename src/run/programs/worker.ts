@@ -134,6 +134,7 @@ export class SimWorker {
       if (response.kind === 'progress') onProgress?.(...response.progress);
       else if (response.kind === 'print') process.stderr.write(response.text);
       else if (response.kind === 'slow') announceSlowTest(response.test);
+      else if (response.kind === 'slow-build') announceSlowTest(response.text);
       else resolve(response);
     };
     for (const handle of handles) handle?.ref();

@@ -2,6 +2,7 @@
 
 import { batch, command, limit, request } from '#packages/syscall-shim/protocol';
 import { epochMs } from '../kernel/start-date.ts';
+import { chargeProgram } from './build-cost.ts';
 import { type GuestObserver, guestObservers, Stops } from './debug/stops.ts';
 import type { LoadedProgram } from './elf/loader.ts';
 import { AddressSpace } from './memory/address-space.ts';
@@ -100,6 +101,8 @@ export class Guest {
 
   close(): void {
     this.idleUntilNs = limit.never;
+    if (this.program && this.tree.guests.includes(this))
+      chargeProgram(this.program.elf, this.channel.realPid);
     this.tree.guests = this.tree.guests.filter((one) => one !== this);
     endRealProcess(this.channel);
   }

@@ -67,3 +67,16 @@ export const inaccuracyOf = ({ unit, compiler }: OwnUnit): string | undefined =>
   compiler === 'go' && !unit.root.string(AT.producer)?.includes(' -N')
     ? "is an optimized Go package, so a few lines may be wrong: -gcflags='all=-N -l' avoids that"
     : undefined;
+
+const optimizations = {
+  go: "build it without -gcflags='-N -l'",
+  rustc: 'set opt-level = 1 under [profile.dev] in Cargo.toml',
+  gcc: 'compile it with -O2',
+  clang: 'compile it with -O2',
+} as const;
+
+/** The setting that optimizes these units; undefined if one of them is optimized. */
+export function missingOptimization(units: readonly OwnUnit[]): string | undefined {
+  if (units.some((own) => isOptimized(own) || inaccuracyOf(own) !== undefined)) return undefined;
+  return units[0] && optimizations[units[0].compiler];
+}

@@ -6,7 +6,7 @@ import { type LineTable, lineTableOf, statementsOf } from '../dwarf/line-table.t
 import { sectionsOf } from '../dwarf/sections.ts';
 import { AT, type Unit, unitsOf } from '../dwarf/units.ts';
 import type { ElfFile } from '../elf/file.ts';
-import { compilerOf, inaccuracyOf, obstacleIn } from './build-settings.ts';
+import { compilerOf, inaccuracyOf, missingOptimization, obstacleIn } from './build-settings.ts';
 import { compiledFunctions, goFunctionsIn, type OwnUnit } from './functions.ts';
 import { isLibraryPath, type Point, SourceFile } from './source-files.ts';
 
@@ -45,6 +45,15 @@ function ownUnits(units: readonly Unit[], cwd: string): UnitWithLines[] {
 /** The units of a Rust crate are called `src/lib.rs/@/ID`, and share their settings. */
 const rootFileOf = ({ unit }: OwnUnit): string =>
   (unit.root.string(AT.name) ?? '').replace(/\/@\/.*/, '');
+
+/** Undefined unless readable debug information shows that the user's code is not optimized. */
+export function optimizationFor(elf: ElfFile, cwd: string): string | undefined {
+  try {
+    return missingOptimization(ownUnits(unitsOf(sectionsOf(elf)), cwd));
+  } catch {
+    return undefined;
+  }
+}
 
 export class ProgramMap {
   readonly files = new Set<SourceFile>();
