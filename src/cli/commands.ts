@@ -110,6 +110,12 @@ export const entries: readonly Entry[] = [
     load: async () => (await import('./replay.ts')).replayCommand(),
   },
   {
+    name: 'shrink',
+    takes: '<repro>',
+    description: 'Make a repro smaller, and measure how reliably it catches its bug.',
+    load: async () => (await import('./shrink.ts')).shrinkCommand(),
+  },
+  {
     name: 'store',
     description: 'List, prune, pack and unpack recorded runs.',
     load: async () => (await import('./store.ts')).storeCommand(),

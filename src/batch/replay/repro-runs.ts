@@ -6,10 +6,16 @@ import type { ReplayedRepro } from '#reports/replay/types';
 import { exitCodeOf, isSameFailure, symptomsIn, type Verdict } from '../../run/analyze/verdict.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import { newSymptoms } from '../hunt/known/match.ts';
-import { couldFail, evidenceOf, type ReplayEvidence } from '../hunt/repro/evidence.ts';
-import { needsVariations } from '../hunt/repro/replay.ts';
+import { strengthText } from '../hunt/repro/calibration.ts';
+import { couldFail, evidenceOf, isFullPass, type ReplayEvidence } from '../hunt/repro/evidence.ts';
+import { defaultVariations, needsVariations, passesToEnd } from '../hunt/repro/replay.ts';
 import type { Repro } from '../hunt/repro/repro.ts';
-import { isTooRare, tooRareReason } from '../hunt/repro/reproduction-rate.ts';
+import {
+  isProven,
+  isTooRare,
+  passesNeeded,
+  tooRareReason,
+} from '../hunt/repro/reproduction-rate.ts';
 import type { Outcome } from '../hunt/runner.ts';
 
 export interface ReplayRun extends ReplayEvidence {
@@ -56,6 +62,9 @@ export class ReproRuns {
   /** By number: 0 is the stored test, and the others are variations or further attempts. */
   readonly runs = new Map<number, ReplayRun>();
   readonly #runsMax: number;
+  readonly #passesToEnd: number;
+  /** The variations that passed with evidence. */
+  #passes = 0;
   started = 0;
   spentMs = 0;
   /** The lowest number of a run with a failure that is not known. */
@@ -63,10 +72,21 @@ export class ReproRuns {
   error: unknown;
   #isOver = false;
 
-  constructor(file: string, repro: Repro, runsMax: number) {
+  constructor(file: string, repro: Repro, runsMax: number, passesMax = Infinity) {
     this.file = file;
     this.repro = repro;
     this.#runsMax = runsMax;
+    this.#passesToEnd = passesMax;
+  }
+
+  /** `variations`: as the user requested. */
+  static simulated(file: string, repro: Repro, variations: number | undefined): ReproRuns {
+    return new ReproRuns(
+      file,
+      repro,
+      1 + (variations ?? defaultVariations),
+      passesToEnd(repro, variations),
+    );
   }
 
   get isReal(): boolean {
@@ -76,6 +96,8 @@ export class ReproRuns {
   /** The first run decides whether there are others. */
   get canStart(): boolean {
     if (this.#isOver || this.error !== undefined || this.started >= this.#runsMax) return false;
+    const running = this.started - this.runs.size;
+    if (this.#passes + running >= this.#passesToEnd) return false;
     return this.started === 0 || this.runs.has(0);
   }
 
@@ -86,6 +108,7 @@ export class ReproRuns {
 
   add(number: number, run: ReplayRun): void {
     this.runs.set(number, run);
+    if (number > 0 && isFullPass(run)) this.#passes += 1;
     if (newSymptoms(run.verdict).length > 0) this.failed = Math.min(number, this.failed ?? number);
     this.#isOver ||=
       this.failed !== undefined ||
@@ -138,14 +161,23 @@ export class ReproRuns {
     }
     if (this.isReal && isTooRare(this.repro.again, shown.length))
       return inconclusive(tooRareReason);
-    if (!this.isReal && !this.#isOver && this.#runsMax > 1 && decided.length === 1) {
+    const hasChanged = !this.isReal && !this.#isOver;
+    if (hasChanged && this.#runsMax > 1 && decided.length === 1) {
       return inconclusive('the execution has changed, and no variation reached a verdict');
+    }
+    const { calibration } = this.repro;
+    const strength = strengthText(calibration, this.#passes);
+    if (hasChanged && calibration && !isProven(calibration, this.#passes)) {
+      return inconclusive(
+        `a pass needs ${plural(passesNeeded(calibration), 'passing variation')}, and there were ${this.#passes}; ${strength}; raise --variations or --time-budget`,
+      );
     }
     const undecided = this.runs.size - decided.length;
     const detail = [
       this.#extent(),
       ...(muted.length > 0 ? [`${muted.length} with known failures (${where})`] : []),
       ...(undecided > 0 ? [`${undecided} inconclusive`] : []),
+      ...(hasChanged ? [strength] : []),
     ].join('; ');
     const hasPassed = shown.some(({ verdict }) => verdict.kind === 'passed');
     return { status: hasPassed ? 'passed' : 'known', exitCode, detail };
@@ -154,6 +186,8 @@ export class ReproRuns {
   #extent(): string {
     const [{ size }, most] = [this.runs, this.#runsMax];
     if (this.isReal) return `${size} of ${plural(most, 'attempt')}`;
+    if (this.#passes >= this.#passesToEnd)
+      return `the stored test and ${plural(size - 1, 'variation')}`;
     return `the stored test${size === 1 ? '' : ` and ${size - 1} of ${plural(most - 1, 'variation')}`}`;
   }
 }

@@ -27,7 +27,7 @@ export interface SuiteOptions
   extends Overrides,
     Pick<RealOptions, 'store' | 'toxiproxy' | 'network' | 'ports' | 'signal'> {
   readonly world?: TestSpec['world'];
-  readonly variations: number;
+  readonly variations: number | undefined;
   readonly attempts?: number;
   readonly workers?: number;
   /** In seconds. Tests that are still running then are abandoned. */
@@ -44,7 +44,7 @@ async function load(file: string, options: SuiteOptions): Promise<ReproRuns | Re
     const repro = await loadRepro(file, options);
     const spec = { ...repro.spec, ...pickFields(options, ['world']) };
     if (!worldKindOf(spec).hasHosts) {
-      return new ReproRuns(file, { ...repro, spec }, 1 + options.variations);
+      return ReproRuns.simulated(file, { ...repro, spec }, options.variations);
     }
     const attempts = options.attempts ?? defaultAttempts(repro.again);
     return new ReproRuns(file, { ...repro, spec: realTestOf(repro) }, attempts);

@@ -28,7 +28,7 @@ const knownFailures = workerData as readonly KnownFailure[];
 serveJobs(async ({ repro, number, store, failed }: ReplayJob): Promise<ReplayRun | string> => {
   // For every job, because the adapters of two repros may have the same name.
   await loadParts(repro.spec);
-  const spec = number === 0 ? repro.spec : variationOf(repro.spec, number);
+  const spec = number === 0 ? repro.spec : variationOf(repro, number);
   if (failed !== undefined) {
     const options = { store, core: 'some' } as const;
     const folder =

@@ -8,6 +8,7 @@ import type { Verdict } from '#src/run/analyze/verdict';
 
 const failure = { by: 'checker', name: 'recorded', explanation: '' } as const;
 const simulated = { spec: { world: 'sim' }, failure } as Repro;
+const calibrated = { ...simulated, calibration: { runs: 8, failed: 8 } };
 const real = (failed: number) =>
   ({ spec: { world: 'real' }, failure, again: { runs: 3, failed } }) as Repro;
 
@@ -54,6 +55,20 @@ describe('a repro of a suite', () => {
       'failed 1',
     ],
     ['is fixed, beside a known failure', simulated, [failing(['other?']), passed], 'passed 0'],
+    ['has too few variations for its rate', calibrated, [passed, passed], 'inconclusive 2'],
+    ['has enough variations for its rate', calibrated, [passed, passed, passed], 'passed 0'],
+    [
+      'has enough, but without evidence',
+      calibrated,
+      [passed, passed, faultless, idle, failing(['other?'])],
+      'inconclusive 2',
+    ],
+    [
+      'never checks its invariant',
+      simulated,
+      Array(3).fill({ ...passed, gap: 'unmatched' }),
+      'inconclusive 2',
+    ],
     ['always failed on real clusters', real(3), [passed], 'passed 0'],
     ['is rare and ran twice', real(1), [passed, passed], 'inconclusive 2'],
     ['is rare and ran 12 times', real(1), Array(12).fill(passed), 'passed 0'],
@@ -66,6 +81,16 @@ describe('a repro of a suite', () => {
       assert.equal(`${status} ${exitCode}`, expected);
     });
   }
+
+  it('runs the variations that its rate needs, or those requested', async () => {
+    const repros = [undefined, 9].map((most) => ReproRuns.simulated('a', calibrated, most));
+    const run = async (_: ReproRuns, number: number) => (number === 2 ? idle : passed);
+    await share(repros, { workers: 3, run }, () => true);
+    assert.deepEqual(
+      repros.map(({ runs }) => runs.size - 1),
+      [7, 9],
+    );
+  });
 
   it('runs before any variation, and gets as much time as a slower one', async () => {
     const repros = ['slow', 'broken', 'fast'].map((file) => new ReproRuns(file, simulated, 200));

@@ -23,3 +23,7 @@ export function evidenceOf({ spec, failure }: Repro, { claims }: Outcome): Repla
 
 export const couldFail = ({ isEvidence, gap }: ReplayEvidence): boolean =>
   isEvidence && gap === undefined;
+
+/** Only these lower the chance of a miss: a known failure may have ended its run early. */
+export const isFullPass = (run: ReplayEvidence & Pick<Outcome, 'verdict'>): boolean =>
+  run.verdict.kind === 'passed' && couldFail(run);

@@ -7,6 +7,7 @@ import { plural } from '#reports/kit/text';
 import { failureTitle } from '#reports/verdict/failure-title';
 import { systems } from '../../../systems/index.ts';
 import { defaultSimOptions } from '../builtin/simulator.ts';
+import { rateText } from './calibration.ts';
 import type { Repro } from './repro.ts';
 
 /** The scalar values of nested options, by path: `network.latencyMs.mean`. */
@@ -37,6 +38,7 @@ export function factsOf(repro: Repro): Record<string, string> {
   return {
     found: `${failureTitle(failure)}, with seed ${origin.seed}`,
     ...(again && { 'reproduction rate': `${again.failed} of ${plural(again.runs, 'run')}` }),
+    ...(repro.calibration && { 'reproduction rate': rateText(repro.calibration) }),
     [amplified ? 'amplified' : 'shrunk']:
       `from ${sizeOf(origin.faults, origin.operations)} to ${sizeOf(spec.schedule.length, operations)}, in ${plural(origin.tried, 'test')}`,
     'non-default options': options.join(', ') || 'none',

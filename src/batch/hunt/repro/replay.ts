@@ -17,9 +17,11 @@ import { type RealOptions, type RealOutcome, runReal } from '../run-real.ts';
 import { recordSimulated, runForReport, runSimulated } from '../run-simulated.ts';
 import { type Outcome, repeated, reproduce } from '../runner.ts';
 import { variationOf } from '../shrink/variations.ts';
+import { variationsNeeded } from './calibration.ts';
+import { evidenceOf, isFullPass } from './evidence.ts';
 import { otherCloneWarning } from './load-repro.ts';
 import { pinnedSpec, type Repro } from './repro.ts';
-import { missProbability } from './reproduction-rate.ts';
+import { missText } from './reproduction-rate.ts';
 
 export type Replayed = {
   /** The trace hash of the stored test in this replay. */
@@ -44,9 +46,13 @@ export type Replayed = {
 
 export const defaultVariations = 200;
 
+/** The passing variations that end a replay early. A `requested` number is run in full. */
+export const passesToEnd = ({ calibration }: Repro, requested: number | undefined): number =>
+  requested === undefined ? variationsNeeded(calibration) : Infinity;
+
 export interface ReplayOptions {
-  /** The most variations to try. Default: 200. */
-  readonly variations?: number;
+  /** The most variations to try. Default: 200, or as many as a calibrated repro needs. */
+  readonly variations?: number | undefined;
   /** Failures that do not end the search for the recorded one. */
   readonly knownFailures?: readonly KnownFailure[];
   /** Aborting ends the replay early. */
@@ -119,15 +125,17 @@ export const needsVariations = (repro: Repro, { verdict, history, traceHash }: O
   !overBudgetIn(history);
 
 async function compared(repro: Repro, stored: Outcome, options: ReplayOptions): Promise<Replayed> {
-  const [{ spec, failure }, { verdict, traceHash = '' }] = [repro, stored];
+  const [{ failure }, { verdict, traceHash = '' }] = [repro, stored];
   if (isSameFailure(verdict, failure))
     return { kind: traceHash === repro.traceHash ? 'same' : 'same-failure', traceHash };
   if (!needsVariations(repro, stored)) return { kind: 'other', traceHash, verdict };
   const { variations: most = defaultVariations, signal, onVariation, knownFailures } = options;
+  const needed = passesToEnd(repro, options.variations);
+  let passes = 0;
   function* tests(): Generator<TestSpec> {
-    for (let number = 1; number <= most; number += 1) {
-      onVariation?.(number, most);
-      yield variationOf(spec, number);
+    for (let number = 1; number <= most && passes < needed; number += 1) {
+      onVariation?.(number, Math.min(most, number - 1 + needed - passes));
+      yield variationOf(repro, number);
     }
   }
   // The same bug may show under another name, so another failure counts, but only if the recorded
@@ -142,6 +150,7 @@ async function compared(repro: Repro, stored: Outcome, options: ReplayOptions): 
   );
   for await (const { spec: variation, outcome, isSame } of runs) {
     variations += 1;
+    if (isFullPass({ ...outcome, ...evidenceOf(repro, outcome) })) passes += 1;
     options.onRun?.(variations, outcome);
     const isNew = newSymptoms(outcome.verdict).length > 0;
     // A known failure must not replace a new one.
@@ -277,6 +286,6 @@ export function describeRealReplay(
   const proof =
     again === undefined || failed > 0 || passed === 0
       ? ''
-      : ` If the bug remained, ${plural(passed, 'run')} would pass with a probability of about ${Math.max(1, Math.round(100 * missProbability(again, passed)))} %.`;
+      : ` If the bug remained, ${plural(passed, 'run')} would pass with a probability of ${missText(again, passed)}.`;
   return `${failed} of ${attempts} attempts on real processes failed in the same way (${failureTitle(failure)}). ${before}${proof}`;
 }

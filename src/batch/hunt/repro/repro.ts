@@ -15,6 +15,7 @@ import { describeIssues, outlineOf, specSchema } from '../../../run/spec/spec.ts
 import { systems } from '../../../systems/index.ts';
 import type { Run } from '../runner.ts';
 import type { ScriptedTest } from '../shrink/shrink.ts';
+import { amplifiedSchema, calibrationSchema } from './calibration.ts';
 import { projectPathsOf, withProjectFiles } from './project-files.ts';
 
 const wholeReproSchema = z.strictObject({
@@ -56,6 +57,12 @@ const wholeReproSchema = z.strictObject({
     .optional(),
   /** The test repeats the faults that preceded the failure, to raise that rate. */
   amplified: z.literal(true).optional(),
+  /**
+   * Simulated repros only: the test before shrinking, up to its failure. Some variations use it.
+   */
+  unshrunk: amplifiedSchema.optional(),
+  /** Simulated repros only, after `dissent shrink`. */
+  calibration: calibrationSchema.optional(),
   /** The operations of the workload. Releases up to 0.2.0 also counted the final operations. */
   operations: z.number().int(),
   /**
@@ -153,6 +160,8 @@ export const serializeRepro = (repro: Repro): string =>
 
 /** The command that replays a repro file. */
 export const replayCommand = (path: string): string => `npx dissent replay ${shellWord(path)}`;
+
+export const shrinkLine = (path: string): string => `npx dissent shrink ${shellWord(path)}`;
 
 const replayable =
   'a file that `dissent hunt` wrote, or a run folder; `dissent store unpack` makes one of a packed run';

@@ -1,8 +1,9 @@
 /** How much a passing replay proves, given how often the repro failed when it was found. */
 
-import type { Repro } from './repro.ts';
-
-export type Rate = NonNullable<Repro['again']>;
+export interface Rate {
+  readonly runs: number;
+  readonly failed: number;
+}
 
 /** The accepted probability that a replay passes although the bug remains. */
 const missAccepted = 0.05;
@@ -22,8 +23,23 @@ export function missProbability({ runs, failed }: Rate, passes: number): number 
 }
 
 /** Tolerates the rounding of a product that equals the bound. */
-export const isProven = (rate: Rate, passes: number): boolean =>
-  missProbability(rate, passes) <= missAccepted + 1e-9;
+export const isProven = (rate: Rate, passes: number, miss = missAccepted): boolean =>
+  missProbability(rate, passes) <= miss + 1e-9;
+
+/** The fewest passes that bring the probability of a miss down to `miss`. */
+export function passesNeeded(rate: Rate, miss = missAccepted): number {
+  let [tooFew, enough] = [0, 1];
+  while (!isProven(rate, enough, miss)) [tooFew, enough] = [enough, 2 * enough];
+  while (enough - tooFew > 1) {
+    const middle = (tooFew + enough) / 2;
+    if (isProven(rate, middle, miss)) enough = middle;
+    else tooFew = middle;
+  }
+  return enough;
+}
+
+export const missText = (rate: Rate, passes: number): string =>
+  `about ${Math.max(1, Math.round(100 * missProbability(rate, passes)))} %`;
 
 /** A repro that always failed is trusted with however many attempts the user chose. */
 export const isTooRare = (rate: Rate | undefined, passes: number): boolean =>
@@ -34,7 +50,6 @@ export const tooRareReason =
 
 /** A simulated repro has no rate on real clusters, and runs once. */
 export function defaultAttempts(rate: Rate | undefined): number {
-  let attempts = 1;
-  while (rate && attempts < defaultAttemptsMax && !isProven(rate, attempts)) attempts += 1;
-  return attempts;
+  if (rate === undefined) return 1;
+  return isProven(rate, defaultAttemptsMax) ? passesNeeded(rate) : defaultAttemptsMax;
 }

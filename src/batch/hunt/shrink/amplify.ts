@@ -13,7 +13,6 @@ import { inRounds } from './variations.ts';
 const recentMs = 3000;
 /** The workload before each round, in which the cluster recovers. */
 const pauseMs = 1500;
-const totalMs = 30_000;
 const roundsMin = 2;
 
 /**
@@ -43,7 +42,7 @@ function precedingFaults({ spec, outcome }: Run, untilMs: number): Schedule {
  * The generator replaces the script, since repeating that would repeat values that the checkers
  * need to be unique.
  */
-function repeating(test: TestSpec, faults: Schedule): TestSpec {
+function repeating(test: TestSpec, faults: Schedule, totalMs: number): TestSpec {
   const { operations: _, ...spec } = test;
   const firstMs = faults[0]?.at ?? 0;
   const schedule = faults.map((entry) => ({ ...entry, at: pauseMs + entry.at - firstMs }));
@@ -61,7 +60,7 @@ function repeating(test: TestSpec, faults: Schedule): TestSpec {
 }
 
 /** Repetitions of the last fault, of the recent faults, and of all faults before the failure. */
-export function amplifications(failed: Run): TestSpec[] {
+export function amplifications(failed: Run, totalMs = 30_000): TestSpec[] {
   const { spec, outcome } = failed;
   const untilMs = Math.min(outcome.evidence?.untilMs ?? Infinity, spec.time * 1000);
   const all = precedingFaults(failed, untilMs);
@@ -71,5 +70,5 @@ export function amplifications(failed: Run): TestSpec[] {
   );
   return [...distinct.values()]
     .filter(({ length }) => length > 0)
-    .map((faults) => repeating(spec, faults));
+    .map((faults) => repeating(spec, faults, totalMs));
 }

@@ -14,6 +14,31 @@ function withGoroutines<Test extends TestSpec>(test: Test, change: Partial<Gorou
   return { ...test, sim: { ...sim, goroutines: { ...sim?.goroutines, ...change } } };
 }
 
+/** The least range of sites, and the rate of stalls there, in a variation of a narrowed test. */
+const widened = { sites: 1 / 4, stalls: 0.05 };
+
+/**
+ * An edit of the program moves its sites, so a variation must not depend on the range that
+ * shrinking found. `position`: from 0 to 1.
+ */
+export function withOtherSites(test: TestSpec, position: number): TestSpec {
+  const { stalls = 0, sites = allSites } = test.sim?.goroutines ?? {};
+  if (stalls === 0) return test;
+  const narrow = sites.to - sites.from;
+  const width = Math.max(narrow, widened.sites);
+  const start = position * (1 + width) - width;
+  return width === 1
+    ? test
+    : withGoroutines(test, {
+        // The range may overhang either end, so that all sites are equally likely.
+        sites: {
+          from: Math.max(0, start),
+          to: Math.min(1, Math.max(narrowestSites, start + width)),
+        },
+        stalls: Math.max(Math.min(stalls, widened.stalls), (stalls * narrow) / width),
+      });
+}
+
 /** Undefined for a test without yields or stalls to lower. */
 export function withLowerRate<Test extends TestSpec>(
   test: Test,

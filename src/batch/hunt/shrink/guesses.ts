@@ -3,6 +3,8 @@
  * schedule suggests.
  */
 
+import type { History } from '#packages/core/history/operation';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { Evidence } from '../runner.ts';
 import type { ScriptedTest } from './shrink.ts';
 
@@ -44,6 +46,35 @@ export function singleSequences(test: ScriptedTest): ScriptedTest[] {
       return since(until({ ...test, schedule }, endMs), at - first.at);
     })
     .toReversed();
+}
+
+/** The test without what follows the end of its run, and without the faults that were skipped. */
+export function trimmed(test: ScriptedTest, history: History, endMs: number): ScriptedTest[] {
+  const played = new Set(
+    faultWindowsOf(history).flatMap(({ outcome, index }) =>
+      outcome.kind === 'skipped' ? [] : index,
+    ),
+  );
+  const schedule = test.schedule.filter((_, index) => played.has(index));
+  if (schedule.length === test.schedule.length) return [];
+  return [
+    until({ ...test, schedule }, Math.min(test.time * 1000, Math.max(100, Math.ceil(endMs) + 1))),
+  ];
+}
+
+/** Smaller values cost no less. */
+const cheapValueBytes = 1024;
+
+/** The test without padded values, and with values of an eighth of the size. */
+export function withSmallerValues(test: ScriptedTest): ScriptedTest[] {
+  const { valueSize, paddedShare: _, ...unpadded } = test.workloadOptions;
+  // A custom workload may give these options another meaning.
+  if (typeof valueSize !== 'number' || test.workloadFile !== undefined) return [];
+  const smaller = { ...test.workloadOptions, valueSize: Math.ceil(valueSize / 8) };
+  return [unpadded, ...(valueSize > cheapValueBytes ? [smaller] : [])].map((workloadOptions) => ({
+    ...test,
+    workloadOptions,
+  }));
 }
 
 /** The part of a test before this time. */

@@ -20,7 +20,7 @@ import {
   scripted,
 } from '../repro/repro.ts';
 import type { Rate } from '../repro/reproduction-rate.ts';
-import type { Outcome, Run, RunTest } from '../runner.ts';
+import type { Outcome, Run } from '../runner.ts';
 import { amplifications } from './amplify.ts';
 import { guesses } from './guesses.ts';
 import { type ScriptedTest, type ShrinkOptions, shrink } from './shrink.ts';
@@ -29,7 +29,10 @@ type Pass = Pick<ShrinkOptions, 'seeds' | 'isCostly' | 'shownMs'>;
 
 /** How one world runs the candidates of a failure. */
 export interface Candidates<O extends Outcome> {
-  readonly run: RunTest<O>;
+  /** As `RunTest`. `upcoming` tests follow if this one passes. */
+  run(spec: TestSpec, signal?: AbortSignal, upcoming?: readonly TestSpec[]): Promise<O | undefined>;
+  /** Large cuts to try first, besides those that the evidence suggests. */
+  guesses?(script: ScriptedTest): readonly ScriptedTest[];
   /** Runs before a candidate counts as passing. At least 1. */
   readonly runsPerCandidate: number;
   /**
@@ -57,6 +60,8 @@ export interface ShrinkLimits {
   readonly signal?: AbortSignal | undefined;
   /** Called after every run, with the number of runs. */
   readonly onRun?: ((runs: number) => void) | undefined;
+  /** Called with each smaller test that fails. */
+  readonly onSmaller?: (run: Run) => void | Promise<void>;
 }
 
 /** The longest delay of a timer. */
@@ -97,8 +102,6 @@ class FailureShrinker<O extends Outcome> {
    * Whether every candidate that failed did so in its first run. Undefined until one has failed.
    */
   #isReliable: boolean | undefined;
-  /** fast-check returns at its time limit without waiting for the candidate that is running. */
-  #running: Promise<unknown> = Promise.resolve();
 
   constructor(failed: Run<O>, candidates: Candidates<O>, limits: ShrinkLimits) {
     const [symptom] = symptomsIn(failed.outcome.verdict);
@@ -112,9 +115,14 @@ class FailureShrinker<O extends Outcome> {
   }
 
   async repro(): Promise<Repro> {
-    const script = scripted(this.#original);
-    for (const start of [...guesses(script, this.#original.outcome.evidence), script]) {
-      if (!(await this.#fails(start))) continue;
+    const { spec: given, outcome: first } = this.#original;
+    const script = given.operations ? (given as ScriptedTest) : scripted(this.#original);
+    const cuts = [
+      ...guesses(script, first.evidence),
+      ...(this.#candidates.guesses?.(script) ?? []),
+    ];
+    for (const start of [...cuts, script]) {
+      if (start !== given && !(await this.#fails(start))) continue;
       await this.#shrink(start);
       break;
     }
@@ -150,30 +158,26 @@ class FailureShrinker<O extends Outcome> {
   }
 
   async #shrink(start: ScriptedTest): Promise<void> {
-    const fails = (candidate: ScriptedTest): Promise<boolean> => {
-      const running = this.#fails(candidate);
-      this.#running = running;
-      return running;
-    };
+    const fails = this.#fails.bind(this);
     const nowMs = (): number => (this.#isSearchOver() ? Infinity : performance.now());
     let test = start;
     for (const pass of this.#candidates.passes(this.#smallest.outcome)) {
       const budgetMs = this.#deadlineMs - nowMs();
       if (budgetMs <= 0) return;
       ({ test } = await shrink(test, { ...pass, fails, budgetMs, nowMs }));
-      await this.#running;
       if (this.#candidates.isReadable?.(test) === true) return;
     }
   }
 
-  async #fails(spec: TestSpec): Promise<boolean> {
+  async #fails(spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<boolean> {
     let runs = 0;
-    for await (const run of this.#runsOf(spec, () => this.#isSearchOver())) {
+    for await (const run of this.#runsOf(spec, () => this.#isSearchOver(), upcoming)) {
       runs += 1;
       this.#keepIf(run.isSame, run);
       if (!run.isSame) continue;
       this.#candidateRate = { runs, failed: 1 };
       this.#isReliable = this.#isReliable !== false && runs === 1;
+      await this.#limits.onSmaller?.(run);
       return true;
     }
     return false;
@@ -190,9 +194,9 @@ class FailureShrinker<O extends Outcome> {
     return runs === 0 ? this.#candidateRate : { runs, failed };
   }
 
-  async *#runsOf(spec: TestSpec, isOver: () => boolean) {
+  async *#runsOf(spec: TestSpec, isOver: () => boolean, upcoming?: readonly TestSpec[]) {
     for (let left = this.#candidates.runsPerCandidate; left > 0; left -= 1) {
-      const outcome = isOver() || !this.#fits(spec) ? undefined : await this.#run(spec);
+      const outcome = isOver() || !this.#fits(spec) ? undefined : await this.#run(spec, upcoming);
       if (outcome === undefined) return;
       const same = showing(this.#signature, outcome);
       // A run that was cut short has not passed.
@@ -201,7 +205,7 @@ class FailureShrinker<O extends Outcome> {
     }
   }
 
-  async #run(spec: TestSpec): Promise<O | undefined> {
+  async #run(spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<O | undefined> {
     const { signal } = this.#limits;
     const late = this.#late;
     const interrupt = (): void => late.abort(new Interrupted('the time to shrink is used up'));
@@ -211,6 +215,7 @@ class FailureShrinker<O extends Outcome> {
       return await this.#candidates.run(
         spec,
         signal ? AbortSignal.any([signal, late.signal]) : late.signal,
+        upcoming,
       );
     } finally {
       clearTimeout(timer);

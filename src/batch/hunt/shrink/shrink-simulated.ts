@@ -7,17 +7,20 @@ import { phaseStartNs } from '../../../run/execute/phase-marks.ts';
 import { notDeterministic } from '../../../run/programs/run-program.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type KnownFailure, showing } from '../known/match.ts';
+import { unshrunkParts } from '../repro/calibration.ts';
 import { originOf, type Repro, reproOf } from '../repro/repro.ts';
 import {
   checksUpTo,
   inconclusive,
   recordSimulated,
   runSimulated,
+  type SimulatedOptions,
   type SimulatedOutcome,
 } from '../run-simulated.ts';
 import type { Run } from '../runner.ts';
 import { drawTest, strategyOf } from '../strategies.ts';
 import type { HuntSubject } from '../subject.ts';
+import { trimmed } from './guesses.ts';
 import { type Candidates, shrinkFailure } from './shrink-failure.ts';
 
 /** A shrunk failure. */
@@ -57,11 +60,21 @@ interface Target {
 /** A hunt verifies a failure before it shrinks it, usually in the same thread. */
 let verified: Run<SimulatedOutcome> | undefined;
 
-function candidatesOf(
+export const runCandidate = (
+  spec: TestSpec,
+  options: SimulatedOptions,
+): Promise<SimulatedOutcome> =>
+  runSimulated(
+    { ...spec, checkTimeoutMs: Math.min(spec.checkTimeoutMs, candidateCheckMs) },
+    options,
+  ).catch(skipSeedFailure);
+
+/** `runnerOf` gets the detectors that can show the failure. */
+export function candidatesOf(
   system: string,
   failed: SimulatedOutcome,
   by: FoundBy,
-  knownFailures: Target['knownFailures'],
+  runnerOf: (by: readonly FoundBy[]) => Candidates<SimulatedOutcome>['run'],
 ): Candidates<SimulatedOutcome> {
   const { isCostly } = strategyOf(system, 'sim');
   const endsTheRun = by === 'invariant' || by === 'crash';
@@ -72,15 +85,13 @@ function candidatesOf(
   // Without the checkers a run would end at its first crash, which may be another one.
   const crashes = symptomsIn(failed.verdict).filter((one) => one.by === 'crash');
   const checks = checksUpTo(by === 'crash' && crashes.length > 1 ? 'checker' : by);
+  const run = runnerOf(checks);
   return {
     runsPerCandidate: 1,
-    async run(spec) {
-      const checkTimeoutMs = Math.min(spec.checkTimeoutMs, candidateCheckMs);
-      const outcome = await runSimulated(
-        { ...spec, checkTimeoutMs },
-        { by: checks, knownFailures },
-      ).catch(skipSeedFailure);
-      const hasDrifted = staysEarly && hasFinalPhase(outcome);
+    guesses: (script) => (isCostly ? trimmed(script, failed.history, failed.endNs / 1e6) : []),
+    async run(...args) {
+      const outcome = await run(...args);
+      const hasDrifted = staysEarly && outcome && hasFinalPhase(outcome);
       return hasDrifted ? { ...outcome, verdict: { kind: 'passed' } } : outcome;
     },
     passes: ({ endNs }) =>
@@ -130,7 +141,12 @@ export async function shrinkTest(
   const outcome = showing(signature, ran) ?? ran;
   const { verdict } = outcome;
   if (verdict.kind !== 'failed') throw passes();
-  const candidates = candidatesOf(spec.system, outcome, verdict.by, knownFailures);
+  const candidates = candidatesOf(
+    spec.system,
+    outcome,
+    verdict.by,
+    (by) => (test) => runCandidate(test, { by, knownFailures }),
+  );
   const failed = { spec, outcome };
   const leftMs = startedMs + budgetMs - performance.now();
   const repro =
@@ -138,5 +154,6 @@ export async function shrinkTest(
       ? await shrinkFailure(failed, candidates, { budgetMs: leftMs })
       : reproOf(failed, originOf(failed));
   const seconds = (performance.now() - startedMs) / 1000;
-  return { repro: { ...repro, origin: { ...repro.origin, seed } }, seconds };
+  const former = repro.spec !== spec && { unshrunk: unshrunkParts(spec, outcome.endNs) };
+  return { repro: { ...repro, ...former, origin: { ...repro.origin, seed } }, seconds };
 }

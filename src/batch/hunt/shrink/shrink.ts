@@ -2,7 +2,8 @@
  * Reduces a failing test to the few faults and operations that matter. fast-check proposes what to
  * remove, and the caller says whether the rest still fails in the same way.
  *
- *     end earlier, keep one fault sequence, and remove chunks of faults and operations, so that later candidates run faster
+ *     end earlier, drop final checks and large values
+ *     keep one fault sequence, and remove chunks of faults and operations, so that later candidates run faster
  *     bisect the sites at which a Go server's goroutines stall
  *     remove single faults, operations, nodes and clients, until nothing more can be removed
  *     start earlier, and shorten the faults
@@ -18,14 +19,18 @@ import { systems } from '../../../systems/index.ts';
 import { isElectionLayout } from '../generate/focus.ts';
 import { leaveOutChunks } from './delta-debugging.ts';
 import { withHalfOfSites, withLowerRate } from './goroutines.ts';
-import { singleSequences } from './guesses.ts';
+import { singleSequences, withSmallerValues } from './guesses.ts';
+import { withUpcoming } from './lookahead.ts';
 
 /** A test with a script of operations in place of a generator. */
 export type ScriptedTest = TestSpec & { readonly operations: ScriptedOperation[] };
 
 export interface ShrinkOptions {
-  /** Whether the test still fails in the same way. Called once per candidate and seed. */
-  readonly fails: (test: ScriptedTest) => Promise<boolean>;
+  /**
+   * Whether the test still fails in the same way. Called once per candidate and seed. `upcoming`
+   * tests follow if it passes, and may be started in parallel.
+   */
+  readonly fails: (test: ScriptedTest, upcoming: readonly ScriptedTest[]) => Promise<boolean>;
   /** After this time, the smallest test so far is returned. */
   readonly budgetMs: number;
   /** A monotonic clock, ms. */
@@ -99,6 +104,7 @@ class Shrinker {
 
   async run(): Promise<void> {
     await this.#endSooner();
+    await this.#reduceCost();
     await this.#keepOneSequence();
     // A failure that needs neither yields nor stalls survives more steps without them. One that
     // needs them would survive fewer.
@@ -138,6 +144,16 @@ class Shrinker {
     }
   }
 
+  /** Final checks and large values make every later candidate slow, and few failures need them. */
+  async #reduceCost(): Promise<void> {
+    while (await this.#keepsAny(withSmallerValues(this.best), 1));
+    const { isCostly, shownMs } = this.#options;
+    // An invariant or a crash may need no client, but the execution changes without them.
+    if (isCostly && shownMs !== undefined && this.best.operations.length > 0) {
+      await this.#keepsAny([{ ...this.best, operations: [] }]);
+    }
+  }
+
   /**
    * Without its first faults, an election test has other leaders and timers, so the rest fails only
    * with some seeds, and only while the whole workload is still there.
@@ -150,17 +166,17 @@ class Shrinker {
   }
 
   async #removeChunks(): Promise<void> {
-    const without = <Part extends Partial<ScriptedTest>>(part: Part): Promise<boolean> =>
-      this.#isOver() ? Promise.resolve(false) : this.#keeps({ ...this.best, ...part });
+    const reduce = <T>(list: readonly T[], make: (kept: T[]) => ScriptedTest) =>
+      leaveOutChunks(list, (kept, upcoming) => this.#keeps(make(kept), upcoming.map(make)));
     const removeFaults = () =>
-      leaveOutChunks(this.best.schedule, (schedule) => without({ schedule }));
+      reduce(this.best.schedule, (schedule) => ({ ...this.best, schedule }));
     // Under the whole load, most crashes hit a stalled goroutine, so few are needed. They are also
     // the costly part of a run.
     if ((this.best.sim?.goroutines?.stalls ?? 0) > 0) await removeFaults();
     let before: number;
     do {
       before = sizeOf(this.best);
-      await leaveOutChunks(this.best.operations, (operations) => without({ operations }));
+      await reduce(this.best.operations, (operations) => ({ ...this.best, operations }));
       await removeFaults();
     } while (this.#options.isCostly === true && sizeOf(this.best) < before);
   }
@@ -191,18 +207,21 @@ class Shrinker {
     runs = runsPerHalf,
     untilMs = Infinity,
   ): Promise<boolean> {
-    for (let offset = 0; offset < runs; offset += this.#options.seeds) {
-      for (const candidate of candidates) {
-        if (this.#isOver() || this.#options.nowMs() > untilMs) return false;
-        if (await this.#keeps({ ...candidate, seed: candidate.seed + offset })) return true;
-      }
+    const { seeds, nowMs } = this.#options;
+    const tests = Array.from({ length: Math.ceil(runs / seeds) }, (_, round) =>
+      candidates.map((one) => ({ ...one, seed: one.seed + round * seeds })),
+    ).flat();
+    for (const [candidate, upcoming] of withUpcoming(tests)) {
+      if (this.#isOver() || nowMs() > untilMs) return false;
+      if (await this.#keeps(candidate, upcoming)) return true;
     }
     return false;
   }
 
   /** Whether the candidate fails; then it is the best. */
-  async #keeps(candidate: ScriptedTest): Promise<boolean> {
-    const failing = await this.#failing(candidate);
+  async #keeps(candidate: ScriptedTest, upcoming: readonly ScriptedTest[] = []): Promise<boolean> {
+    if (this.#isOver()) return false;
+    const failing = await this.#failing(candidate, upcoming);
     if (failing === undefined) return false;
     this.best = failing;
     this.#options.onProgress?.(failing, this.tried);
@@ -312,37 +331,43 @@ class Shrinker {
     start: T,
     make: (value: T) => ScriptedTest,
   ): Promise<void> {
-    if (this.#isOver()) return;
-    let first = true;
-    const property = fc.asyncProperty(arbitrary as fc.Arbitrary<unknown>, async (value) => {
-      if (first) {
-        first = false;
-        return false;
+    if (!arbitrary.canShrinkWithoutContext(start)) return;
+    const smallerThan = async ({ value, context }: fc.Value<T>) => {
+      const steps = arbitrary
+        .shrink(value, context)
+        .map((step) => ({ step, test: make(step.value) }));
+      for (const [{ step, test }, upcoming] of withUpcoming(steps)) {
+        if (this.#isOver()) break;
+        if (
+          await this.#keeps(
+            test,
+            upcoming.map((one) => one.test),
+          )
+        )
+          return step;
       }
-      // The caller's clock may jump to the deadline.
-      if (this.#isOver()) throw new fc.PreconditionFailure(true);
-      return !(await this.#keeps(make(value as T)));
-    });
-    const leftMs = this.#deadlineMs - this.#options.nowMs();
-    await fc.check(property, {
-      examples: [[start]],
-      numRuns: 1,
-      seed: 0,
-      interruptAfterTimeLimit: Math.max(1, leftMs),
-      markInterruptAsFailure: false,
-    });
-    this.#isOver();
+      return undefined;
+    };
+    let smallest: fc.Value<T> | undefined = new fc.Value(start, undefined);
+    while (smallest !== undefined) smallest = await smallerThan(smallest);
   }
 
   /** The candidate with the first seed with which it fails, or undefined. */
-  async #failing(candidate: ScriptedTest): Promise<ScriptedTest | undefined> {
+  async #failing(
+    candidate: ScriptedTest,
+    upcoming: readonly ScriptedTest[],
+  ): Promise<ScriptedTest | undefined> {
     const key = JSON.stringify(candidate);
     if (this.#known.has(key)) return this.#known.get(key);
     let found: ScriptedTest | undefined;
-    for (let i = 0; i < this.#options.seeds && found === undefined; i += 1) {
-      const test = { ...candidate, seed: candidate.seed + i };
+    const { seeds, fails } = this.#options;
+    const tests = [candidate, ...upcoming]
+      .values()
+      .flatMap((one) => Array.from({ length: seeds }, (_, i) => ({ ...one, seed: one.seed + i })));
+    for (const [test, later] of withUpcoming(tests).take(seeds)) {
       this.tried += 1;
-      if (await this.#options.fails(test)) found = test;
+      if (await fails(test, later)) found = test;
+      if (found !== undefined || this.#isOver()) break;
     }
     this.#known.set(key, found);
     return found;

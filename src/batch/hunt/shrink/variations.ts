@@ -6,15 +6,11 @@
 
 import { fraction, independentStream, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-
-/**
- * How many variations keep the test's seed, and with it most of its execution. Later ones change
- * that too.
- */
-const withSameSeed = 40;
+import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
+import { withOtherSites } from './goroutines.ts';
 
 /** A repeated test lasts at most this long, unless one round takes longer. */
-const repeatedMaxMs = 12_000;
+export const repeatedMaxMs = 12_000;
 
 /** Delays everything, and makes it up to `stretchMax` times slower. */
 function retimed(spec: TestSpec, random: Random, stretchMax: number): TestSpec {
@@ -77,13 +73,50 @@ export function inRounds(spec: TestSpec, roundMs: number, rounds: number): TestS
   return { ...spec, time: (rounds * roundMs) / 1000, schedule };
 }
 
+export interface Varied {
+  readonly spec: TestSpec;
+  readonly unshrunk?: Amplified | undefined;
+  readonly calibration?: Pick<Calibration, 'amplified'> | undefined;
+}
+
+/**
+ * The faults that shrinking removed are further chances to fail. Other kinds than the test's stay
+ * out, because they lead to other bugs; latency only widens races.
+ */
+export function withFormerFaults(spec: TestSpec, unshrunk: Amplified): TestSpec {
+  const kinds = new Set(['slow-link', ...spec.schedule.map(({ fault }) => fault.kind)]);
+  const schedule = unshrunk.schedule.filter(({ fault }) => kinds.has(fault.kind));
+  return withParts(spec, { ...unshrunk, schedule, workloadOptions: spec.workloadOptions });
+}
+
+/** Some failures need a nearly idle cluster, which the shrunk test's operations keep. */
+export const withScriptOf = ({ operations, clients }: TestSpec, test: TestSpec): TestSpec =>
+  operations ? { ...test, operations, clients } : test;
+
+/** The larger test that this variation is of, if any. */
+function largerTest({ spec, unshrunk, calibration }: Varied, number: number): TestSpec | undefined {
+  if (calibration?.amplified) return withParts(spec, calibration.amplified);
+  if (unshrunk === undefined || number % 5 !== 2) return undefined;
+  const former = withFormerFaults(spec, unshrunk);
+  return number % 2 === 0 ? withScriptOf(spec, former) : former;
+}
+
 /**
  * The `number`th variation, from 1. It has the system, options, workload and kinds of fault of the
  * test, and is the same every time.
  */
-export function variationOf(spec: TestSpec, number: number): TestSpec {
+export function variationOf(varied: Varied, number: number): TestSpec {
   const random = independentStream(number, 'variation');
-  const seeded = { ...spec, seed: number <= withSameSeed ? spec.seed : random.below(2 ** 31) };
+  const larger = largerTest(varied, number);
+  const reseeded = { ...(larger ?? varied.spec), seed: random.below(2 ** 31) };
+  const moved = withOtherSites(reseeded, fraction(random));
+  if (larger) {
+    const test = retimed(moved, random, 1.25);
+    // A script alone may give too few responses for a pass.
+    return test.operations && number % 6 === 0 ? withFullWorkload(test, random) : test;
+  }
+  // The recorded sites may still hold, but a measured rate must not rely on them.
+  const seeded = varied.calibration || number % 2 === 0 ? moved : reseeded;
   if (number % 3 === 1) return withClientsShuffled(retimed(seeded, random, 2), random);
   const full = withFullWorkload(retimed(seeded, random, 4), random);
   return number % 3 === 2 ? full : repeated(full, random);

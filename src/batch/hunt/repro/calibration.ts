@@ -1,0 +1,69 @@
+/** The measured strength of a simulated repro: how often its variations fail while the bug exists. */
+
+import { z } from 'zod';
+import { pickFields } from '#packages/core/fields';
+import { plural } from '#reports/kit/text';
+import { specSchema, type TestSpec } from '../../../run/spec/spec.ts';
+import { environmentSchema } from '../../../sim/options.ts';
+import { missText, passesNeeded, type Rate } from './reproduction-rate.ts';
+
+/** All that shrinking changes in a test, so that these parts stay valid when it shrinks further. */
+const shrunkFields = {
+  nodes: true,
+  clients: true,
+  time: true,
+  schedule: true,
+  operations: true,
+  workloadOptions: true,
+} as const;
+
+export const amplifiedSchema = specSchema
+  .pick(shrunkFields)
+  .extend({ goroutines: environmentSchema.shape.goroutines });
+export type Amplified = z.infer<typeof amplifiedSchema>;
+
+export const partsOf = (test: TestSpec): Amplified => ({
+  ...pickFields(test, Object.keys(shrunkFields) as (keyof typeof shrunkFields)[]),
+  ...(test.sim?.goroutines && { goroutines: test.sim.goroutines }),
+});
+
+export function withParts(test: TestSpec, { goroutines, ...parts }: Amplified): TestSpec {
+  const { operations: _, ...spec } = test;
+  return { ...spec, ...parts, ...(spec.sim && goroutines && { sim: { ...spec.sim, goroutines } }) };
+}
+
+/** A run that ended at its failure did not need the rest of its schedule. */
+export function unshrunkParts(test: TestSpec, endNs: number): Amplified {
+  const { operations: _, ...spec } = test;
+  const time = Math.min(spec.time, Math.ceil(endNs / 1e9) + 1);
+  return partsOf({ ...spec, time, schedule: spec.schedule.filter(({ at }) => at < 1000 * time) });
+}
+
+/** The most variations that a calibration counts. */
+export const calibrationRunsMax = 1000;
+
+export const calibrationSchema = z
+  .strictObject({
+    runs: z.int().min(1).max(calibrationRunsMax),
+    failed: z.int().min(1),
+    /** If given, the variations are of this test. */
+    amplified: amplifiedSchema.optional(),
+  })
+  .refine(({ runs, failed }) => failed <= runs, 'failed must not exceed runs');
+export type Calibration = z.infer<typeof calibrationSchema>;
+
+/** An edit can make a bug rarer than it was measured to be, so a replay exceeds what a pass needs. */
+const aim = { miss: 0.01, variations: 6 };
+
+/** The passing variations after which a replay ends by default. */
+export const variationsNeeded = (rate: Rate | undefined): number =>
+  rate === undefined ? Infinity : Math.max(aim.variations, passesNeeded(rate, aim.miss));
+
+export const rateText = ({ runs, failed }: Rate): string =>
+  `${failed} of ${plural(runs, 'variation')} failed`;
+
+/** What this many passing variations prove. */
+export const strengthText = (rate: Rate | undefined, passes: number): string =>
+  rate === undefined
+    ? 'chance of a miss unknown (`dissent shrink` measures it while the bug exists)'
+    : `chance of a miss ${missText(rate, passes)} (with the bug, ${rateText(rate)})`;

@@ -1,0 +1,174 @@
+/** `dissent shrink` for a simulated repro: reproduces its failure, shrinks it, and calibrates it. */
+
+import { Interrupted } from '#packages/core/errors';
+import { detectors } from '../../run/analyze/check.ts';
+import type { FoundBy } from '../../run/analyze/verdict.ts';
+import type { TestSpec } from '../../run/spec/spec.ts';
+import { showing } from '../hunt/known/match.ts';
+import {
+  type Amplified,
+  type Calibration,
+  unshrunkParts,
+  variationsNeeded,
+} from '../hunt/repro/calibration.ts';
+import { defaultVariations } from '../hunt/repro/replay.ts';
+import { reproOf } from '../hunt/repro/repro.ts';
+import type { SimulatedOutcome } from '../hunt/run-simulated.ts';
+import type { Run } from '../hunt/runner.ts';
+import { contendersOf, measured, strongest } from '../hunt/shrink/calibrate.ts';
+import { Lookahead, withUpcoming } from '../hunt/shrink/lookahead.ts';
+import { shrinkFailure } from '../hunt/shrink/shrink-failure.ts';
+import { candidatesOf } from '../hunt/shrink/shrink-simulated.ts';
+import { variationOf } from '../hunt/shrink/variations.ts';
+import { unlessAborted } from '../hunt/simulated-tests.ts';
+import { Pool } from '../pool.ts';
+import type { ReproFile } from './repro-file.ts';
+import { noLongerFails, type ShrinkTask, showingRecorded } from './task.ts';
+import type { ShrinkJob } from './worker.ts';
+
+/** Of the remaining time: for shrinking, and then for choosing the test to measure. */
+const shares = { shrinking: 0.4, amplifying: 0.5 };
+
+export async function shrinkSimulated(file: ReproFile, task: ShrinkTask): Promise<void> {
+  const program = new URL(import.meta.resolve('#src/batch/shrink/worker'));
+  await using pool = new Pool<ShrinkJob, SimulatedOutcome>(program, task.workers, undefined);
+  const steps = new ShrinkSteps(file, task, pool);
+  try {
+    const failed = await steps.reproduce();
+    const { unshrunk = unshrunkParts(failed.spec, failed.outcome.endNs) } = file.repro;
+    await steps.calibrate(await steps.shrink(failed, unshrunk), unshrunk);
+  } catch (error) {
+    if (!task.signal.aborted) throw error;
+  }
+}
+
+class ShrinkSteps {
+  readonly #file: ReproFile;
+  readonly #task: ShrinkTask;
+  readonly #pool: Pool<ShrinkJob, SimulatedOutcome>;
+  /** Whether the stored test still has its recorded execution, so that a measurement can continue. */
+  #isSameCode = false;
+  #runs = 0;
+
+  constructor(file: ReproFile, task: ShrinkTask, pool: Pool<ShrinkJob, SimulatedOutcome>) {
+    this.#file = file;
+    this.#task = task;
+    this.#pool = pool;
+  }
+
+  /** The stored test, or else the first variation that fails. */
+  async reproduce(): Promise<Run<SimulatedOutcome>> {
+    const { repro } = this.#file;
+    const stored = await this.#request({ kind: 'stored', spec: repro.spec });
+    this.#isSameCode = stored.traceHash === repro.traceHash;
+    const same = showingRecorded(repro, stored);
+    if (same !== undefined) return { spec: repro.spec, outcome: same };
+    const most = this.#isSameCode
+      ? 0
+      : Math.min(defaultVariations, variationsNeeded(repro.calibration));
+    const run = this.#runner('reproducing');
+    for (const [spec, upcoming] of withUpcoming(
+      Array.from({ length: most }, (_, i) => variationOf(repro, i + 1)),
+    )) {
+      if (this.#task.leftMs() <= 0) break;
+      const outcome = showingRecorded(repro, await run(spec, upcoming));
+      if (outcome !== undefined) return { spec, outcome };
+    }
+    throw noLongerFails(repro, 1 + this.#runs, stored);
+  }
+
+  /** Saves every smaller test, and returns the last. */
+  async shrink(failed: Run<SimulatedOutcome>, unshrunk: Amplified): Promise<Run> {
+    let smallest: Run = failed;
+    const onSmaller = (run: Run): Promise<void> => {
+      smallest = run;
+      return this.#saveTest(run, unshrunk);
+    };
+    await onSmaller(failed);
+    const candidates = candidatesOf(
+      failed.spec.system,
+      failed.outcome,
+      this.#file.repro.failure.by,
+      (by) => {
+        const run = this.#runner('shrinking', by);
+        return (spec, _signal, upcoming) => run(spec, upcoming);
+      },
+    );
+    const record = (spec: TestSpec, traceHash?: string) =>
+      this.#request({ kind: 'record', spec, traceHash });
+    const budgetMs = shares.shrinking * this.#task.leftMs();
+    const repro = await shrinkFailure(failed, { ...candidates, record }, { budgetMs, onSmaller });
+    this.#file.save({ ...repro, unshrunk, calibration: this.#file.repro.calibration }, this.#runs);
+    return smallest;
+  }
+
+  async calibrate(smallest: Run, unshrunk: Amplified): Promise<void> {
+    const start = await this.#toMeasure(smallest, unshrunk);
+    if (start === undefined) return;
+    for await (const calibration of measured(this.#file.repro, start, this.#fails('calibrating'))) {
+      // Without a failure, nothing shows that these variations can fail at all.
+      if (calibration.failed > 0) this.#file.save({ ...this.#file.repro, calibration }, this.#runs);
+    }
+  }
+
+  /** An earlier choice stands, unless it is too weak for a replay's default. */
+  async #toMeasure(smallest: Run, unshrunk: Amplified): Promise<Calibration | undefined> {
+    const earlier = this.#file.repro.calibration;
+    const isUsable = this.#isSameCode && variationsNeeded(earlier) <= defaultVariations;
+    if (isUsable) return earlier;
+    const contenders = [
+      ...(earlier?.amplified ? [earlier] : []),
+      ...contendersOf(smallest, unshrunk),
+    ];
+    const lateMs = (1 - shares.amplifying) * this.#task.leftMs();
+    const winner = await strongest(
+      this.#file.repro,
+      contenders,
+      this.#fails('amplifying'),
+      () => this.#task.leftMs() < lateMs,
+    );
+    if (winner === earlier && this.#isSameCode) return earlier;
+    return winner && { runs: 0, failed: 0, amplified: winner.amplified };
+  }
+
+  async #saveTest({ spec, outcome }: Run, unshrunk: Amplified): Promise<void> {
+    const before = this.#file.repro;
+    // Built-in algorithms hash their events only on request.
+    const { traceHash = '' } = outcome.traceHash
+      ? outcome
+      : await this.#request({ kind: 'stored', spec });
+    const repro = reproOf({ spec, outcome: { ...outcome, traceHash } }, before.origin);
+    const stillHolds = spec === before.spec || before.calibration?.amplified !== undefined;
+    this.#file.save(
+      { ...repro, unshrunk, ...(stillHolds && { calibration: before.calibration }) },
+      this.#runs,
+    );
+  }
+
+  #fails(phase: string) {
+    const run = this.#runner(phase);
+    return async (spec: TestSpec, upcoming: readonly TestSpec[]): Promise<boolean | undefined> => {
+      if (this.#task.leftMs() <= 0) return undefined;
+      return showing(this.#file.repro.failure.signature, await run(spec, upcoming)) !== undefined;
+    };
+  }
+
+  #runner(phase: string, by: readonly FoundBy[] = detectors) {
+    const lookahead = new Lookahead(
+      (spec) => this.#request({ kind: 'candidate', spec, by }),
+      this.#task.workers,
+    );
+    return (spec: TestSpec, upcoming?: readonly TestSpec[]): Promise<SimulatedOutcome> => {
+      this.#task.onProgress(phase, this.#runs);
+      this.#runs += 1;
+      return lookahead.run(spec, upcoming);
+    };
+  }
+
+  async #request(job: ShrinkJob): Promise<SimulatedOutcome> {
+    const { knownFailures, signal } = this.#task;
+    const outcome = await unlessAborted(this.#pool.run({ ...job, knownFailures }), signal);
+    if (outcome === undefined) throw new Interrupted('shrinking was stopped');
+    return outcome;
+  }
+}
