@@ -316,22 +316,12 @@ class Judge {
     const isStale = first?.pattern === 'stale-read' || (hasRead && stillHolds.length > 0);
     const mayBeEventual = isStale && !ruledOut.includes('eventual');
     const advice = `If the system allows stale reads, use ${this.#isSingle ? '--model' : '--consistency-model'} eventual, which checks for lost writes and divergent replicas.`;
-    const sentence = [
-      mayBeEventual ? advice : '',
-      weakerSentence({ stillHolds, ruledOut, undecided }),
-    ]
-      .join('\n')
-      .trim();
-    if (first === undefined || sentence === '')
-      return { anomalies, stillHolds, ruledOut, undecided };
+    // The advice is no part of the explanation: other evidence may show that the write was lost.
+    const found = { stillHolds, ruledOut, undecided, ...(mayBeEventual && { advice }) };
+    const sentence = weakerSentence(found);
+    if (first === undefined || sentence === '') return { anomalies, ...found };
     const explained = { ...first, explanation: `${first.explanation}\n${sentence}` };
-    return {
-      anomalies: [explained, ...others],
-      stillHolds,
-      ruledOut,
-      undecided,
-      ...(mayBeEventual && { advice }),
-    };
+    return { anomalies: [explained, ...others], ...found };
   }
 }
 

@@ -98,6 +98,7 @@ export interface HuntSummary {
     readonly signatures?: readonly string[] | undefined;
     readonly faultKinds?: readonly string[] | undefined;
     readonly logged?: readonly string[] | undefined;
+    readonly advice?: readonly string[] | undefined;
     readonly headline?: string | undefined;
     readonly liveness?: readonly string[] | undefined;
     readonly stallSites?: string | undefined;

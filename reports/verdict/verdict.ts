@@ -177,10 +177,11 @@ function headlineOf(kind: VerdictKind, results: Results): Headline {
 /** The strings are not escaped, and may contain untrusted names. */
 export function verdictOf(results: Results): Verdict {
   const kind = kindOf(results);
+  const advice = adviceOf(results);
   const why = [
     ...(kind === 'valid' ? evidence(results) : reasonsOf(results)),
     ...(kind === 'valid' ? caveats(results) : ineffectiveFaults(results)),
-    ...adviceOf(results),
+    ...advice,
   ];
-  return { kind, ...headlineOf(kind, results), why };
+  return { kind, ...headlineOf(kind, results), why, ...(advice.length > 0 && { advice }) };
 }

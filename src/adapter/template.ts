@@ -11,6 +11,8 @@ export const filters: ReadonlyMap<string, (text: string) => string> = new Map([
   ['json', (text: string) => JSON.stringify(text)],
   ['url', (text: string) => encodeURIComponent(text)],
   ['raw', (text: string) => text],
+  // Only a structured body has types: see `isNumberPlaceholder`.
+  ['number', (text: string) => text],
 ]);
 
 export interface Placeholder {
@@ -29,6 +31,13 @@ export const placeholdersIn = (text: string): readonly Placeholder[] =>
     filters: chain.split('|').slice(1),
     mayBeVariable: dollar === '$',
   }));
+
+/** Whether the text is one placeholder whose last filter is `number`. */
+export function isNumberPlaceholder(text: string): boolean {
+  if (!text.endsWith('|number}')) return false;
+  const [before, dollar, , , ...after] = partsOf(text);
+  return before === '' && dollar === '' && after.length === 1 && after[0] === '';
+}
 
 /**
  * `inUrl`: values are percent-encoded, unless their last filter is `url` or `raw`. Values are never

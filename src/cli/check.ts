@@ -41,6 +41,8 @@ async function run(shell: Shell, file: string, flags: Flags): Promise<Outcome> {
     `${result.historyFile ?? file}: ${verdictInWords(result.valid)} (${result.operations} operations, ${flags.model})`,
   );
   for (const anomaly of result.anomalies) shell.line(`\n${anomaly.name}: ${anomaly.explanation}`);
+  const isLost = result.anomalies.some(({ name }) => name === 'lost-write');
+  if (typeof result['advice'] === 'string' && !isLost) shell.line(result['advice']);
   if (result.lateEffects !== undefined) shell.line(result.lateEffects.inWords);
   for (const sentence of modelsInWords(result)) shell.line(sentence);
   if (result.valid === 'unknown' && result.reason !== undefined) shell.line(result.reason);

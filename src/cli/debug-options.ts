@@ -23,7 +23,7 @@ const exclusive = (flags: string, description: string): Option =>
   ]);
 
 export const dumpOption = (): Option =>
-  exclusive('--dump <dir>', "simulated programs: write each node's data directory and core");
+  exclusive('--dump <dir>', "simulated programs: write each node's data directory, log and core");
 
 export const gdbOption = (): Option =>
   exclusive('--gdb <node>', 'simulated native programs: open gdb on this node');

@@ -1,6 +1,6 @@
 /** `dissent replay --dump` and `--gdb`: stops a simulated test, to look inside its nodes. */
 
-import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { BadInput, exitCodes, messageOf, Undecided } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
@@ -142,12 +142,15 @@ async function dump({ shell, replay, run, instant }: Inspection, folder: string)
   const nodes = dumped.map(({ node, data, cores }) => ({
     node,
     data,
+    log: resolve(folder, node, 'log'),
     cores: cores.map(({ file, program }) => ({ file, command: coreCommand(program, file) })),
   }));
-  for (const { node, data, cores } of nodes) {
+  for (const { node, data, log, cores } of nodes) {
+    inDumpFolder(folder, () => writeFileSync(log, run.logs.get(node) ?? ''));
     const isDown = cores.length === 0 && run.lifetimes?.some((one) => one.node === node);
     shell.line(`${node}  ${shortPath(data)}${isDown ? ' (no core: the node is down)' : ''}`);
-    for (const { command } of cores) shell.line(`${' '.repeat(node.length)}  ${command}`);
+    for (const text of [shortPath(log), ...cores.map(({ command }) => command)])
+      shell.line(`${' '.repeat(node.length)}  ${text}`);
   }
   warn(
     shell,

@@ -67,6 +67,7 @@ import {
   type RunFlags,
   regionsOption,
   runOptions,
+  systemOptionsOption,
   withRunOptions,
 } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
@@ -174,7 +175,9 @@ async function replayInSimulation(shell: Shell, repro: Repro, flags: ReproFlags)
     : finishTest(shown.folder, { ...options, summary }));
   if (isDeterministic && !shell.signal.aborted) {
     // The commands that stop at the page's events must repeat this execution.
-    const isStored = shown.spec === repro.spec && !(flags.adapter ?? flags.bin ?? flags.env);
+    const isStored =
+      shown.spec === repro.spec &&
+      !(flags.adapter ?? flags.bin ?? flags.env ?? flags.systemOptions);
     const command = commandFor(isStored ? flags.path : folder);
     const report = await simulatedReport(folder, shown, command, shown.warning);
     // Not beside the repro: after a fix, the page there cannot be made again.
@@ -300,8 +303,9 @@ async function replayComparison(shell: Shell, folder: string, flags: Flags): Pro
   if ((flags.adapter ?? flags.bin) !== undefined) {
     throw new BadInput('--adapter and --bin are for repros and single runs, not for a comparison');
   }
-  if (flags.env !== undefined) {
-    throw new BadInput('--env is for a single run: name one of the runs of this comparison');
+  if ((flags.env ?? flags.systemOptions) !== undefined) {
+    const flag = flags.env ? '--env' : '--system-options';
+    throw new BadInput(`${flag} is for a single run: name one of the runs of this comparison`);
   }
   // Loaded here, to keep the start of other replays short.
   const { storedCommand } = await import('../batch/compare/command.ts');
@@ -329,6 +333,8 @@ async function replayRun(shell: Shell, folder: string, flags: Flags): Promise<Ou
   const { spec: stored, circumstances } = readTest(folder);
   const recorded = await loadStoredTest(stored, join(folder, runFiles.spec), flags);
   const spec = { ...recorded, ...pickFields(flags, ['world']) };
+  const tested = testedLine(spec);
+  if (tested !== undefined) shell.line(tested);
   const before = readResults(folder);
   const { results } = await runTest(spec, {
     ...runOptions(flags, shell),
@@ -379,6 +385,7 @@ export const replayCommand = (): Command =>
     )
     .option('--workers <k>', 'repros and variations at once (default: one per core)', number)
     .option('--world <world>', 'real or sim (default: where it was recorded)')
+    .addOption(systemOptionsOption())
     .addOption(envOption())
     .addOption(regionsOption())
     .addOption(nodeCpuOption())

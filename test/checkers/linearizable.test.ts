@@ -82,7 +82,6 @@ describe('linearizable', () => {
         '  write 7 by process 0, from 5.000 ms to 6.000 ms: completed before that was invoked',
         '  write 9 by process 2, from 9.000 ms to 10.000 ms: completed before that was invoked',
         '  read → 7 by process 4, from 11.000 ms to 12.000 ms: cannot be linearized',
-        'If the system allows stale reads, use --consistency-model eventual, which checks for lost writes and divergent replicas.',
         'Over all keys, these models still hold: sequential consistency, causal consistency, read your writes, monotonic reads, monotonic writes; inconclusive: eventual agreement.',
       ].join('\n'),
     );

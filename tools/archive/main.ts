@@ -23,8 +23,8 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { parseArgs } from 'node:util';
 import { createGzip } from 'node:zlib';
+import { Argument, Command, Option } from 'commander';
 import { build } from 'esbuild';
 import { packTar } from 'modern-tar/fs';
 import {
@@ -156,15 +156,14 @@ async function buildArchives(
 }
 
 if (import.meta.main) {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      out: { type: 'string', default: 'archives' },
-      level: { type: 'string', default: '6' },
-    },
-  });
   const all = Object.keys(nodePackages);
-  const unknown = positionals.find((one) => !all.includes(one));
-  if (unknown !== undefined) throw new Error(`no platform ${unknown}; allowed: ${all.join(', ')}`);
-  await buildArchives(positionals.length > 0 ? positionals : all, values.out, Number(values.level));
+  await new Command('npm run archive --')
+    .description('Builds the self-contained archives and their checksums.')
+    .addArgument(new Argument('[platforms...]', 'the targets').choices(all).default(all, 'all'))
+    .option('--out <dir>', 'where to write them', 'archives')
+    .addOption(new Option('--level <n>', 'gzip level').choices('0123456789'.split('')).default('6'))
+    .action((platforms: string[], { out, level }: { out: string; level: string }) =>
+      buildArchives(platforms, out, Number(level)),
+    )
+    .parseAsync();
 }

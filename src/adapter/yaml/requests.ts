@@ -1,11 +1,12 @@
 /** Sends a YAML adapter's requests over HTTP, gRPC or the Redis protocol. */
 
 import { stringifyExact } from '#packages/core/large-integers';
+import { shown } from '#packages/core/shape';
 import { connectGrpc } from '../grpc/connection.ts';
 import { Mistake } from '../mistakes.ts';
 import { connectResp, RespError } from '../resp.ts';
 import type { Address } from '../system.ts';
-import { filled, type Values } from '../template.ts';
+import { filled, isNumberPlaceholder, type Values } from '../template.ts';
 import { responseOf } from './grpc.ts';
 import { fetchClient, type HttpClient } from './http.ts';
 import type { Methods } from './proto.ts';
@@ -34,9 +35,17 @@ function headersOf(values: Values, ...tables: readonly (Texts | undefined)[]) {
   return headers;
 }
 
+function filledNumber(template: string, values: Values): number | bigint {
+  const text = filled(template, values);
+  const value = /^-?\d+$/.test(text) ? BigInt(text) : parseJson(text);
+  if (typeof value === 'bigint' || Number.isFinite(value)) return value as number | bigint;
+  throw new Mistake(`${template} in a body is ${shown(text)}, which is not a number`);
+}
+
 /** Fills the placeholders in all names and strings of a structured body. */
 function filledBody(body: unknown, values: Values): unknown {
-  if (typeof body === 'string') return filled(body, values);
+  if (typeof body === 'string')
+    return isNumberPlaceholder(body) ? filledNumber(body, values) : filled(body, values);
   if (typeof body !== 'object' || body === null) return body;
   if (Array.isArray(body)) return body.map((one) => filledBody(one, values));
   return Object.fromEntries(

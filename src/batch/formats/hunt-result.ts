@@ -28,6 +28,8 @@ export const failureSchema = z.strictObject({
   faultKinds: z.array(z.string()).optional(),
   /** What nodes logged and disks lost before the failure, one sentence each. */
   logged: z.array(z.string()).optional(),
+  /** The consistency model to try after a stale read. */
+  advice: z.array(z.string()).optional(),
   /** The first line of its report. */
   headline: z.string().optional(),
   /** The evidence of a liveness failure, one sentence each. */

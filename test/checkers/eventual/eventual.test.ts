@@ -84,8 +84,9 @@ describe('eventual consistency', () => {
   it('is suggested after a stale read, but not after an invented value', () => {
     const explain = (value, reads = 1) => {
       const history = historyOf(write(1), write(2), ...Array(reads).fill(read('n2', value)));
-      return linearizable({ model: 'register' }).check({ history, timeLimitMs: 60_000 })
-        .anomalies[0].explanation;
+      return (
+        linearizable({ model: 'register' }).check({ history, timeLimitMs: 60_000 }).advice ?? ''
+      );
     };
     assert.match(explain(1), /--consistency-model eventual/);
     assert.match(explain(1, 3), /--consistency-model eventual/);

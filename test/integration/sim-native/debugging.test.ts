@@ -151,6 +151,7 @@ describe('debugging a replay', function () {
 
     it('stops a panicking thread before it is gone', async () => {
       const { result } = await replay('panic', { dump: at('panicked') });
+      assert.match(read('panicked/n1/log'), /panicked at/);
       const { command } = result.nodes[0].cores[0];
       assertInOrder(await backtraces(command), [/give_up/, /put \(value=7\)/]);
     });
@@ -175,7 +176,7 @@ describe('debugging a replay', function () {
       await runTest(await testOf(adapter), { store: at('store') });
       await replay('store/latest', { dump: at('node') });
       assertInOrder(lines.join('\n'), [/where the test ends/, /as recorded/]);
-      assert.deepEqual(fs.readdirSync(at('node/n1')), ['data']);
+      assert.deepEqual(fs.readdirSync(at('node/n1')), ['data', 'log']);
       assert.match(read('node/n1/data/snapshot'), /k0","3"/);
       await assert.rejects(replay('store/latest', { gdb: 'n1' }), /not a native.*--inspect/s);
     });

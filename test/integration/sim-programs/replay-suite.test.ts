@@ -72,6 +72,20 @@ describe('a folder of repros', function () {
     await replay('../fixed/repros/lost.repro.json --adapter storm.yaml', '1');
   });
 
+  it("names the options that differ from the adapter's defaults, and can replace them", async () => {
+    const { notes } = await replay('repros/lost.repro.json --workers 1', '1 failed');
+    assert.match(notes.join(), /with mode="lossy".*--system-options '{"mode":"quiet"}'/);
+    const fixed = 'repros/lost.repro.json --variations 2 --system-options {"mode":"quiet"}';
+    await replay(`${fixed} --workers 1`, '0 passed');
+  });
+
+  it('does not suggest allowing stale reads after a lost write', async () => {
+    const { result } = await dissent('replay repros/lost.repro.json --out ../out');
+    const { advice, anomalies } = result.checkers.linearizable;
+    assert.ok(advice && result.evidence.harm.kind === 'lost-write');
+    assert.doesNotMatch(anomalies[0].explanation, /allows stale reads/);
+  });
+
   it('does not pass a repro that had no time', async () => {
     await replay('../fixed/repros --time-budget 0.001', '2 not-run');
   });

@@ -27,6 +27,8 @@ export interface FailurePage {
   readonly liveness?: string[];
   /** What nodes logged and disks lost before the failure. */
   readonly logged?: string[];
+  /** The consistency model to try after a stale read. */
+  readonly advice?: string[];
   /** Only for a Go server whose failure needs stalls. */
   readonly stallSites?: string;
 }
@@ -48,7 +50,13 @@ export function briefOf({ evidence }: Pick<Results, 'evidence'>): Omit<FailurePa
 
 export function pageFrom(data: ReportData): FailurePage {
   const stallSites = data.test.more?.[stallsLabel];
-  return { html: renderHtml(data), ...briefOf(data.results), ...(stallSites && { stallSites }) };
+  const { advice } = data.verdict;
+  return {
+    html: renderHtml(data),
+    ...(advice && { advice }),
+    ...briefOf(data.results),
+    ...(stallSites && { stallSites }),
+  };
 }
 
 /** The report of a run of the repro. `command` replays it. */

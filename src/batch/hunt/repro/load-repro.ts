@@ -2,11 +2,15 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { maskOptions } from '#packages/core/credentials';
 import { BadInput } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
+import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { refuseUnthrottleable } from '../../../run/load/node-cpu.ts';
 import { withDefaults } from '../../../run/spec/build-spec.ts';
+import { concealed } from '../../../run/spec/credentials.ts';
 import { loadParts } from '../../../run/spec/parts.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { loadSystemFile } from '../../../run/spec/system-files.ts';
@@ -26,6 +30,8 @@ export interface Overrides {
   readonly regions?: NonNullable<TestSpec['regions']>;
   /** Added to the environment of every node. */
   readonly env?: NonNullable<TestSpec['env']>;
+  /** Replace the recorded options of the same names. */
+  readonly systemOptions?: TestSpec['systemOptions'];
   readonly adapter?: string;
   /** The program of a Maelstrom test. */
   readonly bin?: string;
@@ -71,7 +77,11 @@ export async function loadStoredTest(
     nodeCpu: overrides.nodeCpu,
     ...pickFields(overrides, ['world']),
   });
-  const systemOptions = { ...stored.systemOptions, ...pickFields(overrides, ['bin']) };
+  const systemOptions = {
+    ...stored.systemOptions,
+    ...concealed(stored.system, overrides.systemOptions ?? {}),
+    ...pickFields(overrides, ['bin']),
+  };
   const spec = await withAdapter({ ...stored, systemOptions }, source, overrides.adapter);
   const { env, world = spec.world } = overrides;
   if (env !== undefined && !worldKindOf({ world }).hasHosts && algorithmOf(spec.system)) {
@@ -122,9 +132,25 @@ export async function loadRepro(path: string, overrides: Overrides): Promise<Rep
   return { ...repro, spec: await loadStoredTest(repro.spec, path, overrides) };
 }
 
+/**
+ * A stored test keeps its options, because a new default may only hide its bug. But that default
+ * may also be the fix, so the difference is named.
+ */
+function optionsNote({ system, systemFile, systemOptions }: TestSpec): string {
+  if (systemFile === undefined) return '';
+  const defaults = systems.get(system)?.options.safeParse({}).data ?? {};
+  const changed = Object.entries(maskOptions({ ...defaults })).filter(
+    ([name, value]) => !isDeepStrictEqual(value, systemOptions[name]),
+  );
+  if (changed.length === 0) return '';
+  const used = changed.map(([name]) => `${name}=${JSON.stringify(systemOptions[name])}`);
+  const flag = `--system-options ${shellWord(JSON.stringify(Object.fromEntries(changed)))}`;
+  return ` with ${used.join(', ')}; for its current defaults, use ${flag}`;
+}
+
 export function testedLine(spec: TestSpec): string | undefined {
   const file = testedFile(spec);
-  return file && `Testing ${shortPath(resolve(file))}`;
+  return file && `Testing ${shortPath(resolve(file))}${optionsNote(spec)}`;
 }
 
 /** An absolute path in an adapter leads to the same build from every clone. */
