@@ -216,6 +216,9 @@ const failureLines = (failure: Failure): string[] => [
   ...(failure.trouble === undefined ? [] : [`  ${plain(failure.trouble)}`]),
   ...(failure.repro === '' ? [] : [`  replay: ${replayLine(failure)}`]),
   ...(failure.page === undefined ? [] : [`  report: ${failure.page}`]),
+  ...(failure.repro === '' || failure.again !== undefined
+    ? []
+    : [`  before you fix it, calibrate the repro: npx dissent shrink ${shellWord(failure.repro)}`]),
 ];
 
 /** Two columns, the most frequent first. */

@@ -1,4 +1,6 @@
-/** `dissent shrink` for a simulated repro: reproduces its failure, shrinks it, and calibrates it. */
+/**
+ * `dissent shrink` for a simulated repro: reproduces its failure, shrinks it, and calibrates it.
+ */
 
 import { Interrupted } from '#packages/core/errors';
 import { detectors } from '../../run/analyze/check.ts';
@@ -46,7 +48,9 @@ class ShrinkSteps {
   readonly #file: ReproFile;
   readonly #task: ShrinkTask;
   readonly #pool: Pool<ShrinkJob, SimulatedOutcome>;
-  /** Whether the stored test still has its recorded execution, so that a measurement can continue. */
+  /**
+   * Whether the stored test still has its recorded execution, so that a measurement can continue.
+   */
   #isSameCode = false;
   #runs = 0;
 

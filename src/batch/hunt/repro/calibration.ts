@@ -1,4 +1,6 @@
-/** The measured strength of a simulated repro: how often its variations fail while the bug exists. */
+/**
+ * The measured strength of a simulated repro: how often its variations fail while the bug exists.
+ */
 
 import { z } from 'zod';
 import { pickFields } from '#packages/core/fields';
@@ -52,7 +54,9 @@ export const calibrationSchema = z
   .refine(({ runs, failed }) => failed <= runs, 'failed must not exceed runs');
 export type Calibration = z.infer<typeof calibrationSchema>;
 
-/** An edit can make a bug rarer than it was measured to be, so a replay exceeds what a pass needs. */
+/**
+ * An edit can make a bug rarer than it was measured to be, so a replay exceeds what a pass needs.
+ */
 const aim = { miss: 0.01, variations: 6 };
 
 /** The passing variations after which a replay ends by default. */

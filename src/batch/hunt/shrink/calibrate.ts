@@ -36,7 +36,9 @@ export const failuresMeasured = 8;
 /** Starting a cluster and the final phase, in the unit of `costOf`. */
 const fixedCost = 200;
 
-/** The test as it is, and its former and repeated faults with its script and with the full workload. */
+/**
+ * The test as it is, and its former and repeated faults with its script and with the full workload.
+ */
 export function contendersOf(smallest: Run, unshrunk: Amplified): Contender[] {
   const { spec } = smallest;
   const clients = Math.max(unshrunk.clients, spec.nodes);
