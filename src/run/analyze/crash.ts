@@ -153,8 +153,11 @@ const isLogged = ({ error = '' }: Operation, matches: readonly LogMatch[] = []):
       error.includes(text.slice(0, 200)) || (crashStart.test(text) && /\.go:\d/.test(error)),
   );
 
-const isAbort = ({ text }: LogMatch): boolean =>
-  fatalKindOf(stripVTControlCharacters(text)) === 'abort';
+/** A process outlives a dead thread. If not, its exit has the same signature. */
+function explains(exit: Operation, match: LogMatch): boolean {
+  const kind = fatalKindOf(stripVTControlCharacters(match.text));
+  return kind === 'abort' || (kind !== 'thread' && isLogged(exit, [match]));
+}
 
 /**
  * Fatal errors in logs, the earliest first, and then the exits that neither they nor a fault
@@ -176,7 +179,7 @@ export async function crashesIn(
   for (const exit of exits) {
     const own = byNode.get(exit.node ?? '') ?? [];
     const ofExit = await exited(run, exit);
-    const cause = own.findLast((match) => isAbort(match) || isLogged(exit, [match]));
+    const cause = own.findLast((match) => explains(exit, match));
     const at = all.findLastIndex(
       ({ crash: { node, lines } }) =>
         node === exit.node && cause && lines && lines[0] <= cause.line,
