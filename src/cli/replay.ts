@@ -29,7 +29,12 @@ import {
   replayReal,
   runStored,
 } from '../batch/hunt/repro/replay.ts';
-import { replayCommand as commandFor, type Repro, reproOf } from '../batch/hunt/repro/repro.ts';
+import {
+  replayCommand as commandFor,
+  type Repro,
+  reproOf,
+  shrinkLine,
+} from '../batch/hunt/repro/repro.ts';
 import {
   defaultAttempts,
   isTooRare,
@@ -78,7 +83,8 @@ interface Flags extends RunFlags, Overrides, DebugFlags {
   readonly workers?: number;
   readonly inspect?: number | true;
   readonly attempts?: number;
-  readonly variations: number;
+  /** Undefined unless the user gave it. */
+  readonly variations: number | undefined;
 }
 
 const defaultInspectPort = 9229;
@@ -92,7 +98,9 @@ const worlds = {
   sim: { replay: replayInSimulation, canInspect: true },
 };
 
-async function run(shell: Shell, path: string, flags: Flags): Promise<Outcome> {
+async function run(shell: Shell, path: string, given: Flags, command: Command): Promise<Outcome> {
+  const isDefault = command.getOptionValueSource('variations') === 'default';
+  const flags = isDefault ? { ...given, variations: undefined } : given;
   if (flags.world !== undefined && !Object.hasOwn(worlds, flags.world)) {
     throw new BadInput(`--world ${flags.world}: allowed are ${Object.keys(worlds).join(', ')}`);
   }
@@ -207,7 +215,7 @@ async function tryRealRepro(shell: Shell, repro: Repro): Promise<Shown> {
 /** Returns the test to report: the stored one, or the variation of it that fails. */
 async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): Promise<Shown> {
   const status = statusLine(shell.stream);
-  const runs = new ReproRuns(flags.path, repro, 1 + flags.variations);
+  const runs = ReproRuns.simulated(flags.path, repro, flags.variations);
   // A debugger attaches to a run of its own.
   const store = flags.inspectPort === undefined ? flags.out : undefined;
   refuseNetworkInSimulation(flags.network);
@@ -229,6 +237,9 @@ async function compareExecution(shell: Shell, repro: Repro, flags: ReproFlags): 
   shell.line(describeReplay(replayed, repro));
   if (replayed.warning !== undefined) shell.line(replayed.warning);
   const { variation: spec } = replayed;
+  if (spec !== undefined && replayed.kind === 'same-failure') {
+    shell.line(`to save that variation as the repro: ${shrinkLine(flags.path)}`);
+  }
   if (spec === undefined)
     return { ...repro, runs, folder: stored.folder, warning: changeWarning(replayed, repro) };
   if (stored.folder !== undefined) rmSync(stored.folder, { recursive: true, force: true });
@@ -397,7 +408,7 @@ export const replayCommand = (): Command =>
     )
     .option(
       '--variations <n>',
-      'variations to try when a simulated repro passes with a changed execution',
+      'variations to try when a simulated repro passes with a changed execution; if omitted, a calibrated repro ends once it has enough',
       number,
       defaultVariations,
     )

@@ -81,6 +81,9 @@ interface Durations {
  */
 const runsPerHalf = 6;
 
+/** These runs are cheap, and one failure makes all later ones cheap too. */
+const runsWithoutClients = 12;
+
 /** Each fault sequence runs alone at most this often, within this fraction of the budget. */
 const runsPerSequence = 60;
 const sequenceShare = 0.4;
@@ -127,9 +130,12 @@ class Shrinker {
   /** First, since all later candidates then run in less time. */
   async #endSooner(): Promise<void> {
     const { time } = this.best;
-    const { shownMs } = this.#options;
+    const { shownMs, seeds, isCostly } = this.#options;
+    // With the same seed, a test that ends before its failure only repeats the start of the run.
+    const isFutile = isCostly && seeds === 1 && (shownMs ?? Infinity) <= time * 1000;
+    const shares = isFutile ? [] : [0.25, 0.5, 0.75];
     const ends = shownMs === undefined ? [] : [shownMs + 1];
-    for (const ms of [...ends, ...[0.25, 0.5, 0.75].map((share) => share * time * 1000)]) {
+    for (const ms of [...ends, ...shares.map((share) => share * time * 1000)]) {
       const timeMs = Math.max(100, Math.ceil(ms));
       if (timeMs >= time * 1000 || this.#isOver()) continue;
       const isBefore = ({ at }: { readonly at: number }): boolean => at < timeMs;
@@ -150,7 +156,7 @@ class Shrinker {
     const { isCostly, shownMs } = this.#options;
     // An invariant or a crash may need no client, but the execution changes without them.
     if (isCostly && shownMs !== undefined && this.best.operations.length > 0) {
-      await this.#keepsAny([{ ...this.best, operations: [] }]);
+      await this.#keepsAny([{ ...this.best, operations: [] }], runsWithoutClients);
     }
   }
 
