@@ -40,7 +40,9 @@ export function disturbancesIn(
       ? [{ kind: 'exit', nodes: [node], ...from(time), effect: 'delays' }]
       : [],
   );
-  const endNs = history.at(-1)?.time ?? -Infinity;
+  // The outages of final checks follow each other without a pause.
+  const last = remarksIn(history).find(({ f }) => f === 'outage') ?? history.at(-1);
+  const endNs = last?.time ?? -Infinity;
   const unknown: Disturbance = { kind: 'end', nodes: [], ...from(endNs), effect: 'delays-all' };
   return [...faults, ...exits, unknown].sort((a, b) => a.fromNs - b.fromNs);
 }

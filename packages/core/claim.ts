@@ -7,7 +7,7 @@
 import type { Counts, Miss, Observation } from './observation.ts';
 
 /** A scenario, such as a snapshot, is what a hunt should reach. It is always optional. */
-export const claimKinds = ['checker', 'invariant', 'fault', 'scenario'] as const;
+export const claimKinds = ['checker', 'invariant', 'liveness', 'fault', 'scenario'] as const;
 
 export interface Claim {
   readonly kind: (typeof claimKinds)[number];

@@ -35,6 +35,7 @@ function gapText([first, ...others]: readonly [Claim, ...Claim[]]): string {
     checker: `the checker${s} ${names} had no evidence`,
     scenario: `the scenario${s} ${names} ${was} never reached`,
     invariant: `the invariant${s} ${names} ${was} never checked`,
+    liveness: `the final check${s} ${names} ${was} skipped`,
     fault: `the planned fault${s} ${names} ${first.mayBeChance ? 'never took effect' : `${was} never tested`}`,
   };
   return `${what[first.kind]}: ${evidenceText(first)}`;

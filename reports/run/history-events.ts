@@ -30,6 +30,10 @@ function eventsOf({ type, f, time, node, error, value }: Operation): RunEvent[] 
     const text = shorten(plain(`${exit}: ${error ?? 'no reason recorded'}`), textMax);
     return [{ timeMs, node: plain(node ?? ''), kind: 'process', text, isNotable: true }];
   }
+  if (f === 'outage') {
+    const text = plain(`${String(value)} by a final check`);
+    return [{ timeMs, node: plain(node ?? ''), kind: 'process', text, isNotable: true }];
+  }
   if (f === 'phase')
     return [{ timeMs, node: '', kind: 'process', text: plain(`phase ${String(value)}`) }];
   if (type !== 'info' || (f !== 'power-loss' && f !== 'damage')) return [];

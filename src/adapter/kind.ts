@@ -120,6 +120,7 @@ function startedKind(declared: System, file?: string): SystemKind<Options> {
     flags: [...flags, ...(hasVersions(system) ? [versionFlag] : [])].map(flagOf),
     leaderless: isLeaderless(system),
     leaderOnly: system.leaderOnly,
+    tolerates: () => system.tolerates,
     controls: (options) => ({
       ...Object.fromEntries(
         Object.entries(kind.controls(options)).filter(

@@ -21,6 +21,7 @@ import { clockKinds } from '../cluster/clock-support.ts';
 import { logPatternFields } from '../system-kind/events/log-rules.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
 import { framings } from '../system-kind/message-format.ts';
+import { toleranceSchema } from '../system-kind/tolerance.ts';
 import { programOperations } from './client-program/clients.ts';
 import { hasVersions, localPackage, remotePackage, versionOption } from './go/source.ts';
 import { groupsOf, isLeaderless } from './groups.ts';
@@ -143,6 +144,7 @@ export const systemData = {
   ),
   framing: allowed(z.enum(framings), framings.join(', ')),
   excludeFaults: faultKinds,
+  tolerates: allowed(toleranceSchema, 'minority, backups, none, or a number of nodes'),
   leaderless: allowed(z.boolean(), 'true, false'),
   // The smoke test of an adapter writes values of this size.
   maxValueSize: integer(24, 2 ** 32),

@@ -7,6 +7,7 @@ import type { Address } from '#packages/core/address';
 import type { Events, PresetName } from '../system-kind/events/events.ts';
 import type { LogPatterns } from '../system-kind/events/log-rules.ts';
 import type { Framing } from '../system-kind/message-format.ts';
+import type { Tolerance } from '../system-kind/tolerance.ts';
 import type { ClientSide } from './client-api.ts';
 
 export * from './client-api.ts';
@@ -496,6 +497,11 @@ export interface System extends NodeSetup, ClientSide {
    * are injected only if they are named. `kill` also excludes the other faults that restart a node.
    */
   readonly excludeFaults?: readonly string[];
+  /**
+   * The outages that the system must serve through: `minority`, `backups`, `none` or a number of
+   * nodes.
+   */
+  readonly tolerates?: Tolerance;
   /** Declares that no node leads, so that a comparison may let any node stand in for the leader. */
   readonly leaderless?: boolean;
   /** The largest value that the system stores, in bytes of JSON. No test sends a larger one. */

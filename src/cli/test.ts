@@ -9,6 +9,7 @@ import { systemGiven } from '../batch/system-argument.ts';
 import { runUnbypassed } from '../run/run-unbypassed.ts';
 import { buildSpec } from '../run/spec/build-spec.ts';
 import { optionValue } from '../run/spec/subjects.ts';
+import { finalChecks as allFinalChecks } from '../system-kind/tolerance.ts';
 import { type SystemFlag, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { grouped, testOptionGroups } from './help-groups.ts';
@@ -19,6 +20,7 @@ import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-o
 
 interface Flags extends TestFlags {
   readonly machine?: string;
+  readonly finalChecks?: readonly string[];
   readonly hosts?: readonly string[];
   readonly systemOptions?: Record<string, unknown>;
   readonly [systemFlag: string]: unknown;
@@ -26,10 +28,11 @@ interface Flags extends TestFlags {
 
 async function run(shell: Shell, given: string, flags: Flags): Promise<Outcome> {
   const system = await systemGiven(given, flags.machine);
-  const { hosts } = flags;
+  const { hosts, finalChecks = [] } = flags;
   const request = {
     ...(hosts === undefined ? {} : { nodes: hosts.length }),
     ...(await testRequest(flags)),
+    finalChecks,
     system,
     systemOptions: systemOptions(system, flags),
   };
@@ -141,6 +144,11 @@ export function testCommand(): Command {
     ),
   )
     .option('--name <name>', 'name of the run folder (default: <system>-<workload>)')
+    .option(
+      '--final-checks <names>',
+      `after the recovery: ${allFinalChecks.join(', ')}; see docs/fault-tolerance.md`,
+      list,
+    )
     .addOption(systemOptionsOption())
     .option('--hosts <names>', 'run each node on its own host over ssh; see docs/hosts.md', list);
   command.option(...machineOption);

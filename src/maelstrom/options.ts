@@ -1,6 +1,7 @@
 /** The options of the system `maelstrom`. */
 
 import { z } from 'zod';
+import { toleranceSchema } from '../system-kind/tolerance.ts';
 import { distributions } from './latency.ts';
 
 const usualDisorder = 0.02;
@@ -43,6 +44,9 @@ export const optionsSchema = z.strictObject({
     .max(60_000)
     .exactOptional()
     .describe('the minimum election timeout of the nodes; a hunt measures it if omitted'),
+  tolerates: toleranceSchema
+    .exactOptional()
+    .describe('the outages that the nodes must serve through, as in an adapter'),
   logStderr: z
     .boolean()
     .default(false)

@@ -16,6 +16,7 @@ import {
 } from './analyze/verdict.ts';
 import { type Simulated, type SimulateOptions, simulate } from './execute/simulate.ts';
 import { logsInMemory } from './folder/node-logs.ts';
+import { finalCheckCounters } from './rules/claims.ts';
 import { allNodes } from './spec/spares.ts';
 import type { TestSpec } from './spec/spec.ts';
 
@@ -120,9 +121,12 @@ const crashSymptom = (
   ].join('\n'),
 });
 
-const coverageOf = ({ assertions, finalChecks = {} }: Simulated) => ({
+const coverageOf = ({ assertions, probes, finalChecks = {} }: Simulated) => ({
   ...(assertions && assertionsReached({ assertions })),
   ...Object.fromEntries(
-    Object.entries(finalChecks).map(([name, count]) => [`final-check-${name}`, count]),
+    Object.entries({ ...finalCheckCounters(probes), ...finalChecks }).map(([name, count]) => [
+      `final-check-${name}`,
+      count,
+    ]),
   ),
 });

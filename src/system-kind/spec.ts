@@ -10,6 +10,7 @@ import { regionsSchema } from '#packages/core/regions-schema';
 import { diskProfiles } from '#packages/faulty-folder/model/profile';
 import { networkKinds } from '../cluster/network/network.ts';
 import { simOptionsSchema } from '../sim/test-options.ts';
+import { finalChecks } from './tolerance.ts';
 
 /** With more nodes or clients on one host, a test measures the host. */
 const limits = { nodes: 25, clients: 10_000, timeSeconds: 7 * 24 * 3600 } as const;
@@ -105,6 +106,8 @@ export const specSchema = z.strictObject({
   longOpTimeoutMs: z.number().positive().optional(),
   /** How long a healed cluster may take to serve every client again, in ms. */
   recoveryTimeoutMs: z.number().positive(),
+  /** The outages and operations that follow the recovery of the cluster. */
+  finalChecks: z.array(z.enum(finalChecks)).optional(),
   /** The time limit of each checker, in ms. */
   checkTimeoutMs: z.number().positive(),
   /**

@@ -26,6 +26,8 @@ export const livenessRules = [
   'catch-up-keeps-leader',
   'old-data-is-released',
   'follower-catches-up',
+  'majority-serves',
+  'returning-node-recovers',
 ] as const;
 
 /** A violated rule, and the interval in which the nodes were observed. */

@@ -24,6 +24,7 @@ import type { NetworkKind, NetworkOptions } from '../cluster/network/network.ts'
 import type { EventOffer, PatternMatches, Protocol } from './protocol.ts';
 import type { SimProgram } from './sim-program.ts';
 import type { Simulator } from './simulator.ts';
+import type { Tolerance } from './tolerance.ts';
 
 export interface StartContext<Options>
   extends Pick<NetworkOptions, 'network' | 'shapedLinks' | 'halfOpen' | 'bypassProxies'> {
@@ -263,6 +264,8 @@ export interface SystemCapabilities<Options> {
   readonly requests?: readonly Call[];
   /** Whether every node reports its commit index. By default true, unless it is leaderless. */
   readonly hasLog?: boolean;
+  /** The outages that it must serve through, if it declares them. */
+  tolerates?(options: Options): Tolerance | undefined;
   /** The requests that only its leader serves, if it declares that. */
   readonly leaderOnly?: 'writes' | 'all' | undefined;
   /** If true, generated schedules target nodes instead of roles. */

@@ -80,8 +80,38 @@ const inspected = (rule) => [
   probed({ kind: 'inspection', rule, explanation: 'found', ...time }),
 ];
 
+const down = (node) => ({ kind: 'outage', down: [node], fault: 'kill', primary: 'n2' });
+const withBackups = (node) => ({
+  declared: { tolerance: { value: 'backups', isDeclared: true } },
+  probes: [down(node), request('outage', 'failed', 'n3')],
+});
+const caughtUpOrNot = (isUnderLoad) =>
+  [5, 4].map((index) =>
+    probed(down('n1'), { kind: 'catch-up', node: 'n1', index, goal: 5, isUnderLoad, ...time }),
+  );
+const operationCases = (rule, operation) => {
+  const done = { kind: 'operation', operation, nodes: ['n1'], ...time };
+  return [
+    [rule, 'by an error', probed(done), probed({ ...done, error: 'busy' })],
+    [rule, 'by a stall afterwards', ...servedOrNot('operation', done)],
+  ];
+};
+
 /** The rule, the title, a run that satisfies it, and one that violates it. */
 const table = [
+  ['majority-serves', 'by a failed request', ...servedOrNot('outage', down('n1'))],
+  ['majority-serves', 'only in a tolerated outage', withBackups('n2'), withBackups('n1')],
+  ['returning-node-recovers', 'by a failed request', ...servedOrNot('return', down('n1'))],
+  ['returning-node-recovers', 'by a lower index', ...caughtUpOrNot(false)],
+  ['follower-catches-up', 'by a lower index', ...caughtUpOrNot(true)],
+  ...operationCases('transfer-completes', 'transfer'),
+  ...operationCases('membership-change-completes', 'membership'),
+  [
+    'final-checks-finish',
+    'by an error',
+    {},
+    probed({ kind: 'check-error', name: 'failover', error: 'no port' }),
+  ],
   [
     'writes-are-visible',
     'unless a read shows one',
@@ -191,7 +221,6 @@ const table = [
   ...[
     'transfer-completes',
     'follower-catches-up',
-    'membership-change-completes',
     'state-is-bounded',
     'old-data-is-released',
     'catch-up-keeps-leader',

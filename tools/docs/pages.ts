@@ -11,6 +11,7 @@ import { apiReference } from './api.ts';
 import { cliReference } from './cli.ts';
 import { table } from './markdown.ts';
 import { optionsReference } from './options.ts';
+import { ruleTables } from './rules.ts';
 import { systemCalls } from './system-calls.ts';
 
 /** By algorithm, because several have a coverage point of the same name. */
@@ -34,6 +35,7 @@ export const generators: Readonly<Record<string, () => string | Promise<string>>
   'docs/options.md': optionsReference,
   'docs/api.md': apiReference,
   'docs/invariants.md': coveragePoints,
+  'docs/verdicts.md': ruleTables,
   'docs/native-kernel.md': systemCalls,
 };
 

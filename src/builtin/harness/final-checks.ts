@@ -8,7 +8,6 @@ import type { SystemKind } from '../../system-kind/system.ts';
 import { checkBoundedState, probeBoundedState } from '../checkers/bounded-state.ts';
 import { checkCanary, plantCanary } from '../checkers/canary.ts';
 import { checkCatchUp } from '../checkers/catch-up.ts';
-import { checkReconfiguration } from '../checkers/reconfiguration.ts';
 import { checkUnderLoad } from '../checkers/under-load.ts';
 import type { SimulatedTest } from './stage.ts';
 
@@ -52,7 +51,8 @@ export async function runFinalChecks(
     signal,
   };
   const checks = {
-    reconfiguration: kind.offers?.includes('membership') === true && checkReconfiguration,
+    // The driver runs it, as for every system.
+    reconfiguration: false as const,
     // The requests of a user's state machine may add data.
     'bounded-state': kind.ownWorkloads === undefined && checkBoundedState,
     'state-probe': kind.ownWorkloads === undefined && probeBoundedState,

@@ -11,6 +11,7 @@ import type { FaultFigures } from '#packages/core/metrics/types';
 import { systems } from '../../systems/index.ts';
 import type { Circumstances } from '../folder/folder.ts';
 import { workloadOf } from '../folder/recorded.ts';
+import { finalClaims } from '../rules/claims.ts';
 import type { ProbeRecord } from '../rules/probes.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { checkerClaims, faultClaims } from './claims.ts';
@@ -104,6 +105,7 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
     if (result.valid !== true) checkers[readBack.name] = result;
     claims.push(...checkerClaims(readBack, result, history));
   }
+  claims.push(...finalClaims(run));
   claims.push(...faultClaims(run.spec, faultWindowsOf(history)));
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
   const verdict = await withSymptoms(verdictOf(checkers, found), run, checkers, found);

@@ -9,6 +9,7 @@ import type { FaultWindow } from '#packages/core/metrics/faults';
 import { missed, type Observation } from '#packages/core/observation';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { FoundBy } from '#reports/run/results';
+import { rules } from '../rules/all.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
 /** A violation is named with the invariant's ID, as in `I1 election-safety`. */
@@ -91,6 +92,11 @@ export function whyUnchecked(
     const claim = named(by, withoutId(name)) ?? named('checker', 'invariants');
     if (claim !== undefined) return gapTexts([claim].filter(isMissed))[0];
     return `the invariant ${withoutId(name)} is no longer declared; restore its pattern in \`events\`, or delete the repro`;
+  }
+  if (by === 'liveness') {
+    const checks = rules.find((rule) => rule.name === name)?.finalChecks ?? [];
+    const own = checks.flatMap((check) => named(by, check) ?? []);
+    return own.every(isMissed) ? gapTexts(own)[0] : undefined;
   }
   // A fix may remove all that these saw, such as a failed assertion or a wrong refusal.
   if (by !== 'checker' || name === 'assertions') return undefined;

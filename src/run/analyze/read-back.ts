@@ -13,6 +13,7 @@ export function readBackChecker(run: RecordedRun): ShippedChecker | undefined {
   if (count === 0) return undefined;
   return {
     name: writesAreVisible.name,
+    summary: 'reads a new write back after the heal',
     observationIn: () => ({ kind: 'observed', counts: { 'writes read back': count } }),
     check() {
       const [violation] = writesAreVisible.check(evidence);

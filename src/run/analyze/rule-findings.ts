@@ -21,14 +21,17 @@ import { unlessStarved } from './starvation.ts';
 
 const remarks = { inconclusive: 'evidence-withheld', idle: 'final-reads-timed-out' } as const;
 
-export const afterHeal = ({ explanation, suffix = '' }: Violation): string =>
-  `${explanation} after all faults were healed${suffix}`;
+export const afterHeal = ({
+  explanation,
+  when = ' after all faults were healed',
+  suffix = '',
+}: Violation): string => explanation + when + suffix;
 
 const violationsOf = (evidence: Evidence, consequence: Rule['otherwise']): Violation[] =>
   rules.flatMap((rule) => (rule.otherwise === consequence ? rule.check(evidence) : []));
 
 /** The first liveness failure after the heal. */
-function firstStall(evidence: Evidence): Stall | undefined {
+function firstStall(evidence: Evidence): (Stall & Violation) | undefined {
   for (const rule of rules) {
     if (rule.otherwise !== 'liveness failure' || rule === calmMajorityServes) continue;
     const [violation] = rule.check(evidence);
@@ -95,7 +98,7 @@ export function stalls(run: RecordedRun, evidence = evidenceIn(run)): Finding[] 
     const reason = `${explanation} at the end, but not all faults were healed: ${healError}`;
     return [{ kind: 'fault-not-healed', valid: 'unknown', reason }];
   }
-  const lost = unservedNodes(run).length === 0 ? lostMeanwhile(history, found) : undefined;
+  const lost = unservedNodes(evidence).length === 0 ? lostMeanwhile(history, found) : undefined;
   if (lost !== undefined) {
     const reason = `${explanation} at the end, but ${lost} was lost in the meantime to an external cause`;
     return [{ kind: 'not-recovered', valid: 'unknown', reason }];

@@ -5,7 +5,7 @@
  *     crash        a node exited unexpectedly, or logged a fatal error
  *     invariant    the nodes' protocol events contradict each other
  *     checker      the history violates the workload's guarantee, or an assertion failed
- *     liveness     the cluster made no progress although it could (progress.ts)
+ *     liveness     the cluster made no progress although it could (../rules)
  */
 
 import type { CheckContext, Checker, CheckResult, Valid } from '#checkers/checker';

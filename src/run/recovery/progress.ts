@@ -193,14 +193,17 @@ export async function probeConvergence(prober: ProgressProber): Promise<boolean>
 }
 
 /** Leaves the cluster idle until a whole period passes without a leader change. */
-export async function probeIdleLeader(prober: ProgressProber): Promise<boolean> {
+export async function probeIdleLeader(
+  prober: ProgressProber,
+  leader = async (): Promise<string> => newestLeader(await prober.core.statuses()),
+): Promise<boolean> {
   const { core, electionTimeoutMs } = prober;
   for (let changes = 0; changes <= leaderChangesMax; changes += 1) {
     const fromNs = core.clock.nowNs();
-    const before = newestLeader(await core.statuses());
+    const before = await leader();
     const untilNs = fromNs + progressLimits.rest * electionTimeoutMs * 1e6;
     await core.clock.sleepUntil(untilNs, core.signal);
-    const after = newestLeader(await core.statuses());
+    const after = await leader();
     prober.record({ kind: 'idle', before, after, fromNs, untilNs });
     if (before === after) return true;
   }

@@ -18,8 +18,10 @@ import {
   unservedNodes,
   writesAreVisible,
 } from '../rules/service.ts';
+import { toleranceOf } from '../rules/traits.ts';
 import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
+import { runFinalChecks } from './final-checks.ts';
 import {
   coreOf,
   type ProgressProber,
@@ -38,6 +40,8 @@ import { WorkloadRequests } from './workload-requests.ts';
 
 export interface Recovery extends ProgressProber {
   readonly run: Performance;
+  /** The core, and the running members that serve no clients. */
+  readonly running: readonly string[];
   /** Its probes grow with each record. */
   readonly evidence: Evidence;
   readonly own: WorkloadRequests;
@@ -65,11 +69,13 @@ function startRecovery(run: Performance, nodes: readonly string[]): Recovery {
   };
   const declared = {
     leaderOnly: kind.leaderOnly,
+    tolerance: toleranceOf(spec),
     reportsCommits: stage.system.hasLog ?? kind.hasLog ?? kind.leaderless !== true,
   };
   record({ kind: 'start', nodes: core.nodes, declared });
   return {
     run,
+    running: nodes,
     core,
     own,
     record,
@@ -113,6 +119,7 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
     appliesTo(writesAreVisible, spec) && probeReadBack,
     traits.declared.reportsCommits === true && probeConvergence,
     isStrict && probeIdleLeader,
+    runFinalChecks,
     inspectNodes,
   ].filter((step) => step !== false);
 }
@@ -127,7 +134,9 @@ export async function probeRecovery(
   const { spec, stage, control } = run;
   const recovery = startRecovery(run, nodes);
   const { evidence } = recovery;
-  if (canMakeProgress(nodes, rolesOf(spec, stage.system.world.nodes))) {
+  const members = stage.system.world.nodes;
+  const isExcused = evidence.traits.excuses(members.filter((node) => !nodes.includes(node)));
+  if (canMakeProgress(nodes, rolesOf(spec, members)) && !isExcused) {
     // If the recovery timeout has expired, the verdict is decided. A second wait could take
     // minutes.
     if (stage.isWaitingCostly && unservedNodes(evidence).length > 0) await traffic.record();

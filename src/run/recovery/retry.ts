@@ -8,8 +8,8 @@ import type { ProbeRecord, RequestRecord, Step } from '../rules/probes.ts';
 
 export interface Probe {
   readonly request: unknown;
-  /** Whether "not the leader" is final, instead of a reason to try the other nodes. */
-  readonly isDirect?: boolean;
+  /** When to try the other nodes: never, or after any error. By default after "not the leader". */
+  readonly reach?: 'own' | 'any';
   /** Undefined if the outcome shows service. */
   readonly errorOf: (outcome: Outcome) => string | undefined;
 }
@@ -29,7 +29,7 @@ export const plainProbe = (request: unknown): Probe => ({
 /** The same probe, for which the response of another node does not count. */
 export const directly = ({ request, errorOf }: Probe): Probe => ({
   request,
-  isDirect: true,
+  reach: 'own',
   errorOf: (outcome) =>
     outcome.node === undefined
       ? errorOf(outcome)
@@ -54,14 +54,15 @@ function sender(core: Core, node: string) {
   const connections = new Map<string, Connection<unknown>>();
   return {
     attempt: async (
-      { request, errorOf, isDirect }: Probe,
+      { request, errorOf, reach }: Probe,
       timeoutMs: number,
     ): Promise<string | undefined> => {
       let error: string | undefined;
-      for (const next of isDirect ? [node] : new Set([node, ...core.nodes])) {
+      for (const next of reach === 'own' ? [node] : new Set([node, ...core.nodes])) {
         const connection = getOrCreate(connections, next, () => core.connect(next));
         error = errorOf(await connection.call(request, timeoutMs));
-        if (error === undefined || !isNotLeaderError(error) || core.signal.aborted) break;
+        if (error === undefined || core.signal.aborted) break;
+        if (reach !== 'any' && !isNotLeaderError(error)) break;
       }
       return error;
     },

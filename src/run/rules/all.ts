@@ -4,6 +4,14 @@ import { algorithmOf } from '../../systems/index.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { quorumRemains, someWriteSucceeds } from './activity.ts';
 import { calmMajorityServes } from './calm-majority.ts';
+import {
+  finalChecksFinish,
+  followerCatchesUp,
+  majorityServes,
+  membershipChangeCompletes,
+  returningNodeRecovers,
+  transferCompletes,
+} from './fault-tolerance.ts';
 import { dataIsReadable, finalReadsInTime, replicasServeReads } from './final-reads.ts';
 import { inspectedRules, trafficIsBounded } from './monitored.ts';
 import {
@@ -28,10 +36,16 @@ export const rules: readonly Rule[] = [
   nodesEndAlike,
   requestsAreAnswered,
   calmLeaderStays,
+  majorityServes,
+  returningNodeRecovers,
+  followerCatchesUp,
+  transferCompletes,
+  membershipChangeCompletes,
   ...inspectedRules,
   trafficIsBounded,
   calmMajorityServes,
   newNodesJoin,
+  finalChecksFinish,
   replicasServeReads,
   followersServe,
   failedOperationsRecover,

@@ -23,7 +23,7 @@ const asKillIfStopping = ({ kind, ...fault }: PlayedFault): PlayedFault =>
 /**
  * Intervals of stable faults in which a healthy, connected majority had requests and served none.
  */
-function stallsUnderFaults({ history, spec }: Evidence): Violation[] {
+function stallsUnderFaults({ history, spec, traits }: Evidence): Violation[] {
   // A partition that was not healed lasts longer than the history says.
   if (failedHeal(history) !== undefined) return [];
   const timeoutMs = systems.get(spec.system)?.electionTimeoutMs(spec.systemOptions);
@@ -42,14 +42,19 @@ function stallsUnderFaults({ history, spec }: Evidence): Violation[] {
     endNs,
     attemptMs: spec.sim?.clients.attemptTimeoutMs ?? attemptTimeoutMs,
   });
-  return found.map(({ core, fromNs, untilNs, asked, only, error }) => ({
-    fromNs,
-    untilNs,
-    only,
-    explanation:
-      `${core.join(', ')} ${core.length === 1 ? 'was healthy' : 'were healthy and connected'} from ${(fromNs / 1e9).toFixed(1)} to ${(untilNs / 1e9).toFixed(1)} s, ` +
-      `but completed none of ${asked} ${only ?? 'requests'}${error === undefined ? '' : `: ${quotedError(error)}`}`,
-  }));
+  const absent = (core: readonly string[], ns: number): string[] =>
+    membersAt(history, nodes, ns).filter((node) => !core.includes(node));
+  return found
+    .filter(({ core, fromNs }) => !traits.excuses(absent(core, fromNs)))
+    .map(({ core, fromNs, untilNs, asked, only, error }) => ({
+      fromNs,
+      untilNs,
+      only,
+      explanation:
+        `${core.join(', ')} ${core.length === 1 ? 'was healthy' : 'were healthy and connected'} from ${(fromNs / 1e9).toFixed(1)} to ${(untilNs / 1e9).toFixed(1)} s, ` +
+        `but completed none of ${asked} ${only ?? 'requests'}${error === undefined ? '' : `: ${quotedError(error)}`}` +
+        (absent(core, fromNs).length > 0 ? traits.toleranceAdvice : ''),
+    }));
 }
 
 export const calmMajorityServes: Rule = {

@@ -31,9 +31,6 @@ const inspected = (name: Stall['rule'], requires: string): Rule => ({
 });
 
 export const inspectedRules: readonly Rule[] = [
-  inspected('transfer-completes', 'A leadership transfer completes.'),
-  inspected('membership-change-completes', 'A membership change completes.'),
-  inspected('follower-catches-up', 'A restarted follower catches up while clients write.'),
   inspected('state-is-bounded', "A node's state does not grow under a load that adds no data."),
   inspected('old-data-is-released', 'No node keeps an overwritten value in memory.'),
   inspected('catch-up-keeps-leader', 'The leader stays while a follower installs a snapshot.'),

@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import { livenessRules } from '../../system-kind/stall.ts';
+import { finalChecks, toleranceSchema } from '../../system-kind/tolerance.ts';
 
 const nodes = z.array(z.string()).readonly();
 const interval = { fromNs: z.number(), untilNs: z.number() };
@@ -13,6 +14,7 @@ const interval = { fromNs: z.number(), untilNs: z.number() };
 /** The traits that a system or its environment states. The others are inferred (traits.ts). */
 const declaredSchema = z.object({
   leaderOnly: z.enum(['all', 'writes']).optional(),
+  tolerance: z.object({ value: toleranceSchema, isDeclared: z.boolean() }).optional(),
   /** Whether every node reports its commit index. */
   reportsCommits: z.boolean(),
 });
@@ -30,6 +32,10 @@ const steps = [
   'direct',
   /** An operation that was still failing when the history ended. */
   'repeat',
+  /** In a final check: while nodes are down, after their return, and after an operation. */
+  'outage',
+  'return',
+  'operation',
 ] as const;
 
 export const probeSchema = z.discriminatedUnion('kind', [
@@ -81,6 +87,40 @@ export const probeSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('idle'), before: z.string(), after: z.string(), ...interval }),
   /** A new node that exited, with its last log line. */
   z.object({ kind: z.literal('failed-join'), node: z.string(), line: z.string() }),
+  /** A final check begins. The records until the next one are its own. */
+  z.object({ kind: z.literal('check'), name: z.enum(finalChecks) }),
+  z.object({
+    kind: z.literal('check-skipped'),
+    name: z.enum(finalChecks),
+    cause: z.string(),
+    remedy: z.string(),
+    isOptional: z.boolean().optional(),
+  }),
+  z.object({ kind: z.literal('check-error'), name: z.enum(finalChecks), error: z.string() }),
+  /** `primary` led before these nodes were stopped. */
+  z.object({
+    kind: z.literal('outage'),
+    down: nodes,
+    fault: z.enum(['kill', 'pause']),
+    primary: z.string().optional(),
+  }),
+  /** The highest commit index of a node that returned when the others had reached `goal`. */
+  z.object({
+    kind: z.literal('catch-up'),
+    node: z.string(),
+    index: z.number(),
+    goal: z.number(),
+    isUnderLoad: z.boolean(),
+    ...interval,
+  }),
+  /** `nodes`: the new leader, or the new members. It was confirmed unless it has an error. */
+  z.object({
+    kind: z.literal('operation'),
+    operation: z.enum(['transfer', 'membership']),
+    nodes,
+    error: z.string().optional(),
+    ...interval,
+  }),
   /** A defect that was found in the memory of a simulated built-in node. */
   z.object({
     kind: z.literal('inspection'),

@@ -46,8 +46,9 @@ export const leaderChangesMax = 1;
 export const calmLeaderStays: Rule = {
   name: 'calm-leader-stays',
   requires:
-    'An idle cluster does not change its leader in two consecutive periods of 20 election timeouts.',
+    'An idle cluster does not change its leader in two consecutive periods of 20 election timeouts. Programs need the final check `idle`.',
   otherwise: 'liveness failure',
+  limit: { to: 'simulation', reason: 'A busy host can cause elections.' },
   check: ({ probes }) =>
     recordsOf(probes, 'idle')
       .filter(({ before, after }) => before !== after)

@@ -2,6 +2,7 @@
 
 import { quotedError } from '#packages/core/metrics/client-errors';
 import type { Stall } from '../../system-kind/stall.ts';
+import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import type { RequestRecord } from './probes.ts';
 import type { Records, Traits } from './traits.ts';
 
@@ -11,7 +12,9 @@ export interface Evidence extends Records {
 
 export interface Violation extends Partial<Pick<Stall, 'fromNs' | 'untilNs' | 'only'>> {
   readonly explanation: string;
-  /** Follows the explanation and its circumstances, with its own punctuation. */
+  /** Follows the explanation. By default ` after all faults were healed`. */
+  readonly when?: string;
+  /** Follows that, with its own punctuation. */
   readonly suffix?: string;
 }
 
@@ -31,6 +34,8 @@ export type Rule = Consequence & {
   readonly requires: string;
   /** If omitted, it applies to every system in both worlds. */
   readonly limit?: Limit;
+  /** If given, only tests with one of these can violate it. */
+  readonly finalChecks?: readonly FinalCheck[];
   /** Empty if the rule holds. */
   check(evidence: Evidence): readonly Violation[];
 };

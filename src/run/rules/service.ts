@@ -13,13 +13,13 @@ import { firstResponders, type RequestRecord, recordsOf, unservedIn } from './pr
 import { type Evidence, programsOnly, type Rule, type Violation, violationBy } from './rule.ts';
 import type { Servers } from './traits.ts';
 
-type Run = Pick<Evidence, 'history' | 'spec'>;
+type Run = Pick<Evidence, 'history' | 'spec' | 'traits'>;
 
 /**
  * The nodes that had a client and served none in the final phase; empty if the run did not get that
  * far. Nodes that were lost to an external cause are exempt, and so are all if no quorum is left.
  */
-export function unservedNodes({ history, spec }: Run): string[] {
+export function unservedNodes({ history, spec, traits }: Run): string[] {
   const finalNs = phaseStartNs(history, 'final');
   if (finalNs === undefined || phaseStartNs(history, 'end') === undefined) return [];
   // A completion names the node that responded; a client that was redirected is served too.
@@ -40,7 +40,8 @@ export function unservedNodes({ history, spec }: Run): string[] {
   );
   const ended = new Set(externalExits(history).map(({ node }) => node));
   const left = members.filter((node) => !ended.has(node));
-  if (!canMakeProgress(left, roles)) return [];
+  if (!canMakeProgress(left, roles) || traits.excuses(members.filter((node) => ended.has(node))))
+    return [];
   return clientNodes.filter((node) => known.has(node) && !served.has(node) && !ended.has(node));
 }
 

@@ -9,9 +9,12 @@ import type { History } from '#packages/core/history/operation';
 import { type Pair, pairs } from '#packages/core/history/pairs';
 import { beforeFaults, isRedirected, responderOf } from '#packages/core/history/responders';
 import { getOrCreate } from '#packages/core/maps';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { isReadOnly } from '#packages/core/metrics/read-only';
 import type { Trait } from '#reports/run/results';
+import { systems } from '../../systems/index.ts';
 import { workloadOf } from '../folder/recorded.ts';
+import { nodesOf } from '../spec/build-spec.ts';
 import type { TestSpec } from '../spec/spec.ts';
 import { type DeclaredTraits, type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
 
@@ -36,6 +39,20 @@ function allNodesServed(early: readonly Pair[], nodes: readonly string[]): boole
   );
 }
 
+/** Only a consensus protocol has these events. */
+const electionEvents = ['candidate', 'vote', 'promise'];
+
+/** Undefined if it is unknown. */
+export function toleranceOf({ system, systemOptions }: TestSpec): DeclaredTraits['tolerance'] {
+  const kind = systems.get(system);
+  const value = kind?.algorithm === undefined ? kind?.tolerates?.(systemOptions) : 'minority';
+  if (value !== undefined) return { value, isDeclared: true };
+  const holdsElections = kind
+    ?.events?.(systemOptions)
+    .declared.some(({ key, isPreset }) => isPreset || electionEvents.includes(key));
+  return holdsElections ? { value: 'minority', isDeclared: false } : undefined;
+}
+
 /** One node, another, and the first again. */
 const alternations = 3;
 
@@ -50,6 +67,33 @@ export class Traits {
 
   get declared(): Partial<DeclaredTraits> {
     return recordsOf(this.#records.probes, 'start')[0]?.declared ?? {};
+  }
+
+  /** As recorded, unless the run ended before its probes. */
+  get tolerance(): DeclaredTraits['tolerance'] {
+    const { spec, probes } = this.#records;
+    if (probes.length > 0) return this.declared.tolerance;
+    const value = systems.get(spec.system)?.tolerates?.(spec.systemOptions);
+    return value === undefined ? undefined : { value, isDeclared: true };
+  }
+
+  /** For the end of a message that blames the system for an outage. */
+  get toleranceAdvice(): string {
+    const canDeclare = this.#records.spec.systemFile !== undefined && !this.tolerance?.isDeclared;
+    return canDeclare ? '; if it is not designed for that, declare `tolerates` in the adapter' : '';
+  }
+
+  /**
+   * Whether its design excuses a stall while these members are absent, even with a quorum. Without
+   * a known leader, the primary is the first node.
+   */
+  excuses(absent: readonly string[], leader?: string): boolean {
+    const { value = 'minority' } = this.tolerance ?? {};
+    if (value === 'minority' || absent.length === 0) return false;
+    if (value !== 'backups') return value === 'none' || absent.length > value;
+    const { spec, history } = this.#records;
+    const primary = leader ?? faultWindowsOf(history).findLast((one) => one.leader)?.leader;
+    return absent.includes(primary ?? nodesOf(spec)[0] ?? '');
   }
 
   serversOf(isRead: boolean): Servers {
@@ -88,7 +132,9 @@ export class Traits {
       isDeclared: this.#isLeaderOnly(isRead),
     });
     const commits = reportsCommits ? 'reported' : 'not reported';
+    const { value = 'unknown', isDeclared = false } = this.tolerance ?? {};
     return [
+      { name: 'tolerates', value: String(value), isDeclared },
       servers('reads at', true),
       servers('writes at', false),
       { name: 'commit index', value: commits, isDeclared: false },

@@ -72,6 +72,8 @@ export interface TestRequest {
   readonly check?: string;
   /** Faults that must take effect, or the run is inconclusive: `kill`, `kill:leader`. */
   readonly require?: readonly string[];
+  /** What to check once the cluster has recovered, such as `failover`. */
+  readonly finalChecks?: readonly string[];
   readonly nodes?: number;
   /** The number in the name of the first node: 0, or by default 1. */
   readonly firstNode?: number;
@@ -363,6 +365,7 @@ const extrasOf = ({
   faultFiles = [],
   check,
   require = [],
+  finalChecks = [],
   closedLoop = false,
   oddValues = false,
   bypassProxies,
@@ -374,6 +377,7 @@ const extrasOf = ({
   ...(check === undefined ? {} : { check }),
   ...(faultFiles.length > 0 ? { faultFiles: faultFiles.map(faultInTest) } : {}),
   ...(require.length > 0 ? { require } : {}),
+  ...(finalChecks.length > 0 ? { finalChecks } : {}),
   ...(closedLoop ? { closedLoop } : {}),
   ...(bypassProxies === undefined ? {} : { bypassProxies }),
   ...(nodeCpu === undefined ? {} : { nodeCpu }),

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { faults } from '#nemesis/index';
 import { mostTargets } from '#nemesis/schedule/targets';
+import { finalChecksOf } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
 import type { Recorded } from '../folder/recorded.ts';
 import { nodeNames, nodesOf } from './build-spec.ts';
@@ -27,7 +28,7 @@ export function spareNames(spec: TestSpec): readonly string[] | undefined {
   );
   const count = needed.reduce(
     (sum, one) => sum + one,
-    spec.sim?.finalChecks?.includes('reconfiguration') === true ? 1 : 0,
+    finalChecksOf(spec).includes('reconfiguration') ? 1 : 0,
   );
   return nodeNames(nodes + Math.min(sparesMax, count), spec.firstNode).slice(nodes);
 }

@@ -164,6 +164,7 @@ export const maelstrom: SystemKind<Options> = {
   ownWorkloads: maelstromWorkloads,
   defaults: { clients: 5, rate: 5, opTimeoutMs: 5000 },
   leaderless: true,
+  tolerates: ({ tolerates }) => tolerates,
   faults,
   configured: ({ durable }) => (durable ? whenDurable : { faultAdvice }),
   cutStyle: 'drop',

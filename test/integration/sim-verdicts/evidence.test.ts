@@ -50,6 +50,20 @@ describe('the evidence for a pass', function () {
     assert.match(results.reasons.join(), /^no write ever succeeded: .*"refused with 503: not now"/);
   });
 
+  it('reads the final write back at every node, if no client wrote after the restart', async () => {
+    const late = {
+      time: 1,
+      schedule: [{ at: 800, for: 5000, target: 'n2', fault: { kind: 'kill' } }],
+    };
+    for (const scope of ['all', 'node']) {
+      assert.match(
+        await verdictOf(`write-stale-${scope}-restart`, late),
+        /^writes-are-visible: n\d acknowledged \d+ writes/,
+      );
+    }
+    assert.equal(await verdictOf('none', late), 'passed');
+  });
+
   it('names an unreadable key', async () => {
     assert.match(
       await verdictOf('read-error-key-restart'),

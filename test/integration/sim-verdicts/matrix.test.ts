@@ -20,17 +20,17 @@ import {
 
 const manual = readFileSync(new URL('../../../docs/verdicts.md', import.meta.url), 'utf8');
 
-/** The exit code of a run that lacks the evidence in this row of the manual's table. */
-const codeOfRow = (row: number): number =>
-  Number(new RegExp(`^\\| ${row} \\|.*\\| (\\d) \\|$`, 'm').exec(manual)?.[1]);
+/** The exit code of a run that violates this rule of the manual's table. */
+const codeOf = (rule: string): number =>
+  Number(new RegExp(`^\\| \`${rule}\` \\|.*\\| (\\d) \\|$`, 'm').exec(manual)?.[1]);
 
 function expectedCode([operation, behaviour, scope, onset]: readonly string[]): number {
   // "A safety violation (exit code 1) outweighs all of these".
   if (behaviour === 'stale') return 1;
   // One of two nodes serves from the start, as in "a store in which only the leader serves".
   if (behaviour === 'refusal' && scope === 'node' && onset === 'start') return 0;
-  if (scope !== 'key') return codeOfRow(1);
-  return codeOfRow(operation === 'write' ? 4 : 2);
+  if (scope !== 'key') return codeOf('healed-cluster-serves');
+  return codeOf(operation === 'write' ? 'failed-operations-recover' : 'data-is-readable');
 }
 
 /** A generated test may end before it meets the defect. */

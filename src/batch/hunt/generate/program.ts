@@ -12,6 +12,7 @@ import { buildTest, fittingNodes } from './build.ts';
 import { withAffordableClients } from './costly-clients.ts';
 import { declaredSpace, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
+import { withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, withScheduleStyle } from './schedule.ts';
 import { type FaultSpace, faultSpaceOf } from './space.ts';
 import type { SimulatedStrategy } from './strategy.ts';
@@ -144,7 +145,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 export const programStrategy: SimulatedStrategy = {
   faultWorld: 'real',
   defaultKinds,
-  generate: withAffordableClients(generate),
+  generate: withFinalChecks(withAffordableClients(generate)),
   faultSpace,
   isCostly: true,
 };

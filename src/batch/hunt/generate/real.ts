@@ -14,6 +14,7 @@ import type { HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { declaredSpace, toleratedKinds } from './declared.ts';
 import { withElections } from './election-test.ts';
+import { withFinalChecks } from './final-checks.ts';
 import { shuffledKinds, usualKindsOf, withScheduleStyle } from './schedule.ts';
 import { electionTimeoutOf, type FaultSpace, faultSpaceOf } from './space.ts';
 import type { Strategy } from './strategy.ts';
@@ -71,7 +72,7 @@ function generate(subject: HuntSubject, seed: number): TestSpec {
 export const realStrategy: Strategy = {
   faultWorld: 'real',
   defaultKinds: toleratedKinds,
-  generate,
+  generate: withFinalChecks(generate),
   faultSpace,
   workloads: ({ system }, trial) => servedBy(system, trial),
 };

@@ -1,0 +1,55 @@
+/** Chooses the final checks of a generated test (docs/fault-tolerance.md). */
+
+import { membership, transfer } from '#nemesis/index';
+import { outageFaultOf } from '../../../run/recovery/outages.ts';
+import { toleranceOf } from '../../../run/rules/traits.ts';
+import { isLeaderless } from '../../../run/spec/build-spec.ts';
+import type { TestSpec } from '../../../run/spec/spec.ts';
+import type { FinalCheck } from '../../../system-kind/tolerance.ts';
+import type { Strategy } from './strategy.ts';
+import { kindsOf } from './swarm.ts';
+
+/**
+ * The multiples of this number spread evenly modulo 1. So any five consecutive seeds reach the
+ * range of `failover`, and no check keeps falling on the same focus.
+ */
+const goldenRatio = (Math.sqrt(5) - 1) / 2;
+
+/** A seed would lose its fraction when it is multiplied. */
+const period = 1_000_000;
+
+const ranges: readonly (readonly [FinalCheck, from: number, to: number])[] = [
+  ['failover', 0, 0.24],
+  ['long-outage', 0.3, 0.35],
+  ['reconfiguration', 0.4, 0.5],
+  ['transfers', 0.55, 0.7],
+  ['idle', 0.9, 0.95],
+];
+
+/** Slower links may cause elections in a correct cluster. */
+const idleLatencyMsMax = 2;
+
+function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean {
+  if (check === 'transfers') return kinds.includes(transfer.kind) && spec.nodes > 1;
+  if (check === 'reconfiguration') return kinds.includes(membership.kind) && spec.nodes > 2;
+  const { value = 'none' } = toleranceOf(spec) ?? {};
+  if (value === 'none' || value === 0 || spec.nodes < (typeof value === 'number' ? 2 : 3))
+    return false;
+  if (check !== 'idle') return kinds.includes(outageFaultOf(spec) ?? '');
+  const isFast =
+    spec.regions === undefined &&
+    (spec.sim?.network.latencyMs.mean ?? Infinity) <= idleLatencyMsMax;
+  return spec.world === 'sim' && isFast && !isLeaderless(spec);
+}
+
+/** A test runs as it would without them until its cluster has recovered. */
+export const withFinalChecks =
+  (generate: Strategy['generate']): Strategy['generate'] =>
+  (subject, seed) => {
+    const spec = generate(subject, seed);
+    const point = (((seed + period - 1) % period) * goldenRatio) % 1;
+    const [check] = ranges.find(([, from, to]) => point >= from && point < to) ?? [];
+    return check !== undefined && applies(check, spec, kindsOf(subject, spec.world))
+      ? { ...spec, finalChecks: [check] }
+      : spec;
+  };

@@ -1,0 +1,69 @@
+/** Runs the final checks of a test, for every kind of system and in both worlds. */
+
+import { BadInput, HarnessFailure, messageOf } from '#packages/core/errors';
+import type { Miss } from '#packages/core/observation';
+import { stallMsOf } from '../../system-kind/stall.ts';
+import { type FinalCheck, finalChecksOf } from '../../system-kind/tolerance.ts';
+import { appliesTo } from '../rules/all.ts';
+import { calmLeaderStays } from '../rules/replication.ts';
+import { serviceRequests } from './node-probes.ts';
+import { probeReconfiguration, probeTransfers } from './operations.ts';
+import { probeOutages } from './outages.ts';
+import { probeIdleLeader } from './progress.ts';
+import type { Recovery } from './recovery.ts';
+
+/** Resolves with whether to go on, or with why it had nothing to check. */
+type Check = (recovery: Recovery) => Promise<boolean | Miss>;
+
+const idle: Check = async (recovery) => {
+  const { spec, stage } = recovery.run;
+  // It has been checked, as in every test.
+  if (recovery.isStrict) return true;
+  if (!appliesTo(calmLeaderStays, spec)) {
+    return { cause: 'a busy host can cause elections', remedy: 'add --world sim' };
+  }
+  const leader = async (): Promise<string> =>
+    (await stage.system.world.leaders()).toSorted().join(' and ') || 'none';
+  if ((await leader()) !== 'none') return probeIdleLeader(recovery, leader);
+  return {
+    cause: 'the leader was unknown',
+    remedy: 'add `leads` or `events.leader` to the adapter',
+  };
+};
+
+const outages =
+  (name: 'failover' | 'long-outage'): Check =>
+  async (recovery) =>
+    serviceRequests(recovery).length > 0
+      ? probeOutages(recovery, name)
+      : { cause: 'no operation could be repeated', remedy: 'give the workload `repeatableWrites`' };
+
+const checks: Readonly<Record<FinalCheck, Check>> = {
+  idle,
+  transfers: probeTransfers,
+  failover: outages('failover'),
+  'long-outage': outages('long-outage'),
+  reconfiguration: probeReconfiguration,
+};
+
+export async function runFinalChecks(given: Recovery): Promise<boolean> {
+  const { run, patience, record } = given;
+  // These checks cause elections, which a short recovery timeout need not allow for.
+  const recoveryTimeoutMs = Math.max(
+    patience.recoveryTimeoutMs,
+    stallMsOf(given.electionTimeoutMs, given.isStrict),
+  );
+  const recovery = { ...given, patience: { opTimeoutMs: patience.opTimeoutMs, recoveryTimeoutMs } };
+  for (const name of finalChecksOf(run.spec)) {
+    run.onPhase?.(`final check: ${name}`);
+    record({ kind: 'check', name });
+    const result = await checks[name](recovery).catch((error: unknown) => {
+      if (error instanceof HarnessFailure || error instanceof BadInput) throw error;
+      record({ kind: 'check-error', name, error: messageOf(error) });
+      return false;
+    });
+    if (result === false || run.control.signal.aborted) return false;
+    if (result !== true) record({ kind: 'check-skipped', name, ...result });
+  }
+  return true;
+}

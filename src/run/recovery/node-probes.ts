@@ -1,0 +1,47 @@
+/** Probes some nodes again, once all have been seen to serve. */
+
+import { isReadOnly } from '#packages/core/metrics/read-only';
+import type { Step } from '../rules/probes.ts';
+import type { Recovery } from './recovery.ts';
+import { plainProbe, type Request, retryEach } from './retry.ts';
+
+export const wait = (
+  { core: { clock, signal }, electionTimeoutMs }: Recovery,
+  electionTimeouts: number,
+): Promise<void> =>
+  clock.sleepUntil(clock.nowNs() + Math.ceil(electionTimeouts * electionTimeoutMs * 1e6), signal);
+
+/** A write and a read, or those of them that the system and the workload have. */
+export function serviceRequests({ requests, own }: Recovery): readonly Omit<Request, 'node'>[] {
+  const standard = requests.flatMap((call) => {
+    const others = own.substitutesFor(call);
+    return others
+      ? { f: call.f, isRead: isReadOnly(call), probes: [plainProbe(call), ...others] }
+      : [];
+  });
+  const repeated = [false, true].flatMap((isRead) => {
+    const last = standard.some((one) => one.isRead === isRead)
+      ? undefined
+      : own.lastAcknowledged(isRead);
+    // Such a system may have no redirects, as Maelstrom has none.
+    return last
+      ? { f: last.invoke.f, isRead, probes: [{ ...own.probe(last), reach: 'any' as const }] }
+      : [];
+  });
+  return [...standard, ...repeated];
+}
+
+/** Resolves with whether the clients of these nodes were served. */
+export async function probeNodes(
+  recovery: Recovery,
+  step: Step,
+  nodes: readonly string[],
+): Promise<boolean> {
+  const { core } = recovery;
+  const requests = serviceRequests(recovery).flatMap((one) =>
+    nodes.map((node) => ({ ...one, node })),
+  );
+  // The search for the leader must not end at a node that is down.
+  const prober = step === 'outage' ? { ...recovery, core: { ...core, nodes } } : recovery;
+  return (await retryEach(prober, step, requests)) && !core.signal.aborted;
+}

@@ -1,0 +1,118 @@
+/** Requests leadership transfers and membership changes of a healed cluster. */
+
+import { membership, transfer } from '#nemesis/index';
+import { type Operator, type Said, Unavailable } from '#nemesis/world/world';
+import type { Miss } from '#packages/core/observation';
+import { systems } from '../../systems/index.ts';
+import { operationTimeouts } from '../rules/fault-tolerance.ts';
+import type { RecordOf } from '../rules/probes.ts';
+import { rolesOf } from '../spec/roles.ts';
+import { probeNodes, wait } from './node-probes.ts';
+import type { Recovery } from './recovery.ts';
+
+/**
+ * A request that the cluster accepted may still be abandoned, and is not resent by the operator.
+ */
+const fewestAttempts = 3;
+
+const operatorFor = ({ run: { spec, stage } }: Recovery, kind: string): Operator | undefined =>
+  systems.get(spec.system)?.offers?.includes(kind) ? stage.system.world.operator : undefined;
+
+/** Repeats the request until it is confirmed, and records the result. */
+async function complete(
+  recovery: Recovery,
+  what: Pick<RecordOf<'operation'>, 'operation' | 'nodes'>,
+  request: () => Promise<Said>,
+): Promise<boolean> {
+  const { clock, signal } = recovery.core;
+  const fromNs = clock.nowNs();
+  const deadlineNs = fromNs + operationTimeouts * recovery.electionTimeoutMs * 1e6;
+  for (let attempts = 1; !signal.aborted; attempts += 1) {
+    const said = await request();
+    const error = said.kind === 'confirmed' ? undefined : said.why;
+    if (error === undefined || (clock.nowNs() >= deadlineNs && attempts >= fewestAttempts)) {
+      recovery.record({ kind: 'operation', ...what, error, fromNs, untilNs: clock.nowNs() });
+      return error === undefined;
+    }
+    await wait(recovery, 1);
+  }
+  return false;
+}
+
+/** Does nothing if the system has no transfers. */
+async function transferTo(recovery: Recovery, node: string | undefined): Promise<boolean> {
+  const operator = operatorFor(recovery, transfer.kind);
+  if (operator === undefined || node === undefined) return true;
+  return complete(recovery, { operation: 'transfer', nodes: [node] }, () =>
+    operator.handOver(node),
+  );
+}
+
+/** The voters that serve clients, the leader last. */
+async function candidates({ run: { spec, stage }, core }: Recovery): Promise<readonly string[]> {
+  const [leader] = await stage.system.world.leaders();
+  const { voters } = rolesOf(spec, stage.system.world.nodes);
+  const nodes = core.nodes.filter((node) => voters.includes(node));
+  return nodes.length < 2
+    ? []
+    : nodes.toSorted((a, b) => Number(a === leader) - Number(b === leader));
+}
+
+/** Every voter leads once. Resolves with whether to go on, or with why there was no transfer. */
+export async function probeTransfers(recovery: Recovery): Promise<boolean | Miss> {
+  if (operatorFor(recovery, transfer.kind) === undefined) {
+    return {
+      cause: 'the system has no leadership transfer',
+      remedy: 'add `transfer` to its adapter',
+    };
+  }
+  const nodes = await candidates(recovery);
+  if (nodes.length === 0) return { cause: 'only one node could lead', remedy: 'test more nodes' };
+  for (const node of nodes) {
+    if (!(await transferTo(recovery, node))) return false;
+    if (!(await probeNodes(recovery, 'operation', recovery.core.nodes))) return false;
+  }
+  return true;
+}
+
+/** Transfers leadership, adds a node, transfers leadership to it at once, and removes it again. */
+export async function probeReconfiguration(recovery: Recovery): Promise<boolean | Miss> {
+  const { run, core } = recovery;
+  const { world } = run.stage.system;
+  const operator = operatorFor(recovery, membership.kind);
+  if (operator === undefined) {
+    return {
+      cause: 'the system has no membership changes',
+      remedy: 'add `members`, `add` and `remove` to its adapter',
+    };
+  }
+  const change = (nodes: readonly string[]): Promise<boolean> =>
+    complete(recovery, { operation: 'membership', nodes }, () =>
+      operator.changeMembers(() => nodes),
+    );
+  if (!(await transferTo(recovery, (await candidates(recovery))[0]))) return false;
+  const before = world.nodes;
+  const skipped = (cause: string): Miss => ({
+    cause,
+    remedy: 'test with fewer faults',
+    isOptional: true,
+  });
+  // Flexible quorums grow with the members, and a program may refuse to grow while one is down.
+  const mustGrow = recovery.isStrict && rolesOf(run.spec, before).sizes === undefined;
+  if (!mustGrow && before.some((node) => !recovery.running.includes(node)))
+    return skipped('a member was down');
+  try {
+    const added = await operator.startSpare();
+    const canLead = rolesOf(run.spec, [...before, added]).voters.includes(added);
+    return (
+      (await change([...before, added])) &&
+      (await transferTo(recovery, canLead ? added : undefined)) &&
+      (await change(before)) &&
+      (await probeNodes(recovery, 'operation', core.nodes))
+    );
+  } catch (error) {
+    // No spare is left, or the change would leave too few undamaged members.
+    if (error instanceof Unavailable) return skipped(error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,161 @@
+/** Takes nodes of a healed cluster down, probes the others, and lets the nodes return. */
+
+import { damage, kill, membership } from '#nemesis/index';
+import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
+import type { Miss } from '#packages/core/observation';
+import { shuffle } from '#packages/core/random/random';
+import { canMakeProgress } from '#packages/core/roles';
+import { systems } from '../../systems/index.ts';
+import { known } from '../spec/known.ts';
+import { isExcluded, possibleKinds } from '../spec/possible-faults.ts';
+import { rolesOf } from '../spec/roles.ts';
+import { streamIn, type TestSpec } from '../spec/spec.ts';
+import { probeCatchUp } from './catch-up.ts';
+import { probeNodes, wait } from './node-probes.ts';
+import type { Recovery } from './recovery.ts';
+
+const owner = 'final check';
+
+/** In election timeouts. The others must notice even a short outage. */
+const timeouts = { short: 3, long: 60, betweenProbes: 3, rejoin: 2 } as const;
+
+/** The nodes of the earlier outages return to an idle cluster. */
+const outageUnderLoad = 2;
+
+/** A system that is not meant to survive restarts is paused. Undefined if neither is possible. */
+export function outageFaultOf({ system, systemOptions }: TestSpec): 'kill' | 'pause' | undefined {
+  const kind = known(systems, 'system', system);
+  const possible = kind.running?.(systemOptions)?.faults ?? possibleKinds(kind, systemOptions);
+  return (['kill', 'pause'] as const).find(
+    (one) => possible.includes(one) && !isExcluded(one, [system]),
+  );
+}
+
+/** Whether the faults may have used up the cluster's tolerance without its nodes showing that. */
+const isQuorumUncertain = ({ evidence }: Recovery): boolean =>
+  faultWindowsOf(evidence.history).some(
+    ({ kind, outcome }) =>
+      outcome.kind !== 'skipped' &&
+      (kind === damage.kind || (kind === membership.kind && outcome.kind !== 'installed')),
+  );
+
+/** As many of the candidates as may be down together, in their order. */
+function tolerated(
+  { run, running, evidence }: Recovery,
+  candidates: readonly string[],
+  primary: string | undefined,
+): readonly string[] {
+  const members = run.stage.system.world.nodes;
+  const roles = rolesOf(run.spec, members);
+  const isCounted = typeof evidence.traits.tolerance?.value === 'number';
+  return candidates.reduce<readonly string[]>((down, node) => {
+    const up = members.filter(
+      (one) => running.includes(one) && one !== node && !down.includes(one),
+    );
+    const absent = members.filter((one) => !up.includes(one));
+    const canServe = isCounted
+      ? up.some((one) => roles.servers.includes(one))
+      : canMakeProgress(up, roles);
+    return canServe && !evidence.traits.excuses(absent, primary) ? [...down, node] : down;
+  }, []);
+}
+
+interface Outage {
+  readonly down: readonly string[];
+  readonly primary: string | undefined;
+  readonly fault: 'kill' | 'pause';
+}
+
+async function servesThrough(
+  recovery: Recovery,
+  up: readonly string[],
+  length: number,
+): Promise<boolean> {
+  const { clock } = recovery.core;
+  const untilNs = clock.nowNs() + length * recovery.electionTimeoutMs * 1e6;
+  while (await probeNodes(recovery, 'outage', up)) {
+    const left = (untilNs - clock.nowNs()) / 1e6 / recovery.electionTimeoutMs;
+    if (left <= 0) return true;
+    await wait(recovery, Math.min(left, timeouts.betweenProbes));
+  }
+  return false;
+}
+
+async function probeOutage(
+  recovery: Recovery,
+  outage: Outage,
+  length: number,
+  isUnderLoad: boolean,
+): Promise<boolean> {
+  const { core, run } = recovery;
+  const { processes } = run.stage.system.world;
+  const { down, fault } = outage;
+  const up = core.nodes.filter((node) => !down.includes(node));
+  const remark = (value: string): void => {
+    for (const node of down) run.control.remark({ f: 'outage', node, value });
+  };
+  const fromNs = core.clock.nowNs();
+  remark(fault === kill.kind ? 'killed' : 'paused');
+  let goal: number;
+  try {
+    for (const node of down) await processes[fault](owner, node);
+    recovery.record({ kind: 'outage', ...outage });
+    if (!(await servesThrough(recovery, up, length))) return false;
+    const statuses = recovery.evidence.traits.declared.reportsCommits ? await core.statuses() : [];
+    goal = Math.max(-1, ...statuses.map(({ commitIndex = -1 }) => commitIndex));
+  } finally {
+    if (!core.signal.aborted) {
+      remark(fault === kill.kind ? 'restarted' : 'resumed');
+      await processes.release(owner);
+    }
+  }
+  // Peers that reconnect with exponential backoff may wait about as long as the outage lasted.
+  const recoveryTimeoutMs =
+    recovery.patience.recoveryTimeoutMs + (core.clock.nowNs() - fromNs) / 1e6;
+  const patient = { ...recovery, patience: { ...recovery.patience, recoveryTimeoutMs } };
+  if (goal < 0) await wait(recovery, timeouts.rejoin);
+  return (
+    (await probeCatchUp(patient, down, goal, isUnderLoad ? up.slice(0, 1) : [])) &&
+    probeNodes(patient, 'return', core.nodes)
+  );
+}
+
+/**
+ * `failover`: every node is absent once, the leader first. `long-outage`: random nodes are absent
+ * for long. Resolves with whether to go on, or with why there was no outage.
+ */
+export async function probeOutages(
+  recovery: Recovery,
+  name: 'failover' | 'long-outage',
+): Promise<boolean | Miss> {
+  const { spec, stage } = recovery.run;
+  const { world } = stage.system;
+  const fault = outageFaultOf(spec);
+  if (fault === undefined)
+    return { cause: 'its nodes may be neither killed nor paused', remedy: 'omit this check' };
+  if (isQuorumUncertain(recovery)) {
+    const cause = 'corruption or an unconfirmed membership change left the quorum uncertain';
+    return { cause, remedy: 'test without these faults', isOptional: true };
+  }
+  const members = world.nodes.filter((node) => recovery.running.includes(node));
+  const order = shuffle(streamIn(spec)(spec.seed, `final-checks/${name}`), members);
+  const open = new Set(order);
+  for (let count = 0; open.size > 0; count += 1) {
+    const [primary] = await world.leaders();
+    const first =
+      name === 'failover' && primary !== undefined && open.has(primary) ? [primary] : [];
+    const down = tolerated(recovery, [...new Set([...first, ...open, ...order])], primary);
+    if (!down.some((node) => open.has(node))) break;
+    const outage = { down, primary, fault };
+    if (name === 'long-outage') return probeOutage(recovery, outage, timeouts.long, false);
+    if (!(await probeOutage(recovery, outage, timeouts.short, count === outageUnderLoad)))
+      return false;
+    for (const node of down) open.delete(node);
+  }
+  if (open.size < order.length) return true;
+  const miss = {
+    cause: 'the cluster could spare no node',
+    remedy: 'test more nodes, or correct `tolerates`',
+  };
+  return members.length < spec.nodes ? { ...miss, isOptional: true } : miss;
+}

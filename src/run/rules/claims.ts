@@ -1,0 +1,99 @@
+/** The claims of a run's final checks, each with its evidence. */
+
+import { type Claim, isMissed } from '#packages/core/claim';
+import { type Counts, type Miss, observed } from '#packages/core/observation';
+import type { FinalCheck } from '../../system-kind/tolerance.ts';
+import { evidenceIn, type RecordedRun } from './all.ts';
+import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
+import type { Evidence } from './rule.ts';
+
+const claimOf = (name: string, counts: Counts, ifNone: Miss): Claim => ({
+  kind: 'liveness',
+  name,
+  observation: observed(
+    Object.fromEntries(Object.entries(counts).filter(([, count]) => count > 0)),
+    ifNone,
+  ),
+  tests: 1,
+  mayBeChance: true,
+});
+
+function recordsOfCheck(probes: readonly ProbeRecord[], name: FinalCheck): readonly ProbeRecord[] {
+  const from = probes.findIndex((one) => one.kind === 'check' && one.name === name);
+  const to = probes.findIndex((one, i) => i > from && one.kind === 'check');
+  return from < 0 ? [] : probes.slice(from, to < 0 ? undefined : to);
+}
+
+const notReached: Miss = {
+  cause: 'the test ended before this check, or without a quorum',
+  remedy: 'see its other findings',
+  isOptional: true,
+};
+
+function checkClaim(probes: readonly ProbeRecord[], name: FinalCheck): Claim {
+  const own = recordsOfCheck(probes, name);
+  const [skipped] = recordsOf(own, 'check-skipped');
+  if (skipped !== undefined) {
+    const { cause, remedy, isOptional } = skipped;
+    return claimOf(name, {}, { cause, remedy, ...(isOptional && { isOptional }) });
+  }
+  const counts = {
+    outages: recordsOf(own, 'outage').length,
+    'requests during them': requestsOf(own, 'outage').length,
+    operations: recordsOf(own, 'operation').length,
+    'idle periods': name === 'idle' ? recordsOf(probes, 'idle').length : 0,
+  };
+  return claimOf(name, counts, notReached);
+}
+
+/** Tells the author of a replicated program that a pass says nothing about failover. */
+function untestedFailover({ spec, traits }: Evidence): Claim[] {
+  const isMaelstrom = spec.system === 'maelstrom';
+  const isUsers = spec.systemFile !== undefined || (isMaelstrom && spec.schedule.length > 0);
+  const { value } = traits.tolerance ?? {};
+  if (!isUsers || spec.nodes < 3 || value === 'none' || value === 0) return [];
+  const line = isMaelstrom
+    ? `--system-options '{"tolerates":"minority"}'`
+    : '`tolerates: minority` to the adapter';
+  const miss =
+    value === undefined
+      ? {
+          cause: 'failover was not required, because the fault tolerance of the system is unknown',
+          remedy: `add ${line}`,
+        }
+      : {
+          cause: 'no node was kept down until the others served',
+          remedy: 'hunt with the default faults, or test with --final-checks failover',
+        };
+  return [claimOf('failover', {}, { ...miss, isOptional: true })];
+}
+
+export function finalClaims(run: RecordedRun): Claim[] {
+  const evidence = evidenceIn(run);
+  const { spec, probes } = evidence;
+  if (probes.length === 0) return [];
+  const { finalChecks = [] } = spec;
+  const catchUp = claimOf(
+    'catch-up',
+    { 'returning nodes watched': recordsOf(probes, 'catch-up').length },
+    {
+      cause: 'no returning node reported its commit index',
+      remedy: 'add `committed` to `leads` in the adapter',
+      isOptional: true,
+    },
+  );
+  return [
+    ...finalChecks.map((name) => checkClaim(probes, name)),
+    ...(finalChecks.includes('failover') ? [] : untestedFailover(evidence)),
+    ...(requestsOf(probes, 'return').length > 0 ? [catchUp] : []),
+  ];
+}
+
+/** For each check that started: 1 if it could have failed, and otherwise 0. */
+export const finalCheckCounters = (probes: readonly ProbeRecord[]): Counts =>
+  Object.fromEntries(
+    recordsOf(probes, 'check').map(({ name }) => [
+      name,
+      Number(!isMissed(checkClaim(probes, name))),
+    ]),
+  );

@@ -1,0 +1,118 @@
+/** The rules on the outages and operations of the final checks. */
+
+import { listed } from '#reports/kit/text';
+import { inspections } from './monitored.ts';
+import { type RecordOf, recordsOf, unservedIn } from './probes.ts';
+import { type Evidence, type Rule, type Violation, violationBy } from './rule.ts';
+
+/** Probing ends at the first failure, so only the last outage can have one. */
+function lastOutage({ probes, traits }: Evidence): RecordOf<'outage'> | undefined {
+  const outage = recordsOf(probes, 'outage').at(-1);
+  return outage && traits.excuses(outage.down, outage.primary) ? undefined : outage;
+}
+
+export const majorityServes: Rule = {
+  name: 'majority-serves',
+  requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
+  otherwise: 'liveness failure',
+  finalChecks: ['failover', 'long-outage'],
+  check(evidence) {
+    const { down, fault } = lastOutage(evidence) ?? {};
+    if (down === undefined) return [];
+    const state = `${down.length === 1 ? 'was' : 'were'} ${fault === 'kill' ? 'down' : 'paused'}`;
+    return violationBy(unservedIn(evidence.probes, 'outage'), evidence.traits.toleranceAdvice).map(
+      (one) => ({ ...one, when: ` while only ${listed(down)} ${state}` }),
+    );
+  },
+};
+
+const lagging = ({ probes }: Evidence, isUnderLoad: boolean): Violation[] =>
+  recordsOf(probes, 'catch-up')
+    .filter((one) => one.isUnderLoad === isUnderLoad && one.index < one.goal)
+    .map(({ node, index, goal, fromNs, untilNs }) => ({
+      explanation: `${node} ${index < 0 ? 'reported no commit index' : `stayed at commit index ${index}`} after its outage, although ${goal} was committed before it returned`,
+      when: isUnderLoad ? ' and clients kept writing' : ' to an idle cluster',
+      fromNs,
+      untilNs,
+    }));
+
+export const returningNodeRecovers: Rule = {
+  name: 'returning-node-recovers',
+  requires:
+    'A node that returns to an idle cluster catches up before any write, if it reports its commit index. Then all nodes serve.',
+  otherwise: 'liveness failure',
+  finalChecks: ['failover', 'long-outage'],
+  check(evidence) {
+    const { down } = lastOutage(evidence) ?? {};
+    if (down === undefined) return [];
+    const when = ` after the outage of ${listed(down)} had ended`;
+    const unserved = violationBy(unservedIn(evidence.probes, 'return'));
+    return [...lagging(evidence, false), ...unserved.map((one) => ({ ...one, when }))];
+  },
+};
+
+export const followerCatchesUp: Rule = {
+  name: 'follower-catches-up',
+  requires: 'A node that returns while clients write catches up, if it reports its commit index.',
+  otherwise: 'liveness failure',
+  finalChecks: ['failover'],
+  check: (evidence) => [
+    ...lagging(evidence, true),
+    ...inspections(evidence, 'follower-catches-up'),
+  ],
+};
+
+/** No failure, because the host may be to blame. A crash is a finding of its own. */
+export const finalChecksFinish: Rule = {
+  name: 'final-checks-finish',
+  requires: 'The nodes of a final check can be stopped and started.',
+  otherwise: 'inconclusive',
+  check: ({ probes }) =>
+    recordsOf(probes, 'check-error').map(({ name, error }) => ({
+      explanation: `the final check ${name} could not finish: ${error}`,
+      when: '',
+    })),
+};
+
+/** In election timeouts. One attempt may time out, and a new member has to catch up first. */
+export const operationTimeouts = 60;
+
+function failedOperations(
+  { probes }: Evidence,
+  kind: RecordOf<'operation'>['operation'],
+): Violation[] {
+  const last = recordsOf(probes, 'operation').at(-1);
+  if (last?.operation !== kind) return [];
+  const { nodes, error, fromNs, untilNs } = last;
+  const what =
+    kind === 'transfer'
+      ? `the leadership transfer to ${nodes.join()}`
+      : `the membership change to {${nodes.join(', ')}}`;
+  if (error === undefined) {
+    return violationBy(unservedIn(probes, 'operation')).map((one) => ({
+      ...one,
+      when: ` after ${what}`,
+    }));
+  }
+  const explanation = `${what} did not complete within ${operationTimeouts} election timeouts (last response: ${error})`;
+  return [{ explanation, fromNs, untilNs }];
+}
+
+export const transferCompletes: Rule = {
+  name: 'transfer-completes',
+  requires: `A leadership transfer completes within ${operationTimeouts} election timeouts, and the cluster then serves.`,
+  otherwise: 'liveness failure',
+  finalChecks: ['transfers', 'reconfiguration'],
+  check: (evidence) => [
+    ...failedOperations(evidence, 'transfer'),
+    ...inspections(evidence, 'transfer-completes'),
+  ],
+};
+
+export const membershipChangeCompletes: Rule = {
+  name: 'membership-change-completes',
+  requires: `A membership change completes within ${operationTimeouts} election timeouts, and the cluster then serves.`,
+  otherwise: 'liveness failure',
+  finalChecks: ['reconfiguration'],
+  check: (evidence) => failedOperations(evidence, 'membership'),
+};

@@ -1,0 +1,29 @@
+/** The outages that a system is designed to serve through, and the checks that cause them. */
+
+import { z } from 'zod';
+
+/**
+ * `minority`: any nodes that leave a quorum. `backups`: the same, but not the primary. `none`: it
+ * needs every node. A number: any nodes up to that many.
+ */
+export const toleranceSchema = z.union([z.enum(['minority', 'backups', 'none']), z.int().min(0)]);
+export type Tolerance = z.infer<typeof toleranceSchema>;
+
+/** What a test may do to its healed cluster at the end (docs/fault-tolerance.md), in this order. */
+export const finalChecks = [
+  'idle',
+  'transfers',
+  'failover',
+  'long-outage',
+  'reconfiguration',
+] as const;
+export type FinalCheck = (typeof finalChecks)[number];
+
+interface Checked {
+  readonly finalChecks?: readonly string[] | undefined;
+  readonly sim?: { readonly finalChecks?: readonly string[] } | undefined;
+}
+
+/** The simulator option of built-in algorithms can also name `reconfiguration`. */
+export const finalChecksOf = ({ finalChecks: named, sim }: Checked): readonly FinalCheck[] =>
+  finalChecks.filter((name) => named?.includes(name) === true || sim?.finalChecks?.includes(name));

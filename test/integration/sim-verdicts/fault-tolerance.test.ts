@@ -1,0 +1,184 @@
+/** The final checks of a program, on a quorum store with liveness defects. */
+
+import assert from 'node:assert/strict';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { huntSummary } from '#reports/hunt/console';
+import { huntExitCode } from '#src/batch/formats/hunt-result';
+import { hunt } from '#src/batch/hunt/hunt';
+import { drawTest } from '#src/batch/hunt/strategies';
+import { analyze } from '#src/run/analyze/analyze';
+import { runInMemory } from '#src/run/run-in-memory';
+import { runTest } from '#src/run/run-test';
+import { buildSpec } from '#src/run/spec/build-spec';
+import { loadSystemFile } from '#src/run/spec/system-files';
+import { fixture, temporaryStore, workload } from './support.ts';
+
+describe('fault tolerance', function () {
+  this.timeout(600_000);
+  const store = temporaryStore();
+  let adapters = 0;
+
+  /** The store with one more line in its adapter. */
+  function systemWith(line = 'tolerates: minority') {
+    const name = `quorum-${adapters++}`;
+    const text = readFileSync(fixture('quorum.yaml'), 'utf8').replace('quorum', name);
+    copyFileSync(fixture('quorum.mjs'), join(store(), 'quorum.mjs'));
+    writeFileSync(join(store(), `${name}.yaml`), `${text}${line}\n`);
+    return loadSystemFile(join(store(), `${name}.yaml`));
+  }
+
+  const specOf = (system, defect, request) =>
+    buildSpec(
+      {
+        system,
+        systemOptions: { defect },
+        ...workload,
+        clients: 3,
+        time: 1,
+        schedule: [],
+        world: 'sim',
+        ...request,
+      },
+      1,
+    );
+
+  async function verdictOf(system, defect, request) {
+    const { verdict } = await runInMemory(specOf(system, defect, request));
+    return verdict.kind === 'failed' ? `${verdict.name}: ${verdict.explanation}` : verdict.kind;
+  }
+
+  const failover = { finalChecks: ['failover'] };
+
+  it('passes a correct store, with evidence for each check', async () => {
+    const finalChecks = ['idle', 'transfers', 'failover', 'long-outage'];
+    const { results } = await runTest(specOf(await systemWith(), 'none', { finalChecks }), {
+      store: store(),
+    });
+    assert.deepEqual([results.exitCode, results.reasons], [0, []]);
+    const countsOf = (check) =>
+      results.claims.find(({ name }) => name === check).observation.counts;
+    assert.equal(countsOf('failover').outages, 3);
+    assert.deepEqual(['transfers', 'idle', 'catch-up'].map(countsOf), [
+      { operations: 3 },
+      { 'idle periods': 1 },
+      { 'returning nodes watched': 4 },
+    ]);
+    assert.deepEqual(results.traits[0], { name: 'tolerates', value: 'minority', isDeclared: true });
+  });
+
+  for (const [defect, [check, expected]] of Object.entries({
+    'needs-n1': [
+      'failover',
+      /^majority-serves: write at n2, n3 .*no quorum.* while only n1 was down$/,
+    ],
+    'needs-n3': ['failover', /^majority-serves: .* while only n3 was down$/],
+    'gives-up': ['long-outage', /^majority-serves: /],
+    'no-idle-catch-up': ['failover', /^returning-node-recovers: n1 stayed at .* idle cluster$/],
+    'broken-restart': ['failover', /^returning-node-recovers: write at n1 .*still recovering/],
+    'n3-cannot-lead': ['transfers', /^transfer-completes: .* to n3 .*a transfer is in progress/],
+    restless: ['idle', /^calm-leader-stays: /],
+  })) {
+    it(`finds ${defect} only with its final check`, async () => {
+      const system = await systemWith();
+      assert.equal(await verdictOf(system, defect, {}), 'passed');
+      assert.match(await verdictOf(system, defect, { finalChecks: [check] }), expected);
+    });
+  }
+
+  it('pauses the nodes of a system that does not survive restarts', async () => {
+    const system = await systemWith('excludeFaults: [kill]');
+    assert.equal(await verdictOf(system, 'broken-restart', failover), 'passed');
+    assert.match(await verdictOf(system, 'needs-n3', failover), /n3 was paused; .*`tolerates`/);
+  });
+
+  const outageOf = (target) => ({
+    time: 6,
+    schedule: [{ at: 500, for: 5000, target, fault: { kind: 'kill' } }],
+  });
+
+  it('blames a primary with backups only for the outage of a backup', async () => {
+    const system = await systemWith('tolerates: backups');
+    assert.equal(await verdictOf(system, 'needs-n1', { ...failover, ...outageOf('n1') }), 'passed');
+    assert.match(await verdictOf(system, 'needs-n3', failover), /^majority-serves/);
+    assert.match(await verdictOf(system, 'needs-n3', outageOf('n3')), /^calm-majority-serves/);
+  });
+
+  it('blames a store that needs all nodes only once they are back', async () => {
+    const system = await systemWith('tolerates: none');
+    assert.equal(await verdictOf(system, 'needs-n3', outageOf('n3')), 'passed');
+    assert.match(
+      await verdictOf(system, 'broken-restart', outageOf('n3')),
+      /^healed-cluster-serves/,
+    );
+  });
+
+  it('stops as many nodes as a number declares', async () => {
+    assert.equal(await verdictOf(await systemWith('tolerates: 1'), 'none', failover), 'passed');
+    assert.match(
+      await verdictOf(await systemWith('tolerates: 2'), 'none', failover),
+      /n1 and n\d were down/,
+    );
+    await assert.rejects(systemWith('tolerates: most'), /minority, backups, none/);
+  });
+
+  it('is inconclusive if a requested check is impossible', async () => {
+    const spec = specOf(await systemWith('tolerates: none'), 'none', {
+      finalChecks: ['failover', 'reconfiguration'],
+    });
+    const { exitCode, reasons } = (await runTest(spec, { store: store() })).results;
+    assert.equal(exitCode, 2);
+    assert.match(reasons.join(), /could spare no node.*no membership changes/);
+  });
+
+  it('is decided again from the probes of a run on real processes', async () => {
+    const spec = specOf(await systemWith(), 'needs-n1', {
+      ...failover,
+      world: 'real',
+      opTimeoutMs: 5000,
+      time: 2,
+    });
+    const { folder, results } = await runTest(spec, { store: store() });
+    const failure = /write at n2, n3 .* while only n1 was down/;
+    assert.match(results.reasons.join(), failure);
+    const file = join(folder, 'probes.jsonl');
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"failed"', '"served"'));
+    assert.doesNotMatch((await analyze(folder)).results.reasons.join(), failure);
+  });
+
+  it('is tested within any five seeds, if it is declared or follows from the events', async () => {
+    const checksOf = async (line, nemesis) => {
+      const subject = { system: await systemWith(line), ...workload, nemesis };
+      const seeds = Array.from({ length: 40 }, (_, i) => 2 ** 31 + i);
+      return seeds
+        .map((seed) => (drawTest(subject, seed).finalChecks?.includes('failover') ? 'x' : '.'))
+        .join('');
+    };
+    assert.doesNotMatch(await checksOf(), /\.{5}/);
+    assert.doesNotMatch(await checksOf('events: { preset: raft-rs }'), /\.{5}/);
+    assert.doesNotMatch(await checksOf(''), /x/);
+    assert.doesNotMatch(await checksOf(undefined, ['partition']), /x/);
+  });
+
+  it('is required by a hunt, or else the summary names the missing line', async () => {
+    const hunted = async (line) =>
+      hunt({
+        system: await systemWith(line),
+        systemOptions: { defect: 'needs-n3' },
+        ...workload,
+        nemesis: ['kill'],
+        time: 3,
+        rate: 10,
+        clients: 3,
+        seed: 1,
+        runs: 1,
+        workers: 1,
+        shrinkBudgetMs: 0,
+        out: store(),
+      });
+    assert.equal(huntExitCode(await hunted()), 3);
+    const unknown = await hunted('');
+    assert.equal(huntExitCode(unknown), 0);
+    assert.match(huntSummary(unknown).join(), /failover was not required.*`tolerates: minority`/);
+  });
+});
