@@ -188,12 +188,14 @@ const timeText = ({ unshrunk, shrinkSeconds }: Failure): string =>
 const evidenceLines = ({
   liveness = [],
   logged = [],
+  advice = [],
   signatures = [],
   faultKinds,
 }: Failure): string[] =>
   [
     ...liveness,
     ...logged,
+    ...advice,
     ...signatures.map((one) => `signature: ${entryOf(one, faultKinds)}`),
   ].map((line) => `  ${plain(line)}`);
 

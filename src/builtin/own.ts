@@ -339,7 +339,7 @@ async function start(
     world: cluster,
     usage: async () => withoutTraceWrites(await cluster.usage(), context.folder),
     connect(node) {
-      const attemptTimeoutMs = attemptTimeoutAcross(context.regions);
+      const attemptTimeoutMs = attemptTimeoutAcross(context.regions, context.attemptTimeoutMs);
       const client = { attemptTimeoutMs, ...(own && { queries: own.machine.queries }) };
       const ofClients = keys?.get(clientsKey);
       if (agreeing === undefined || ofClients === undefined) {

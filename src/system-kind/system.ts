@@ -46,6 +46,8 @@ export interface StartContext<Options>
   readonly signal: AbortSignal;
   /** For the timeouts of clients. The harness applies the delays. */
   readonly regions?: Regions | undefined;
+  /** For clients that retry within an operation: replaces their timeout of one attempt. */
+  readonly attemptTimeoutMs?: number;
   /** Overrides the environment of every node. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /** The crash model's profile. Default: `ext4`. */

@@ -90,6 +90,14 @@ describe('a capacity search', () => {
     assert.equal(capacityOf(search(withColdClients(), { clients: 32 })).bottleneck, 'clients');
   });
 
+  it('warms up with many clients before a throttle, also after a late first election', () => {
+    const server = queue(5);
+    const steps = search((nowMs, random) => server(Math.max(nowMs, 2000), random), {
+      throttle: () => undefined,
+    });
+    assertNear(steps.findLast(({ phase }) => phase === 'warm-up').clients, 100);
+  });
+
   it('counts the wait for a client as latency', () => {
     const steps = function* () {
       yield { phase: 'rise', clients: 1, offered: 125, ms: 2000 };

@@ -221,6 +221,8 @@ function contextOf({ spec, folder, ports, toxiproxy = 'auto', hosts, onSightings
     network: spec.network,
     bypassProxies: bypassesProxies(spec),
     regions: spec.regions,
+    // Hundreds of clients that reconnect after a stall would keep a throttled node overloaded.
+    ...(spec.nodeCpu && spec.openLoop?.kind === 'search' && { attemptTimeoutMs: spec.opTimeoutMs }),
     halfOpen: leavesHalfOpen(spec),
     shapedLinks: mayShapeLinks(spec),
   };

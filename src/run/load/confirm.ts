@@ -5,6 +5,7 @@
 
 import {
   bracketOf,
+  capacityOf,
   hasErrors,
   isPoolLimited,
   type LoadStep,
@@ -39,6 +40,9 @@ export function* confirm(earlier: readonly LoadStep[], options: ConfirmOptions):
     const step = yield { phase: 'confirm', clients, offered, ms, maxMs };
     if (step.responses === 0) return;
     steps.push(step);
+    // A lower rate would only refine a lower bound, which a smaller allowance avoids.
+    const { bottleneck } = capacityOf(steps, maxP99Ms) ?? {};
+    if (step.nodeCpu && (bottleneck === 'harness' || bottleneck === 'host')) return;
     // A stall during the probes looks like a plateau, which leaves the pool too small.
     const needsClients = outcomeOfStep(step) === 'backlog' && isPoolLimited(steps, step);
     if (needsClients && clients < maxClients) clients = Math.min(4 * clients, maxClients);

@@ -59,7 +59,7 @@ const limits = { warmUps: 5, extraRises: 12, refinements: 5, retries: 2 } as con
  */
 const longSteps = {
   unthrottled: { least: 16, most: 80 },
-  throttled: { least: 7, most: 20 },
+  throttled: { least: 7, most: 14 },
 } as const;
 
 export function* searchSteps(options: SearchOptions): Steps {
@@ -144,11 +144,14 @@ function poolSizes(maxClients: number): number[] {
   return sizes;
 }
 
-function* warmUp(clients: number, { stepMs: ms, isReady }: SearchOptions): Steps<LoadStep> {
+function* warmUp(clients: number, options: SearchOptions): Steps<LoadStep> {
+  const { stepMs: ms, isReady, throttle } = options;
   while (!isReady()) yield { phase: 'warm-up', clients, ms };
   for (let count = 1; ; count += 1) {
     const step = yield { phase: 'warm-up', clients, ms };
-    if (!hasErrors(step) || count === limits.warmUps) return step;
+    // This step sizes the throttled ones, so it must not include the wait for the first leader.
+    const hasWaited = throttle && (step.p99Ms ?? 0) > ms / 2;
+    if (!(hasErrors(step) || hasWaited) || count === limits.warmUps) return step;
   }
 }
 
