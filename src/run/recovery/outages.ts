@@ -48,7 +48,8 @@ function tolerated(
   const members = run.stage.system.world.nodes;
   const roles = rolesOf(run.spec, members);
   const isCounted = typeof evidence.traits.tolerance?.value === 'number';
-  return candidates.reduce<readonly string[]>((down, node) => {
+  const down: string[] = [];
+  for (const node of candidates) {
     const up = members.filter(
       (one) => running.includes(one) && one !== node && !down.includes(one),
     );
@@ -56,8 +57,9 @@ function tolerated(
     const canServe = isCounted
       ? up.some((one) => roles.servers.includes(one))
       : canMakeProgress(up, roles);
-    return canServe && !evidence.traits.excuses(absent, primary) ? [...down, node] : down;
-  }, []);
+    if (canServe && !evidence.traits.excuses(absent, primary)) down.push(node);
+  }
+  return down;
 }
 
 interface Outage {
