@@ -8,7 +8,7 @@ import { missedServer } from './processes.ts';
 import { inBackground } from './reading.ts';
 
 const useDataDirectory =
-  "keep the node's files in its data directory (`{dir}` or `cwd: '{dir}'` in an adapter, DISSENT_DATA_DIR for a Maelstrom node); if its state is in memory by design, set `excludeFaults: [power-loss]`";
+  "keep the node's files in its data directory (`{dir}` or `cwd: '{dir}'` in an adapter, DISSENT_DATA_DIR for a Maelstrom node), and name logs in `logs.files`; if its state is in memory by design, set `excludeFaults: [power-loss]`";
 
 async function readDisks({ meters }: World, nodes: readonly Node[]): Promise<DiskReading[]> {
   const readings = await Promise.all(nodes.map(async (node) => meters?.disk?.(node)));

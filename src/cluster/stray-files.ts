@@ -1,11 +1,12 @@
 /**
  * Finds the files that a real node writes outside its data directory, where disk faults do not
- * reach. The search covers its open files, its TMPDIR and its working directory. Linux only.
+ * reach. The search covers its open files, its working directory, and the paths in its arguments
+ * and variables, such as TMPDIR. Linux only.
  */
 
 import { lstatSync, readdirSync, readlinkSync, realpathSync, type Stats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import { descendantsOf } from '#packages/process-clock/tree';
 import type { NodeCommand } from './machine.ts';
 import type { NodePlan } from './plan.ts';
@@ -125,14 +126,17 @@ export class StrayFiles {
     const folder = attempt(() => realpathSync(this.#plan.folder)) ?? this.#plan.folder;
     const managed = [folder, resolve(this.#plan.folder)].map((one) => `${dirname(one)}/`);
     const isOutside = (path: string): boolean => !managed.some((one) => path.startsWith(one));
-    const { env } = this.#command ?? {};
+    const { args = [], env = {}, logs } = this.#command ?? {};
+    const named = [...args, ...Object.values(env)].flatMap(
+      (word = '') => /(?:^|=)(\/[^/].*)/.exec(word)?.[1] ?? [],
+    );
+    const isLog = (path: string) =>
+      logs?.files?.some((one) => path === one || matchesGlob(path, one));
     // Such as `{dir}wal`, where a separator was forgotten.
     const siblings = (attempt(() => readdirSync(folder)) ?? [])
       .filter((name) => name !== basename(dataDir) && name.startsWith(basename(dataDir)))
       .map((name) => join(folder, name));
-    const roots = [...this.#workingDirectories, env?.['TMPDIR'] ?? []]
-      .flat()
-      .map((root) => resolve(root));
+    const roots = [...this.#workingDirectories, ...named].map((root) => resolve(root));
     const search = async (all: readonly string[]) =>
       (await Promise.all(all.map(filesUnder))).flat();
     const paths = [...this.#open, ...(await search(roots.filter(isOutside)))].filter(isOutside);
@@ -142,7 +146,7 @@ export class StrayFiles {
       const stats = neverState.test(path) || output.includes(path) ? undefined : statOf(path);
       const isRecent =
         stats && stats.mtimeMs > this.#servingSinceMs && stats.mtimeMs <= Date.now() + 1;
-      if (isRecent && stats.isFile()) changed.set(path, stats);
+      if (isRecent && stats.isFile() && !isLog(path)) changed.set(path, stats);
     }
     return changed;
   }

@@ -17,6 +17,7 @@ import { type Machine, thisMachine } from '../cluster/machine.ts';
 import { withNodeEnv } from '../cluster/node-environment.ts';
 import { exitLines, NodeNotReady, type NodeProcess } from '../cluster/node-process.ts';
 import type { ClusterPlan, NodePlan } from '../cluster/plan.ts';
+import { temporaryFolder } from '../cluster/temporary-folder.ts';
 import { accountsWrites } from '../cluster/usage/write-accounting.ts';
 import type { StartContext } from '../system-kind/system.ts';
 import { dataDirVariable, type NodeEvents, type Runtime, stdoutReader } from './node.ts';
@@ -91,6 +92,11 @@ async function createProcesses(
     durable && faultyDisks
       ? owner.use(await startFolders(plans, context.diskProfile, context.onHarnessFailure))
       : undefined;
+  // Files in a shared TMPDIR could not be attributed to a node.
+  const temporary = new Map<string, { readonly TMPDIR: string }>();
+  for (const node of folders ? nodes : []) {
+    temporary.set(node, { TMPDIR: await temporaryFolder(node, owner) });
+  }
   const byNode: ClusterPlan['nodes'] = new Map(plans.map((plan) => [plan.node, plan]));
   const created = createNodes({
     plan: { nodes: byNode, proxies: [], linkProxies: new Map(), clientProxies: new Map() },
@@ -99,9 +105,10 @@ async function createProcesses(
     devices: undefined,
     clock: durable && faultyClocks ? await processClockSupport('process') : undefined,
     folders,
+    doubts: { strayFiles: true },
     async command({ node, dataDir }) {
       program.onStart(node);
-      const env = durable ? { [dataDirVariable]: dataDir } : {};
+      const env = durable ? { [dataDirVariable]: dataDir, ...temporary.get(node) } : {};
       return withNodeEnv({ file: bin, args, env }, context.env);
     },
     probe: async ({ node }) => pipes.get(node)?.events?.ready(),
@@ -131,9 +138,9 @@ export async function realRuntime(
 ): Promise<Runtime> {
   const pipes = new Map(context.nodes.map((node) => [node, new Pipes()]));
   const created = await createProcesses(program, context, pipes, owner);
-  const { children, processes, clocks, disks, countsDisk } = created;
+  const { children, processes, clocks, disks, meters, countsDisk } = created;
   return {
-    faults: { processes, clocks, disks },
+    faults: { processes, clocks, disks, meters },
     async startNode(node, events) {
       const [child, own] = [children.get(node) as NodeProcess, pipes.get(node) as Pipes];
       own.events = events;

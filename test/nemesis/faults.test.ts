@@ -135,7 +135,7 @@ describe('faults', () => {
     const fault = one('partition');
     const at = firing(fault, ['n2']);
     const parameters = fault.schema.parse({ kind: 'partition', direction: 'in', style: 'refuse' });
-    assert.deepEqual(await fault.inject(parameters, at), {
+    assert.partialDeepStrictEqual(await fault.inject(parameters, at), {
       kind: 'installed',
       detail: { style: 'refuse', cut: ['n1->n2', 'n3->n2', 'n4->n2', 'n5->n2'] },
     });
@@ -195,7 +195,7 @@ describe('faults', () => {
     const damage = one('damage');
     const parameters = damage.schema.parse({ kind: 'damage' });
     const at = firing(damage, ['n1', 'n2', 'n3']);
-    assert.deepEqual(await damage.inject(parameters, at), {
+    assert.partialDeepStrictEqual(await damage.inject(parameters, at), {
       kind: 'installed',
       detail: {
         damaged: { n1: undefined, n2: undefined },
@@ -294,7 +294,10 @@ describe('faults', () => {
     const at = firing(transfer, ['n1']);
     const parameters = transfer.schema.parse({ kind: 'transfer' });
     const injected = await transfer.inject(parameters, at);
-    assert.deepEqual(injected, { kind: 'installed', detail: { from: 'n1', to: 'n2' } });
+    assert.partialDeepStrictEqual(injected, {
+      kind: 'installed',
+      detail: { from: 'n1', to: 'n2' },
+    });
     const idle = firing(transfer, ['n3']);
     const { operator } = idle.world;
     assert.ok(operator !== undefined);

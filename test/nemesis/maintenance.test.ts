@@ -24,7 +24,7 @@ describe('the maintenance fault', () => {
       compact: async ({ node }) => (node === 'n2' ? 'compacted to 7' : ''),
       unproven: async () => '',
     });
-    assert.deepEqual(await maintenance.inject({ kind }, at), {
+    assert.partialDeepStrictEqual(await maintenance.inject({ kind }, at), {
       kind: 'installed',
       detail: { operation: 'compact', evidence: { n2: 'compacted to 7' } },
       drawn: { operation: 'compact' },

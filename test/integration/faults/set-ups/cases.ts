@@ -27,6 +27,17 @@ const passes = { world: 'real', exitCode: 0 } as const;
 const stray = /n1 keeps files outside its data directory.*n1\.wal/;
 
 const network: readonly SetUp[] = [
+  {
+    title: 'a mirror that misses writes, repeated in namespaces',
+    world: 'real',
+    fault: { ...partition, style: 'refuse' },
+    adapter: { file: 'mirror.yaml' },
+    request: { nodes: 3, clients: 3, rate: 15, time: 5, recoveryTimeoutMs: 2000 },
+    entry: { at: 1500, for: 2000, target: 'n2' },
+    needs: 'namespaces',
+    exitCode: 1,
+    says: /divergent-replicas/,
+  },
   ...linkKinds.flatMap((kind): SetUp[] => [
     {
       ...pair,
@@ -71,6 +82,7 @@ const network: readonly SetUp[] = [
     fault: partition,
     setup: 'udp',
     needs: 'namespaces',
+    isNightly: true,
     says: /"links in use":2/,
   },
   {
@@ -188,6 +200,15 @@ const clocks: readonly SetUp[] = [
 ];
 
 const disks: readonly SetUp[] = [
+  {
+    ...passes,
+    title: 'a store in memory with a named log',
+    fault: { kind: 'disk' },
+    setup: 'memory+log-outside',
+    adapter: { env: { SETUP: '{setup}', TMPDIR: '{home}' }, logs: { files: ['access.log'] } },
+    says: /n1 wrote nothing/,
+    isNightly: true,
+  },
   ...['tmpdir', 'cwd+log-inside', 'cwd+pid-file', 'sibling', 'far+open'].map((place, i) => ({
     ...inconclusive,
     title: `files in ${place}`,
