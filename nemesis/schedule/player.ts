@@ -13,6 +13,7 @@ import { isObservation, missed, type Observation } from '#packages/core/observat
 import { type Random, stream } from '#packages/core/random/random';
 import { type Roles, uniformRoles } from '#packages/core/roles';
 import type { During, Injected, Observe } from '../fault.ts';
+import { Bypassed } from '../world/meters.ts';
 import { type Node, Unavailable, Unconfirmed, type World } from '../world/world.ts';
 import type { Clock } from './clock.ts';
 import { type ActiveFault, type Harm, hasQuorum, healthyNodes } from './harm.ts';
@@ -369,6 +370,12 @@ async function fire(
     };
     return { ...done({ kind: 'installed' }), during, observe };
   } catch (error) {
+    if (error instanceof Bypassed) {
+      return {
+        ...done({ kind: 'failed', error: error.message }),
+        observe: () => missed(error.miss),
+      };
+    }
     if (!(error instanceof Unavailable)) return done({ kind: 'failed', error: messageOf(error) });
     // A fault with several steps may turn out to be unavailable only at the last one.
     const left = await healOne(planned, index, options).then(() => undefined, messageOf);

@@ -6,6 +6,13 @@
 import type { Counts, Miss } from '#packages/core/observation';
 import type { DiskEffects, Link, Node } from './world.ts';
 
+/** An injection failed because traffic bypasses the proxies. */
+export class Bypassed extends Error {
+  get miss(): Miss {
+    return { cause: this.message, remedy: 'use --network namespaces', isBypassed: true };
+  }
+}
+
 export interface DiskReading extends DiskEffects {
   /** Whether the node has changed anything on it since `World.disks.settle`. */
   readonly isWritten: boolean;

@@ -16,6 +16,8 @@ const claimSchema: z.ZodType<Claim> = z.strictObject({
       cause: z.string(),
       remedy: z.string(),
       isOptional: z.literal(true).exactOptional(),
+      mayBeChance: z.literal(true).exactOptional(),
+      isBypassed: z.literal(true).exactOptional(),
     }),
   ]),
   tests: z.int(),

@@ -4,6 +4,7 @@
  * if that cannot be established, or if nodes are seen to bypass the proxies.
  */
 
+import { Bypassed } from '#nemesis/world/meters';
 import { regionsOwner } from '#nemesis/world/regions';
 import type { Link, Node, World } from '#nemesis/world/world';
 import type { DirectConnection } from './direct-connections.ts';
@@ -97,7 +98,7 @@ export function provenLinks(links: World['links'], evidence: Evidence): World['l
     const watch = new BypassWatch(on, evidence);
     watches.set(owner, watch);
     const bypass = await watch.inspect();
-    if (bypass !== undefined) throw new Error(directText(bypass));
+    if (bypass !== undefined) throw new Bypassed(directText(bypass));
     return result;
   };
   return {
