@@ -7,18 +7,21 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { heldOut } from './protocol-bugs/bugs/held-out.ts';
+import { operationsHeldOut } from './protocol-bugs/bugs/operations-held-out.ts';
+import { operationsTuning } from './protocol-bugs/bugs/operations-tuning.ts';
 import { tuning } from './protocol-bugs/bugs/tuning.ts';
 import { adapterName, build } from './protocol-bugs/build.ts';
 import { generatorParts } from './protocol-bugs/generator-parts.ts';
 import { harmOf } from './protocol-bugs/harm.ts';
 import { type Hunted, hunt } from './protocol-bugs/hunt.ts';
-import { type Server, servers } from './protocol-bugs/plant.ts';
+import { type Bug, servers } from './protocol-bugs/plant.ts';
+import { harmOfSchedule } from './protocol-bugs/schedules.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     half: { type: 'string', default: 'tuning' },
-    server: { type: 'string', default: servers.join() },
+    server: { type: 'string', default: 'raft,paxos' },
     only: { type: 'string' },
     controls: { type: 'boolean' },
     mode: { type: 'string' },
@@ -47,17 +50,18 @@ function count(text: string): number {
 }
 
 /** A control has no name. */
-interface Subject {
-  readonly server: Server;
-  readonly name?: string;
-  readonly summary?: string;
-}
+type Subject = Pick<Bug, 'server'> & Partial<Bug>;
+
+const halves = {
+  tuning: [...tuning, ...operationsTuning],
+  'held-out': [...heldOut, ...operationsHeldOut],
+};
 
 function chosenSubjects(): readonly Subject[] {
   const chosen = selected(values.server, servers);
   if (values.controls) return chosen.map((server) => ({ server }));
   const bugs = selected(values.half, ['tuning', 'held-out'])
-    .flatMap((half) => (half === 'tuning' ? tuning : heldOut))
+    .flatMap((half) => halves[half])
     .filter(({ server }) => chosen.includes(server));
   const names = bugs.map(({ name }) => name);
   const only = values.only === undefined ? names : selected(values.only, names);
@@ -67,7 +71,12 @@ function chosenSubjects(): readonly Subject[] {
 const subjects = chosenSubjects();
 const modes = selected(values.mode ?? (values.against ? 'none' : 'events'), ['events', 'none']);
 const seeds = values.seeds.split(',').map(count);
-const built = build(resolve(values.cache), [...tuning, ...heldOut]);
+const built = build(resolve(values.cache), [
+  ...tuning,
+  ...heldOut,
+  ...operationsTuning,
+  ...operationsHeldOut,
+]);
 const folderOf = ({ name }: Subject): string => join(built, name ? 'planted' : 'control');
 
 const columns = {
@@ -86,7 +95,7 @@ function print(
   { server, name = 'control' }: { server: string; name?: string },
   cells: readonly (string | number | undefined)[],
 ): void {
-  const widths = [6, 30, ...Object.values(columns)];
+  const widths = [10, 30, ...Object.values(columns)];
   const padded = [server, name, ...cells].map((cell, i) =>
     String(cell ?? '-').padEnd(widths[i] ?? 0),
   );
@@ -139,8 +148,12 @@ if (values.list) {
   console.log(built);
 } else if (values.harm !== undefined) {
   for (const subject of subjects) {
-    const binary = join(folderOf(subject), 'server');
-    const { isExpected, text } = harmOf(binary, subject.server, subject.name, count(values.harm));
+    const { server, name, schedule } = subject;
+    const [folder, runs] = [folderOf(subject), count(values.harm)];
+    const { isExpected, text } =
+      name && schedule
+        ? await harmOfSchedule(join(folder, adapterName(server, true)), name, schedule, runs)
+        : harmOf(join(folder, 'server'), server === 'paxos' ? server : 'raft', name, runs);
     print(subject, [text]);
     if (!isExpected) process.exitCode = 1;
   }

@@ -70,7 +70,7 @@ function adapters(): Files {
       const [plain, events] = [adapterName(server, false), adapterName(server, true)];
       return [
         [plain, read(plain)],
-        [events, Buffer.concat([read(plain), read(events)])],
+        [events, Buffer.concat([read(plain), read(events.replace('operations', 'raft'))])],
       ];
     }),
   );

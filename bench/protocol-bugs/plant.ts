@@ -1,6 +1,9 @@
 /** Plants bugs in Rust sources. Each is active only if the variable PLANTED_BUG names it. */
 
-export const servers = ['raft', 'paxos'] as const;
+import type { Schedule } from '#nemesis/schedule/schedule';
+
+/** `operations` is the Raft server with its administrative requests. */
+export const servers = ['raft', 'paxos', 'operations'] as const;
 export type Server = (typeof servers)[number];
 
 export interface Edit {
@@ -18,6 +21,8 @@ export interface Bug {
   readonly name: string;
   readonly summary: string;
   readonly edits: readonly Edit[];
+  /** Shows its harm, if the server's own scheduler cannot. */
+  readonly schedule?: Schedule;
 }
 
 const selector = `
