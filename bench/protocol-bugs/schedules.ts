@@ -24,7 +24,10 @@ export const change = (at: number, kind: string, target = 'one') =>
 const prelude = [transfer(0, 'n3'), transfer(500, 'n2')];
 const preludeMs = 1000;
 
-/** How the run fails, if it does. The schedule's last entry must take effect unless others overlap it. */
+/**
+ * How the run fails, if it does. The schedule's last entry must take effect unless others overlap
+ * it.
+ */
 async function failureOf(system: string, bug: string, written: Schedule, seed: number) {
   const schedule = [...prelude, ...written.map((one) => ({ ...one, at: one.at + preludeMs }))];
   const time = Math.max(...schedule.map((one) => one.at + one.for)) / 1000 + 1;

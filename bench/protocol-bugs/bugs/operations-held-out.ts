@@ -4,7 +4,16 @@
  */
 
 import type { Bug } from '../plant.ts';
-import { change, diskError, isolate, kill, slow, snapshot, transfer } from '../schedules.ts';
+import {
+  change,
+  diskError,
+  isolate,
+  isolateWithLearners,
+  kill,
+  slow,
+  snapshot,
+  transfer,
+} from '../schedules.ts';
 
 export const operationsHeldOut: readonly Bug[] = [
   {
@@ -89,12 +98,13 @@ export const operationsHeldOut: readonly Bug[] = [
     ],
     schedule: [
       kill(0, 3000, 'n3'),
-      change(100, 'replace', 'n1'),
+      change(100, 'add'),
+      change(1000, 'demote', 'n1'),
       snapshot(2500),
-      snapshot(4500),
-      kill(5000, 10, 'n3'),
-      transfer(6000, 'n3'),
-      kill(7000, 40_000, 'n2'),
+      snapshot(5000),
+      kill(5500, 10, 'n3'),
+      transfer(6500, 'n3'),
+      isolateWithLearners(7000, 4000, 'n3'),
     ],
   },
   {
@@ -137,6 +147,10 @@ export const operationsHeldOut: readonly Bug[] = [
         text: '(BUG && potential_quorum.len() > self.conf.voters.ids().iter().count() / 2) || $&',
       },
     ],
-    schedule: [change(0, 'add'), change(1000, 'demote', 'n3'), isolate(2000, 4000, 'n2')],
+    schedule: [
+      change(0, 'add'),
+      change(1000, 'demote', 'n3'),
+      isolateWithLearners(2000, 8000, 'n2'),
+    ],
   },
 ];

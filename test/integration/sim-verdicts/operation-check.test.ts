@@ -11,7 +11,11 @@ describe("the check of an adapter's operations", function () {
   it('tells an error, a hang and a missing effect from a success', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'dissent-operations-'));
     const system = await loadSystemFile(join(import.meta.dirname, 'fixtures/operations.yaml'));
-    const [snapshot, compact, add, remove, transfer] = await checkOperations({ system, nodes: 3, world: 'sim' }, folder.path, {});
+    const [snapshot, compact, add, remove, transfer] = await checkOperations(
+      { system, nodes: 3, world: 'sim' },
+      folder.path,
+      {},
+    );
     assert.deepEqual(snapshot, { name: '`maintenance.snapshot` takes effect' });
     assert.match(compact.details[0], /compact on n1: 404/);
     assert.match(add.problem, /`add` hangs/);
