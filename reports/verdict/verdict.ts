@@ -98,10 +98,14 @@ const lowThroughput = 0.5;
 
 /** What weakens a valid verdict. */
 export function caveats(results: Results): string[] {
-  const { load } = results;
+  const { load, claims = [] } = results;
   const isSlow = load !== undefined && load.throughput < lowThroughput * (load.offered ?? 0);
   return [
     ...ineffectiveFaults(results),
+    ...claims
+      .filter(isMissed)
+      .filter(({ kind }) => kind === 'fault')
+      .map(({ name, observation }) => `This run is no evidence for ${name}: ${observation.cause}.`),
     ...(isSlow ? [`Throughput was only ${throughputText(load)}.`] : []),
   ];
 }

@@ -5,19 +5,23 @@
 
 import { rmSync } from 'node:fs';
 import { z } from 'zod';
+import { gapsOfHunt, sumOfClaims } from '#packages/core/claim';
+import { exitCodes } from '#packages/core/errors';
 import type { History } from '#packages/core/history/operation';
 import type { Attempts } from '#packages/core/metrics/attempts';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import { measuredAttempts } from '#packages/core/metrics/outage-threshold';
 import type { Leadership } from '#packages/core/metrics/types';
 import { shortPath } from '#packages/core/short-path';
-import { plural } from '#reports/kit/text';
+import { gapTexts } from '#reports/kit/claim-text';
+import { plain, plural } from '#reports/kit/text';
 import { findings } from '../run/analyze/findings.ts';
 import { exitCodeOfMany, type Verdict, verdictOf } from '../run/analyze/verdict.ts';
 import { evidenceOf, type Recorded, readRecorded, workloadEndNs } from '../run/folder/recorded.ts';
 import { runInMemory } from '../run/run-in-memory.ts';
 import { type RunOptions, runTest } from '../run/run-test.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
+import { coverageFields } from './formats/hunt-coverage.ts';
 
 /** What the check of a run found. These fields are stored in `results.jsonl`. */
 export const runCheckFields = {
@@ -29,19 +33,26 @@ export const runCheckFields = {
   unchecked: z.string().optional(),
   /** Whether it was too small to show anything. */
   idle: z.literal(true).optional(),
+  /** Of a run that passed. */
+  claims: coverageFields.claims,
 };
 export type RunCheck = Readonly<z.infer<z.ZodObject<typeof runCheckFields>>>;
 
-function checkOf(verdict: Verdict, folder?: string): RunCheck {
+function checkOf(verdict: Verdict, claims: RunCheck['claims'], folder?: string): RunCheck {
   if (verdict.kind === 'undecided') return { unchecked: verdict.reason };
   if (verdict.kind === 'idle') return { idle: true };
-  if (verdict.kind === 'passed' || folder === undefined) return {};
+  if (verdict.kind === 'passed') return { claims };
+  if (folder === undefined) return {};
   const path = shortPath(folder);
   return verdict.by === 'liveness' ? { notRecovered: path } : { violation: path };
 }
 
-export const exitCodeOfChecks = (runs: readonly RunCheck[]): number =>
-  exitCodeOfMany(
+const gapsIn = (runs: readonly RunCheck[]) =>
+  gapsOfHunt(sumOfClaims(runs.flatMap(({ claims = [] }) => claims)));
+
+/** Of the runs of one system. */
+export function exitCodeOfChecks(runs: readonly RunCheck[]): number {
+  const code = exitCodeOfMany(
     runs.map(({ violation, notRecovered, unchecked, idle }) => {
       if (violation !== undefined) return { kind: 'failed' };
       if (notRecovered !== undefined) return { kind: 'failed', by: 'liveness' };
@@ -49,6 +60,8 @@ export const exitCodeOfChecks = (runs: readonly RunCheck[]): number =>
       return { kind: idle ? 'idle' : 'passed' };
     }),
   );
+  return code === exitCodes.valid && gapsIn(runs).length > 0 ? exitCodes.unknown : code;
+}
 
 export interface MeasuredRun {
   readonly history: History;
@@ -86,18 +99,18 @@ async function inMemory(spec: TestSpec, options: RunOptions): Promise<MeasuredRu
       if (ev === 'becomeLeader') electedNs.push(timeNs);
     },
   };
-  const { run, verdict } = await runInMemory(spec, {
+  const { run, verdict, claims } = await runInMemory(spec, {
     ...observing,
     core: 'all',
     allowsStalls: true,
   });
   const measured = { history: run.history, leaderships: [], electedNs: run.electedNs ?? electedNs };
   if (verdict.kind !== 'failed' || signal?.aborted === true) {
-    return { ...measured, check: checkOf(verdict) };
+    return { ...measured, check: checkOf(verdict, claims) };
   }
   // A simulation is deterministic, so a second run leaves the folder and the report of this one.
   const { folder } = await runTest(spec, options);
-  const check = checkOf(verdict, folder);
+  const check = checkOf(verdict, claims, folder);
   if (run.ended === 'exhausted') return { ...measured, check };
   // A broken invariant has cut the first run short.
   return { ...(await measuredIn(await readRecorded(folder))), leaderships: [], check };
@@ -109,7 +122,7 @@ async function inFolder(spec: TestSpec, options: RunOptions): Promise<MeasuredRu
   const measured = await measuredIn(recorded);
   const verdict = verdictOf(results.checkers, findings(recorded, { allowsStalls: true }));
   if (verdict.kind !== 'failed') rmSync(folder, { recursive: true });
-  return { ...measured, check: checkOf(verdict, folder) };
+  return { ...measured, check: checkOf(verdict, results.claims, folder) };
 }
 
 async function measuredIn(recorded: Recorded): Promise<Omit<MeasuredRun, 'check'>> {
@@ -118,8 +131,9 @@ async function measuredIn(recorded: Recorded): Promise<Omit<MeasuredRun, 'check'
   return { history: recorded.history, leaderships, electedNs };
 }
 
-/** The lines of a report about the checks of these runs. */
-export function checkWarnings(runs: readonly RunCheck[]): readonly string[] {
+/** The lines of a report about the checks of the runs of each system. */
+export function checkWarnings(...systems: readonly (readonly RunCheck[])[]): readonly string[] {
+  const runs = systems.flat();
   const unchecked = runs.flatMap((run) => run.unchecked ?? []);
   return [
     ...runs.flatMap(({ violation }) =>
@@ -133,6 +147,9 @@ export function checkWarnings(runs: readonly RunCheck[]): readonly string[] {
     ...(runs.length > 0 && runs.every(({ idle }) => idle)
       ? ['In every run no write succeeded, or no response could have revealed an anomaly.']
       : []),
+    ...systems
+      .flatMap((own) => gapTexts(gapsIn(own)))
+      .map((text) => `Inconclusive: ${plain(text)}.`),
     ...(unchecked.length === 0
       ? []
       : [`The check of ${plural(unchecked.length, 'run')} was inconclusive: ${unchecked[0]}`]),

@@ -4,10 +4,13 @@ import { gapsOfHunt, gapsOfRun, isMissed, sumOfClaims } from '#packages/core/cla
 import { missed } from '#packages/core/observation';
 import { missingEvidence } from '#reports/hunt/coverage';
 import { mutedRun } from '#src/batch/chaos/real-run';
+import { coverageFields } from '#src/batch/formats/hunt-coverage';
+import { evidenceOf } from '#src/batch/hunt/repro/evidence';
 import { claimsOfTest } from '#src/batch/hunt/test-claims';
+import { checkWarnings, exitCodeOfChecks } from '#src/batch/measured-run';
 import { maelstromWorkloads } from '#src/maelstrom/workloads/index';
 import { checkerClaims, faultClaims, whyUnchecked } from '#src/run/analyze/claims';
-import { outcomeOf } from '#src/run/analyze/verdict';
+import { checkersOf, outcomeOf } from '#src/run/analyze/verdict';
 import { runInMemory } from '#src/run/run-in-memory';
 import { buildSpec } from '#src/run/spec/build-spec';
 import { shippedWorkloads } from '#workloads/index';
@@ -61,6 +64,19 @@ describe('claims', () => {
     assert.deepEqual(codes, [0, 0, 2, 2]);
   });
 
+  it('keep a bypass in stored results, where it outweighs the evidence of other shards', () => {
+    const stored = coverageFields.claims.parse([
+      fault({ ...elsewhere.observation, isBypassed: true }),
+    ]);
+    assert.equal(gapsOfHunt(sumOfClaims([...stored, seen])).length, 1);
+  });
+
+  it('make a sweep or a failover inconclusive', () => {
+    const runs = [{ claims: [elsewhere] }];
+    assert.deepEqual([runs, [...runs, { claims: [seen] }]].map(exitCodeOfChecks), [2, 0]);
+    assert.match(checkWarnings(runs, [{ claims: [seen] }]).join(), /no writes; use \{dir\}/);
+  });
+
   it('need one injection with effect of each planned kind', () => {
     const spec = { schedule: [{ fault: { kind: 'kill' } }] };
     const gapsOf = (...outcomes) =>
@@ -106,12 +122,14 @@ describe('claims', () => {
     assert.equal(mutedRun(crashOf('n3')).known, true);
     const { exitCode, missed: names } = mutedRun(crashOf('n2'));
     assert.deepEqual([exitCode, names], [2, ['kill']]);
+    const repro = { spec, failure: { by: 'checker', name: 'linearizable' } };
+    assert.match(evidenceOf(repro, crashOf('n2').outcome).gap, /a known failure/);
   });
 
   it('are stated by every checker of a shipped workload', () => {
     for (const kind of [...shippedWorkloads.values(), ...maelstromWorkloads.values()]) {
       const workload = kind.create(kind.options.parse({}), { concurrency: 4, nodes: ['n1'] });
-      for (const one of workload.checkers)
+      for (const one of checkersOf(workload))
         assert.ok(one.observationIn, `${kind.name}: ${one.name}`);
     }
   });

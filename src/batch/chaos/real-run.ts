@@ -6,9 +6,10 @@ import { assertionsReached } from '#checkers/assertions';
 import { gapsOfRun } from '#packages/core/claim';
 import { exitCodes, Interrupted, messageOf } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
-import { rolesOf } from '#packages/core/metrics/coverage';
+import { hadEffect, rolesOf } from '#packages/core/metrics/coverage';
 import { gapTexts } from '#reports/kit/claim-text';
 import type { Results } from '#reports/run/results';
+import { findings } from '../../run/analyze/findings.ts';
 import { symptomsIn } from '../../run/analyze/verdict.ts';
 import { writeWhole } from '../../run/folder/folder.ts';
 import { readRecorded } from '../../run/folder/recorded.ts';
@@ -95,7 +96,7 @@ export async function runReal(
     const hasFailed = isFailure(results.exitCode);
     if (run.signal?.aborted === true && !hasFailed) return undefined;
     const failed = hasFailed && (await outcomeIn(made.folder, results, knownFailures));
-    const missed = missedIn(results);
+    const missed = await missedIn(made.folder, results);
     const byThreshold =
       spec.outageThresholdMs === undefined &&
       downtimeByThreshold((await readRecorded(made.folder)).history);
@@ -120,11 +121,12 @@ const isFailure = (exitCode: number): boolean =>
   exitCode === exitCodes.violation || exitCode === exitCodes.notRecovered;
 
 /** The untested claims, if nothing else makes the run inconclusive. Other runs may test them. */
-export function missedIn({ exitCode, reasons, claims = [] }: Results): string[] | undefined {
-  const gaps = gapsOfRun(claims);
-  const isGap = (reason: string) => gapTexts(gaps).some((text) => text.startsWith(reason));
-  const isOnlyReason = exitCode === exitCodes.unknown && reasons.every(isGap);
-  return isOnlyReason ? gaps.map(({ name }) => name) : undefined;
+export async function missedIn(folder: string, results: Results): Promise<string[] | undefined> {
+  const { exitCode, checkers, claims = [] } = results;
+  if (exitCode !== exitCodes.unknown) return undefined;
+  if (Object.values(checkers).some(({ valid }) => valid !== true)) return undefined;
+  if (findings(await readRecorded(folder), results).length > 0) return undefined;
+  return gapsOfRun(claims).map(({ name }) => name);
 }
 
 /** A run whose failures are all known passes for what it has tested. */
@@ -208,7 +210,7 @@ function faultsOf({ faults }: Results, members: number): CampaignFault[] {
       target,
       firing: `${what} ${count}`,
       outcome: outcome.kind,
-      hit: outcome.kind === 'installed' ? [...rolesOf(fault, members)] : [],
+      hit: hadEffect(fault) ? [...rolesOf(fault, members)] : [],
       lostMs: fault.lostMs ?? null,
       readDowntimeMs: fault.availability?.reads?.lostMs ?? null,
       writeDowntimeMs: fault.availability?.writes?.lostMs ?? null,

@@ -198,7 +198,7 @@ function warningsOf(
 ): readonly string[] {
   const few = rows.filter(({ events }) => events < times);
   return [
-    ...checkWarnings(subjects.flatMap(({ runs }) => runs)),
+    ...checkWarnings(...subjects.map(({ runs }) => runs)),
     ...(harnessFailure === undefined ? [] : [`The measurement ended early: ${harnessFailure}`]),
     ...subjects.flatMap(({ name, runs }) =>
       runs.some(({ left }) => left > 0)

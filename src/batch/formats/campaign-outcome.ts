@@ -1,6 +1,6 @@
 /** The verdicts of the runs of a campaign, and of the whole. */
 
-import { isMissed } from '#packages/core/claim';
+import { isMissed, sumOfClaims } from '#packages/core/claim';
 import { exitCodes } from '#packages/core/errors';
 import type { Outcome } from '#reports/campaign/types';
 import { worstExitCode } from '../../run/analyze/verdict.ts';
@@ -38,13 +38,25 @@ const codes: Readonly<Record<Outcome, number>> = {
 const huntOutcome = ({ result }: CampaignHunt): Outcome =>
   outcomeOf({ exitCode: huntExitCode(result) });
 
-const testedIn = ({ claims, faults }: CampaignRun): string[] =>
-  claims?.flatMap((claim) => (isMissed(claim) ? [] : claim.name)) ??
-  faults.flatMap(({ kind, outcome }) => (outcome === 'installed' ? kind : []));
+/**
+ * The names of the claims that these runs have tested between them. Older runs list only faults.
+ */
+const testedIn = (runs: readonly CampaignRun[]): string[] => [
+  ...sumOfClaims(runs.flatMap(({ claims = [] }) => claims)).flatMap((one) =>
+    isMissed(one) ? [] : one.name,
+  ),
+  ...runs
+    .flatMap(({ claims, faults }) => (claims ? [] : faults))
+    .flatMap(({ kind, outcome }) => (outcome === 'installed' ? kind : [])),
+];
 
 /** Runs that are inconclusive only for claims that other runs of the same system have tested. */
 export function madeUpFor({ runs }: Campaign): readonly CampaignRun[] {
-  const made = new Set(runs.flatMap((run) => testedIn(run).map((name) => `${run.system} ${name}`)));
+  const made = new Set(
+    [...Map.groupBy(runs, ({ system }) => system)].flatMap(([system, own]) =>
+      testedIn(own).map((name) => `${system} ${name}`),
+    ),
+  );
   return runs.filter(
     ({ system, missed = [] }) =>
       missed.length > 0 && missed.every((name) => made.has(`${system} ${name}`)),

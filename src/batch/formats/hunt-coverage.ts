@@ -2,9 +2,11 @@
 
 import { z } from 'zod';
 import { type Claim, claimKinds, sumOfClaims, sumOfCounts } from '#packages/core/claim';
+import type { Miss } from '#packages/core/observation';
 import { mergeSources } from '#packages/core/source-coverage';
 
 const counts = z.record(z.string(), z.number());
+const flag = z.literal(true).exactOptional();
 
 const claimSchema: z.ZodType<Claim> = z.strictObject({
   kind: z.enum(claimKinds),
@@ -15,13 +17,13 @@ const claimSchema: z.ZodType<Claim> = z.strictObject({
       kind: z.literal('missed'),
       cause: z.string(),
       remedy: z.string(),
-      isOptional: z.literal(true).exactOptional(),
-      mayBeChance: z.literal(true).exactOptional(),
-      isBypassed: z.literal(true).exactOptional(),
-    }),
+      isOptional: flag,
+      isBypassed: flag,
+      mayBeChance: flag,
+    } satisfies Record<'kind' | keyof Miss, z.ZodType>),
   ]),
   tests: z.int(),
-  mayBeChance: z.literal(true).exactOptional(),
+  mayBeChance: flag,
 });
 
 const signatureSchema = z.strictObject({

@@ -7,6 +7,7 @@ import { parallelClusters } from '../hunt/real.ts';
 import { runRealInProcess } from '../hunt/real-process.ts';
 import { discard, type RealOptions } from '../hunt/run-real.ts';
 import { unlessAborted } from '../hunt/simulated-tests.ts';
+import { claimsOfTest } from '../hunt/test-claims.ts';
 import { Pool } from '../pool.ts';
 import type { ReplayRun, ReproRuns } from './repro-runs.ts';
 import type { Runner } from './share.ts';
@@ -63,7 +64,8 @@ export const realRunner = (
       ? undefined
       : {
           verdict,
-          isEvidence: results.valid !== 'unknown',
+          isEvidence:
+            results.valid !== 'unknown' && !claimsOfTest({ spec: repro.spec, outcome }).isCutShort,
           gap: whyUnchecked(repro.failure, outcome.claims),
         };
   },

@@ -1,6 +1,6 @@
 /**
- * Findings: what speaks against a pass besides the checkers, such as a crash, a stall, a fault
- * without effect or an interrupted run.
+ * Findings: what speaks against a pass besides the checkers, such as a crash, a stall, a failed
+ * injection or an interrupted run.
  */
 
 import type { Valid } from '#checkers/index';
@@ -44,8 +44,8 @@ export interface Finding {
 }
 
 /**
- * Unordered, and empty for a run that went as planned. Faults without effect are found only if
- * `faults` is given.
+ * Unordered, and empty for a run that went as planned. Failed injections and empty cells are found
+ * only if `faults` is given.
  */
 export function findings(
   recorded: FinishedRun,
@@ -55,7 +55,9 @@ export function findings(
     ...driverErrors(recorded),
     ...unexplainedResponse(recorded),
     ...interrupted(recorded),
-    ...(measured ? [...missingFaults(recorded, measured), ...emptyCells(recorded, measured)] : []),
+    ...(measured
+      ? [...failedInjections(recorded, measured), ...emptyCells(recorded, measured)]
+      : []),
     ...unreachedNodes(recorded),
     ...exceededAllowances(recorded.history),
     ...notHealed(recorded),
@@ -94,32 +96,14 @@ function interrupted({ history, spec, probes = [], warnings = [] }: FinishedRun)
   return [{ kind: 'interrupted', valid: 'unknown', reason }];
 }
 
-/**
- * A planned fault that never took effect makes the run inconclusive. A skipped one does not, if
- * another of its kind took effect.
- */
-function missingFaults({ spec, history }: FinishedRun, faults: Measured['faults']): Finding[] {
+/** Even if another injection of the same kind has tested its claim. */
+function failedInjections({ history }: FinishedRun, faults: Measured['faults']): Finding[] {
   if (phaseStartNs(history, 'end') === undefined) return [];
-  const failed = faults.flatMap(({ kind, target, outcome }) =>
-    outcome.kind === 'failed'
-      ? [`the fault ${kind} on ${target} could not be injected: ${outcome.error}`]
-      : [],
-  );
-  const installed = new Set(
-    faults.filter((f) => f.outcome.kind === 'installed').map((f) => f.kind),
-  );
-  const planned = new Set(spec.schedule.map((entry) => entry.fault.kind));
-  const never = [...planned]
-    .filter(
-      (kind) =>
-        !installed.has(kind) && !faults.some((f) => f.kind === kind && f.outcome.kind === 'failed'),
-    )
-    .map((kind) => `the planned fault ${kind} never took effect: ${whySkipped(kind, faults)}`);
-  return [...failed, ...never].map((reason) => ({
-    kind: 'fault-missing',
-    valid: 'unknown',
-    reason,
-  }));
+  return faults.flatMap(({ kind, target, outcome }) => {
+    if (outcome.kind !== 'failed') return [];
+    const reason = `the fault ${kind} on ${target} could not be injected: ${outcome.error}`;
+    return { kind: 'fault-missing', valid: 'unknown', reason };
+  });
 }
 
 /** Cells of the coverage matrix that `require` names and the run did not fill. */
@@ -137,13 +121,6 @@ function emptyCells({ spec, history }: FinishedRun, faults: Measured['faults']):
           },
         ],
   );
-}
-
-function whySkipped(kind: string, faults: Measured['faults']): string {
-  for (const { kind: other, outcome } of faults) {
-    if (other === kind && 'reason' in outcome) return outcome.reason;
-  }
-  return 'the run ended before its scheduled start';
 }
 
 /**

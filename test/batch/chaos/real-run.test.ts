@@ -20,8 +20,8 @@ describe('campaign: missed faults', () => {
   const runSchedule = async (...schedule: Schedule) => {
     const request = { system: 'raft', world: 'sim', nodes: 3, clients: 3, rate: 50, time: 3 };
     const spec = { ...buildSpec(request, 5), schedule: [...schedule] };
-    const { results } = await runTest(spec, { store });
-    return { exitCode: results.exitCode, missed: missedIn(results) };
+    const { folder, results } = await runTest(spec, { store });
+    return { exitCode: results.exitCode, missed: await missedIn(folder, results) };
   };
 
   it('are the kinds that never took effect in an otherwise valid run', async () => {

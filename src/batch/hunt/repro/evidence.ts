@@ -4,6 +4,7 @@ import { gapsOfRun } from '#packages/core/claim';
 import { gapTexts } from '#reports/kit/claim-text';
 import { whyUnchecked } from '../../../run/analyze/claims.ts';
 import type { Outcome } from '../runner.ts';
+import { claimsOfTest } from '../test-claims.ts';
 import type { Repro } from './repro.ts';
 
 export interface ReplayEvidence {
@@ -13,7 +14,9 @@ export interface ReplayEvidence {
   readonly gap?: string | undefined;
 }
 
-export function evidenceOf({ spec, failure }: Repro, { claims }: Outcome): ReplayEvidence {
+export function evidenceOf({ spec, failure }: Repro, outcome: Outcome): ReplayEvidence {
+  // A known failure may have cut the run short.
+  const { claims } = outcome.verdict.kind === 'failed' ? claimsOfTest({ spec, outcome }) : outcome;
   const injected = claims.filter(({ kind, mayBeChance }) => kind === 'fault' && !mayBeChance);
   const missed = gapsOfRun(injected);
   const isEvidence = spec.schedule.length === 0 || missed.length < injected.length;
