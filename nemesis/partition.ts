@@ -35,6 +35,8 @@ const schema = z
      * them. Other and newer connections pass. For simulated programs.
      */
     connections: z.enum(['one', 'established']).optional(),
+    /** Demoted nodes, and removed ones that can return, are on the side of the targets. */
+    withFormerVoters: z.boolean().optional(),
     /** For `graph`: pairs of nodes whose links are cut. */
     cuts: z
       .array(z.tuple([nodeName, nodeName]))
@@ -45,6 +47,10 @@ const schema = z
   .refine(({ shape, cuts }) => (shape === 'graph') === (cuts !== undefined), {
     path: ['cuts'],
     message: '"shape": "graph" needs "cuts", such as [["n1", "n2"]], and no other shape takes them',
+  })
+  .refine(({ withFormerVoters, shape }) => !withFormerVoters || shape === 'isolate', {
+    path: ['withFormerVoters'],
+    message: '"withFormerVoters" needs "shape": "isolate"',
   })
   .refine(({ connections, style }) => connections === undefined || style === 'hold', {
     path: ['connections'],
@@ -211,7 +217,12 @@ export const partition: ShippedFault<Partition> = {
   },
   async inject(parameters, firing) {
     const { owner, targets, world, random } = firing;
-    const cut = cutOf(parameters, { targets, nodes: world.nodes, random });
+    const former = (parameters.withFormerVoters && world.operator?.restorable?.()) || [];
+    const cut = cutOf(parameters, {
+      targets: [...targets, ...former],
+      nodes: [...world.nodes, ...former],
+      random,
+    });
     if (cut.kind === 'impossible') return { kind: 'skipped', reason: cut.reason };
     if (parameters.connections !== undefined) return holdConnections(parameters, cut.links, firing);
     const { style } = parameters;

@@ -12,6 +12,7 @@ const lasting =
 
 export const kill = lasting({ kind: 'kill' });
 export const isolate = lasting({ kind: 'partition', shape: 'isolate', style: 'refuse' });
+export const isolateWithLearners = lasting({ kind: 'partition', withFormerVoters: true });
 export const slow = lasting({ kind: 'slow-link', direction: 'both', latencyMs: 100, jitterMs: 0 });
 export const diskError = lasting({ kind: 'disk', mode: 'error' });
 export const snapshot = (at: number) => lasting({ kind: 'maintenance' })(at, 1, 'all');

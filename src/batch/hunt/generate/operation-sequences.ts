@@ -160,7 +160,7 @@ export const formerVoter: Generate = (random, placement) => {
   const cut = {
     at: anchor.at + between(random, t, 3 * t),
     for: between(random, 2 * t, 4 * t),
-    fault: anyCut(random),
+    fault: { ...anyCut(random), withFormerVoters: random.below(3) > 0 },
     target: 'leader',
   };
   return [
