@@ -134,6 +134,8 @@ const stalls: ReadonlyMap<string, string> = new Map([
   ['requests-are-answered', 'left requests without a response after all faults were healed'],
   ['nodes-end-alike', 'has replicas that did not converge after all faults were healed'],
   ['calm-leader-stays', 'kept changing its leader after all faults were healed'],
+  ['majority-serves', 'stopped serving requests during an outage that it should tolerate'],
+  ['returning-node-recovers', 'did not recover when a node returned'],
   ['traffic-is-bounded', 'exceeded the limit on traffic between nodes'],
   ['state-is-bounded', 'has state that grows without bound'],
   ['transfer-completes', 'did not complete a leadership transfer in a healthy cluster'],

@@ -30,7 +30,7 @@ const flags = (names: string): string[] => names.split(' ').map((name) => `--${n
 export const testOptionGroups: HelpGroups = {
   Run: flags('rounds capacity max-p99 vary time seed world sim-options'),
   Workload: flags('workload workload-options clients rate closed-loop odd-values op-timeout'),
-  Faults: flags('nemesis intensity interval schedule fault require dry-run'),
+  Faults: flags('nemesis intensity interval schedule fault require final-checks dry-run'),
   Checking: flags('consistency-model check check-timeout recovery-timeout outage-threshold'),
   Cluster: flags(
     'nodes system-options machine node-cpu disk-profile regions network toxiproxy ports hosts',

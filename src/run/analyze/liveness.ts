@@ -3,6 +3,7 @@
  * lines that keep repeating.
  */
 
+import { rules } from '../rules/all.ts';
 import type { History } from '#packages/core/history/operation';
 import { attemptsOf, nodeOf } from '#packages/core/metrics/attempts';
 import { clientErrors } from '#packages/core/metrics/client-errors';
@@ -112,7 +113,13 @@ export function livenessEvidence(
     readonly events: readonly RunEvent[];
   },
 ): LivenessEvidence | undefined {
-  if (duringNs === undefined || !explainedRules.includes(rule)) return undefined;
+  if (duringNs === undefined) return undefined;
+  if (rules.some(({ name, finalChecks }) => name === rule && finalChecks !== undefined)) {
+    // The history has no request of a final check.
+    const interval = { fromMs: duringNs[0] / 1e6, toMs: duringNs[1] / 1e6 };
+    return { ...interval, isHealed: false, nodes: [], repeated: repeatedIn(events, interval) };
+  }
+  if (!explainedRules.includes(rule)) return undefined;
   if (rule === 'traffic-is-bounded' && duringNs[0] === duringNs[1]) return undefined;
   const appliesAlways = rule === 'calm-majority-serves' || rule === 'traffic-is-bounded';
   const healedNs = appliesAlways ? undefined : phaseStartNs(history, 'final');
