@@ -156,6 +156,26 @@ describe('log-pattern', () => {
     });
   });
 
+  it('exempts a disk error only on a node where one was injected', async () => {
+    const value = { index: 0, target: 'n1', parameters: { kind: 'disk', mode: 'error' } };
+    const fault = { process: 'nemesis', f: 'disk', time: 1 } as const;
+    const history = [
+      { ...fault, index: 0, type: 'invoke', value },
+      {
+        ...fault,
+        index: 1,
+        type: 'info',
+        value: { ...value, resolved: ['n1'], outcome: { kind: 'installed' } },
+      },
+    ] as const;
+    log('n1', 'CRITICAL write: Input/output error\nCRITICAL gap\n');
+    log('n2', 'CRITICAL write: Input/output error\n');
+    assert.partialDeepStrictEqual(
+      await logPattern().check({ history, folder, timeLimitMs: 60_000 }),
+      { matchCount: 2, matches: [{ line: 2 }, { file: 'nodes/n2/log' }] },
+    );
+  });
+
   it('distinguishes crashes from routine log lines', () => {
     const crashes = [
       'thread main panicked at src/x.rs',

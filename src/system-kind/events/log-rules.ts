@@ -11,8 +11,12 @@ export interface LogPatterns {
   readonly ignore?: string | RegExp | readonly (string | RegExp)[];
 }
 
+const texts = z
+  .unknown()
+  .meta({ anyOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' } }] });
+
 /** `logProblems` checks their values. */
-export const logPatternFields = { fatal: z.unknown(), ignore: z.unknown() };
+export const logPatternFields = { fatal: texts, ignore: texts };
 
 /** `logs` must be valid. */
 export const logRulesOf = (logs: LogPatterns & { readonly files?: unknown } = {}): LogRules => ({
