@@ -224,10 +224,11 @@ describe("an adapter's administrative operations", () => {
       (leader) => (leader === 'n1' ? [leader] : (responses.pop() ?? [])),
     );
     const world = { nodes: ['n1', 'n2', 'n3'], operator, leaders };
-    assert.deepEqual(await transfer.inject({ kind: 'transfer' }, { world, targets: ['n1'] }), {
-      kind: 'installed',
-      detail: { from: 'n1', to: 'n2' },
-    });
+    const { kind, detail } = await transfer.inject(
+      { kind: 'transfer' },
+      { world, targets: ['n1'] },
+    );
+    assert.deepEqual([kind, detail], ['installed', { from: 'n1', to: 'n2' }]);
   });
 
   it('revert a node on its second upgrade, and are unavailable unless declared', async () => {
