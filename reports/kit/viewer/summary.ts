@@ -1,5 +1,6 @@
 /** The top of the page: verdict, reasons, headline metrics and run details. */
 
+import { hadEffect } from '#packages/core/metrics/coverage';
 import type { Cause, ReportData, VerdictKind } from '../../run/types.ts';
 import { downtimeText, loadText, readsAndWrites, runThresholdText } from '../availability-text.ts';
 import { hasLeaders } from '../leaders.ts';
@@ -72,7 +73,7 @@ const figure = (value: string, label: string, title: string): HTMLElement =>
 
 function figures({ results }: ReportData): HTMLElement {
   const { availability, leader, faults } = results;
-  const installed = faults.filter(({ outcome }) => outcome.kind === 'installed').length;
+  const installed = faults.filter(hadEffect).length;
   return h(
     'div',
     { class: 'figures' },

@@ -61,7 +61,7 @@ export function scenarioClaims(spec: TestSpec, claims: readonly Claim[]): Claim[
   return [
     ...operation(
       'membership',
-      (adapter.add ?? adapter.remove) !== undefined,
+      adapter.add !== undefined || adapter.remove !== undefined,
       'membership never changed',
     ),
     ...operation('transfer', adapter.transfer !== undefined, 'leadership was never transferred'),
