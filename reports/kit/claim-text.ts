@@ -18,13 +18,15 @@ export const statusText = (claim: Claim, gaps: readonly Claim[]): string =>
 
 export const claimHeads = ['claim', 'status', 'evidence'] as const;
 
-/** For a terminal: without remedies, which the reasons of the verdict give. */
+/**
+ * For a terminal: the reasons of the verdict give the remedies, except for omitted final checks.
+ */
 export const claimRows = (claims: readonly Claim[], gaps: readonly Claim[]): string[][] =>
   claims.map((claim) =>
     [
       claimTitle(claim),
       statusText(claim, gaps),
-      isMissed(claim) ? claim.observation.cause : evidenceText(claim),
+      isMissed(claim) && claim.kind !== 'liveness' ? claim.observation.cause : evidenceText(claim),
     ].map(plain),
   );
 

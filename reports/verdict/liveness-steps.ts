@@ -69,7 +69,7 @@ export function livenessSteps(evidence: LivenessEvidence): EvidenceStep[] {
   const service = `Since ${isHealed ? 'the heal at ' : ''}${duration(fromMs)}, ${[...groups.values()].map(serviceText).join('; ')}.`;
   return [
     ...repeated.map(repeatedStep),
-    ...[{ text: service }, ...trafficTexts(evidence)].map(
+    ...[...(nodes.length > 0 ? [{ text: service }] : []), ...trafficTexts(evidence)].map(
       (step): EvidenceStep => ({ kind: 'liveness', timeMs, ...step, text: plain(step.text) }),
     ),
   ];

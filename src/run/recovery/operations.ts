@@ -6,6 +6,7 @@ import type { Miss } from '#packages/core/observation';
 import { systems } from '../../systems/index.ts';
 import { operationTimeouts } from '../rules/fault-tolerance.ts';
 import type { RecordOf } from '../rules/probes.ts';
+import { isExcluded } from '../spec/possible-faults.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { probeNodes, wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
@@ -16,7 +17,9 @@ import type { Recovery } from './recovery.ts';
 const fewestAttempts = 3;
 
 const operatorFor = ({ run: { spec, stage } }: Recovery, kind: string): Operator | undefined =>
-  systems.get(spec.system)?.offers?.includes(kind) ? stage.system.world.operator : undefined;
+  systems.get(spec.system)?.offers?.includes(kind) && !isExcluded(kind, [spec.system])
+    ? stage.system.world.operator
+    : undefined;
 
 /** Repeats the request until it is confirmed, and records the result. */
 async function complete(
@@ -43,9 +46,32 @@ async function complete(
 async function transferTo(recovery: Recovery, node: string | undefined): Promise<boolean> {
   const operator = operatorFor(recovery, transfer.kind);
   if (operator === undefined || node === undefined) return true;
-  return complete(recovery, { operation: 'transfer', nodes: [node] }, () =>
-    operator.handOver(node),
-  );
+  const { world } = recovery.run.stage.system;
+  return complete(recovery, { operation: 'transfer', nodes: [node] }, async () => {
+    const [before] = await world.leaders();
+    const said = await operator.handOver(node);
+    if (said.kind === 'confirmed' || recovery.isStrict || before === undefined) return said;
+    // Some systems can only make their leader step down, and elect any successor.
+    const [after = before] = await world.leaders();
+    return after === before ? said : { kind: 'confirmed' };
+  });
+}
+
+async function changeTo(
+  recovery: Recovery,
+  operator: Operator,
+  nodes: readonly string[],
+): Promise<boolean> {
+  const { world } = recovery.run.stage.system;
+  return complete(recovery, { operation: 'membership', nodes }, async () => {
+    const said = await operator.changeMembers(() => nodes);
+    if (said.kind === 'confirmed' || recovery.isStrict) return said;
+    // Some systems refuse to remove their leader, so the next attempt removes a follower.
+    const [leader] = await world.leaders();
+    if (leader !== undefined && !nodes.includes(leader))
+      await operatorFor(recovery, transfer.kind)?.handOver();
+    return said;
+  });
 }
 
 /** The voters that serve clients, the leader last. */
@@ -86,10 +112,6 @@ export async function probeReconfiguration(recovery: Recovery): Promise<boolean 
       remedy: 'add `members`, `add` and `remove` to its adapter',
     };
   }
-  const change = (nodes: readonly string[]): Promise<boolean> =>
-    complete(recovery, { operation: 'membership', nodes }, () =>
-      operator.changeMembers(() => nodes),
-    );
   if (!(await transferTo(recovery, (await candidates(recovery))[0]))) return false;
   const before = world.nodes;
   const skipped = (cause: string): Miss => ({
@@ -105,9 +127,9 @@ export async function probeReconfiguration(recovery: Recovery): Promise<boolean 
     const added = await operator.startSpare();
     const canLead = rolesOf(run.spec, [...before, added]).voters.includes(added);
     return (
-      (await change([...before, added])) &&
+      (await changeTo(recovery, operator, [...before, added])) &&
       (await transferTo(recovery, canLead ? added : undefined)) &&
-      (await change(before)) &&
+      (await changeTo(recovery, operator, before)) &&
       (await probeNodes(recovery, 'operation', core.nodes))
     );
   } catch (error) {

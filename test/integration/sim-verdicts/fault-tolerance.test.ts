@@ -86,6 +86,13 @@ describe('fault tolerance', function () {
     });
   }
 
+  it('accepts a leader that steps down for another successor', async () => {
+    assert.equal(
+      await verdictOf(await systemWith(), 'steps-down', { finalChecks: ['transfers'] }),
+      'passed',
+    );
+  });
+
   it('pauses the nodes of a system that does not survive restarts', async () => {
     const system = await systemWith('excludeFaults: [kill]');
     assert.equal(await verdictOf(system, 'broken-restart', failover), 'passed');

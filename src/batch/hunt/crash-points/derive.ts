@@ -105,5 +105,8 @@ export function deriveTest(random: Random, derivation: Derivation): TestSpec {
       sequence: 'crash-point',
     }));
   const schedule = [...prefixOf(route, t), ...compose([...slots, ...further], space, endMs)];
-  return { ...route.spec, focus: 'crash-point', time: endMs / 1000, schedule };
+  // Final checks would cost more than this test, but the spare node of one affects the whole run.
+  const { finalChecks, ...plain } = route.spec;
+  const spec = finalChecks?.includes('reconfiguration') ? route.spec : plain;
+  return { ...spec, focus: 'crash-point', time: endMs / 1000, schedule };
 }

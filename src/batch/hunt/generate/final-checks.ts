@@ -1,9 +1,12 @@
 /** Chooses the final checks of a generated test (docs/fault-tolerance.md). */
 
 import { membership, transfer } from '#nemesis/index';
+import { expendable } from '#packages/core/roles';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
-import { isLeaderless } from '../../../run/spec/build-spec.ts';
+import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
+import { isExcluded } from '../../../run/spec/possible-faults.ts';
+import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import type { Strategy } from './strategy.ts';
@@ -11,15 +14,16 @@ import { kindsOf } from './swarm.ts';
 
 /**
  * The multiples of this number spread evenly modulo 1. So any five consecutive seeds reach the
- * range of `failover`, and no check keeps falling on the same focus.
+ * range of `failover`, and no check keeps falling on the same focus, or on the seeds of crash
+ * points.
  */
-const goldenRatio = (Math.sqrt(5) - 1) / 2;
+const stride = Math.SQRT2 - 1;
 
 /** A seed would lose its fraction when it is multiplied. */
 const period = 1_000_000;
 
 const ranges: readonly (readonly [FinalCheck, from: number, to: number])[] = [
-  ['failover', 0, 0.24],
+  ['failover', 0, 0.25],
   ['long-outage', 0.3, 0.35],
   ['reconfiguration', 0.4, 0.5],
   ['transfers', 0.55, 0.7],
@@ -30,11 +34,19 @@ const ranges: readonly (readonly [FinalCheck, from: number, to: number])[] = [
 const idleLatencyMsMax = 2;
 
 function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): boolean {
-  if (check === 'transfers') return kinds.includes(transfer.kind) && spec.nodes > 1;
-  if (check === 'reconfiguration') return kinds.includes(membership.kind) && spec.nodes > 2;
+  const roles = rolesOf(spec);
+  const has = (kind: string): boolean => kinds.includes(kind) && !isExcluded(kind, [spec.system]);
+  if (check === 'transfers')
+    return (
+      has(transfer.kind) && roles.voters.filter((node) => roles.servers.includes(node)).length > 1
+    );
+  if (check === 'reconfiguration') return has(membership.kind) && roles.voters.length > 2;
   const { value = 'none' } = toleranceOf(spec) ?? {};
-  if (value === 'none' || value === 0 || spec.nodes < (typeof value === 'number' ? 2 : 3))
-    return false;
+  const spare =
+    typeof value === 'number'
+      ? Math.min(value, spec.nodes - 1)
+      : expendable(nodesOf(spec), roles).length;
+  if (value === 'none' || spare === 0) return false;
   if (check !== 'idle') return kinds.includes(outageFaultOf(spec) ?? '');
   const isFast =
     spec.regions === undefined &&
@@ -42,12 +54,11 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
   return spec.world === 'sim' && isFast && !isLeaderless(spec);
 }
 
-/** A test runs as it would without them until its cluster has recovered. */
 export const withFinalChecks =
   (generate: Strategy['generate']): Strategy['generate'] =>
   (subject, seed) => {
     const spec = generate(subject, seed);
-    const point = (((seed + period - 1) % period) * goldenRatio) % 1;
+    const point = (((seed + period - 1) % period) * stride) % 1;
     const [check] = ranges.find(([, from, to]) => point >= from && point < to) ?? [];
     return check !== undefined && applies(check, spec, kindsOf(subject, spec.world))
       ? { ...spec, finalChecks: [check] }
