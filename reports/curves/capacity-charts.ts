@@ -36,6 +36,8 @@ export function latencyChart(
         look: 'faint-marks',
         points: run.steps
           .filter(({ offered, responses }) => offered !== undefined && responses > 0)
+          // The latency of a long overload only reflects its length, and would flatten the curves.
+          .filter(({ phase }) => phase !== 'confirm')
           .map((step) => ({
             x: step.throughput,
             y: step[field] ?? 0,

@@ -31,6 +31,7 @@ describe('a capacity search', () => {
     { stallMs: 3000, every: 1000, jitter: 1 },
     { stallMs: 200, periodMs: 500, jitter: 1 },
     { stallMs: 2000, periodMs: 9000 },
+    { stallMs: 4200, periodMs: 6000, phase: 0.04 },
     { stallMs: 1000, periodMs: 3000, phase: 0.2, roundTripMs: 400 },
   ]) {
     it(`is within 10 % for a server that stalls: ${JSON.stringify(shape)}`, () => {

@@ -84,10 +84,13 @@ export function stalling({
   let [freeMs, count] = [0, every < Infinity ? Math.floor(phase * every) : 0];
   const server = (nowMs, random) => {
     freeMs = Math.max(freeMs, nowMs);
-    const leftMs = periodMs - ((freeMs + phase * periodMs) % periodMs);
-    if (leftMs <= stallMs) freeMs += leftMs;
-    if (++count % every === 0) freeMs += stallMs;
-    freeMs += serviceMs * (1 + jitter * (2 * fraction(random) - 1));
+    let workMs = serviceMs * (1 + jitter * (2 * fraction(random) - 1));
+    if (periodMs < Infinity) {
+      const [upMs, atMs] = [periodMs - stallMs, (freeMs + phase * periodMs) % periodMs];
+      const stalls = Math.floor((Math.min(atMs, upMs) + workMs) / upMs);
+      workMs += stalls * stallMs - Math.max(0, atMs - upMs);
+    }
+    freeMs += workMs + (++count % every === 0 ? stallMs : 0);
     return freeMs + roundTripMs;
   };
   return { server, perSecond: (1000 * (1 - stallMs / periodMs)) / (serviceMs + stallMs / every) };

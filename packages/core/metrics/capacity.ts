@@ -220,7 +220,8 @@ function lacksClients(steps: readonly LoadStep[], failed: LoadStep): boolean {
   if (failed.queued < 0.01 || hasErrors(failed)) return false;
   const probes = lastAttempts(steps).filter(({ phase }) => phase === 'probe');
   const [last = 0, ...earlier] = probes.map(({ throughput }) => throughput).reverse();
-  const isScaling = !hasPlateaued(probes) && last > 1.1 * Math.max(0, ...earlier);
+  const isScaling =
+    earlier.length > 0 && !hasPlateaued(probes) && last > 1.1 * Math.max(...earlier);
   // Stalls in earlier probes look like scaling too. By Little's law, more clients did not help if
   // the service time grew with their number.
   const pace = (step: LoadStep): number => step.clients / typicalServiceMs(step);

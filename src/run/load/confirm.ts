@@ -63,15 +63,16 @@ function firstRate(steps: readonly LoadStep[], maxP99Ms?: number): number | unde
 function nextRate(steps: readonly LoadStep[], maxP99Ms?: number): number | undefined {
   const { held, failed } = limitOf(steps, maxP99Ms);
   const [low, high] = [held?.offered ?? 0, failed?.offered ?? Infinity];
+  // The strides grow, because a stall during the probes can leave the first rate far off.
+  const tries = steps.filter(({ phase }) => phase === 'confirm').length;
   if (held === undefined) {
-    const failures = steps.filter(({ phase }) => phase === 'confirm').length;
-    const factor = Math.max(0.5, 1 - resolution * failures ** 2);
+    const factor = Math.max(0.5, 1 - resolution * tries ** 2);
     return factor * Math.max(failed?.throughput ?? 0, high / 2);
   }
   // A short step may have failed by chance, so only a long one bounds the capacity.
   if (failed === undefined) {
     const suggested = bracketOf(steps, maxP99Ms).failed?.offered ?? 0;
-    return suggested > low ? suggested : overload * low;
+    return suggested > low ? suggested : overload ** tries * low;
   }
   return high > (1 + resolution) * low ? (low + high) / 2 : undefined;
 }
