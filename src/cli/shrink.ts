@@ -11,7 +11,7 @@ import { plural } from '#reports/kit/text';
 import { readKnown } from '../batch/hunt/known/file.ts';
 import { rateText, variationsNeeded } from '../batch/hunt/repro/calibration.ts';
 import { failurePage } from '../batch/hunt/repro/explain.ts';
-import { loadRepro, type Overrides, testedLine } from '../batch/hunt/repro/load-repro.ts';
+import { loadRepro, type Overrides, testedFile } from '../batch/hunt/repro/load-repro.ts';
 import { defaultVariations } from '../batch/hunt/repro/replay.ts';
 import { type Repro, replayCommand, shrinkLine } from '../batch/hunt/repro/repro.ts';
 import { pageOf } from '../batch/hunt/repro/repro-page.ts';
@@ -83,8 +83,8 @@ async function run(shell: Shell, path: string, flags: Flags): Promise<Outcome> {
   }
   const before = await loadRepro(path, flags);
   const file = new ReproFile(path, before);
-  const tested = testedLine(before.spec);
-  if (tested !== undefined) shell.line(tested);
+  const tested = testedFile(before.spec);
+  if (tested !== undefined) shell.line(`Testing ${tested}`);
   await shrinkWithProgress(shell, file, flags);
   const { repro } = file;
   const { again, calibration } = repro;

@@ -17,6 +17,7 @@ const shrunkFields = {
   schedule: true,
   operations: true,
   workloadOptions: true,
+  finalChecks: true,
 } as const;
 
 export const amplifiedSchema = specSchema

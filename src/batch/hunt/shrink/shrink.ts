@@ -152,6 +152,8 @@ class Shrinker {
 
   /** Final checks and large values make every later candidate slow, and few failures need them. */
   async #reduceCost(): Promise<void> {
+    const { finalChecks = [] } = this.best;
+    await leaveOutChunks(finalChecks, (kept) => this.#keeps({ ...this.best, finalChecks: kept }));
     while (await this.#keepsAny(withSmallerValues(this.best), 1));
     const { isCostly, shownMs } = this.#options;
     // An invariant or a crash may need no client, but the execution changes without them.

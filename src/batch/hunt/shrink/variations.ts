@@ -4,6 +4,7 @@
  * elected, or a request arrives a moment too early.
  */
 
+import { pickFields } from '#packages/core/fields';
 import { fraction, independentStream, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
@@ -86,7 +87,8 @@ export interface Varied {
 export function withFormerFaults(spec: TestSpec, unshrunk: Amplified): TestSpec {
   const kinds = new Set(['slow-link', ...spec.schedule.map(({ fault }) => fault.kind)]);
   const schedule = unshrunk.schedule.filter(({ fault }) => kinds.has(fault.kind));
-  return withParts(spec, { ...unshrunk, schedule, workloadOptions: spec.workloadOptions });
+  const costs = pickFields(spec, ['workloadOptions', 'finalChecks']);
+  return withParts(spec, { ...unshrunk, schedule, ...costs });
 }
 
 /** Some failures need a nearly idle cluster, which the shrunk test's operations keep. */
