@@ -32,12 +32,11 @@ import {
   possibleKinds,
   refuseOnRunningCluster,
 } from './possible-faults.ts';
-import { warnOfIgnoredOptions } from './sim-options.ts';
+import { warnOfIgnoredOptions, withWorkBudget } from './sim-options.ts';
 import { refuseUnholdable } from './sockets.ts';
 import { describeIssues, parseSpec, type TestSpec } from './spec.ts';
 import { pathInTest } from './user-module.ts';
 import { refuseLargeValues } from './value-types.ts';
-import { withWorkBudget } from './work-budget.ts';
 import { worldKindOf } from './worlds.ts';
 
 /** What a user asks for. Optional fields have defaults. */

@@ -1,5 +1,6 @@
-/** Which simulator options apply to a test. */
+/** Which simulator options apply to a test, and the one that the environment can set. */
 
+import { BadInput } from '#packages/core/errors';
 import { ignoredOptions, modelledOptions, type SimOptionName } from '../../sim/modelled.ts';
 import { systems } from '../../systems/index.ts';
 import { warnOnce } from '../warn-once.ts';
@@ -18,4 +19,17 @@ export function warnOfIgnoredOptions(given: unknown, spec: TestSpec): void {
     const reason = needs ? `with the default ${needs.join(' and ')}` : `on ${spec.system}`;
     warnOnce(`the simulator option ${name} has no effect ${reason}; see docs/options.md#simulator`);
   }
+}
+
+/** For commands without `--sim-options`. */
+const variable = 'DISSENT_SIM_WORK_BUDGET';
+
+/** The value becomes part of the test, so that a replay has the same budget. */
+export function withWorkBudget(spec: TestSpec): TestSpec {
+  const text = process.env[variable];
+  if (!text || spec.sim === undefined) return spec;
+  const workBudget = Number(text);
+  if (workBudget > 0 && Number.isFinite(workBudget))
+    return { ...spec, sim: { ...spec.sim, workBudget } };
+  throw new BadInput(`${variable}=${text}: allowed is a factor above 0, such as 10`);
 }
