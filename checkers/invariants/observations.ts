@@ -103,7 +103,13 @@ function observationOf(
   if (name === invariantName('I5') && lines > 0 && compared === 0) {
     const remedy = 'log what every node applies, also after a restart';
     const cause = 'events.apply matched no index twice, so no values were compared';
-    return missed({ cause, remedy, ...optional, ...(isAlone && { isOptional: true }) });
+    return missed({
+      cause,
+      remedy,
+      lacksRepeat: true,
+      ...optional,
+      ...(isAlone && { isOptional: true }),
+    });
   }
   const counts = {
     'lines checked': lines,

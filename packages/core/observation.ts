@@ -15,6 +15,8 @@ export interface Miss {
   readonly mayBeChance?: true;
   /** Traffic bypassed the proxies, so network namespaces may reach it. */
   readonly isBypassed?: true;
+  /** The lines were read, and only a second value to compare with was missing. */
+  readonly lacksRepeat?: true;
 }
 
 /**

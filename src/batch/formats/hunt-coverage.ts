@@ -19,6 +19,7 @@ const claimSchema: z.ZodType<Claim> = z.strictObject({
       remedy: z.string(),
       isOptional: flag,
       isBypassed: flag,
+      lacksRepeat: flag,
       mayBeChance: flag,
     } satisfies Record<'kind' | keyof Miss, z.ZodType>),
   ]),

@@ -90,6 +90,8 @@ export function whyUnchecked(
   if (by === 'invariant') {
     // The invariants of a built-in algorithm are checked together.
     const claim = named(by, withoutId(name)) ?? named('checker', 'invariants');
+    // The bug may have been that a node applied an index again.
+    if (claim && isMissed(claim) && claim.observation.lacksRepeat) return undefined;
     if (claim !== undefined) return gapTexts([claim].filter(isMissed))[0];
     return `the invariant ${withoutId(name)} is no longer declared; restore its pattern in \`events\`, or delete the repro`;
   }
