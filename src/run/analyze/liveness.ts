@@ -3,7 +3,6 @@
  * lines that keep repeating.
  */
 
-import { rules } from '../rules/all.ts';
 import type { History } from '#packages/core/history/operation';
 import { attemptsOf, nodeOf } from '#packages/core/metrics/attempts';
 import { clientErrors } from '#packages/core/metrics/client-errors';
@@ -15,6 +14,7 @@ import type { RunEvent } from '#reports/run/types';
 import { withoutTracebacks } from '#reports/verdict/tracebacks';
 import { trafficIn } from '../execute/link-traffic.ts';
 import { phaseStartNs } from '../execute/phase-marks.ts';
+import { rules } from '../rules/all.ts';
 import type { Finding } from './findings.ts';
 
 type Interval = Pick<LivenessEvidence, 'fromMs' | 'toMs'>;
