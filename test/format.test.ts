@@ -16,7 +16,7 @@ describe('format versions', () => {
   const folder = mkdtempSync(join(tmpdir(), 'dissent-formats-'));
   after(() => rmSync(folder, { recursive: true }));
   const spec = buildSpec({ system: 'raft' }, 1);
-  const circumstances = { startedAt: '2026-01-01T00:00:00Z', originNs: 0 };
+  const circumstances = { startedAt: '2026-01-01T00:00:00Z', originNs: 0, requiresClaims: true };
 
   it('are the first fields of every document', () => {
     const text = documentText({ valid: true, formatVersion: 7 });

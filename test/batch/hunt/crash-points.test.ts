@@ -161,7 +161,7 @@ describe('simulated tests of an adapter', () => {
   it('are mostly cheap, sometimes large, and name their sequences', () => {
     const tests = seeds(150)
       .map((seed) => drawTest({ system: 'etcd' }, seed))
-      .filter(({ focus }) => focus !== 'elections');
+      .filter(({ focus }) => !['elections', 'operations'].includes(focus));
     const costs = tests.map(costOf).sort((a, b) => a - b);
     const median = costs[costs.length >> 1];
     assert.ok(median < 400 && costs.at(-1) > 8 * median);

@@ -107,7 +107,8 @@ describe('a failure that needs a goroutine to stall at one site', () => {
   const test = { seed: 1, time: 0.1, nodes: 1, clients: 1, schedule: [], operations };
   const shrunk = async (fails) => {
     const options = { fails: async (one) => fails(one), budgetMs: 1e6, nowMs: () => 0, seeds: 1 };
-    return (await shrink({ ...test, sim: { goroutines } }, options)).test.sim.goroutines;
+    return (await shrink({ ...test, workloadOptions: {}, sim: { goroutines } }, options)).test.sim
+      .goroutines;
   };
 
   it('is shrunk to that site, although only some seeds reproduce it', async () => {
