@@ -32,7 +32,7 @@ const measure = (fails: (test: TestSpec) => boolean, start = { runs: 0, failed: 
 describe('the calibration of a repro', () => {
   it('states chances that agree with the misses after an edit', async () => {
     let [expected, missed, missedByDefault] = [0, 0, 0];
-    const tests = numbers(1000).map((number) => variationOf({ spec }, number));
+    const tests = numbers(1000).map((number) => variationOf({ spec, calibration: {} }, number));
     for (const bug of numbers(100)) {
       const rate = 0.05 + bug / 200;
       const calibration = (await measure((test) => hits(rate, `bug ${bug}`, test))).at(-1);
@@ -45,6 +45,18 @@ describe('the calibration of a repro', () => {
     }
     assert.ok(missed > expected / 2 && missed < 2 * expected, `${missed}, not ${expected}`);
     assert.ok(missedByDefault < 30, `${missedByDefault} of 1000`);
+  });
+
+  it('is not needed for other seeds, except in an older repro of a built-in algorithm', () => {
+    const repros = [
+      { spec },
+      { spec, unshrunk: partsOf(spec) },
+      { spec: { ...spec, system: 'mine' } },
+    ];
+    assert.deepEqual(
+      repros.map((repro) => variationOf(repro, 1).seed === spec.seed),
+      [true, false, false],
+    );
   });
 
   it('continues an interrupted measurement, and ends one that never fails', async () => {
@@ -96,7 +108,7 @@ describe('the calibration of a repro', () => {
   });
 
   it('relies on neither the seed nor the stall sites of the stored test', () => {
-    const narrow = specOf();
+    const narrow = { ...specOf(), system: 'go-server' };
     narrow.sim.goroutines = {
       yields: 0,
       stalls: 1,

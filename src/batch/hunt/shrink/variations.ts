@@ -7,6 +7,7 @@
 import { pickFields } from '#packages/core/fields';
 import { fraction, independentStream, type Random, shuffle } from '#packages/core/random/random';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { algorithmOf } from '../../../systems/index.ts';
 import { type Amplified, type Calibration, withParts } from '../repro/calibration.ts';
 import { withOtherSites } from './goroutines.ts';
 
@@ -104,11 +105,19 @@ function largerTest({ spec, unshrunk, calibration }: Varied, number: number): Te
 }
 
 /**
+ * Releases up to 0.5.0 kept the seed in 40 variations. Their repros of built-in algorithms, whose
+ * code users do not edit, must still replay with the same result.
+ */
+const keepsSeed = ({ spec, unshrunk, calibration }: Varied, number: number): boolean =>
+  number <= 40 && !unshrunk && !calibration && algorithmOf(spec.system) !== undefined;
+
+/**
  * The `number`th variation, from 1. It has the system, options, workload and kinds of fault of the
  * test, and is the same every time.
  */
 export function variationOf(varied: Varied, number: number): TestSpec {
   const random = independentStream(number, 'variation');
+  if (keepsSeed(varied, number)) return reshaped(varied.spec, number, random);
   const larger = largerTest(varied, number);
   const reseeded = { ...(larger ?? varied.spec), seed: random.below(2 ** 31) };
   const moved = withOtherSites(reseeded, fraction(random));
@@ -118,8 +127,11 @@ export function variationOf(varied: Varied, number: number): TestSpec {
     return test.operations && number % 6 === 0 ? withFullWorkload(test, random) : test;
   }
   // The recorded sites may still hold, but a measured rate must not rely on them.
-  const seeded = varied.calibration || number % 2 === 0 ? moved : reseeded;
-  if (number % 3 === 1) return withClientsShuffled(retimed(seeded, random, 2), random);
-  const full = withFullWorkload(retimed(seeded, random, 4), random);
+  return reshaped(varied.calibration || number % 2 === 0 ? moved : reseeded, number, random);
+}
+
+function reshaped(spec: TestSpec, number: number, random: Random): TestSpec {
+  if (number % 3 === 1) return withClientsShuffled(retimed(spec, random, 2), random);
+  const full = withFullWorkload(retimed(spec, random, 4), random);
   return number % 3 === 2 ? full : repeated(full, random);
 }
