@@ -99,7 +99,10 @@ export async function outcomeIn(
   const verdict = await withKnown(checked, recorded, known);
   const evidence =
     evidenceIn(results, history, recorded.circumstances.originNs) ?? crashIn(results);
-  const protocol = withoutUndefined({ elections: results.leader.changes ?? undefined });
+  const protocol = withoutUndefined({
+    elections: results.leader.changes ?? undefined,
+    invariants: checkers['invariants'],
+  });
   const { claims = [] } = results;
   return { verdict, claims, results, history, folder, ...protocol, ...(evidence && { evidence }) };
 }

@@ -152,6 +152,7 @@ async function outcomeOf(
     ...(run.source && { source: run.source }),
     ...(host && { host }),
     ...(run.electedNs && { elections: run.electedNs.filter((ns) => ns > 0).length }),
+    ...(run.invariants && { invariants: run.invariants }),
     ...(features && { features }),
   };
 }

@@ -1,5 +1,6 @@
 /** Running a candidate test, in either world. Shrinking and replay are written over this. */
 
+import type { CheckResult } from '#checkers/checker';
 import type { Claim } from '#packages/core/claim';
 import type { History } from '#packages/core/history/operation';
 import { type FoundBy, isSameFailure, type Verdict } from '../../run/analyze/verdict.ts';
@@ -20,6 +21,8 @@ export interface Outcome {
   readonly evidence?: Evidence;
   /** External systems: the leaders that were elected after the start. */
   readonly elections?: number | undefined;
+  /** External systems: the result of the logged invariants. */
+  readonly invariants?: CheckResult;
   /** The crash points that the nodes reached, if the run observed them. */
   readonly sightings?: readonly Sighting[] | undefined;
 }
