@@ -97,7 +97,8 @@ describe('dissent hunt', function () {
     writeFileSync(at('known.txt'), printed.match(/signature: .*/g).join('\n'));
     const seed = ['--seed', String(repro.origin.seed), '--runs', '1', '--nemesis', 'partition'];
     const { code, result } = await hunted(...args, ...seed, '--known', at('known.txt'));
-    assert.deepEqual([code, result.seeds[0].verdict], [0, 'known']);
+    // The violation ends the only test, so the hunt neither fails nor has evidence for a pass.
+    assert.deepEqual([code, result.seeds[0].verdict, result.failures], [2, 'known', []]);
   });
 
   it('replays a recorded run with the same surviving quorum', async () => {

@@ -1,7 +1,7 @@
 /** A simulated hunt measures the election timeout only when its first election test is due. */
 
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { focusFor } from '#src/batch/hunt/generate/swarm';
@@ -16,7 +16,14 @@ describe('an election timeout that is not declared', function () {
   let [out, system, systemFile] = ['', '', ''];
   before(async () => {
     out = mkdtempSync(join(tmpdir(), 'dissent-deferred-'));
-    cpSync('test/released/programs/shelf-server.mjs', join(out, 'shelf-server.mjs'));
+    // A stale probe key would fail every test, not only the measurement.
+    writeFileSync(
+      join(out, 'shelf-server.mjs'),
+      readFileSync('test/released/programs/shelf-server.mjs', 'utf8').replace(
+        '&& said.ok',
+        "&& said.ok && !url.includes('progress')",
+      ),
+    );
     systemFile = join(out, 'shelf.yaml');
     writeFileSync(
       systemFile,

@@ -52,7 +52,7 @@ static void *serve(void *stream) {
     }
     while (fgets(line, sizeof line, stream) && line[0] != '\r') {}
     if (stored < 0) dprintf(fileno(stream), "HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n");
-    else dprintf(fileno(stream), "HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n%d", stored);
+    else dprintf(fileno(stream), "HTTP/1.1 200 OK\r\ncontent-length: %d\r\n\r\n%d", snprintf(NULL, 0, "%d", stored), stored);
   }
   fclose(stream);
   return NULL;
