@@ -70,13 +70,16 @@ describe('the links of the manual', () => {
     );
   });
 
-  it('reach every page from the table of contents or the overview of algorithms', () => {
-    const listed = ['docs/README.md', 'docs/algorithms.md']
-      .flatMap(linksOf)
-      .map((link) => join('docs', link.split('#')[0]));
+  it('list every page in the table of contents, which is the sidebar of the site', () => {
+    const listed = [...proseOf('docs/README.md').matchAll(/^- \[.*?\]\((.*?)\)/gm)].map(
+      ([, link]) => link,
+    );
     assert.deepEqual(
-      globSync('docs/*.md').filter((page) => page !== 'docs/README.md' && !listed.includes(page)),
-      [],
+      globSync('*.md', { cwd: 'docs' })
+        .filter((page) => !listed.includes(page))
+        .sort(),
+      // Released messages name the second, which only points to its successor.
+      ['README.md', 'github-action.md'],
     );
   });
 

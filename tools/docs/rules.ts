@@ -29,7 +29,7 @@ export function ruleTables(): string {
         code(rule.name),
         rule.requires,
         scopeOf(rule),
-        rule.otherwise,
+        rule.otherwise === 'idle' ? 'inconclusive; a hunt skips the test' : rule.otherwise,
         String(codes[rule.otherwise]),
       ]),
     ),

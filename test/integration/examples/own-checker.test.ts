@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 
 const page = readFileSync('docs/write-a-checker.md', 'utf8');
-const [withProgram, withObject] = page.match(/(?<=^npx dissent ).*/gm);
+const [withProgram, withObject] = page.match(/(?<=^dissent ).*/gm);
 
 describe('the checkers of the manual', () => {
   let cwd = '';

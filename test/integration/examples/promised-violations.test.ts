@@ -4,15 +4,15 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dissent, temporaryStore } from '../../safety/support.ts';
 
-/** The arguments of the page's command, without `npx dissent` and the comment. */
+/** The arguments of the page's command, without `dissent` and the comment. */
 function commandIn(page: string, flag: string): readonly string[] {
   const lines = readFileSync(page, 'utf8').split('\n');
-  const found = lines.filter((line) => line.startsWith('npx dissent ') && line.includes(flag));
+  const found = lines.filter((line) => line.startsWith('dissent ') && line.includes(flag));
   assert.equal(found.length, 1, `${page} has one command with ${flag}`);
   return String(found[0])
     .replace(/\s+#.*/, '')
     .split(' ')
-    .slice(2);
+    .slice(1);
 }
 
 describe('violations that the manual promises', () => {

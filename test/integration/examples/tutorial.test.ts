@@ -27,7 +27,9 @@ function follow(page: string, server?: string): void {
     if (server !== undefined && spawnSync(server, ['--version']).error)
       return skip(this, `no ${server}`);
     const [client = 0, peer = 0] = await freePorts(2);
-    reader = new Reader(installed());
+    const folder = installed();
+    const PATH = `${join(folder, 'node_modules', '.bin')}:${process.env['PATH']}`;
+    reader = new Reader(folder, { ...process.env, PATH });
     await reader.follow(page, (commands) =>
       commands.replaceAll('8001', `${client}`).replaceAll('9001', `${peer}`),
     );
