@@ -154,6 +154,8 @@ class Nodes implements UserProgram, OperatorHooks {
   /** Makes this cluster's container names unique. */
   readonly #prefix = `dissent-${randomBytes(4).toString('hex')}`;
   readonly #removed = new Set<string>();
+  /** The nodes whose removal was not confirmed in time, and may still commit. */
+  readonly #maybeRemoved = new Set<string>();
   readonly #optionOverrides = new Map<string, Options>();
   readonly #workingDirs = new Map<string, string>();
   /** Each node's TMPDIR. */
@@ -289,19 +291,20 @@ class Nodes implements UserProgram, OperatorHooks {
 
   setMembers(members: readonly string[]): void {
     this.#members = members;
+    for (const node of this.#maybeRemoved) if (!members.includes(node)) this.#removed.add(node);
   }
 
   setLeaving(node: string, isLeaving: boolean): void {
     if (isLeaving) this.#removed.add(node);
-    else this.#removed.delete(node);
+    else if (this.#removed.delete(node)) this.#maybeRemoved.add(node);
   }
 
   failedJoin(node: string, code: number | null, lines: readonly string[]): string | undefined {
     return this.joins.onExit(node, code, lines);
   }
 
-  hasLeft(node: string): boolean {
-    return this.#removed.has(node);
+  hasLeft(node: string, exitCode?: number | null): boolean {
+    return this.#removed.has(node) || (exitCode === 0 && this.#maybeRemoved.has(node));
   }
 
   /** Throws Unavailable if the options change neither the command nor the environment. */

@@ -43,7 +43,7 @@ export interface NodesParts {
   readonly command: (nodePlan: NodePlan) => Promise<NodeCommand>;
   readonly probe: (nodePlan: NodePlan, timeoutMs: number) => Promise<unknown>;
   /** Whether the node was removed from the cluster, in which case its exit is expected. */
-  readonly hasLeft?: (node: Node) => boolean;
+  readonly hasLeft?: (node: Node, exitCode: number | null) => boolean;
   /** Explains the exit of a new node that could not join. */
   readonly failedJoin?: (
     node: Node,
@@ -241,7 +241,7 @@ function createNode(
     },
     nowNs,
     async expected(code, lines) {
-      if (hasLeft?.(node))
+      if (hasLeft?.(node, code))
         return { kind: 'lost', line: 'it ended after it had been removed from the members' };
       const ofDisk = await disk?.expectedExit(code, lines, damaged.has(node));
       if (ofDisk !== undefined) return ofDisk;

@@ -107,7 +107,7 @@ export interface Program<View extends NodeView> {
   /** The members' roles. By default, all have the same. */
   rolesOf?(members: readonly Node[]): Roles;
   /** Whether the node was removed from the cluster, in which case its exit is expected. */
-  hasLeft?(node: Node): boolean;
+  hasLeft?(node: Node, exitCode?: number | null): boolean;
   /** Explains the exit of a new node that could not join, and that the operator starts again. */
   failedJoin?(node: Node, code: number | null, lines: readonly string[]): string | undefined;
   /** Requests a node's status on its client port, bypassing the proxy. Rejects on timeout. */
@@ -505,7 +505,7 @@ export async function startCluster<View extends NodeView>(
     folders,
     command: async (at) => withNodeEnv(await program.command(at, members, spares), options.env),
     failedJoin: (...exit) => program.failedJoin?.(...exit),
-    hasLeft: (node) => program.hasLeft?.(node) === true,
+    hasLeft: (...exit) => program.hasLeft?.(...exit) === true,
     probe: (at, timeoutMs) => program.isUp?.(at, timeoutMs) ?? program.probe(at, timeoutMs),
     nowNs: () => Number(process.hrtime.bigint() - originNs),
     readyTimeoutMs: (node) => program.startTimeoutMs?.(node) ?? options.readyTimeoutMs,

@@ -175,7 +175,7 @@ export class AdapterCluster {
       mayIgnorePanics: this.#system.logs?.ignore !== undefined,
       onStop: (timeNs) => events.stopped(node, timeNs),
       failedJoin: (code, lines) => program.failedJoin?.(node, code, lines),
-      onEnd: (end) => program.hasLeft?.(node) || onEnd(end),
+      onEnd: (end, code) => program.hasLeft?.(node, code) || onEnd(end),
     });
   }
 

@@ -44,7 +44,7 @@ export interface NodeProgram {
   onStop?(timeNs: number): void;
   /** Explains the exit of a new node that could not join. `lines` is the tail of its log. */
   failedJoin?(code: number, lines: readonly string[]): string | undefined;
-  onEnd(end: NodeEnd): void;
+  onEnd(end: NodeEnd, exitCode: number): void;
 }
 
 /** From `exec` to the program's first line, in ms. */
@@ -264,7 +264,7 @@ export class ProgramNode implements SimProcess {
       ...(logLines && { logLines }),
     };
     this.#note(`exited with code ${exit.code}`);
-    this.#program.onEnd(this.end);
+    this.#program.onEnd(this.end, exit.code);
     // A server may take seconds to abort, and so miss the restart at the heal. If it does not come
     // back, the final phase reports that.
     if (hasDiskFailed && !isDamaged && !this.disk.isTroubled) this.start().catch(() => undefined);
