@@ -5,8 +5,20 @@ export PATH="$PWD/.cache/bin:$PATH"
 
 has() { command -v "$1" >/dev/null 2>&1; }
 
+# Passes variables by name, because sudo-rs ignores -E. rustup, Go and Maven find their files through HOME.
 as_root() {
-  if [ "$(id -u)" = 0 ]; then "$@"; else sudo -E "$@"; fi
+  if [ "$(id -u)" = 0 ]; then
+    "$@"
+    return
+  fi
+  local kept=() name
+  for name in $(compgen -e); do
+    case $name in
+      HOME | CI | CHROMIUM | JAVA_HOME | DISSENT_* | NODE_* | CARGO_* | RUSTUP_* | GOROOT | GOPATH | GOTOOLCHAIN | *_proxy | *_PROXY)
+        kept+=("$name=${!name}") ;;
+    esac
+  done
+  sudo env "${kept[@]}" "$@"
 }
 
 install_debian() {

@@ -16,7 +16,7 @@ concurrency:
   group: nightly-chaos
 jobs:
   chaos:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -63,7 +63,7 @@ jobs:
           if-no-files-found: error
           retention-days: 30
   properties:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -79,7 +79,7 @@ jobs:
   long-tests:
     uses: ./.github/workflows/long-tests.yml
   upstream-toxiproxy:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
@@ -100,7 +100,7 @@ jobs:
           name: upstream-toxiproxy
           path: store/
   findings:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -127,7 +127,7 @@ jobs:
           path: findings.tar.gz
           retention-days: 30
   simulated-etcd:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false
@@ -143,7 +143,7 @@ jobs:
         with:
           go-version: ${{ matrix.go }}
       - run: npm ci --no-audit --no-fund
-      - run: npx mocha --no-config --extension ts test/integration/sim-go
+      - run: npx mocha --no-config --extension ts test/integration/sim-go test/integration/sim-native/logging.test.ts
       # Without power loss, under which this release has the finding etcd-snapshot-divergence.
       - run: >
           npx dissent hunt etcd --world sim --time-budget 1200 --seed ${{ github.run_number }}0000
@@ -158,7 +158,7 @@ jobs:
           name: simulated-etcd-${{ matrix.go }}
           path: store/
   mutants:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
       fail-fast: false
@@ -174,7 +174,7 @@ jobs:
   report:
     needs: chaos
     if: always()
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7

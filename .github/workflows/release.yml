@@ -10,7 +10,7 @@ jobs:
   long-tests:
     uses: ./.github/workflows/long-tests.yml
   archives:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
@@ -29,10 +29,10 @@ jobs:
     strategy:
       matrix:
         include:
-          - { runner: ubuntu-latest, platform: linux-x64 }
+          - { runner: ubuntu-24.04, platform: linux-x64 }
           - { runner: ubuntu-24.04-arm, platform: linux-arm64 }
           - { runner: macos-15-intel, platform: darwin-x64 }
-          - { runner: macos-latest, platform: darwin-arm64 }
+          - { runner: macos-15, platform: darwin-arm64 }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 15
     steps:
@@ -51,7 +51,7 @@ jobs:
       - run: dissent test examples/systems/kv.yaml --world sim --nodes 3 --nemesis partition --time 5 --seed 1
   publish:
     needs: [gate, long-tests, action]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: read
@@ -74,7 +74,7 @@ jobs:
       - run: npm run release -- "$GITHUB_REF_NAME"
   attach:
     needs: [publish]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write
