@@ -10,6 +10,8 @@
 /* Without another call in between. A longer run of them may be a loop that waits for something. */
 #define QUIET_CALLS 10000
 #define TIMESTAMP_WITHIN_BYTES 512
+/* TCGETS2, which isatty uses from glibc 2.42 on. Its header conflicts with those of libc. */
+#define GET_TERMIOS2 0x802c542a
 
 /* In the pattern, 0 stands for any digit. */
 static bool contains(const struct iovec *text, const char *pattern) {
@@ -41,7 +43,7 @@ static bool may_be_quiet(long number, const long *a) {
   case SYS_mprotect: case SYS_madvise: case SYS_munmap: case SYS_mremap: case SYS_brk:
     return true;
   case SYS_mmap: return a[3] & MAP_ANONYMOUS;
-  case SYS_ioctl: return (int)a[1] == TCGETS && has_hint(a[0], HINT_IS_LOG);
+  case SYS_ioctl: return ((int)a[1] == TCGETS || (unsigned)a[1] == GET_TERMIOS2) && has_hint(a[0], HINT_IS_LOG);
   case SYS_write: case SYS_writev: case SYS_fstat: case SYS_newfstatat: case SYS_fsync:
     return has_hint(a[0], HINT_IS_LOG);
   default: return false;
@@ -54,6 +56,8 @@ static long perform(long number, const long *a) {
   return result == NOT_HANDLED ? call_at_stop(number, a) : result;
 }
 
+bool take_quiet_call(void) { return current->quiet_calls++ < QUIET_CALLS; }
+
 /* Returns false if the call must be made as a scheduling point. */
 bool try_quiet_call(long number) {
   if (!SHARED->has_quiet_calls || number == SYS_reschedule) return false;
@@ -62,7 +66,7 @@ bool try_quiet_call(long number) {
     SHARED->quiet_reads = current->quiet_calls = 0;
     return false;
   }
-  long result = current->quiet_calls++ < QUIET_CALLS ? perform(number, args) : NOT_HANDLED;
+  long result = take_quiet_call() ? perform(number, args) : NOT_HANDLED;
   if (result != NOT_HANDLED) current->registers[REG_RAX] = result;
   return result != NOT_HANDLED;
 }

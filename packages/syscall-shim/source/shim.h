@@ -185,6 +185,7 @@ long local_call(long number, const long *args);
 long system_call(long number);
 
 /* quiet-calls.c */
+bool take_quiet_call(void);
 bool try_quiet_call(long number);
 
 /* spins.c */

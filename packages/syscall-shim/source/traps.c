@@ -8,6 +8,8 @@
 #define TRAP_NS 200
 #define HAS_RESTORER 0x4000000
 #define CPUID 0xa20f
+/* Replaces cpuid where the CPU cannot trap that. */
+#define CLTS 0x060f
 #define RDTSC 0x310f
 #define RDTSCP 0xf9010f
 
@@ -16,12 +18,21 @@ static bool is_at_instruction(unsigned opcode, int size) {
   return try_copy(&code, (void *)current->registers[REG_RIP], size) && code == opcode;
 }
 
+static bool is_protection_fault(const siginfo_t *info) { return info->si_signo == SIGSEGV && info->si_code == SI_KERNEL; }
+
+static bool is_at_cpuid(void) { return is_at_instruction(CPUID, 2) || is_at_instruction(CLTS, 2); }
+
+static void emulate_cpuid(void) {
+  greg_t *registers = current->registers;
+  registers[REG_RIP] += 2;
+  call_at_stop(EVENT_CPUID, (long[6]){(unsigned)registers[REG_RAX], (unsigned)registers[REG_RCX]});
+}
+
 /* The time stamp counter runs at 1 GHz. */
 static bool emulate_instruction(void) {
   greg_t *registers = current->registers;
-  if (is_at_instruction(CPUID, 2)) {
-    registers[REG_RIP] += 2;
-    report(EVENT_CPUID, (unsigned)registers[REG_RAX], (unsigned)registers[REG_RCX]);
+  if (is_at_cpuid()) {
+    emulate_cpuid();
     return true;
   }
   bool reads_core = is_at_instruction(RDTSCP, 3);
@@ -46,7 +57,7 @@ static void save_thread(int signal, const ucontext_t *context) {
 static void handle_trap(int signal, const siginfo_t *info) {
   current->spins = 0;
   if (signal != SIGSYS) {
-    if (signal != SIGSEGV || info->si_code != SI_KERNEL || !emulate_instruction()) deliver_fault(info);
+    if (!is_protection_fault(info) || !emulate_instruction()) deliver_fault(info);
   } else if (info->si_arch != AUDIT_ARCH_X86_64) {
     report(EVENT_LEGACY_CALL, info->si_syscall, 0);
   } else {
@@ -83,6 +94,11 @@ static void on_signal(int signal, siginfo_t *info, ucontext_t *context) {
   if (signal == SIGVTALRM) report(EVENT_BUSY_LOOP, 0, 0);
   if (signal == SIGSYS) stop_if_output(info->si_syscall);
   if (signal == SIGSYS && info->si_arch == AUDIT_ARCH_X86_64 && try_quiet_call(info->si_syscall)) return_to_program();
+  /* How often libc executes cpuid depends on the CPU's vendor, which must not change the run. */
+  if (is_protection_fault(info) && is_at_cpuid() && take_quiet_call()) {
+    emulate_cpuid();
+    return_to_program();
+  }
 
   /* The vDSO has passed its own scheduling point. */
   if (signal != SIGSYS || info->si_syscall != SYS_reschedule) pass_scheduling_point(TRAP_NS);

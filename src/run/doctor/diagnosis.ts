@@ -8,7 +8,6 @@ import { driverVersion, findServer, requireServer } from '../../adapter/server.t
 import type { Options, Server, System } from '../../adapter/system.ts';
 import { probeNamespaces } from '../../cluster/network/namespaces/namespaces.ts';
 import { missingPrerequisite } from '../../cluster/network/namespaces/spaces.ts';
-import { trapsCpuid } from '../../sim/runtime/native/cpu.ts';
 import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import { adapterOf, type SystemKind } from '../../systems/index.ts';
 import { lackHere, possibleKinds } from '../spec/possible-faults.ts';
@@ -147,10 +146,6 @@ export async function diagnoseTest(spec: TestSpec): Promise<Part> {
 
 function diagnoseSimulation(): readonly Diagnosis[] {
   const problem = nativeProblem();
-  const native = (): Part =>
-    trapsCpuid()
-      ? found()
-      : found('this CPU cannot hide rdrand, so a program that uses it is not deterministic');
   const hasGo = findServer({ program: 'go' }) !== undefined;
   return [
     { name: 'Node programs', ...found() },
@@ -158,7 +153,7 @@ function diagnoseSimulation(): readonly Diagnosis[] {
     {
       name: 'native programs',
       ...(problem === undefined
-        ? native()
+        ? found()
         : missing(problem, 'use --world real, or an x86-64 Linux virtual machine')),
     },
   ];

@@ -37,9 +37,7 @@ describe('a simulated native program', function () {
   function scenario(title, cases, check) {
     const from = scenarios.length;
     scenarios.push(...cases.map((one) => (typeof one === 'string' ? { name: one } : one)));
-    it(title, function () {
-      return check.apply(this, results.slice(from, from + cases.length));
-    });
+    it(title, () => check(...results.slice(from, from + cases.length)));
   }
 
   const hostFile = () => join(directory.path, 'host-file');
@@ -79,11 +77,6 @@ describe('a simulated native program', function () {
       ours.map((word, i) => word === theirs[i]),
       [false, false, false, false, true, true, true],
     );
-  });
-
-  scenario('does not see RDRAND', ['has_rdrand'], function ({ stdout }) {
-    if (!/\bcpuid_fault\b/.test(readFileSync('/proc/cpuinfo', 'utf8'))) this.skip();
-    assert.equal(stdout, '0');
   });
 
   const stalling = Array.from({ length: 256 }, (_, i) => ({
@@ -204,7 +197,8 @@ describe('a simulated native program', function () {
 
   it('runs under a shim that matches a fresh build of its source', function () {
     const code = build();
-    if (compilerHere() !== shim.compiler) skip(this, `built by ${shim.compiler}`);
+    if (compilerHere() !== shim.compiler)
+      skip(this, `made by ${shim.compiler}, and here is ${compilerHere()}`);
     assert.ok(code.equals(shim.code), 'run node packages/syscall-shim/build.ts');
   });
 });

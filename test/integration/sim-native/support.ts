@@ -44,12 +44,14 @@ export async function runOnLinux([file, ...args]: readonly string[]) {
 }
 
 /**
- * A case has `words`, and optionally `seed`, `cwd`, `env`, `coversLines`, disk
- * `troubles`, a `fault`, further commands (`beside`, `afterKill`, `afterPowerLoss`) and fields of
- * the environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `endMs`,
- * `writtenBytes`, `hash` and `hostFiles`, or a `refusal`.
+ * A case has `words`, and optionally `seed`, `cwd`, `env`, `coversLines`, disk `troubles`, a
+ * `fault`, further commands (`beside`, `afterKill`, `afterPowerLoss`) and fields of the
+ * environment. A result has `stdout`, `stderr` and `diskEvents`, and either `code`, `endMs`,
+ * `writtenBytes`, `hash` and `hostFiles`, or a `refusal`. `wrapper` is a program that starts the
+ * simulator.
  */
-export async function simulate(cases: readonly object[], env = {}) {
+export async function simulate(cases: readonly object[], env = {}, wrapper?: string) {
   const args = ['--no-warnings', join(import.meta.dirname, 'run-main.ts'), JSON.stringify(cases)];
-  return JSON.parse((await execa(process.execPath, args, { env })).stdout);
+  const [file, ...rest] = [...(wrapper ? [wrapper] : []), process.execPath, ...args];
+  return JSON.parse((await execa(file, rest, { env })).stdout);
 }

@@ -85,7 +85,7 @@ export function cpuid(leaf: number, subleaf = 0): Registers {
 
 let canTrap: boolean | undefined;
 
-/** Otherwise programs see the real CPU, and one that uses RDRAND is not deterministic. */
+/** Otherwise `elf/cpuid-patches.ts` makes the instruction fault. */
 export function trapsCpuid(): boolean {
   canTrap ??= launcher().realCall('arch_prctl', [ARCH_SET_CPUID, 1]) === 0;
   return canTrap;
@@ -95,19 +95,17 @@ export interface CpuIdentity {
   readonly model: string;
   /** Names, separated by spaces. */
   readonly features: string;
-  readonly trapsCpuid: boolean;
 }
 
 export function cpuIdentity(): CpuIdentity {
   const brand = Uint32Array.from([2, 3, 4].flatMap((leaf) => real(extended + leaf)));
   const namesIn = (value: number, bits: Readonly<Record<string, number>>): string[] =>
     Object.entries(bits).flatMap(([name, bit]) => ((value >> bit) & 1 ? [name] : []));
-  const visible = trapsCpuid() ? cpuid : real;
   const names = [
-    ...namesIn(visible(1)[2], { ...features.basic, rdrand: 30 }),
-    ...namesIn(visible(7)[1], { ...features.structured, avx512f: 16, rdseed: 18 }),
-    ...namesIn(visible(extended + 1)[2], features.extended),
+    ...namesIn(cpuid(1)[2], features.basic),
+    ...namesIn(cpuid(7)[1], features.structured),
+    ...namesIn(cpuid(extended + 1)[2], features.extended),
   ];
   const model = Buffer.from(brand.buffer).toString('latin1').replaceAll('\0', '').trim();
-  return { model, features: names.join(' '), trapsCpuid: trapsCpuid() };
+  return { model, features: names.join(' ') };
 }

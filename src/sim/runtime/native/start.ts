@@ -34,7 +34,10 @@ export interface NativeInput {
   end(): void;
 }
 
-/** Where `cpuid` cannot be trapped, this hides RDRAND and RDSEED from OpenSSL and its forks. */
+/**
+ * Hides RDRAND and RDSEED from an OpenSSL whose assembly lacks unwind tables, and so is not
+ * patched.
+ */
 const withoutHardwareRandom = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' };
 
 function invocationOf({ file, args, env }: NativeCommand): Invocation {

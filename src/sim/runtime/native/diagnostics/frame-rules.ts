@@ -38,6 +38,19 @@ const ehFrameHdr = struct({ format: u32, eh_frame_ptr: i32, fde_count: u32 });
 const tableEntry = struct({ initial_location: i32, fde_address: i32 });
 const fdeHeader = struct({ length: u32, cie_pointer: u32, pc_begin: i32, pc_range: u32 });
 
+/** Visits the code of each FDE. It needs no `.eh_frame_hdr`, which static programs may lack. */
+export function forEachFrame(elf: ElfFile, visit: (address: number, size: number) => void): void {
+  const frames = elf.sections.get('.eh_frame');
+  const entries = elf.read(frames);
+  const { length, cie_pointer, pc_begin, pc_range } = fdeHeader;
+  for (let at = 0; frames && at + fdeHeader.sizeof <= entries.length; ) {
+    const size = length.get(entries, at);
+    const address = frames.address + at + pc_begin.offset + pc_begin.get(entries, at);
+    if (size > 0 && cie_pointer.get(entries, at) !== 0) visit(address, pc_range.get(entries, at));
+    at += cie_pointer.offset + size;
+  }
+}
+
 /** Runs an FDE's instructions up to the location `target`. */
 function ruleAt(instructions: Buffer, target: number): FrameRule {
   const reader = new Reader(instructions);

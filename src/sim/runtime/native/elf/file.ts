@@ -108,7 +108,9 @@ export class ElfFile {
 }
 
 /** Caches what is derived from a file until it is rebuilt. */
-export function perFile<Value>(derive: (elf: ElfFile) => Value): (elf: ElfFile) => Value {
+export function perFile<Value, File extends Pick<ElfFile, 'hostPath'> = ElfFile>(
+  derive: (elf: File) => Value,
+): (elf: File) => Value {
   const cache = new Map<string, { readonly version: string; readonly value: Value }>();
   return (elf) => {
     const { ino, size, ctimeMs } = statSync(elf.hostPath);

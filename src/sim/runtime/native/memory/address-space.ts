@@ -6,6 +6,8 @@
 import { constants } from 'node:fs';
 import { address, command } from '#packages/syscall-shim/protocol';
 import type { MappedFile, Region } from '../call.ts';
+import { trapsCpuid } from '../cpu.ts';
+import { patchCpuid } from '../elf/cpuid-patches.ts';
 import { check, fail } from '../errors.ts';
 import { mainStack, pageBytes, pageCeil, pageFloor } from '../platform.ts';
 import { type Channel, sixWords } from '../shim/channel.ts';
@@ -120,6 +122,8 @@ export class AddressSpace {
       const data = Buffer.concat([args, Buffer.from(`${file.hostPath}\0`)]);
       const access = file.isWritable ? constants.O_RDWR : constants.O_RDONLY;
       check(this.#channel.ask(command.mapFile, access, 0, 0, data));
+      if (protection & PROT.EXEC && !isShared && !trapsCpuid())
+        patchCpuid(this.#channel, file, { start, offset, size });
     }
     const object = isShared ? (file?.identity ?? file?.path ?? {}) : undefined;
     this.#add({ start, end: start + pageCeil(size), isShared, file, offset, object });

@@ -1,0 +1,84 @@
+/** Programs see the same CPU whether `cpuid` is trapped by the hardware or patched. */
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { cpuidSites } from '#src/sim/runtime/native/elf/cpuid-patches';
+import { ElfFile } from '#src/sim/runtime/native/elf/file';
+import { instructionOffsets } from '#src/sim/runtime/native/elf/instructions';
+import { compile, needCompiler, sharedDirectory, simulate } from './support.ts';
+
+describe('the CPU of a simulated native program', function () {
+  this.timeout(300_000);
+  let directory: ReturnType<typeof sharedDirectory>;
+  const path = (name: string) => join(directory.path, name);
+
+  before(async function () {
+    needCompiler(this);
+    directory = sharedDirectory();
+    const gxx = (...args: string[]) => execa('g++', ['-pthread', ...args], { cwd: directory.path });
+    await gxx('-c', join(import.meta.dirname, 'fixtures/cpu.cc'));
+    await gxx('cpu.o', '-o', 'dynamic');
+    await gxx('cpu.o', '-o', 'stripped-static', '-static', '-s');
+    await compile('fixtures/without-cpuid-fault.c', directory.path);
+  });
+  after(() => directory?.remove());
+
+  for (const wrapper of [undefined, 'without-cpuid-fault']) {
+    describe(wrapper ? 'where cpuid cannot be trapped' : 'on this machine', () => {
+      let builds = [];
+      before(async () => {
+        const cases = ['dynamic', 'stripped-static']
+          .map(path)
+          .flatMap((file) => [
+            { words: [file, '0'] },
+            { words: [file, '0'] },
+            { words: [file, '0'], seed: 2 },
+            { words: [file, '500'] },
+            { words: [file, '0', 'spin'] },
+          ]);
+        const results = await simulate(cases, {}, wrapper && path(wrapper));
+        for (const { code, refusal, stderr } of results) assert.equal(code, 0, refusal ?? stderr);
+        const seen = results.map(({ stdout }) => JSON.parse(stdout));
+        builds = [seen.slice(0, 5), seen.slice(5)];
+      });
+
+      it('has no RDRAND, RDSEED or core number', () => {
+        for (const [one] of builds) assert.deepEqual([one.rdrand, one.rdseed, one.core], [0, 0, 0]);
+      });
+
+      it('makes std::random_device follow the seed', () => {
+        for (const [one, again, other] of builds) {
+          assert.equal(again.random, one.random);
+          assert.notEqual(other.random, one.random);
+        }
+      });
+
+      it('takes no time for cpuid, of which libc executes more on some CPUs', () => {
+        for (const [one, , , withMore] of builds) assert.deepEqual(withMore, one);
+      });
+
+      it('keeps operands and data that look like cpuid', () => {
+        for (const [one] of builds) assert.deepEqual([one.operand, one.table], [0xa20f, 0xa20f]);
+      });
+    });
+  }
+
+  it('has its instructions found where objdump finds them, in all of a static glibc', async () => {
+    const elf = new ElfFile(path('stripped-static'));
+    const text = elf.sections.get('.text');
+    const { stdout } = await execa('objdump', ['-dzj.text', '--no-show-raw-insn', elf.hostPath]);
+    const offsetsOf = (pattern: RegExp) =>
+      [...stdout.matchAll(pattern)].map(([, at]) => Number.parseInt(at, 16) - text.address);
+    const code = elf.read(text);
+    // objdump joins `fwait` with the next instruction.
+    const isComparable = (at: number) => code[at - 1] !== 0x9b;
+    const [ours, theirs] = [instructionOffsets(code), offsetsOf(/^ +(\w+):\t/gm)].map(
+      (offsets) => new Set(offsets.filter(isComparable)),
+    );
+    assert.deepEqual([...ours.symmetricDifference(theirs)].slice(0, 5), []);
+    const sites = cpuidSites(elf).map((at) => at - text.offset);
+    const unpatched = offsetsOf(/^ +(\w+):\tcpuid/gm).filter((at) => !sites.includes(at));
+    assert.equal(unpatched.length, 1, 'only the table of the fixture');
+  });
+});
