@@ -3,23 +3,26 @@
 import { readFileSync } from 'node:fs';
 import { BadInput } from '#packages/core/errors';
 import { exampleFile } from '../batch/example-file.ts';
+import { join } from 'node:path';
+import { shellWord } from '#packages/core/shell-word';
 
 export interface ClientTemplate {
   readonly file: string;
   readonly build?: string;
-  readonly program: string;
+  /** `folder`: that of the file, relative to the adapter. */
+  program(folder: string): string;
 }
 
-const templates: ReadonlyMap<string, ClientTemplate> = new Map([
-  ['python', { file: 'client.py', program: 'python3 client.py' }],
-  ['go', { file: 'client.go', build: 'go build client.go', program: './client' }],
-  ['rust', { file: 'client.rs', build: 'rustc -O client.rs', program: './client' }],
+const templates = new Map<string, ClientTemplate>([
+  ['python', { file: 'client.py', program: (folder) => `python3 ${join(folder, 'client.py')}` }],
+  ['go', { file: 'client.go', build: 'go build client.go', program: (folder) => `${folder}/client` }],
+  ['rust', { file: 'client.rs', build: 'rustc -O client.rs', program: (folder) => `${folder}/client` }],
   [
     'java',
     {
       file: 'Client.java',
       build: 'javac Client.java',
-      program: 'java -XX:TieredStopAtLevel=1 -cp . Client',
+      program: (folder) => `java -XX:TieredStopAtLevel=1 -cp ${folder} Client`,
     },
   ],
 ]);
@@ -32,9 +35,12 @@ export function clientTemplate(language: string): ClientTemplate {
   throw new BadInput(`--client ${language} is not known; allowed: ${clientLanguages}`);
 }
 
+export const clientBuildIn = (folder: string, client?: ClientTemplate): string | undefined =>
+  folder === '.' ? client?.build : client?.build && `(cd ${shellWord(folder)} && ${client.build})`;
+
 export const clientSource = ({ file }: ClientTemplate): string =>
   readFileSync(exampleFile(`examples/clients/${file}`), 'utf8');
 
 /** The adapter's text, with the program in place of its last field, `client`. */
-export const withClient = (adapter: string, { program }: ClientTemplate): string =>
+export const withClient = (adapter: string, program: string): string =>
   adapter.replace(/^client:.*/ms, `client:\n  program: ${program} {host} {port}\n`);

@@ -1,9 +1,9 @@
-/** `dissent init`: writes an adapter file, from flags or from a few questions. */
+/** `dissent init`: writes an adapter file, from a project's manifest, flags or a few questions. */
 
-import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { parse } from 'yaml';
 import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
@@ -14,9 +14,13 @@ import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
-import { clientLanguages, clientSource, clientTemplate, withClient } from './init-client.ts';
+import { clientBuildIn, clientLanguages, clientSource, clientTemplate, withClient } from './init-client.ts';
+import { plain } from '#reports/kit/text';
+import { inspectProject, type Project } from './draft/inspect.ts';
+import { projectLines } from './draft/text.ts';
+import { projectFile, projectFiles } from './project.ts';
 
-type Flags = Partial<Answers> & { readonly client?: string };
+type Flags = Partial<Answers> & { readonly client?: string; readonly example?: boolean };
 
 interface Answers {
   readonly name: string;
@@ -83,16 +87,29 @@ const clients: Readonly<Record<string, (path: string) => readonly string[]>> = {
   ],
 };
 
-const huntLines = (): readonly string[] => [
-  'hunt: { faults: [power-loss] }     # so that hunts find a missing fsync; remove it if writes need not survive a power loss',
-  withPages('# For Raft or Paxos, log lines enable invariants: see docs/protocol-events.md'),
-  '# events:',
-  ...(['leader', 'vote', 'apply'] as const).map(
-    (key) => `#   ${key}: '${eventKinds[key].example}'`,
-  ),
+const clientTodo =
+  '  # TODO: your requests, over HTTP, gRPC or the Redis protocol. For any other, see docs/client-programs.md';
+
+function huntLines(preset?: string): readonly string[] {
+  const example = (key: keyof typeof eventKinds): string => `${key}: '${eventKinds[key].example}'`;
+  return [
+    'hunt: { faults: [power-loss] }     # so that hunts find a missing fsync; remove it if writes need not survive a power loss',
+    '# For Raft or Paxos, log lines enable invariants: see docs/protocol-events.md',
+    ...(preset === undefined
+      ? ['# events:', ...(['leader', 'vote', 'apply'] as const).map((key) => `#   ${example(key)}`)]
+      : ['events:', `  preset: ${preset}     # needs the library's log at the info level`, `  # ${example('apply')}`]),
+  ];
+}
+
+const answerLines = ({ name, command, peers }: Answers): readonly string[] => [
+  `name: ${quoted(name)}`,
+  `command: ${quoted(command)}`,
+  ...(command.includes('{peers}')
+    ? [`peers: ${quoted(peers)}     # in place of {peers}, once for each of the others`]
+    : []),
 ];
 
-function textOf({ name, command, peers, protocol, path }: Answers): string {
+function textOf(head: readonly string[], { protocol, path }: Answers, project?: Project): string {
   const client = clients[protocol];
   if (client === undefined) {
     throw new BadInput(
@@ -104,24 +121,23 @@ function textOf({ name, command, peers, protocol, path }: Answers): string {
       ? 'leads: { send: [ROLE], has: master }'
       : `# leads: { GET: /status, has: '"leader":"{node}"' }     # so that faults can aim at the leader`;
   return [
-    withPages(
-      '# See docs/write-a-system.md. `dissent adapter` with this file says whether it is right.',
-    ),
-    `name: ${quoted(name)}`,
-    `command: ${quoted(command)}`,
-    ...(command.includes('{peers}')
-      ? [`peers: ${quoted(peers)}     # in place of {peers}, once for each of the others`]
-      : []),
+    "# `dissent adapter` validates this file. See docs/write-a-system.md in Dissent's manual.",
+    ...head,
     leads,
-    ...huntLines(),
+    ...huntLines(project?.server.preset),
+    '',
     'client:',
+    ...(project ? [clientTodo] : []),
     ...client(path),
     '',
   ].join('\n');
 }
 
+/** Also by a dangling link, which a write would follow. */
+const isTaken = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
+
 function refuseToReplace(file: string): void {
-  if (!existsSync(file)) return;
+  if (!isTaken(file)) return;
   throw new BadInput(`${file} is there already.\nnext: name another file, or remove it`);
 }
 
@@ -155,41 +171,72 @@ function writeExample(file: string): string {
 const schemaFile = 'dissent.schema.json';
 
 function writeSchema(file: string): void {
-  if (existsSync(file)) return;
+  if (isTaken(file)) return;
   writeFileSync(file, `${JSON.stringify(adapterJsonSchema())}\n`);
   console.log(`wrote ${file}, for completion in editors`);
 }
 
+/** The other forms write the same files with or without a manifest, since scripts rely on them. */
+function projectFor(given: string | undefined, flags: Flags): Project | undefined {
+  const isDraft = given === undefined ? flags.command === undefined : projectFiles.includes(basename(given));
+  if (!isDraft || flags.example) return undefined;
+  const folder = dirname(given ?? projectFile);
+  const project = inspectProject(folder);
+  if (project) for (const name of projectFiles) refuseToReplace(join(folder, name));
+  return project;
+}
+
+function printProject({ manifest, server, others }: Project): void {
+  const choice = others.length === 0 ? '' : `, the likeliest of ${others.length + 1} programs`;
+  const found =
+    server.source === undefined
+      ? withPages('no program; to test a library, see docs/libraries.md')
+      : `the server ${server.source}${choice}`;
+  console.log(plain(`found ${manifest} and ${found}`));
+  if (server.preset) console.log(`found a Raft library: its events have the preset ${server.preset}`);
+}
+
+/** `build`: a command that the adapter does not run itself. */
+function checkCommand(file: string, build: string | undefined): string {
+  const argument = file === projectFile ? '' : ` ${shellWord(isAbsolute(file) ? file : `./${file}`)}`;
+  const check = `npx dissent adapter${argument}`;
+  return build === undefined ? check : `${build} && ${check}`;
+}
+
 async function run(given: string | undefined, flags: Flags): Promise<void> {
+  const project = projectFor(given, flags);
   const client = flags.client === undefined ? undefined : clientTemplate(flags.client);
   if (client !== undefined && (flags.protocol ?? flags.path) !== undefined) {
     throw new BadInput('--client replaces --protocol and --path: edit the program that it writes');
   }
-  const isTalking = process.stdin.isTTY && flags.command === undefined;
+  const isTalking = process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
   const answers = isTalking ? await asked(flags) : { ...usual, ...flags };
-  const isExample = answers.command === '';
-  const file = given ?? (isExample ? 'kv.yaml' : `${answers.name}.yaml`);
+  const isExample = answers.command === '' && !project;
+  const file = given ?? (project ? projectFile : isExample ? 'kv.yaml' : `${answers.name}.yaml`);
   if (!/\.ya?ml$/i.test(file)) throw new BadInput(`${file}: allowed are names that end with .yaml`);
   refuseToReplace(file);
   const folder = dirname(file);
-  if (client !== undefined) refuseToReplace(join(folder, client.file));
-  mkdirSync(folder, { recursive: true });
-  const plain = isExample ? writeExample(file) : textOf(answers);
-  const text = client === undefined ? plain : withClient(plain, client);
+  // Beside the project's sources, client.go would join their package.
+  const clientFolder = project ? 'dissent-client' : '.';
+  if (client !== undefined) refuseToReplace(join(folder, clientFolder, client.file));
+  mkdirSync(client ? join(folder, clientFolder) : folder, { recursive: true });
+  const head = project ? projectLines(project, { ...flags, clientBuild: clientBuildIn(clientFolder, client) }) : answerLines(answers);
+  const base = isExample ? writeExample(file) : textOf(head, answers, project);
+  const text = client === undefined ? base : withClient(base, client.program(clientFolder));
   describedSystem(parse(text), file);
+  if (project) printProject(project);
   writeFileSync(file, `# yaml-language-server: $schema=./${schemaFile}\n${text}`);
   console.log(`wrote ${file}`);
   writeSchema(join(folder, schemaFile));
   if (client !== undefined) {
-    writeFileSync(join(folder, client.file), clientSource(client));
-    console.log(`wrote ${join(folder, client.file)}`);
+    writeFileSync(join(folder, clientFolder, client.file), clientSource(client));
+    console.log(`wrote ${join(folder, clientFolder, client.file)}`);
   }
-  const build =
-    folder === '.'
-      ? client?.build
-      : client?.build && `(cd ${shellWord(folder)} && ${client.build})`;
-  const check = `npx dissent adapter ${shellWord(isAbsolute(file) ? file : `./${file}`)}`;
-  console.log(`next: ${build === undefined ? check : `${build} && ${check}`}`);
+  if (isExample && !flags.example && given === undefined) {
+    console.log('for your own server, run `init` beside its Cargo.toml, go.mod, pom.xml or pyproject.toml, or `init dissent.yaml --command ...`');
+  }
+  const edit = text.includes('# TODO') ? `edit the lines marked TODO in ${file}, then run: ` : '';
+  console.log(`next: ${edit}${checkCommand(file, project ? undefined : clientBuildIn(folder, client))}`);
 }
 
 export const initCommand = (): Command =>
@@ -198,11 +245,11 @@ export const initCommand = (): Command =>
     'dissent init',
     "dissent init store.yaml --command './store --port {client.port} --peer-port {peer.port} --data {dir} {peers}'",
   )
-    .argument('[file]', 'the adapter file to write (default: <name>.yaml)')
-    .option('--name <name>', 'the name of the system (default: mine)')
+    .argument('[file]', 'the adapter file to write (default: dissent.yaml in a project; with --command, <name>.yaml)')
+    .option('--name <name>', 'the name of the system (default: mine; in a project, its name)')
     .option(
       '--command <line>',
-      'the command that starts a node, with the placeholders {node} {dir} {client.port} {peer.port} {peers} (default: an example store)',
+      'the command that starts a node, with the placeholders {node} {dir} {client.port} {peer.port} {peers} (default: from the project, or an example store)',
     )
     .option(
       '--peers <text>',
@@ -214,4 +261,5 @@ export const initCommand = (): Command =>
       '--client <language>',
       `also write a client program, for any protocol: ${clientLanguages}`,
     )
+    .addOption(new Option('--example', 'write an example store, even in a project').conflicts('command'))
     .action(run);

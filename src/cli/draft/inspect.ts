@@ -1,0 +1,91 @@
+/** Finds a project's programs, and guesses which of them is the server. */
+
+import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { systems } from '../../systems/index.ts';
+import { cargo } from './cargo.ts';
+import { go } from './go.ts';
+import { maven } from './maven.ts';
+import { python } from './python.ts';
+import type { Candidate } from './toolchain.ts';
+
+const toolchains = [cargo, go, maven, python];
+
+export interface Project {
+  readonly manifest: string;
+  /** Valid as the name of a system. */
+  readonly name: string;
+  /** Without a source if the project has no program. */
+  readonly server: Omit<Candidate, 'source'> & { readonly source?: string };
+  /** The most likely first. */
+  readonly others: readonly Candidate[];
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function isSkipped(root: string, folder: string): boolean {
+  // Java packages may have any name.
+  if (/(?:^|\/)src\/main\//.test(folder)) return false;
+  return (
+    /^(?:target|build|dist|vendor|node_modules|tests?|testdata|fuzz)$/.test(basename(folder)) ||
+    ['pyvenv.cfg', 'conda-meta'].some((marker) => existsSync(join(root, folder, marker)))
+  );
+}
+
+const filesIn = (root: string, folder = '.'): string[] =>
+  readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.name.startsWith('.') || !isReadable(join(root, path))) return [];
+    if (entry.isFile()) return [path];
+    return entry.isDirectory() && !isSkipped(root, path) ? filesIn(root, path) : [];
+  });
+
+/** Words in the path of an entry point, and how much they suggest a key-value server. */
+const hints: readonly (readonly [RegExp, number])[] = [
+  [/server|daemon|\bnode\b|replica/, 3],
+  [/kv|key.?value|store/, 2],
+  [/client|\bcli\b|ctl\b|admin|bench|stress|\btest|\btools?\b|\bscripts\b|xtask|\bsim\b/, -6],
+  [/example|demo/, -3],
+];
+
+function scoreOf({ source, isDeclared }: Candidate, project: string): number {
+  const path = source.replace(/(?<=[a-z])(?=[A-Z])|_/g, '-').toLowerCase();
+  const name = basename(path.replace(/(?:\/main)?\.\w+$/, ''));
+  const isMain = isDeclared || [project, 'src', 'main'].includes(name);
+  const own = name === `${project}d` ? 4 : isMain ? 2.5 : 0;
+  return hints.reduce((sum, [words, score]) => sum + (words.test(path) ? score : 0), own);
+}
+
+function systemName(given: string): string {
+  const name = given.toLowerCase().match(/[a-z0-9]+/g)?.join('-') ?? 'store';
+  return /^\d/.test(name) || systems.has(name) ? `my-${name}` : name;
+}
+
+/** Undefined if the folder has no manifest. Throws BadInput for one that cannot be parsed. */
+export function inspectProject(root: string): Project | undefined {
+  let files: readonly string[] | undefined;
+  let library: Project | undefined;
+  for (const toolchain of toolchains) {
+    const manifest = toolchain.manifests.find((one) => existsSync(join(root, one)));
+    if (manifest === undefined) continue;
+    files ??= filesIn(root);
+    const found = toolchain.inspect({ root, files });
+    const name = systemName(typeof found.name === 'string' ? found.name : basename(resolve(root)));
+    const [server, ...others] = found.candidates.toSorted(
+      (a, b) =>
+        scoreOf(b, name) - scoreOf(a, name) ||
+        a.source.length - b.source.length ||
+        a.source.localeCompare(b.source, 'en'),
+    );
+    if (server !== undefined) return { manifest, name, server, others };
+    library ??= { manifest, name, server: toolchain.placeholder, others };
+  }
+  return library;
+}

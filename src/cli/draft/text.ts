@@ -1,0 +1,57 @@
+/** The part of a drafted adapter that comes from the project. */
+
+import { stringify } from 'yaml';
+import { shellWord } from '#packages/core/shell-word';
+import { plain } from '#reports/kit/text';
+import type { Project } from './inspect.ts';
+
+const othersMax = 5;
+
+const fields = (values: object): string => stringify(values, { lineWidth: 0, singleQuote: true }).trimEnd();
+
+const lineOf = (words: readonly string[]): string =>
+  words.map(shellWord).join(' ').replaceAll('{', '{lbrace}');
+
+function otherPrograms({ others, server }: Project): readonly string[] {
+  if (others.length === 0) return [];
+  const lines = others.slice(0, othersMax).flatMap(({ go, build, words }) => [
+    go === undefined ? `- command: ${lineOf(words)}` : `- go: ${go}`,
+    ...(build === server.build ? [] : [`  build: ${build}`]),
+  ]);
+  const more = others.length > othersMax ? [`and ${others.length - othersMax} more`] : [];
+  return ['', ...['Other programs in this project:', ...lines, ...more].map((line) => `# ${plain(line)}`)];
+}
+
+export interface Choices {
+  readonly name?: string;
+  readonly command?: string;
+  readonly peers?: string;
+  readonly clientBuild?: string | undefined;
+}
+
+export function projectLines(project: Project, given: Choices): readonly string[] {
+  const { words, go, env, build, source } = project.server;
+  const { command = `${lineOf(words)} {number} {dir} {client} {peer} {peers}` } = given;
+  const builds = [build, given.clientBuild].filter((one) => one !== undefined);
+  const todo = [
+    `# TODO: ${source ? `the arguments that ${plain(source)} takes` : 'your server and its arguments'}.`,
+    '# {node} is n1, {number} 1, {dir} the data directory; {client} and {peer} are HOST:PORT to listen at',
+    '# (also {client.host}, {client.port}); {peers} repeats `peers` for each other node.',
+  ];
+  return [
+    fields({ name: given.name ?? project.name, world: 'sim', repros: 'repros' }),
+    '# known: known-failures.txt',
+    '',
+    ...(builds.length > 0 ? [fields({ build: builds.join(' && ') })] : []),
+    ...(go ? [`${fields({ go })}     # built and run in place of the first word of \`command\``] : []),
+    ...(given.command === undefined ? todo : []),
+    fields({ command, env }),
+    ...(command.includes('{peers}') ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })] : []),
+    "# lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas",
+    '# join: --join {first.client}     # more arguments for the first start of every node but n1',
+    '# form: { POST: /init }     # requests that form the cluster',
+    "# cwd: '{dir}'     # if it writes to its working directory",
+    ...otherPrograms(project),
+    '',
+  ];
+}

@@ -1,0 +1,62 @@
+/** What `init` learns from a project's files. It only reads them, and runs no build tool. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'smol-toml';
+import { BadInput, messageOf } from '#packages/core/errors';
+import { encodingOf, readUserText } from '#packages/core/user-files/text';
+import type { PresetName } from '../../system-kind/events/events.ts';
+
+export interface Tree {
+  readonly root: string;
+  /** Relative to the root, without build output and tests. */
+  readonly files: readonly string[];
+}
+
+/** A program that may be the server. */
+export interface Candidate {
+  /** Its entry point, relative to the root. */
+  readonly source: string;
+  /** The start of its command. */
+  readonly words: readonly string[];
+  readonly build?: string | undefined;
+  readonly go?: string;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly preset?: PresetName | undefined;
+  /** Whether the manifest names it as the program to run. */
+  readonly isDeclared?: boolean;
+}
+
+export interface Toolchain {
+  readonly manifests: readonly string[];
+  /** The draft's program if the project has none. */
+  readonly placeholder: Omit<Candidate, 'source'>;
+  inspect(tree: Tree): { readonly name: unknown; readonly candidates: readonly Candidate[] };
+}
+
+/** For searching only, so bytes of a legacy encoding do not matter. */
+export function sourceText({ root }: Tree, file: string): string {
+  const bytes = readFileSync(join(root, file));
+  const encoding = encodingOf(bytes).replace('UTF-32', 'UTF-8');
+  return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
+}
+
+export type Table = Readonly<Record<string, unknown>>;
+
+/** Throws BadInput. */
+export function readToml(file: string): Table {
+  const text = readUserText(file, 'the manifest');
+  try {
+    return parse(text, { integersAsBigInt: 'asNeeded' });
+  } catch (error) {
+    throw new BadInput(`cannot read the manifest ${file}: ${messageOf(error).trimEnd()}`);
+  }
+}
+
+/** The table at this path; empty if there is none. */
+export function tableAt(value: unknown, ...path: readonly string[]): Table {
+  const found = path.reduce((table, key) => Object(table)[key], value);
+  return typeof found === 'object' && found !== null ? (found as Table) : {};
+}
+
+export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
