@@ -112,6 +112,16 @@ export const systemData = {
   ),
   name: aName,
   summary: line,
+  build: allowed(
+    z.union([z.string().regex(/\S/), z.array(scalar).min(1)]),
+    'a shell command, or a list of its words',
+  ),
+  world: allowed(z.enum(['sim', 'real']), 'sim, real'),
+  known: allowed(
+    z.union([z.string().min(1), z.array(z.string().min(1))]),
+    'a file of known failures, or a list of them',
+  ),
+  repros: allowed(z.string().min(1), 'a folder'),
   options: allowed(
     z.record(z.string(), z.union([scalar, z.array(z.string()).min(1)])),
     'names with a default (a string, a number, true, false), or with a list of strings',

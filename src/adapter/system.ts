@@ -336,6 +336,17 @@ export interface System extends NodeSetup, ClientSide {
    */
   readonly go?: string | GoServer;
   /**
+   * Builds the program before it is tested: a shell command or a list of words, run in the
+   * adapter's folder.
+   */
+  readonly build?: string | readonly string[];
+  /** The default of `--world` for `adapter`, `test`, `hunt` and `chaos`. */
+  readonly world?: 'sim' | 'real';
+  /** Files of known failures, relative to the adapter, for hunts, campaigns and replays. */
+  readonly known?: string | readonly string[];
+  /** The folder that `dissent hunt` copies repros to, relative to the adapter. */
+  readonly repros?: string;
+  /**
    * The npm packages that the adapter loads with `import()`. A missing one is reported with its
    * install command before anything starts.
    */

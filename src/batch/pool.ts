@@ -5,6 +5,7 @@ import module from 'node:module';
 import { parentPort, Worker } from 'node:worker_threads';
 import { HarnessFailure } from '#packages/core/errors';
 import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
+import { skipBuilds } from '../adapter/build.ts';
 
 /** A worker's reply to the message with a job. */
 export type Reply<Answer> =
@@ -13,6 +14,7 @@ export type Reply<Answer> =
 
 /** The worker's side: call it once in its module. */
 export function serveJobs(respond: (job: never) => Promise<unknown>): void {
+  skipBuilds();
   // The cache is otherwise written at exit, and a thread is terminated.
   module.flushCompileCache();
   const send = (reply: Reply<unknown>): void => parentPort?.postMessage(reply);

@@ -25,8 +25,9 @@ import { worldKindOf } from '../run/spec/worlds.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
-import { jsonOption, networkOption, systemOptionsOption } from './shared-options.ts';
+import { jsonOption, networkOption, skipBuildOption, systemOptionsOption } from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
+import { applyDeclaredWorld, enterProject } from './project.ts';
 
 interface Flags {
   readonly nodes: number | undefined;
@@ -118,12 +119,14 @@ async function startOrDiagnose(start: Start, { network }: Flags, shell: Shell): 
   }
 }
 
-async function run(shell: Shell, file: string, flags: Flags, command: Command): Promise<Outcome> {
+async function run(shell: Shell, given: string | undefined, flags: Flags, command: Command): Promise<Outcome> {
+  const file = given ?? enterProject(command, 'kv.yaml');
   const kind = systems.get(await systemNamed(exampleFile(file)));
   if (kind === undefined || (kind.file ?? adapterOf(kind.name)) === undefined) {
     throw new BadInput(`${file} is not an adapter file.\nnext: see docs/write-a-system.md`);
   }
   const nodes = command.getOptionValueSource('nodes') === 'default' ? undefined : flags.nodes;
+  applyDeclaredWorld(command, [kind.name]);
   const world = worldOf(flags.world, [kind.name], flags.network);
   const check = worldKindOf({ world }).hasHosts ? checkReal : checkSimulated;
   const folder =
@@ -256,13 +259,13 @@ async function checkReal(
 }
 
 export const adapterCommand = (): Command =>
-  newCommand('adapter', 'dissent adapter ./mine.ts')
+  newCommand('adapter', 'dissent adapter', 'dissent adapter ./mine.yaml --world real')
     .argument(
-      '<file>',
-      'an adapter file or a supported server, such as etcd; see docs/write-a-system.md',
+      '[file]',
+      'an adapter file or a supported server, such as etcd (default: the nearest dissent.yaml)',
     )
     .option('--nodes <n>', 'cluster size, unless the adapter declares a default', number, 3)
-    .option('--world <world>', 'real, or sim to check that it can be simulated', 'real')
+    .option('--world <world>', 'real, or sim to check that it can be simulated; overrides the `world` of the adapter', 'real')
     .option(
       '--out <dir>',
       "keep the nodes' logs below this directory (default: a temporary one, kept after a failure)",
@@ -274,5 +277,6 @@ export const adapterCommand = (): Command =>
       'with --world sim: simulator settings as a JSON object',
       jsonObject,
     )
+    .addOption(skipBuildOption())
     .addOption(jsonOption())
     .action(inShell(run));

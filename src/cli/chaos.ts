@@ -28,6 +28,8 @@ import {
   withRunOptions,
 } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
+import { applyDeclaredWorld } from './project.ts';
+import { systemsGiven } from '../batch/system-argument.ts';
 
 /** The library refuses other values of `world` and `keep`. */
 interface Flags
@@ -39,7 +41,8 @@ interface Flags
   readonly outageThreshold?: number;
 }
 
-async function run(shell: Shell, given: readonly string[], flags: Flags): Promise<Outcome> {
+async function run(shell: Shell, given: readonly string[], flags: Flags, command: Command): Promise<Outcome> {
+  applyDeclaredWorld(command, await systemsGiven(given, flags.machine));
   const { world, keep, minutes, groups, machine, shrinkBudget: shrinkBudgetSeconds } = flags;
   requireIntegers(0, { seed: flags.seed });
   requireIntegers(1, { workers: flags.workers });

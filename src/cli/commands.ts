@@ -16,7 +16,7 @@ interface Entry {
 export const entries: readonly Entry[] = [
   {
     name: 'test',
-    takes: '<system>',
+    takes: '[system]',
     description: 'Run a workload under faults, check the history and write a report.',
     load: async () => (await import('./test.ts')).testCommand(),
   },
@@ -55,7 +55,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'adapter',
-    takes: '<file>',
+    takes: '[file]',
     description: 'Validate an adapter with a smoke test.',
     load: async () => (await import('./adapter.ts')).adapterCommand(),
   },
@@ -104,7 +104,7 @@ export const entries: readonly Entry[] = [
   },
   {
     name: 'replay',
-    takes: '<path>',
+    takes: '[path]',
     description:
       'Repeat a run or repro file with the same seed and schedule. Only simulated runs repeat exactly.',
     load: async () => (await import('./replay.ts')).replayCommand(),

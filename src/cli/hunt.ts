@@ -27,9 +27,11 @@ import { newCommand } from './command.ts';
 import { exploreRepro } from './explore.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
 import { jsonObject, list, number } from './options.ts';
-import { jsonOption, networkOption, outOption, resumeOptions } from './shared-options.ts';
+import { jsonOption, networkOption, outOption, resumeOptions, skipBuildOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import type { TestFlags } from './test-options.ts';
+import { applyDeclaredWorld, enterProject } from './project.ts';
+import { keepRepro } from './project-repros.ts';
 
 type SizeFlags = Pick<
   TestFlags,
@@ -103,15 +105,14 @@ function requestOf(system: string, world: 'sim' | 'real', flags: Flags) {
   return hasHosts ? { workers: parallelClusters(subject, flags.toxiproxy), ...subject } : subject;
 }
 
-async function run(shell: Shell, given: string | undefined, flags: Flags): Promise<Outcome> {
+async function run(shell: Shell, given: string | undefined, flags: Flags, command: Command): Promise<Outcome> {
   if (flags.explore !== undefined && flags.coverage) {
     throw new BadInput('--coverage is for a hunt, not for --explore');
   }
   if (flags.explore !== undefined) return exploreRepro(shell, flags.explore, flags.runs);
-  if (given === undefined) {
-    throw new BadInput("missing required argument 'system'\nfor example: dissent hunt raft");
-  }
-  const { name: system } = known(systems, 'system', await systemGiven(given, flags.machine));
+  const named = await systemGiven(given ?? enterProject(command), flags.machine);
+  const { name: system } = known(systems, 'system', named);
+  applyDeclaredWorld(command, [system]);
   const world = worldOf(flags.world, [system], flags.world ? undefined : flags.network);
   const request = requestOf(system, world, flags);
   refuseInvalid(flags);
@@ -137,7 +138,8 @@ async function run(shell: Shell, given: string | undefined, flags: Flags): Promi
     signal: shell.signal,
     onProgress: (progress) => status.progress(progress),
   }).finally(() => status.end());
-  for (const line of huntSummary(result)) shell.line(line);
+  const failures = result.failures.map((one) => ({ ...one, repro: keepRepro(system, one.repro, print) }));
+  for (const line of huntSummary({ ...result, failures })) shell.line(line);
   const lcov = folder && join(folder, lcovFile);
   if (lcov && existsSync(lcov)) shell.line(`lcov: ${shortPath(lcov)}`);
   const report = folder && join(folder, runFiles.report);
@@ -164,7 +166,7 @@ export function huntCommand(): Command {
     'dissent hunt ./kv.yaml --world sim',
     'dissent hunt etcd --known published',
   )
-    .argument('[system]', 'a system from `dissent list`, or an adapter file')
+    .argument('[system]', 'an adapter file, or a system from `dissent list` (default: the nearest dissent.yaml)')
     .option('--runs <n>', 'number of seeds to run', number)
     .option(
       '--time-budget <seconds>',
@@ -173,7 +175,7 @@ export function huntCommand(): Command {
     )
     .option(
       '--world <world>',
-      'sim (deterministic simulation) or real (clusters of processes) (default: sim; real for external systems)',
+      'sim (deterministic simulation) or real (clusters of processes) (default: sim; for an adapter its `world`, or real)',
     )
     .option('--workload <name>', 'a workload name or file (default: chosen per seed)')
     .option('--nemesis <kinds>', 'use only these fault kinds (default: chosen per seed)', list);
@@ -208,6 +210,7 @@ export function huntCommand(): Command {
       'estimate how likely a known failure is, and when it becomes inevitable',
     )
     .addOption(outOption('directory for repro files and results', huntDefaults.out))
+    .addOption(skipBuildOption())
     .addOption(jsonOption())
     .action(inShell(run));
 }

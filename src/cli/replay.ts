@@ -11,7 +11,7 @@ import { pickFields } from '#packages/core/fields';
 import { statusLine } from '#reports/kit/status-line';
 import type { Results } from '#reports/run/results';
 import { failureText } from '#reports/verdict/failure-title';
-import { readKnown } from '../batch/hunt/known/file.ts';
+import { knownFailuresOf } from '../batch/hunt/known/file.ts';
 import type { KnownFailure } from '../batch/hunt/known/match.ts';
 import { changeWarning, pageFrom, simulatedReport } from '../batch/hunt/repro/explain.ts';
 import {
@@ -76,6 +76,8 @@ import {
   withRunOptions,
 } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
+import { enterProject } from './project.ts';
+import { reproFolderOf } from './project-repros.ts';
 
 interface Flags extends RunFlags, Overrides, DebugFlags {
   readonly known?: string[];
@@ -98,7 +100,8 @@ const worlds = {
   sim: { replay: replayInSimulation, canInspect: true },
 };
 
-async function run(shell: Shell, path: string, given: Flags, command: Command): Promise<Outcome> {
+async function run(shell: Shell, named: string | undefined, given: Flags, command: Command): Promise<Outcome> {
+  const path = named ?? (await reproFolderOf(given.adapter ?? enterProject(command, 'store/latest')));
   const isDefault = command.getOptionValueSource('variations') === 'default';
   const flags = isDefault ? { ...given, variations: undefined } : given;
   if (flags.world !== undefined && !Object.hasOwn(worlds, flags.world)) {
@@ -122,7 +125,7 @@ async function run(shell: Shell, path: string, given: Flags, command: Command): 
   if (!found.isFile()) return replayFolder(shell, path, flags);
   if ((flags.timeBudget ?? flags.workers) !== undefined) return replaySuite(shell, [path], flags);
   const repro = await loadRepro(path, flags);
-  const knownFailures = readKnown(flags.known);
+  const knownFailures = knownFailuresOf([repro.spec.system], flags.known);
   const tested = testedLine(repro.spec);
   if (tested !== undefined) shell.line(tested);
   const world = flags.world ?? repro.spec.world;
@@ -373,12 +376,13 @@ export const replayCommand = (): Command =>
   withRunOptions(
     newCommand(
       'replay',
+      'dissent replay',
       'dissent replay store/latest',
       'dissent replay store/hunt/raft-15.repro.json --world real',
       'dissent replay repros --time-budget 60 --known known-failures.txt',
     ),
   )
-    .argument('<path>', 'a run folder, such as store/latest, a repro file, or a folder of repros')
+    .argument('[path]', 'a repro, a folder of repros, or a run such as store/latest (default: the `repros` of dissent.yaml)')
     .option(
       '--adapter <file>',
       'test this adapter (default: the recorded one, nearest to the repro)',

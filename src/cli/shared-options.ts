@@ -67,6 +67,9 @@ export const networkOption = (): Option =>
     'a proxy per link, or a network namespace per node (Linux); see docs/network.md (default: proxies, unless the adapter requires namespaces)',
   ).choices(networkKinds);
 
+export const skipBuildOption = (): Option =>
+  new Option('--skip-build', "do not run the adapter's `build` command");
+
 /** Of commands that start clusters and store results. */
 export interface RunFlags {
   readonly network?: NetworkKind;
@@ -87,6 +90,7 @@ export const withRunOptions = (command: Command): Command =>
       'embedded, real (the upstream binary), the URL of a running server, or auto: TOXIPROXY_URL if set, otherwise embedded',
       'auto',
     )
+    .addOption(skipBuildOption())
     .addOption(jsonOption());
 
 export const runOptions = (flags: RunFlags, shell: Shell): RunOptions => ({

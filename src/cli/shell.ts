@@ -12,6 +12,7 @@ import { shortPath } from '#packages/core/short-path';
 import { plainLines } from '#reports/kit/text';
 import { printSlowTests } from '../run/programs/slow-tests.ts';
 import { type Interruption, interruptible } from './interruption.ts';
+import { skipBuilds } from '../adapter/build.ts';
 
 export const exitCodeOfValid = (valid: Valid): number =>
   exitCodes[valid === 'unknown' ? 'unknown' : valid ? 'valid' : 'violation'];
@@ -56,7 +57,9 @@ export function inShell<Args extends unknown[]>(
   run: (shell: Shell, ...args: Args) => Outcome | Promise<Outcome>,
 ): (this: Command, ...args: Args) => Promise<void> {
   return async function (...args) {
-    const isJson = this.optsWithGlobals()['json'] === true;
+    const { json, skipBuild, dryRun } = this.optsWithGlobals();
+    if (skipBuild === true || dryRun === true) skipBuilds();
+    const isJson = json === true;
     const stream = isJson ? process.stderr : process.stdout;
     let interruption: Interruption | undefined;
     const shell: Shell = {

@@ -17,6 +17,8 @@ import { list, machineOption } from './options.ts';
 import { runOptions, systemOptionsOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-options.ts';
+import { applyDeclaredWorld, enterProject, findProjectFile } from './project.ts';
+import { registerSystemFile, systemNamed } from '../run/spec/system-files.ts';
 
 interface Flags extends TestFlags {
   readonly machine?: string;
@@ -26,8 +28,9 @@ interface Flags extends TestFlags {
   readonly [systemFlag: string]: unknown;
 }
 
-async function run(shell: Shell, given: string, flags: Flags): Promise<Outcome> {
-  const system = await systemGiven(given, flags.machine);
+async function run(shell: Shell, given: string | undefined, flags: Flags, command: Command): Promise<Outcome> {
+  const system = await systemGiven(given ?? enterProject(command), flags.machine);
+  applyDeclaredWorld(command, [system]);
   const { hosts, finalChecks = [] } = flags;
   const request = {
     ...(hosts === undefined ? {} : { nodes: hosts.length }),
@@ -126,8 +129,16 @@ function showFlagsOf(command: Command, system: string): void {
  * own, and the help shows only those of the system. `given`: the word after `test`.
  */
 export async function adaptToSystem(command: Command, given = ''): Promise<void> {
-  if (given === '' || given.startsWith('-')) return;
-  const system = existsSync(exampleFile(given)) ? await systemGiven(given) : given;
+  const isNamed = given !== '' && !given.startsWith('-');
+  const file = isNamed ? exampleFile(given) : findProjectFile();
+  if (file === undefined) return;
+  let system = file;
+  try {
+    if (existsSync(file)) system = await systemNamed(file, registerSystemFile);
+  } catch (error) {
+    // Another system may follow the flags. If not, the run reports this error.
+    if (isNamed) throw error;
+  }
   addSystemFlags(command);
   if (systems.has(system)) showFlagsOf(command, system);
 }
@@ -139,8 +150,7 @@ export function testCommand(): Command {
       'dissent test raft --nemesis partition,kill,pause --nodes 5 --time 30 --seed 7',
       'dissent test ./mine.ts --nemesis partition,kill',
     ).argument(
-      '<system>',
-      'a system from `dissent list`, or an adapter file; see docs/write-a-system.md',
+'[system]', 'an adapter file, or a system from `dissent list` (default: the nearest dissent.yaml)',
     ),
   )
     .option('--name <name>', 'name of the run folder (default: <system>-<workload>)')

@@ -60,6 +60,11 @@ async function startFailure(
   cluster: AdapterCluster,
   seed: number,
 ): Promise<unknown> {
+  const { commandAdvice } = cluster.program;
+  // The tool's own output would mislead: rustup, for example, asks for a default toolchain.
+  if (commandAdvice !== undefined) {
+    return new BadInput(`${file}: the simulated cluster did not start: ${commandAdvice}`);
+  }
   if (error instanceof BadInput || error instanceof HarnessFailure) return error;
   const nodes = [...cluster.nodes.values()];
   const shown = nodes.find(({ end }) => end !== undefined) ?? nodes[0];

@@ -21,7 +21,7 @@ import {
   campaignRunSchema,
 } from '../formats/campaign.ts';
 import { outcomeOf } from '../formats/campaign-outcome.ts';
-import { readKnown } from '../hunt/known/file.ts';
+import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadCustomParts } from '../hunt/subject.ts';
 import { ResultsFile } from '../results-file.ts';
 import { type Batch, runBatch, Stopwatch } from '../run-batch.ts';
@@ -81,7 +81,7 @@ export async function runCampaign(given: CampaignOptions): Promise<Campaigned> {
   refuseInvalid(given);
   const options = { ...given, ...(await loadCustomParts(given)).named };
   const { systems, worlds, groups, minutes, seed, shard, commandLine, signal } = options;
-  const knownFailures = readKnown(options.known);
+  const knownFailures = knownFailuresOf(options.systems, options.known);
   const hasRealRuns = worlds.includes('real');
   const byWorld = {
     real: hasRealRuns ? chosenGroups('real', groups, systems, options) : [],

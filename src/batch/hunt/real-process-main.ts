@@ -8,6 +8,9 @@ import { toSentError } from '../../run/execute/sent-error.ts';
 import { isStartFailure } from '../../run/execute/start-failure.ts';
 import type { RealJob, RealReply } from './real-process.ts';
 import { runReal } from './run-real.ts';
+import { skipBuilds } from '../../adapter/build.ts';
+
+skipBuilds();
 
 const stopped = new AbortController();
 const stop = (): void => stopped.abort(new Interrupted('the hunt was stopped'));

@@ -18,7 +18,7 @@ import { isUnsafe } from './election-timeout.ts';
 import { omittedKinds } from './generate/declared.ts';
 import { realStrategy } from './generate/real.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
-import { readKnown } from './known/file.ts';
+import { knownFailuresOf } from './known/file.ts';
 import { showing } from './known/match.ts';
 import { logCoverage } from './log-coverage.ts';
 import type { Measurement } from './protocol-depth.ts';
@@ -128,7 +128,7 @@ function runnerOf(
   if (shared) {
     throw new BadInput(`--workers ${workers}: the tests would share ${shared}; allowed: 1`);
   }
-  const running = { ...more, toxiproxy, knownFailures: readKnown(known) };
+  const running = { ...more, toxiproxy, knownFailures: knownFailuresOf([subject.system], known) };
   const run = workers > 1 ? runRealInProcess : runReal;
   return retryingStart(
     (spec, until = signal) => run(spec, { ...running, signal: until }),
@@ -144,7 +144,7 @@ export async function realHistory(
 ): Promise<History> {
   const { out, network, toxiproxy, signal, known } = options;
   const spec = { ...planned, ...(network && { network }) };
-  const running = { store: join(out, 'runs'), toxiproxy, signal, knownFailures: readKnown(known) };
+  const running = { store: join(out, 'runs'), toxiproxy, signal, knownFailures: knownFailuresOf([spec.system], known) };
   const outcome = await runReal(spec, running).catch((error: unknown) => {
     if (isHarnessError(error)) return undefined;
     throw error;

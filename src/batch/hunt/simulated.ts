@@ -18,7 +18,7 @@ import { focusFor } from './generate/swarm.ts';
 import { CorpusFolder } from './guided/corpus-folder.ts';
 import { Guide, type GuideOptions } from './guided/guide.ts';
 import type { Attempt, HuntJob, WorkerData } from './jobs.ts';
-import { readKnown } from './known/file.ts';
+import { knownFailuresOf } from './known/file.ts';
 import { newSymptoms } from './known/match.ts';
 import { type DeferredTimeout, type Measurement, measuredMs } from './protocol-depth.ts';
 import type { FailurePage } from './repro/explain.ts';
@@ -74,7 +74,7 @@ export async function openSimulated(
     subject,
     findsPoints: points !== undefined,
     coversLines: options.coverage,
-    knownFailures: readKnown(options.known),
+    knownFailures: knownFailuresOf([subject.system], options.known),
   };
   await using resources = new AsyncDisposableStack();
   const program = new URL(import.meta.resolve('#src/batch/hunt/worker'));
@@ -180,7 +180,7 @@ export async function simulatedHistory(
   failed: Run[],
 ): Promise<History> {
   try {
-    const outcome = await runSimulated(spec, { signal, knownFailures: readKnown(known) });
+    const outcome = await runSimulated(spec, { signal, knownFailures: knownFailuresOf([spec.system], known) });
     if (isUnsafe(outcome.verdict)) failed.push({ spec, outcome });
     return outcome.history;
   } catch (error) {

@@ -15,11 +15,12 @@ import { shrinkTest } from './shrink/shrink-simulated.ts';
 import { drawTest } from './strategies.ts';
 import { factsOf } from './tested.ts';
 import { isUnexplained } from './unexplained.ts';
+import { registerSystemFile } from '../../run/spec/system-files.ts';
 
 type Response = HuntResponses[HuntJob['kind']];
 
 const { subject, knownFailures, findsPoints, coversLines } = workerData as WorkerData;
-const loaded = loadParts(subject);
+const loaded = loadParts(subject, registerSystemFile);
 
 /**
  * Nothing stops a native program from using an instruction that is not deterministic, perhaps only

@@ -3,7 +3,7 @@
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
-import { exitCodes } from '#packages/core/errors';
+import { exitCodes, Interrupted } from '#packages/core/errors';
 import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { suiteFiles } from '#reports/replay/render';
@@ -14,7 +14,7 @@ import type { TestSpec } from '../../run/spec/spec.ts';
 import { worldKindOf } from '../../run/spec/worlds.ts';
 import type { BatchResult } from '../batch-folder.ts';
 import { replayFile } from '../file-names.ts';
-import { readKnown } from '../hunt/known/file.ts';
+import { knownFailuresOf } from '../hunt/known/file.ts';
 import { loadRepro, type Overrides, testedLine } from '../hunt/repro/load-repro.ts';
 import { realTestOf } from '../hunt/repro/replay.ts';
 import { defaultAttempts } from '../hunt/repro/reproduction-rate.ts';
@@ -22,6 +22,7 @@ import type { RealOptions } from '../hunt/run-real.ts';
 import { concludeFromError, ReproRuns } from './repro-runs.ts';
 import { realRunner, simulatedRunner } from './runners.ts';
 import { share } from './share.ts';
+import { BuildFailure } from '../../adapter/build.ts';
 
 export interface SuiteOptions
   extends Overrides,
@@ -49,6 +50,7 @@ async function load(file: string, options: SuiteOptions): Promise<ReproRuns | Re
     const attempts = options.attempts ?? defaultAttempts(repro.again);
     return new ReproRuns(file, { ...repro, spec: realTestOf(repro) }, attempts);
   } catch (error) {
+    if (error instanceof BuildFailure || error instanceof Interrupted) throw error;
     return { file, ...concludeFromError(error), runs: 0, seconds: 0 };
   }
 }
@@ -97,20 +99,22 @@ function exitCodeOfSuite(rows: readonly ReplayedRepro[], isInterrupted: boolean)
 const distinct = (texts: readonly (string | undefined)[]): string[] =>
   [...new Set(texts)].filter((text) => text !== undefined);
 
-/** Whatever goes wrong with one repro is in its row of the result, never an exception. */
+/** Whatever goes wrong with one repro is in its row of the result. A failed build rejects. */
 export async function replaySuite(
   files: readonly string[],
   options: SuiteOptions,
 ): Promise<BatchResult<SuiteResult>> {
+  // Before the clock starts, because this runs the builds.
+  const loaded = await Array.fromAsync(files, (file) => load(file, options));
   const startMs = performance.now();
   const budgetMs = Math.min(timerMaxMs, Math.ceil(1000 * (options.timeBudget ?? Infinity)));
   const budget = new AbortController();
   using _budget = setTimeout(() => budget.abort(), budgetMs);
   const signal = AbortSignal.any([budget.signal, ...(options.signal ? [options.signal] : [])]);
   setMaxListeners(0, signal);
-  const loaded = await Array.fromAsync(files, (file) => load(file, options));
   const repros = loaded.filter((one) => one instanceof ReproRuns);
-  const knownFailures = readKnown(options.known);
+  const systems = distinct(repros.map(({ repro }) => repro.spec.system));
+  const knownFailures = knownFailuresOf(systems, options.known);
   const folder = createRunFolder(options.store, 'replay', new Date());
   const runs = () => repros.flatMap((one) => [...one.runs.values()]);
   const failed = () => repros.filter((one) => one.failed !== undefined);
@@ -136,7 +140,7 @@ export async function replaySuite(
   const result: SuiteResult = {
     valid: validityOf(exitCode),
     exitCode,
-    systems: distinct(repros.map(({ repro }) => repro.spec.system)),
+    systems,
     ended: isInterrupted ? 'interrupted' : isLate ? 'time-budget' : 'complete',
     seconds,
     notes: distinct([

@@ -54,6 +54,7 @@ import { type SlowTest, slowTestMs } from './slow-tests.ts';
 import { programEvents } from './triggers.ts';
 import { WorkBudget } from './work-budget.ts';
 import { writeWorkerFiles } from './worker-files.ts';
+import { registerSystemFile } from '../spec/system-files.ts';
 
 export interface JobHost {
   readonly runSimulation: RunSimulation;
@@ -345,7 +346,7 @@ async function loadTest(
   { spec, files, isTrial }: ProgramJob,
   print: JobHost['print'],
 ): Promise<StartSystem> {
-  await loadParts(spec);
+  await loadParts(spec, registerSystemFile);
   const simulator = systems.get(spec.system)?.simulation;
   if (simulator?.runs !== 'in-worker') {
     throw new BadInput(

@@ -2,7 +2,7 @@
 
 import { BadInput } from '#packages/core/errors';
 import { loadFaultFiles } from './fault-files.ts';
-import { loadSystemFile } from './system-files.ts';
+import { prepareSystemFile, registerSystemFile } from './system-files.ts';
 import { loadWorkloadFile } from './workload-files.ts';
 
 /** Paths are relative to the working directory. */
@@ -17,18 +17,18 @@ export async function loadParts({
   faultFiles,
   workloadFile,
   systemFile,
-}: PartFiles): Promise<void> {
+}: PartFiles, loadSystem = prepareSystemFile): Promise<void> {
   await loadFaultFiles(faultFiles ?? []);
   if (workloadFile !== undefined) await loadWorkloadFile(workloadFile);
-  if (systemFile !== undefined) await loadSystemFile(systemFile);
+  if (systemFile !== undefined) await loadSystem(systemFile);
 }
 
 /**
  * For parts that a finished run can do without: their files may be gone, or work on another machine
- * only.
+ * only. Nothing is built.
  */
 export async function loadPartsIfPresent(files: PartFiles): Promise<void> {
-  await loadParts(files).catch((error: unknown) => {
+  await loadParts(files, registerSystemFile).catch((error: unknown) => {
     if (!(error instanceof BadInput)) throw error;
   });
 }

@@ -4,24 +4,44 @@ import { existsSync, statSync } from 'node:fs';
 import { BadInput } from '#packages/core/errors';
 import { describedSystem } from '../../adapter/described.ts';
 import { readAdapterYaml } from '../../adapter/yaml/read.ts';
-import { addExported, addMachine, systems } from '../../systems/index.ts';
+import { adapterOf, addExported, addMachine, systems } from '../../systems/index.ts';
 import { defaultExport, pathInTest } from './user-module.ts';
+import { dirname, resolve } from 'node:path';
+import { buildOnce, forgetBuild } from '../../adapter/build.ts';
 
 /** Whether this name of a system is a path, such as `./mine.ts`. */
 const isSystemFile = (text: string): boolean => /\.(?:[cm]?[jt]s|ya?ml)$/i.test(text);
 
-/**
- * Registers the adapter or state machine in a file, relative to the working directory. Returns the
- * name of its system.
- *
- * Throws BadInput for a file without one.
- */
-export async function loadSystemFile(path: string): Promise<string> {
+/** Returns the name of the file's system, and builds nothing. Throws BadInput. */
+export async function registerSystemFile(path: string): Promise<string> {
   const value = /\.ya?ml$/i.test(path)
     ? describedSystem(readAdapterYaml(path), path)
     : await defaultExport(path, 'the system', 'write-a-system.md');
   return addExported(value, pathInTest(path)).name;
 }
+
+/** Also runs the adapter's `build`, unless this process has. For anything that starts nodes. */
+export async function prepareSystemFile(path: string): Promise<string> {
+  const name = await registerSystemFile(path);
+  const adapter = adapterOf(name);
+  if (adapter !== undefined) await buildOnce(adapter, path);
+  return name;
+}
+
+/**
+ * Registers the adapter or state machine in a file, relative to the working directory, and runs its
+ * `build`. Returns the name of its system.
+ *
+ * Throws BadInput for a file without one, and for a failed build.
+ */
+export function loadSystemFile(path: string): Promise<string> {
+  forgetBuild(path);
+  return prepareSystemFile(path);
+}
+
+/** A path in a system's adapter, made relative to the working directory. */
+export const besideAdapter = (system: string, path: string): string =>
+  pathInTest(resolve(dirname(systems.get(system)?.file ?? '.'), path)) || '.';
 
 /**
  * Registers the state machine in a file. Returns the name of the system in which `algorithm`
@@ -40,13 +60,13 @@ export async function loadMachineFile(path: string, algorithm: string): Promise<
  * The name of a system, with its options. A file such as `./mine.ts` is loaded first. Throws
  * BadInput for a missing file, or one of another type.
  */
-export async function systemNamed(given: string): Promise<string> {
+export async function systemNamed(given: string, load = prepareSystemFile): Promise<string> {
   // An option of a known system may name a script too: `maelstrom:bin=./node.js`.
   const bare = given.replace(/:[\w-]+=.*/s, '');
   if (systems.has(bare)) return given;
   const file = isSystemFile(bare) && !existsSync(given) ? bare : given;
   if (isSystemFile(file)) {
-    if (existsSync(file)) return (await loadSystemFile(file)) + given.slice(file.length);
+    if (existsSync(file)) return (await load(file)) + given.slice(file.length);
     throw new BadInput(
       `cannot load the system ${file}: there is no such file.\nnext: \`npx dissent init\``,
     );

@@ -14,6 +14,8 @@ import {
   versionBound,
 } from './match.ts';
 import { publishedFailures } from './published.ts';
+import { besideAdapter } from '../../../run/spec/system-files.ts';
+import { adapterOf } from '../../../systems/index.ts';
 
 const signatureStart = /^(?:(?:crash|invariant|assertion|liveness|checker .+?): \S|checker .*\*)/;
 const condition = new RegExp(`^(${conditionNames.join('|')}): ?(.*)$`);
@@ -103,3 +105,17 @@ function readFile(path: string): readonly KnownFailure[] {
 /** `sources`: files, or `published`. Custom faults must be loaded. Throws BadInput. */
 export const readKnown = (sources: string | readonly string[] = []): readonly KnownFailure[] =>
   [sources].flat().flatMap((one) => (one === 'published' ? publishedFailures : readFile(one)));
+
+/** Those of `sources`, and those that each system's adapter declares, which mute no other system. */
+export const knownFailuresOf = (
+  systems: readonly string[],
+  sources?: string | readonly string[],
+): readonly KnownFailure[] => [
+  ...readKnown(sources),
+  ...systems.flatMap((system) =>
+    [adapterOf(system)?.known ?? []]
+      .flat()
+      .flatMap((one) => readKnown(one === 'published' ? one : besideAdapter(system, one)))
+      .map((one): KnownFailure => ({ ...one, conditions: [['system', system], ...one.conditions] })),
+  ),
+];

@@ -14,7 +14,7 @@ import { concealed } from '../../../run/spec/credentials.ts';
 import { loadParts } from '../../../run/spec/parts.ts';
 import { withWorkBudget } from '../../../run/spec/sim-options.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { loadSystemFile } from '../../../run/spec/system-files.ts';
+import { prepareSystemFile } from '../../../run/spec/system-files.ts';
 import { pathInTest } from '../../../run/spec/user-module.ts';
 import { worldKindOf } from '../../../run/spec/worlds.ts';
 import { algorithmOf, systems } from '../../../systems/index.ts';
@@ -53,7 +53,7 @@ async function withAdapter(spec: TestSpec, source: string, adapter?: string): Pr
       `${source}: cannot load the system ${systemFile}: there is no such file.\n${next}`,
     );
   }
-  const system = await loadSystemFile(systemFile);
+  const system = await prepareSystemFile(systemFile);
   // A state machine's file defines several systems.
   if (systems.get(spec.system)?.file === systemFile) return { ...spec, systemFile };
   if (adapter !== undefined) return { ...spec, system, systemFile };

@@ -8,13 +8,10 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { isCommandFault } from '../../../run/spec/command-fault.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { campaignFile } from '../../file-names.ts';
+import { upFrom, upToShared } from '#packages/core/ancestors';
 
 /** By a file's path in the test: its path from the root of its repository. */
 export type ProjectPaths = Readonly<Record<string, string>>;
-
-/** The folder and its ancestors, nearest first. */
-const upFrom = (folder: string): string[] =>
-  dirname(folder) === folder ? [folder] : [folder, ...upFrom(dirname(folder))];
 
 export const repositoryOf = (path: string): string | undefined =>
   upFrom(resolve(path)).find((folder) =>
@@ -94,14 +91,10 @@ export const isResultsFolder = (folder: string): boolean =>
   lstatSync(join(folder, 'latest'), { throwIfNoEntry: false })?.isSymbolicLink() === true ||
   upFrom(resolve(folder)).some((one) => existsSync(join(one, campaignFile)));
 
-const stickyBit = 0o1000;
-
 /** Up to the repository's root. A shared folder such as /tmp belongs to no project. */
 function projectFolders(folder: string): readonly string[] {
   const [all, root] = [upFrom(folder), repositoryOf(folder)];
-  if (root !== undefined) return all.slice(0, all.indexOf(root) + 1);
-  const shared = all.findIndex((one) => (statSync(one).mode & stickyBit) !== 0);
-  return all.slice(0, shared);
+  return root === undefined ? upToShared(folder) : all.slice(0, all.indexOf(root) + 1);
 }
 
 /** Leading folders may be dropped: they can name the clone in which the hunt ran. */
