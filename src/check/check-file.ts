@@ -246,6 +246,6 @@ async function draw(
       : historyPage(title, history, evidence);
   const unwritten = writePage(visualize, page);
   if (unwritten === undefined || result.valid === false) return unwritten;
-  const verdict = result.valid === true ? 'valid' : result.valid;
+  const verdict = result.valid === true ? 'valid' : 'inconclusive';
   throw new BadInput(`${unwritten}\nThe verdict on ${file}: ${verdict}`);
 }

@@ -6,7 +6,7 @@ import { shellWord } from '#packages/core/shell-word';
 import { resultKinds } from '../store/kinds.ts';
 import { folderKind } from '../store/places.ts';
 import { newCommand } from './command.ts';
-import { number } from './options.ts';
+import { milliseconds } from './options.ts';
 import { jsonOption, outageThresholdOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
@@ -35,7 +35,7 @@ async function run(
 export const analyzeCommand = (): Command =>
   newCommand('analyze', 'dissent analyze store/latest')
     .argument('<folder>', 'a run folder, such as store/latest')
-    .option('--check-timeout <ms>', 'time limit of each checker (default: as in the test)', number)
+    .option('--check-timeout <ms>', 'time limit of each checker (default: as in the test)', milliseconds)
     .addOption(outageThresholdOption())
     .addOption(jsonOption())
     .action(inShell(run));

@@ -19,7 +19,7 @@ import { refuseGuidedRealRuns } from '../batch/world.ts';
 import { foldersOf } from '../store/entries.ts';
 import { newCommand } from './command.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
-import { list, number } from './options.ts';
+import { list, minutes, seconds } from './options.ts';
 import {
   outageThresholdOption,
   type RunFlags,
@@ -131,7 +131,7 @@ export function chaosCommand(): Command {
     'dissent chaos merge shards/* --out merged',
   )
     .argument('[systems...]', 'system names or adapter files (default: raft paxos)')
-    .option('--minutes <m>', 'total time budget', number, chaosDefaults.minutes)
+    .option('--minutes <m>', 'total time budget', minutes, chaosDefaults.minutes)
     .option(
       '--world <world>',
       'real, sim, or both, which simulates only built-in algorithms',
@@ -151,7 +151,7 @@ export function chaosCommand(): Command {
     .option(
       '--shrink-budget <seconds>',
       'time to shrink each failure; of real ones the first three, at the end (default: 20 simulated; real 120 with --minutes 20 or more, otherwise 0)',
-      number,
+      seconds,
     )
     .addOption(outageThresholdOption())
     .addCommand(mergeCommand())

@@ -11,7 +11,7 @@ import { type CheckFileOptions, type CheckFileResult, checkFile } from '../check
 import { checkModels, type ModelOptions, modelOptions } from '../check/models.ts';
 import { folderKind } from '../store/places.ts';
 import { newCommand } from './command.ts';
-import { jsonOrText, number } from './options.ts';
+import { jsonOrText, milliseconds } from './options.ts';
 import { jsonOption } from './shared-options.ts';
 import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 
@@ -67,7 +67,7 @@ function modelsInWords({ not, possible }: CheckFileResult): string[] {
 }
 
 function verdictInWords(valid: true | false | 'unknown'): string {
-  if (valid === 'unknown') return 'unknown';
+  if (valid === 'unknown') return 'inconclusive';
   return valid ? 'valid' : 'VIOLATION';
 }
 
@@ -87,7 +87,7 @@ const values: Readonly<Record<string, readonly [about: string, read: (text: stri
 /** The flags of all models. The help lists them by model, and a model refuses the others. */
 function withModelOptions(command: Command): Command {
   for (const { name, flag, about, isFlag } of modelOptions) {
-    const [help, read] = values[name] ?? [about, jsonOrText];
+    const [help, read] = values[name] ?? [about, name.endsWith('Ms') ? milliseconds : jsonOrText];
     const argument = name === 'consistencyModels' ? 'models' : name.endsWith('Ms') ? 'ms' : 'value';
     if (isFlag) command.option(flag, about);
     else command.option(`${flag} <${argument}>`, help, read);
@@ -133,8 +133,8 @@ export const checkCommand = (): Command =>
     )
     .option(
       '--time-limit <ms>',
-      'time limit of the check, excluding parsing; beyond it the verdict is unknown',
-      number,
+      'time limit of the check, excluding parsing; beyond it the verdict is inconclusive',
+      milliseconds,
       60_000,
     )
     .option(

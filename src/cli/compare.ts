@@ -17,7 +17,7 @@ import { buildSpec } from '../run/spec/build-spec.ts';
 import { subjectOf } from '../run/spec/subjects.ts';
 import { systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
-import { machineOption, number } from './options.ts';
+import { machineOption, milliseconds, number } from './options.ts';
 import { resumeOption, resumeOptions, runOptions } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-options.ts';
@@ -125,7 +125,7 @@ export const compareCommand = (): Command =>
     .option(
       '--max-p99 <ms>',
       'with --capacity: count only rates with at most this p99 latency',
-      number,
+      milliseconds,
     )
     .option(
       '--vary <name=values>',

@@ -12,7 +12,7 @@ import {
 } from '../batch/failover/failover.ts';
 import { wayNames } from '../batch/failover/ways.ts';
 import { newCommand } from './command.ts';
-import { list, number } from './options.ts';
+import { list, milliseconds, number } from './options.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -107,7 +107,7 @@ export const failoverCommand = (): Command =>
     .option('--workload <name>', 'the workload (default: that of the system)')
     .option('--nodes <n>', 'cluster size', number, usual.nodes)
     .option('--rate <ops>', 'requests per second over all clients', number, usual.rate)
-    .option('--op-timeout <ms>', 'request timeout', number, usual.opTimeoutMs)
+    .option('--op-timeout <ms>', 'request timeout', milliseconds, usual.opTimeoutMs)
     .addOption(outageThresholdOption())
     .addOption(regionsOption())
     .addOption(nodeCpuOption())

@@ -5,38 +5,50 @@ import { Command, Help, type HelpConfiguration, type Option } from 'commander';
 /** The names of commands or long options by subheading, in the order of the help. */
 export type HelpGroups = Readonly<Record<string, readonly string[]>>;
 
+export const startGroup = 'Start here, in your project';
+
 export const commandGroups: HelpGroups = {
-  'Test a system': ['test', 'hunt', 'chaos', 'maelstrom', 'isolation', 'check'],
-  'Write an adapter': ['init', 'adapter'],
+  [startGroup]: ['init', 'adapter', 'hunt', 'replay'],
+  'Other tests': ['test', 'chaos', 'maelstrom', 'isolation', 'check'],
   Measure: ['compare', 'failover', 'sweep'],
-  'Work with results': [
-    'replay',
-    'shrink',
-    'analyze',
-    'report',
-    'serve',
-    'store',
-    'resume',
-    'merge',
-  ],
-  'Study algorithms and known findings': ['scenario', 'playground', 'reproduce'],
+  Results: ['shrink', 'analyze', 'report', 'serve', 'store', 'resume', 'merge'],
+  Study: ['scenario', 'playground', 'reproduce'],
   'Look up': ['list', 'doctor', 'schema', 'help'],
   Internal: ['host'],
 };
 
-const flags = (names: string): string[] => names.split(' ').map((name) => `--${name}`);
+export const flags = (names: string): string[] => names.split(' ').map((name) => `--${name}`);
 
-/** Of `test` and `compare`. */
-export const testOptionGroups: HelpGroups = {
-  Run: flags('rounds capacity max-p99 vary time seed world sim-options'),
-  Workload: flags('workload workload-options clients rate closed-loop odd-values op-timeout'),
-  Faults: flags('nemesis intensity interval schedule fault require final-checks dry-run'),
-  Checking: flags('consistency-model check check-timeout recovery-timeout outage-threshold'),
-  Cluster: flags(
-    'nodes system-options machine node-cpu disk-profile regions network toxiproxy ports hosts',
-  ),
-  Output: flags('out name json no-trace help'),
+/** Of all commands, so that an option is always under the same heading. */
+export const optionGroups: HelpGroups = {
+  Run: [
+    ...flags('rounds capacity max-p99 vary times runs test-count time-budget minutes time time-limit'),
+    ...flags('variations attempts seed world sim-options workers shard skip-build'),
+  ],
+  Search: flags('guided corpus coverage failures shrink-budget runs-per-candidate explore'),
+  Debugging: flags('env dump gdb gdb-port at inspect log-stderr log-net-send log-net-recv'),
+  Input: flags('format map independent no-independent'),
+  Workload: [
+    ...flags('workload workload-options clients concurrency rate closed-loop odd-values op-timeout'),
+    ...flags('key-count max-txn-length max-writes-per-key'),
+  ],
+  Faults: [
+    ...flags('nemesis groups ways intensity interval nemesis-interval schedule fault from to target'),
+    ...flags('require final-checks dry-run'),
+  ],
+  Checking: [
+    ...flags('model consistency-model consistency-models known expect budget availability'),
+    ...flags('check check-timeout recovery-timeout outage-threshold'),
+  ],
+  Cluster: [
+    ...flags('adapter nodes node-count node nodes-file system-options machine node-cpu'),
+    ...flags('disk-profile regions network toxiproxy ports hosts'),
+  ],
+  Output: flags('out name keep visualize json no-trace help'),
 };
+
+/** A shorter list needs no subheadings. */
+const groupedItemsMin = 12;
 
 const nameOf = (item: Command | Option): string =>
   item instanceof Command ? item.name() : (item.long ?? '');
@@ -54,7 +66,7 @@ export function grouped(
   const order = Object.values(groups).flat();
   return {
     groupItems(all, visible, sectionOf) {
-      if (!visible.some((item) => sectionOf(item) === section)) {
+      if (visible.length < groupedItemsMin || !visible.some((item) => sectionOf(item) === section)) {
         return new Help().groupItems(all, visible, sectionOf);
       }
       const named = (name: string) => visible.filter((item) => nameOf(item) === name);

@@ -26,7 +26,7 @@ import { adapterOf, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { exploreRepro } from './explore.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
-import { jsonObject, list, number } from './options.ts';
+import { jsonObject, list, milliseconds, seconds, number } from './options.ts';
 import { jsonOption, networkOption, outOption, resumeOptions, skipBuildOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import type { TestFlags } from './test-options.ts';
@@ -153,14 +153,14 @@ const withFixedSizes = (command: Command): Command =>
     .option('--nodes <n>', 'cluster size (default: chosen per seed)', number)
     .option('--clients <n>', 'concurrent clients (default: chosen per seed)', number)
     .option('--rate <ops>', 'operations per second (default: chosen per seed)', number)
-    .option('--time <seconds>', 'duration of each test (default: chosen per seed)', number)
-    .option('--op-timeout <ms>', "request timeout (default: the adapter's, or per seed)", number)
+    .option('--time <seconds>', 'duration of each test (default: chosen per seed)', seconds)
+    .option('--op-timeout <ms>', "request timeout (default: the adapter's, or per seed)", milliseconds)
     .option('--sim-options <json>', 'fixed simulator settings as a JSON object', jsonObject);
 
 export function huntCommand(): Command {
   const command = newCommand(
     'hunt',
-    'dissent hunt raft --time-budget 60',
+    'dissent hunt --time-budget 5m',
     'dissent hunt raft --guided --corpus corpus --time-budget 600',
     'dissent hunt paxos --world real --runs 20 --runs-per-candidate 3',
     'dissent hunt ./kv.yaml --world sim',
@@ -171,7 +171,7 @@ export function huntCommand(): Command {
     .option(
       '--time-budget <seconds>',
       `start no new seed after this time (default: ${defaultBudgetSeconds.usual} without --runs; ${defaultBudgetSeconds.realServers} for real external systems)`,
-      number,
+      seconds,
     )
     .option(
       '--world <world>',
@@ -189,7 +189,7 @@ export function huntCommand(): Command {
     .option(
       '--shrink-budget <seconds>',
       'time to shrink, repeat and amplify each failure; 0 skips that (default: 60 simulated, 180 for a Go or native server, 300 real)',
-      number,
+      seconds,
     )
     .option(
       '--runs-per-candidate <k>',

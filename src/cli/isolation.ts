@@ -10,7 +10,7 @@ import { shortPath } from '#packages/core/short-path';
 import { isolationLines } from '#reports/isolation/text';
 import { dialects, measureIsolation } from '../batch/isolation/measure.ts';
 import { newCommand } from './command.ts';
-import { list, number } from './options.ts';
+import { list, seconds, number } from './options.ts';
 import {
   jsonOption,
   nodeCpuOption,
@@ -76,7 +76,7 @@ export const isolationCommand = (): Command =>
       'the isolation levels to test, such as read-committed,serializable (default: all)',
       list,
     )
-    .option('--time <seconds>', 'how long each level is tested', number, 10)
+    .option('--time <seconds>', 'how long each level is tested', seconds, 10)
     .option('--clients <n>', 'concurrent sessions', number, 10)
     .addOption(seedOption('the workload'))
     .addOption(systemOptionsOption())

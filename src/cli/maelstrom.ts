@@ -6,7 +6,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import type { Flags } from './maelstrom-test.ts';
-import { list, number } from './options.ts';
+import { list, milliseconds, seconds, number } from './options.ts';
 import {
   jsonOption,
   nodeCpuOption,
@@ -117,13 +117,13 @@ export const maelstromCommand = (): Command =>
       (name: string, all: string[] | undefined) => [...(all ?? []), name],
     )
     .option('--nodes-file <file>', 'a file with one node name per line')
-    .option('--time-limit <seconds>', 'duration of the workload and faults', number, 60)
+    .option('--time-limit <seconds>', 'duration of the workload and faults', seconds, 60)
     .option('--rate <ops>', 'requests per second over all clients; 0: none', number, 5)
     .option('--concurrency <n>', 'clients; 2n: two per node', '1n')
-    .option('--latency <ms>', 'mean latency between nodes', number, 0)
+    .option('--latency <ms>', 'mean latency between nodes', milliseconds, 0)
     .option('--latency-dist <name>', 'constant, uniform, exponential', 'constant')
     .option('--nemesis <faults>', 'partition', list)
-    .option('--nemesis-interval <seconds>', 'time between faults', number, 10)
+    .option('--nemesis-interval <seconds>', 'time between faults', seconds, 10)
     .option(
       '--availability <share>',
       'fraction of requests that must succeed: total, or 0 to 1',
@@ -141,7 +141,7 @@ export const maelstromCommand = (): Command =>
     .option('--log-net-send', 'print every message sent', false)
     .option('--log-net-recv', 'print every message received', false)
     .option('--algorithm <name>', 'node: the algorithm, such as paxos', 'raft')
-    .option('--election-timeout <ms>', 'node: the election timeout', number, 300)
+    .option('--election-timeout <ms>', 'node: the election timeout', milliseconds, 300)
     .option('-p, --port <n>', 'serve: the port, on 127.0.0.1', number, 8080)
     .option('--world <world>', 'real, or sim for deterministic simulation', 'real')
     .addOption(seedOption('the workload and faults'))

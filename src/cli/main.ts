@@ -1,7 +1,7 @@
 /** The command line: one file per command, exit codes in one place. */
 
 import { inspect } from 'node:util';
-import { Command, CommanderError } from 'commander';
+import { CommanderError } from 'commander';
 import { maskText } from '#packages/core/credentials';
 import {
   BadInput,
@@ -16,17 +16,20 @@ import { plainLines, printableLines } from '#reports/kit/text';
 import { withPages } from '../batch/example-file.ts';
 import { commandsFor } from './commands.ts';
 import { commandGroups, grouped } from './help-groups.ts';
+import { ShortHelpCommand } from './command.ts';
+import { shortMainHelp } from './short-help.ts';
 
-const program = new Command('dissent')
+const program = new ShortHelpCommand('dissent', shortMainHelp)
   .description(
-    'Fault injection, consistency checking and recovery measurement for replicated systems.',
+    'Fault injection and consistency checking for replicated systems.',
   )
   .version(dissentVersion)
-  .configureHelp(grouped('Commands:', commandGroups))
+  .configureHelp({ ...grouped('Commands:', commandGroups), subcommandTerm: (one) => one.name() })
+  .helpCommand('help [command]', 'Show all options of a command')
   .addHelpText(
     'after',
-    '\nExit codes: 0 valid, 1 violation, 2 inconclusive, 3 liveness failure, 130 interrupted, 254 bad input, 255 harness failure.' +
-      '\nManual: docs/README.md in the package. `dissent <command> --help` lists the options of a command.' +
+    '\nExit codes: 0 valid, 1 violation, 2 inconclusive, 3 liveness failure,\n            130 interrupted, 254 bad input, 255 harness failure.' +
+      '\nManual: docs/README.md in the package.' +
       '\nExample: dissent test raft --nemesis partition,kill,pause --time 30 --seed 7',
   )
   .showHelpAfterError('(see dissent --help)');

@@ -4,6 +4,7 @@ import { InvalidArgumentError } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import { parseExactJson } from '#packages/core/large-integers';
 import type { Shard } from '../batch/run-batch.ts';
+import { type DurationUnit, parseDuration } from '#packages/core/duration';
 
 /** Any finite number. The spec validates ranges. */
 export function number(text: string): number {
@@ -13,6 +14,21 @@ export function number(text: string): number {
   }
   return value;
 }
+
+const durationIn =
+  (unit: DurationUnit, name: string) =>
+  (text: string): number => {
+    const value = parseDuration(text, unit) ?? Number(text);
+    if (text.trim() !== '' && Number.isFinite(value)) return value;
+    throw new InvalidArgumentError(
+      `a number of ${name} is needed, or a duration such as 500ms, 90s, 5m, 1h30m or 7d`,
+    );
+  };
+
+export const milliseconds = durationIn('ms', 'milliseconds');
+export const seconds = durationIn('s', 'seconds');
+export const minutes = durationIn('m', 'minutes');
+export const days = durationIn('d', 'days');
 
 /**
  * `a,b,c`; empty parts are dropped. An empty list is refused: `--nemesis ''` would run without any

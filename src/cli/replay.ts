@@ -64,7 +64,7 @@ import {
   requireInspectable,
 } from './debug-options.ts';
 import { envOption } from './env-option.ts';
-import { number } from './options.ts';
+import { milliseconds, seconds, number } from './options.ts';
 import { simulatedVerdict, withoutKnown } from './replay-verdict.ts';
 import {
   diskProfileOption,
@@ -359,10 +359,15 @@ async function replayRun(shell: Shell, folder: string, flags: Flags): Promise<Ou
   return outcomeOf(results);
 }
 
+function verdictOf({ valid, exitCode }: Results): string {
+  if (exitCode === exitCodes.notRecovered) return 'liveness failure';
+  return valid === 'unknown' ? 'inconclusive' : valid ? 'valid' : 'violation';
+}
+
 function differences(before: Results | undefined, now: Results): readonly string[] {
   if (before === undefined) return ['The recorded run has no results to compare with.'];
   const isSame = now.valid === before.valid && now.exitCode === before.exitCode;
-  const outcome = `${isSame ? 'Same' : 'Different'} outcome: recorded ${before.valid}, now ${now.valid}.`;
+  const outcome = `${isSame ? 'Same' : 'Different'} outcome: recorded ${verdictOf(before)}, now ${verdictOf(now)}.`;
   if (before.traceHash === undefined || now.traceHash === undefined) return [outcome];
   return [
     outcome,
@@ -396,7 +401,7 @@ export const replayCommand = (): Command =>
     .option(
       '--time-budget <seconds>',
       'stop replaying repros after this time (default: no limit)',
-      number,
+      seconds,
     )
     .option('--workers <k>', 'repros and variations at once (default: one per core)', number)
     .option('--world <world>', 'real or sim (default: where it was recorded)')
@@ -424,5 +429,5 @@ export const replayCommand = (): Command =>
     .addOption(dumpOption())
     .addOption(gdbOption())
     .option('--gdb-port <port>', 'with --gdb: wait for an editor on this loopback port', number)
-    .option('--at <ms>', 'with --dump or --gdb: the time to stop at (default: the failure)', number)
+    .option('--at <ms>', 'with --dump or --gdb: the time to stop at (default: the failure)', milliseconds)
     .action(inShell(run));

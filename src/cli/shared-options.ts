@@ -10,7 +10,7 @@ import { type NetworkKind, networkKinds } from '../cluster/network/network.ts';
 import type { RunOptions } from '../run/run-test.ts';
 import { readRegions } from '../run/spec/region-file.ts';
 import { leastNodeCpu } from '../system-kind/spec.ts';
-import { jsonObject, number, portRange } from './options.ts';
+import { jsonObject, milliseconds, number, portRange } from './options.ts';
 import type { Shell } from './shell.ts';
 
 export const jsonOption = (): Option =>
@@ -34,7 +34,7 @@ export const outageThresholdOption = (): Option =>
     '--outage-threshold <ms>',
     'shortest wait for a response that counts as downtime (default: derived from the fault-free latency)',
   ).argParser((text) => {
-    const ms = number(text);
+    const ms = milliseconds(text);
     if (ms > 0) return ms;
     throw new InvalidArgumentError('It must be above 0.');
   });

@@ -21,7 +21,7 @@ import { shrinkReal } from '../batch/shrink/real.ts';
 import { ReproFile } from '../batch/shrink/repro-file.ts';
 import { shrinkSimulated } from '../batch/shrink/simulated.ts';
 import { newCommand } from './command.ts';
-import { number } from './options.ts';
+import { seconds, number } from './options.ts';
 import { type RunFlags, runOptions, withRunOptions } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
@@ -107,7 +107,7 @@ async function run(shell: Shell, path: string, flags: Flags): Promise<Outcome> {
 export const shrinkCommand = (): Command =>
   withRunOptions(newCommand('shrink', 'dissent shrink repros/double-vote.repro.json'))
     .argument('<repro>', 'a repro file, which is replaced')
-    .option('--time-budget <seconds>', 'start no run after this time', number, 300)
+    .option('--time-budget <seconds>', 'start no run after this time', seconds, 300)
     .option('--workers <k>', 'simulations at once (default: one per core)', number)
     .option(
       '--runs-per-candidate <k>',

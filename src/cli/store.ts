@@ -17,7 +17,7 @@ import {
 import { packRun, unpackRun } from '../store/pack.ts';
 import { type PruneRules, prune } from '../store/prune.ts';
 import { newCommand } from './command.ts';
-import { number, size } from './options.ts';
+import { days, number, size } from './options.ts';
 import { jsonOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 
@@ -39,7 +39,7 @@ function tableOf(entries: readonly StoreEntry[]): string[] {
   const rows = entries.map((entry) => [
     timeOf(entry),
     plain(entry.system) || '?',
-    entry.isBeingWritten ? 'running' : entry.verdict,
+    entry.isBeingWritten ? 'running' : verdictName(entry.verdict),
     byteSize(entry.bytes).padStart(7),
     plain(shortPath(entry.path)),
   ]);
@@ -70,11 +70,15 @@ interface PruneFlags extends Flags {
   readonly dryRun: boolean;
 }
 
+function verdictName(verdict: StoredVerdict): string {
+  return verdict === 'unknown' ? 'inconclusive' : verdict;
+}
+
 function verdicts(text: string): StoredVerdict[] {
   return text.split(',').map((given) => {
-    const found = storedVerdicts.find((one) => one === given.trim());
+    const found = storedVerdicts.find((one) => [one, verdictName(one)].includes(given.trim()));
     if (found !== undefined) return found;
-    throw new BadInput(`--verdict ${given}: allowed are ${storedVerdicts.join(', ')}`);
+    throw new BadInput(`--verdict ${given}: allowed are ${storedVerdicts.map(verdictName).join(', ')}`);
   });
 }
 
@@ -155,11 +159,11 @@ const pruneCommand = (): Command =>
   )
     .description('Delete old runs. The newest failure and runs in progress are always kept.')
     .option('--keep <n>', 'keep the n newest runs', number)
-    .option('--keep-days <days>', 'keep runs younger than this', number)
+    .option('--keep-days <days>', 'keep runs younger than this', days)
     .option('--max-size <size>', 'then delete the oldest runs until the store fits this size', size)
     .option(
       '--verdict <verdicts>',
-      `delete only runs with these verdicts: ${storedVerdicts.join(',')}`,
+      `delete only runs with these verdicts: ${storedVerdicts.map(verdictName).join(',')}`,
       verdicts,
     )
     .option('--dry-run', 'print what would be deleted, and delete nothing', false)

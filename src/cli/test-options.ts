@@ -13,8 +13,7 @@ import { loadFaultFiles } from '../run/spec/fault-files.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
 import { isWorkloadFile, loadWorkloadFile } from '../run/spec/workload-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
-import { grouped, testOptionGroups } from './help-groups.ts';
-import { consistencyModelOption, jsonObject, list, number } from './options.ts';
+import { consistencyModelOption, jsonObject, list, milliseconds, seconds, number } from './options.ts';
 import {
   diskProfileOption,
   nodeCpuOption,
@@ -89,14 +88,13 @@ const withWorkload = (command: Command): Command =>
 
 export const withTestOptions = (command: Command): Command =>
   withRunOptions(withWorkload(withOwnParts(command)))
-    .configureHelp(grouped('Options:', testOptionGroups))
     .option(
       '--nemesis <kinds>',
       'fault kinds to inject, such as partition,kill,pause, or all (default: none)',
       list,
     )
     .option('--intensity <how>', 'calm, normal, or hell (overlapping faults) (default: normal)')
-    .option('--interval <seconds>', 'time between faults (default: set by the intensity)', number)
+    .option('--interval <seconds>', 'time between faults (default: set by the intensity)', seconds)
     .option(
       '--require <cells>',
       'faults that must take effect, such as kill:leader,pause (default: every requested kind)',
@@ -115,11 +113,11 @@ export const withTestOptions = (command: Command): Command =>
       '--closed-loop',
       'no rate limit: each client sends its next request as soon as the last one completes',
     )
-    .option('--time <seconds>', 'duration of the workload and faults (default: 20)', number)
+    .option('--time <seconds>', 'duration of the workload and faults (default: 20)', seconds)
     .option(
       '--op-timeout <ms>',
       'request timeout; the operation is then indeterminate (default: 1000)',
-      number,
+      milliseconds,
     )
     .addOption(regionsOption())
     .addOption(nodeCpuOption())
@@ -127,12 +125,12 @@ export const withTestOptions = (command: Command): Command =>
     .option(
       '--recovery-timeout <ms>',
       'time allowed for recovery after the last fault (default: 15000)',
-      number,
+      milliseconds,
     )
     .option(
       '--check-timeout <ms>',
       'time limit of each checker (default: 60000; that per half hour of a longer test)',
-      number,
+      milliseconds,
     )
     .addOption(outageThresholdOption())
     .addOption(seedOption('the workload, schedule and timeouts'))

@@ -12,13 +12,14 @@ import { optionValue } from '../run/spec/subjects.ts';
 import { finalChecks as allFinalChecks } from '../system-kind/tolerance.ts';
 import { type SystemFlag, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
-import { grouped, testOptionGroups } from './help-groups.ts';
+import { grouped, optionGroups } from './help-groups.ts';
 import { list, machineOption } from './options.ts';
 import { runOptions, systemOptionsOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-options.ts';
 import { applyDeclaredWorld, enterProject, findProjectFile } from './project.ts';
 import { registerSystemFile, systemNamed } from '../run/spec/system-files.ts';
+import { parseDuration } from '#packages/core/duration';
 
 interface Flags extends TestFlags {
   readonly machine?: string;
@@ -72,15 +73,19 @@ function systemOptions(system: string, flags: Flags): Record<string, unknown> {
     Object.assign(
       options,
       sets,
-      takes === undefined ? {} : { [takes]: typed(system, takes, given) },
+      takes === undefined ? {} : { [takes]: typed(system, takes, given, own.flag) },
     );
   }
   return options;
 }
 
 /** Parses the value as a number or boolean if the option's default is one. */
-function typed(system: string, option: string, text: unknown): unknown {
+function typed(system: string, option: string, text: unknown, flag: string): unknown {
   const usual: unknown = Object(systems.get(system)?.options.safeParse({}).data)[option];
+  if (typeof usual === 'number' && /<(?:ms|seconds)>/.test(flag)) {
+    const duration = parseDuration(String(text), flag.includes('<ms>') ? 'ms' : 's');
+    if (duration !== undefined) return duration;
+  }
   return typeof usual === 'number' || typeof usual === 'boolean' ? optionValue(String(text)) : text;
 }
 
@@ -121,7 +126,7 @@ function showFlagsOf(command: Command, system: string): void {
     if (own === undefined) option?.hideHelp();
     else if (option !== undefined) option.description = own.description;
   }
-  command.configureHelp(grouped('Options:', testOptionGroups, `Specific to ${system}`));
+  command.configureHelp(grouped('Options:', optionGroups, `Specific to ${system}`));
 }
 
 /**
@@ -147,6 +152,7 @@ export function testCommand(): Command {
   const command = withTestOptions(
     newCommand(
       'test',
+      'dissent test --nemesis partition,kill --time 30s',
       'dissent test raft --nemesis partition,kill,pause --nodes 5 --time 30 --seed 7',
       'dissent test ./mine.ts --nemesis partition,kill',
     ).argument(
@@ -165,6 +171,6 @@ export function testCommand(): Command {
   addSystemFlags(command);
   const specific =
     'System-specific (`dissent test <system> --help` shows only those of one system)';
-  command.configureHelp(grouped('Options:', testOptionGroups, specific));
+  command.configureHelp(grouped('Options:', optionGroups, specific));
   return command.action(inShell(run));
 }

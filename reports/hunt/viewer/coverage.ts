@@ -90,7 +90,7 @@ export function coverageSection(data: HuntReportData): HTMLElement {
 
 const verdictWords: Readonly<Record<SeedRow['verdict'], string>> = {
   passed: 'passed',
-  idle: 'idle',
+  idle: 'inconclusive (too little activity)',
   undecided: 'inconclusive',
   failed: 'failed',
   known: 'known failure',

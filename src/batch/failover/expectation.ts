@@ -9,6 +9,7 @@ import { readUserText } from '#packages/core/user-files/text';
 import type { BudgetOutcome } from '#reports/failover/types';
 import { duration } from '#reports/kit/text';
 import { faultOf } from './ways.ts';
+import { parseDuration } from '#packages/core/duration';
 
 export interface Expectation {
   /** As it was written. */
@@ -24,16 +25,14 @@ export interface Expectation {
 }
 
 const pattern =
-  /^(?:(?<system>[^\s:]+(?::\S+)?)\s*:\s+)?(?<way>[\w-]+)\s+(?:(?<figure>outage|rate)\s+)?p(?<percent>\d+(?:\.\d+)?)\s*<\s*(?<time>\d+(?:\.\d+)?)\s*(?<unit>ms|s|min)$/;
-
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, min: 60_000 };
+  /^(?:(?<system>[^\s:]+(?::\S+)?)\s*:\s+)?(?<way>[\w-]+)\s+(?:(?<figure>outage|rate)\s+)?p(?<percent>\d+(?:\.\d+)?)\s*<\s*(?<time>\d.*)$/;
 
 /** Throws BadInput that explains the syntax. `source` is the option, or the place in a file. */
 export function parseExpectation(text: string, source: string): Expectation {
   const found = pattern.exec(text.trim())?.groups;
   // Without the rounding of binary fractions.
   const quantile = Number((Number(found?.['percent']) / 100).toPrecision(12));
-  const limitMs = Number(found?.['time']) * (unitsMs[found?.['unit'] ?? ''] ?? Number.NaN);
+  const limitMs = parseDuration(found?.['time'] ?? '') ?? 0;
   if (found === undefined || !(quantile > 0 && quantile < 1) || !(limitMs > 0)) {
     throw new BadInput(
       `${source} "${text}" cannot be read; allowed: [SYSTEM:] WAY [rate] pN < TIME, such as "kill p99 < 2s", "all rate p90 < 800ms" or "raft: pause p50 < 1s", with N above 0 and below 100`,

@@ -56,7 +56,7 @@ function crashedBeforeServing(history: History): (fault: FaultWindow) => boolean
 export function claimsOfTest({ spec, outcome }: Run): TestClaims {
   const { verdict, history, claims } = outcome;
   if (verdict.kind === 'idle' || verdict.kind === 'undecided') {
-    const cause = 'it occurred only in idle or inconclusive tests';
+    const cause = 'it occurred only in inconclusive tests';
     return { claims: withoutEvidence(claims, { cause, remedy: 'run more or longer tests' }, true) };
   }
   if (verdict.kind === 'passed' || newSymptoms(verdict).length > 0) return { claims };
