@@ -153,3 +153,6 @@ export const catalogue = {
 } as const;
 
 export type InvariantId = keyof typeof catalogue;
+
+/** Results and signatures say `I1 election-safety`. Users read the name alone. */
+export const withoutInvariantId = (name: string): string => name.replace(/^I\d+ /, '');

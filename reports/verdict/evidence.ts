@@ -6,6 +6,7 @@ import { callText } from 'porcupine-ts/call-text';
 import type { Anomaly, AnomalyCycle } from '#checkers/checker';
 import type { Operation } from '#packages/core/history/operation';
 import { isRefusal } from '#packages/core/history/refusal';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { Attempt, Attempts } from '#packages/core/metrics/attempts';
 import { plain, shorten, show } from '../kit/text.ts';
 import type { Harm } from '../run/results.ts';
@@ -169,7 +170,7 @@ export function reportAnomaly(
   );
   return {
     checker: plain(checker),
-    name: plain(anomaly.name),
+    name: plain(withoutInvariantId(anomaly.name)),
     // Line breaks may structure an explanation.
     explanation: shorten(anomaly.explanation.split('\n').map(plain).join('\n'), explanationMax),
     operations: attempts

@@ -1,5 +1,6 @@
 /** The display name of a failure. */
 
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { plain } from '../kit/text.ts';
 import { explanationSummary } from './evidence.ts';
 
@@ -14,8 +15,10 @@ interface Failure {
  * happened.
  */
 export const failureTitle = ({ by, name, explanation }: Failure): string =>
-  by === 'crash' ? `crash: ${explanationSummary(explanation)}` : `${by} ${plain(name)}`;
+  by === 'crash'
+    ? `crash: ${explanationSummary(explanation)}`
+    : `${by} ${plain(withoutInvariantId(name))}`;
 
 /** The title and the whole explanation. */
 export const failureText = ({ by, name, explanation }: Failure): string =>
-  `${by === 'crash' ? by : `${by} ${name}`}: ${explanation}`;
+  `${by === 'crash' ? by : `${by} ${withoutInvariantId(name)}`}: ${explanation}`;

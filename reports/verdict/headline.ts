@@ -4,6 +4,7 @@
  */
 
 import type { Anomaly, CheckResult } from '#checkers/checker';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { FaultFigures } from '#packages/core/metrics/types';
 import { onsetMs } from '../kit/fault-name.ts';
 import { duration, grouped, listed, plain, plural, shorten } from '../kit/text.ts';
@@ -177,7 +178,7 @@ const internal: ReadonlyMap<string, (first: Anomaly | undefined) => Headline> = 
     'invariants',
     (first: Anomaly | undefined) => ({
       word: 'Invariant violated',
-      sentence: `${first === undefined ? '' : `${plain(first.name)}, `}in the protocol events of the nodes`,
+      sentence: `${first === undefined ? '' : `${plain(withoutInvariantId(first.name))}, `}in the protocol events of the nodes`,
     }),
   ],
   ['assertions', () => ({ word: 'Assertion failed', sentence: 'reported by a node' })],

@@ -1,6 +1,7 @@
 /** Recognizes a node command that starts a build tool instead of the program. */
 
 import { basename } from 'node:path';
+import type { UserProgram } from './program.ts';
 
 const jvm = (build: string, libraries: string): string =>
   `set \`build: ${build}\`, and begin \`command\` with \`java -cp '${libraries}' MAIN_CLASS\``;
@@ -37,7 +38,6 @@ function cargoRemedy(args: readonly string[]): string {
   return `set \`build: cargo build${options?.join('') ?? ''}\`, and begin \`command\` with \`${program}\``;
 }
 
-/** For a node that did not start. */
 export function buildToolAdvice([file = '', ...args]: readonly string[]): string | undefined {
   const tool = basename(file);
   const remedy = remedyFor(tool, args);
@@ -45,4 +45,18 @@ export function buildToolAdvice([file = '', ...args]: readonly string[]): string
     remedy &&
     `\`command\` starts the build tool ${tool}, which runs at every start of a node, and lacks your environment in simulation.\nnext: ${remedy}`
   );
+}
+
+/** For a cluster that did not start. */
+export function commandAdvice(program: UserProgram, nodes: readonly string[]): string | undefined {
+  try {
+    return nodes
+      .map((node) =>
+        buildToolAdvice(program.layout.setupOf(node).command?.(program.at(node)) ?? []),
+      )
+      .find((advice) => advice !== undefined);
+  } catch {
+    // The start failed before there was a command, and its own error says why.
+    return undefined;
+  }
 }

@@ -14,6 +14,7 @@ import { exitText, NodeNotReady } from '../cluster/node-process.ts';
 import { type RealCluster, startCluster } from '../cluster/real-world.ts';
 import { logRulesOf } from '../system-kind/events/log-rules.ts';
 import type { RunningSystem, StartContext, SystemKind } from '../system-kind/system.ts';
+import { commandAdvice } from './build-tools.ts';
 import { methodsOf } from './client-program/clients.ts';
 import { openClients } from './clients.ts';
 import { watched } from './driver-errors.ts';
@@ -66,11 +67,18 @@ const startNodes = (program: UserProgram, context: StartContext<unknown>) =>
 
 /** Attributes a node's failure to start to the adapter, and adds advice. */
 const explainStartFailure =
-  (file: string, { install, listen }: System, { hosts = [], network }: StartContext<unknown>) =>
+  (
+    file: string,
+    { install, listen }: System,
+    { hosts = [], network, nodes }: StartContext<unknown>,
+    program: UserProgram,
+  ) =>
   (error: unknown): never => {
     if (!(error instanceof HarnessFailure)) throw error;
     const isMissing = /no such program|not found|not every host has/.test(error.message);
     if (!isMissing && !(error.cause instanceof NodeNotReady)) throw error;
+    const advice = commandAdvice(program, nodes);
+    if (advice !== undefined) throw adapterError(file, `${error.message}\n${advice}`, error);
     const listening =
       '\nnext: see whether it listens at the hosts in `listen`, not at 127.0.0.1, where others do not reach it';
     const installing = install === undefined ? '' : `\nnext: ${install}`;
@@ -152,7 +160,7 @@ async function start(
   const quoteException = exceptionQuoter(context.folder);
   const cluster = starting.use(
     await startNodes(program, context)
-      .catch(explainStartFailure(file, system, context))
+      .catch(explainStartFailure(file, system, context, program))
       .catch(quoteException),
   );
   await program.openLinks();

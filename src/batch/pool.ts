@@ -4,8 +4,8 @@
 import module from 'node:module';
 import { parentPort, Worker } from 'node:worker_threads';
 import { HarnessFailure } from '#packages/core/errors';
-import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
 import { skipBuilds } from '../adapter/build.ts';
+import { fromSentError, type SentError, toSentError } from '../run/execute/sent-error.ts';
 
 /** A worker's reply to the message with a job. */
 export type Reply<Answer> =

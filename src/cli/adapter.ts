@@ -25,9 +25,14 @@ import { worldKindOf } from '../run/spec/worlds.ts';
 import { adapterOf, type RunningSystem, type SystemKind, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { jsonObject, number } from './options.ts';
-import { jsonOption, networkOption, skipBuildOption, systemOptionsOption } from './shared-options.ts';
-import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 import { applyDeclaredWorld, enterProject } from './project.ts';
+import {
+  jsonOption,
+  networkOption,
+  skipBuildOption,
+  systemOptionsOption,
+} from './shared-options.ts';
+import { exitCodeOfValid, inShell, type Outcome, type Shell } from './shell.ts';
 
 interface Flags {
   readonly nodes: number | undefined;
@@ -119,7 +124,12 @@ async function startOrDiagnose(start: Start, { network }: Flags, shell: Shell): 
   }
 }
 
-async function run(shell: Shell, given: string | undefined, flags: Flags, command: Command): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  given: string | undefined,
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
   const file = given ?? enterProject(command, 'kv.yaml');
   const kind = systems.get(await systemNamed(exampleFile(file)));
   if (kind === undefined || (kind.file ?? adapterOf(kind.name)) === undefined) {
@@ -265,7 +275,11 @@ export const adapterCommand = (): Command =>
       'an adapter file or a supported server, such as etcd (default: the nearest dissent.yaml)',
     )
     .option('--nodes <n>', 'cluster size, unless the adapter declares a default', number, 3)
-    .option('--world <world>', 'real, or sim to check that it can be simulated; overrides the `world` of the adapter', 'real')
+    .option(
+      '--world <world>',
+      'real, or sim to check that it can be simulated; overrides the `world` of the adapter',
+      'real',
+    )
     .option(
       '--out <dir>',
       "keep the nodes' logs below this directory (default: a temporary one, kept after a failure)",

@@ -35,7 +35,11 @@ async function run(
 export const analyzeCommand = (): Command =>
   newCommand('analyze', 'dissent analyze store/latest')
     .argument('<folder>', 'a run folder, such as store/latest')
-    .option('--check-timeout <ms>', 'time limit of each checker (default: as in the test)', milliseconds)
+    .option(
+      '--check-timeout <ms>',
+      'time limit of each checker (default: as in the test)',
+      milliseconds,
+    )
     .addOption(outageThresholdOption())
     .addOption(jsonOption())
     .action(inShell(run));

@@ -15,11 +15,13 @@ import { groupNames } from '../batch/chaos/fault-groups.ts';
 import { mergeCampaigns, readCampaign, rebased } from '../batch/formats/merge-campaigns.ts';
 import { concludeCampaign } from '../batch/formats/write-campaign.ts';
 import { requireIntegers } from '../batch/require-integers.ts';
+import { systemsGiven } from '../batch/system-argument.ts';
 import { refuseGuidedRealRuns } from '../batch/world.ts';
 import { foldersOf } from '../store/entries.ts';
 import { newCommand } from './command.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
 import { list, minutes, seconds } from './options.ts';
+import { applyDeclaredWorld } from './project.ts';
 import {
   outageThresholdOption,
   type RunFlags,
@@ -28,8 +30,6 @@ import {
   withRunOptions,
 } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
-import { applyDeclaredWorld } from './project.ts';
-import { systemsGiven } from '../batch/system-argument.ts';
 
 /** The library refuses other values of `world` and `keep`. */
 interface Flags
@@ -41,7 +41,12 @@ interface Flags
   readonly outageThreshold?: number;
 }
 
-async function run(shell: Shell, given: readonly string[], flags: Flags, command: Command): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  given: readonly string[],
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
   applyDeclaredWorld(command, await systemsGiven(given, flags.machine));
   const { world, keep, minutes, groups, machine, shrinkBudget: shrinkBudgetSeconds } = flags;
   requireIntegers(0, { seed: flags.seed });

@@ -34,7 +34,7 @@ const durationNote = ({ options }: Command): string =>
 export function newCommand(name: string, first: string, ...more: readonly string[]): Command {
   const examples = [first, ...more];
   const start = label(examples.length);
-  return new ShortHelpCommand(name, (command) => shortHelp(command, first, process.stdout.columns))
+  return new ShortHelpCommand(name, (command) => shortHelp(command, first))
     .configureHelp(grouped('Options:', optionGroups))
     .addHelpText('after', ({ command }) => durationNote(command))
     .addHelpText('after', `\n${start}${examples.join(`\n${' '.repeat(start.length)}`)}`)

@@ -22,18 +22,24 @@ export const flags = (names: string): string[] => names.split(' ').map((name) =>
 /** Of all commands, so that an option is always under the same heading. */
 export const optionGroups: HelpGroups = {
   Run: [
-    ...flags('rounds capacity max-p99 vary times runs test-count time-budget minutes time time-limit'),
+    ...flags(
+      'rounds capacity max-p99 vary times runs test-count time-budget minutes time time-limit',
+    ),
     ...flags('variations attempts seed world sim-options workers shard skip-build'),
   ],
   Search: flags('guided corpus coverage failures shrink-budget runs-per-candidate explore'),
   Debugging: flags('env dump gdb gdb-port at inspect log-stderr log-net-send log-net-recv'),
   Input: flags('format map independent no-independent'),
   Workload: [
-    ...flags('workload workload-options clients concurrency rate closed-loop odd-values op-timeout'),
+    ...flags(
+      'workload workload-options clients concurrency rate closed-loop odd-values op-timeout',
+    ),
     ...flags('key-count max-txn-length max-writes-per-key'),
   ],
   Faults: [
-    ...flags('nemesis groups ways intensity interval nemesis-interval schedule fault from to target'),
+    ...flags(
+      'nemesis groups ways intensity interval nemesis-interval schedule fault from to target',
+    ),
     ...flags('require final-checks dry-run'),
   ],
   Checking: [
@@ -66,7 +72,10 @@ export function grouped(
   const order = Object.values(groups).flat();
   return {
     groupItems(all, visible, sectionOf) {
-      if (visible.length < groupedItemsMin || !visible.some((item) => sectionOf(item) === section)) {
+      if (
+        visible.length < groupedItemsMin ||
+        !visible.some((item) => sectionOf(item) === section)
+      ) {
         return new Help().groupItems(all, visible, sectionOf);
       }
       const named = (name: string) => visible.filter((item) => nameOf(item) === name);

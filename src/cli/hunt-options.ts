@@ -4,7 +4,13 @@ import type { Command } from 'commander';
 import { pickFields, withoutUndefined } from '#packages/core/fields';
 import { exampleFile } from '../batch/example-file.ts';
 import { huntDefaults } from '../batch/hunt/hunt.ts';
-import { consistencyModelOption, jsonObject, machineOption, milliseconds, number } from './options.ts';
+import {
+  consistencyModelOption,
+  jsonObject,
+  machineOption,
+  milliseconds,
+  number,
+} from './options.ts';
 import { type ChosenShard, chooseShard } from './scheduler-shard.ts';
 import {
   diskProfileOption,
@@ -63,7 +69,11 @@ export const withSearchOptions = (command: Command): Command =>
       'maelstrom: a YAML file with the patterns of protocol events, or a preset',
     )
     .option('--server-version <version>', 'a Go server: build this version, such as 3.5.0')
-    .option('--recovery-timeout <ms>', 'time allowed for recovery after the last fault', milliseconds)
+    .option(
+      '--recovery-timeout <ms>',
+      'time allowed for recovery after the last fault',
+      milliseconds,
+    )
     .option('--seed <n>', 'the first seed', number, huntDefaults.seed)
     .option(
       '--shard <i/n>',

@@ -26,12 +26,18 @@ import { adapterOf, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { exploreRepro } from './explore.ts';
 import { type SearchFlags, searchOptions, shardOf, withSearchOptions } from './hunt-options.ts';
-import { jsonObject, list, milliseconds, seconds, number } from './options.ts';
-import { jsonOption, networkOption, outOption, resumeOptions, skipBuildOption } from './shared-options.ts';
-import { inShell, type Outcome, type Shell } from './shell.ts';
-import type { TestFlags } from './test-options.ts';
+import { jsonObject, list, milliseconds, number, seconds } from './options.ts';
 import { applyDeclaredWorld, enterProject } from './project.ts';
 import { keepRepro } from './project-repros.ts';
+import {
+  jsonOption,
+  networkOption,
+  outOption,
+  resumeOptions,
+  skipBuildOption,
+} from './shared-options.ts';
+import { inShell, type Outcome, type Shell } from './shell.ts';
+import type { TestFlags } from './test-options.ts';
 
 type SizeFlags = Pick<
   TestFlags,
@@ -105,7 +111,12 @@ function requestOf(system: string, world: 'sim' | 'real', flags: Flags) {
   return hasHosts ? { workers: parallelClusters(subject, flags.toxiproxy), ...subject } : subject;
 }
 
-async function run(shell: Shell, given: string | undefined, flags: Flags, command: Command): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  given: string | undefined,
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
   if (flags.explore !== undefined && flags.coverage) {
     throw new BadInput('--coverage is for a hunt, not for --explore');
   }
@@ -138,7 +149,10 @@ async function run(shell: Shell, given: string | undefined, flags: Flags, comman
     signal: shell.signal,
     onProgress: (progress) => status.progress(progress),
   }).finally(() => status.end());
-  const failures = result.failures.map((one) => ({ ...one, repro: keepRepro(system, one.repro, print) }));
+  const failures = result.failures.map((one) => ({
+    ...one,
+    repro: keepRepro(system, one.repro, print),
+  }));
   for (const line of huntSummary({ ...result, failures })) shell.line(line);
   const lcov = folder && join(folder, lcovFile);
   if (lcov && existsSync(lcov)) shell.line(`lcov: ${shortPath(lcov)}`);
@@ -154,7 +168,11 @@ const withFixedSizes = (command: Command): Command =>
     .option('--clients <n>', 'concurrent clients (default: chosen per seed)', number)
     .option('--rate <ops>', 'operations per second (default: chosen per seed)', number)
     .option('--time <seconds>', 'duration of each test (default: chosen per seed)', seconds)
-    .option('--op-timeout <ms>', "request timeout (default: the adapter's, or per seed)", milliseconds)
+    .option(
+      '--op-timeout <ms>',
+      "request timeout (default: the adapter's, or per seed)",
+      milliseconds,
+    )
     .option('--sim-options <json>', 'fixed simulator settings as a JSON object', jsonObject);
 
 export function huntCommand(): Command {
@@ -166,7 +184,10 @@ export function huntCommand(): Command {
     'dissent hunt ./kv.yaml --world sim',
     'dissent hunt etcd --known published',
   )
-    .argument('[system]', 'an adapter file, or a system from `dissent list` (default: the nearest dissent.yaml)')
+    .argument(
+      '[system]',
+      'an adapter file, or a system from `dissent list` (default: the nearest dissent.yaml)',
+    )
     .option('--runs <n>', 'number of seeds to run', number)
     .option(
       '--time-budget <seconds>',

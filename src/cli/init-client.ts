@@ -1,10 +1,10 @@
 /** The client programs that `dissent init --client` writes. */
 
 import { readFileSync } from 'node:fs';
-import { BadInput } from '#packages/core/errors';
-import { exampleFile } from '../batch/example-file.ts';
 import { join } from 'node:path';
+import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
+import { exampleFile } from '../batch/example-file.ts';
 
 export interface ClientTemplate {
   readonly file: string;
@@ -15,8 +15,14 @@ export interface ClientTemplate {
 
 const templates = new Map<string, ClientTemplate>([
   ['python', { file: 'client.py', program: (folder) => `python3 ${join(folder, 'client.py')}` }],
-  ['go', { file: 'client.go', build: 'go build client.go', program: (folder) => `${folder}/client` }],
-  ['rust', { file: 'client.rs', build: 'rustc -O client.rs', program: (folder) => `${folder}/client` }],
+  [
+    'go',
+    { file: 'client.go', build: 'go build client.go', program: (folder) => `${folder}/client` },
+  ],
+  [
+    'rust',
+    { file: 'client.rs', build: 'rustc -O client.rs', program: (folder) => `${folder}/client` },
+  ],
   [
     'java',
     {

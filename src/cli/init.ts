@@ -1,6 +1,13 @@
 /** `dissent init`: writes an adapter file, from a project's manifest, flags or a few questions. */
 
-import { copyFileSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { type Command, Option } from 'commander';
@@ -8,16 +15,22 @@ import { parse } from 'yaml';
 import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
 import { readUserJson } from '#packages/core/user-files/json';
+import { plain } from '#reports/kit/text';
 import { describedSystem } from '../adapter/described.ts';
 import { setIfEqual } from '../adapter/resp.ts';
 import { adapterJsonSchema } from '../adapter/yaml/json-schema.ts';
 import { exampleFile, withPages } from '../batch/example-file.ts';
 import { eventKinds } from '../system-kind/events/events.ts';
 import { newCommand } from './command.ts';
-import { clientBuildIn, clientLanguages, clientSource, clientTemplate, withClient } from './init-client.ts';
-import { plain } from '#reports/kit/text';
 import { inspectProject, type Project } from './draft/inspect.ts';
 import { projectLines } from './draft/text.ts';
+import {
+  clientBuildIn,
+  clientLanguages,
+  clientSource,
+  clientTemplate,
+  withClient,
+} from './init-client.ts';
 import { projectFile, projectFiles } from './project.ts';
 
 type Flags = Partial<Answers> & { readonly client?: string; readonly example?: boolean };
@@ -97,7 +110,11 @@ function huntLines(preset?: string): readonly string[] {
     '# For Raft or Paxos, log lines enable invariants: see docs/protocol-events.md',
     ...(preset === undefined
       ? ['# events:', ...(['leader', 'vote', 'apply'] as const).map((key) => `#   ${example(key)}`)]
-      : ['events:', `  preset: ${preset}     # needs the library's log at the info level`, `  # ${example('apply')}`]),
+      : [
+          'events:',
+          `  preset: ${preset}     # needs the library's log at the info level`,
+          `  # ${example('apply')}`,
+        ]),
   ];
 }
 
@@ -178,7 +195,8 @@ function writeSchema(file: string): void {
 
 /** The other forms write the same files with or without a manifest, since scripts rely on them. */
 function projectFor(given: string | undefined, flags: Flags): Project | undefined {
-  const isDraft = given === undefined ? flags.command === undefined : projectFiles.includes(basename(given));
+  const isDraft =
+    given === undefined ? flags.command === undefined : projectFiles.includes(basename(given));
   if (!isDraft || flags.example) return undefined;
   const folder = dirname(given ?? projectFile);
   const project = inspectProject(folder);
@@ -193,12 +211,14 @@ function printProject({ manifest, server, others }: Project): void {
       ? withPages('no program; to test a library, see docs/libraries.md')
       : `the server ${server.source}${choice}`;
   console.log(plain(`found ${manifest} and ${found}`));
-  if (server.preset) console.log(`found a Raft library: its events have the preset ${server.preset}`);
+  if (server.preset)
+    console.log(`found a Raft library: its events have the preset ${server.preset}`);
 }
 
 /** `build`: a command that the adapter does not run itself. */
 function checkCommand(file: string, build: string | undefined): string {
-  const argument = file === projectFile ? '' : ` ${shellWord(isAbsolute(file) ? file : `./${file}`)}`;
+  const argument =
+    file === projectFile ? '' : ` ${shellWord(isAbsolute(file) ? file : `./${file}`)}`;
   const check = `npx dissent adapter${argument}`;
   return build === undefined ? check : `${build} && ${check}`;
 }
@@ -209,7 +229,8 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (client !== undefined && (flags.protocol ?? flags.path) !== undefined) {
     throw new BadInput('--client replaces --protocol and --path: edit the program that it writes');
   }
-  const isTalking = process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
+  const isTalking =
+    process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
   const answers = isTalking ? await asked(flags) : { ...usual, ...flags };
   const isExample = answers.command === '' && !project;
   const file = given ?? (project ? projectFile : isExample ? 'kv.yaml' : `${answers.name}.yaml`);
@@ -220,7 +241,9 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   const clientFolder = project ? 'dissent-client' : '.';
   if (client !== undefined) refuseToReplace(join(folder, clientFolder, client.file));
   mkdirSync(client ? join(folder, clientFolder) : folder, { recursive: true });
-  const head = project ? projectLines(project, { ...flags, clientBuild: clientBuildIn(clientFolder, client) }) : answerLines(answers);
+  const head = project
+    ? projectLines(project, { ...flags, clientBuild: clientBuildIn(clientFolder, client) })
+    : answerLines(answers);
   const base = isExample ? writeExample(file) : textOf(head, answers, project);
   const text = client === undefined ? base : withClient(base, client.program(clientFolder));
   describedSystem(parse(text), file);
@@ -233,10 +256,14 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
     console.log(`wrote ${join(folder, clientFolder, client.file)}`);
   }
   if (isExample && !flags.example && given === undefined) {
-    console.log('for your own server, run `init` beside its Cargo.toml, go.mod, pom.xml or pyproject.toml, or `init dissent.yaml --command ...`');
+    console.log(
+      'for your own server, run `init` beside its Cargo.toml, go.mod, pom.xml or pyproject.toml, or `init dissent.yaml --command ...`',
+    );
   }
   const edit = text.includes('# TODO') ? `edit the lines marked TODO in ${file}, then run: ` : '';
-  console.log(`next: ${edit}${checkCommand(file, project ? undefined : clientBuildIn(folder, client))}`);
+  console.log(
+    `next: ${edit}${checkCommand(file, project ? undefined : clientBuildIn(folder, client))}`,
+  );
 }
 
 export const initCommand = (): Command =>
@@ -245,7 +272,10 @@ export const initCommand = (): Command =>
     'dissent init',
     "dissent init store.yaml --command './store --port {client.port} --peer-port {peer.port} --data {dir} {peers}'",
   )
-    .argument('[file]', 'the adapter file to write (default: dissent.yaml in a project; with --command, <name>.yaml)')
+    .argument(
+      '[file]',
+      'the adapter file to write (default: dissent.yaml in a project; with --command, <name>.yaml)',
+    )
     .option('--name <name>', 'the name of the system (default: mine; in a project, its name)')
     .option(
       '--command <line>',
@@ -261,5 +291,7 @@ export const initCommand = (): Command =>
       '--client <language>',
       `also write a client program, for any protocol: ${clientLanguages}`,
     )
-    .addOption(new Option('--example', 'write an example store, even in a project').conflicts('command'))
+    .addOption(
+      new Option('--example', 'write an example store, even in a project').conflicts('command'),
+    )
     .action(run);

@@ -10,7 +10,7 @@ import { shortPath } from '#packages/core/short-path';
 import { isolationLines } from '#reports/isolation/text';
 import { dialects, measureIsolation } from '../batch/isolation/measure.ts';
 import { newCommand } from './command.ts';
-import { list, seconds, number } from './options.ts';
+import { list, number, seconds } from './options.ts';
 import {
   jsonOption,
   nodeCpuOption,

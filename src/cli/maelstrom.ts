@@ -6,7 +6,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { BadInput } from '#packages/core/errors';
 import type { Flags } from './maelstrom-test.ts';
-import { list, milliseconds, seconds, number } from './options.ts';
+import { list, milliseconds, number, seconds } from './options.ts';
 import {
   jsonOption,
   nodeCpuOption,

@@ -14,15 +14,13 @@ import {
 import { dissentVersion, documentText } from '#packages/core/format';
 import { plainLines, printableLines } from '#reports/kit/text';
 import { withPages } from '../batch/example-file.ts';
+import { ShortHelpCommand } from './command.ts';
 import { commandsFor } from './commands.ts';
 import { commandGroups, grouped } from './help-groups.ts';
-import { ShortHelpCommand } from './command.ts';
 import { shortMainHelp } from './short-help.ts';
 
 const program = new ShortHelpCommand('dissent', shortMainHelp)
-  .description(
-    'Fault injection and consistency checking for replicated systems.',
-  )
+  .description('Fault injection and consistency checking for replicated systems.')
   .version(dissentVersion)
   .configureHelp({ ...grouped('Commands:', commandGroups), subcommandTerm: (one) => one.name() })
   .helpCommand('help [command]', 'Show all options of a command')

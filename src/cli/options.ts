@@ -1,10 +1,10 @@
 /** Parsers of flag values. */
 
 import { InvalidArgumentError } from 'commander';
+import { type DurationUnit, parseDuration } from '#packages/core/duration';
 import { BadInput } from '#packages/core/errors';
 import { parseExactJson } from '#packages/core/large-integers';
 import type { Shard } from '../batch/run-batch.ts';
-import { type DurationUnit, parseDuration } from '#packages/core/duration';
 
 /** Any finite number. The spec validates ranges. */
 export function number(text: string): number {

@@ -64,7 +64,9 @@ import {
   requireInspectable,
 } from './debug-options.ts';
 import { envOption } from './env-option.ts';
-import { milliseconds, seconds, number } from './options.ts';
+import { milliseconds, number, seconds } from './options.ts';
+import { enterProject } from './project.ts';
+import { reproFolderOf } from './project-repros.ts';
 import { simulatedVerdict, withoutKnown } from './replay-verdict.ts';
 import {
   diskProfileOption,
@@ -76,8 +78,6 @@ import {
   withRunOptions,
 } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
-import { enterProject } from './project.ts';
-import { reproFolderOf } from './project-repros.ts';
 
 interface Flags extends RunFlags, Overrides, DebugFlags {
   readonly known?: string[];
@@ -100,8 +100,14 @@ const worlds = {
   sim: { replay: replayInSimulation, canInspect: true },
 };
 
-async function run(shell: Shell, named: string | undefined, given: Flags, command: Command): Promise<Outcome> {
-  const path = named ?? (await reproFolderOf(given.adapter ?? enterProject(command, 'store/latest')));
+async function run(
+  shell: Shell,
+  named: string | undefined,
+  given: Flags,
+  command: Command,
+): Promise<Outcome> {
+  const path =
+    named ?? (await reproFolderOf(given.adapter ?? enterProject(command, 'store/latest')));
   const isDefault = command.getOptionValueSource('variations') === 'default';
   const flags = isDefault ? { ...given, variations: undefined } : given;
   if (flags.world !== undefined && !Object.hasOwn(worlds, flags.world)) {
@@ -387,7 +393,10 @@ export const replayCommand = (): Command =>
       'dissent replay repros --time-budget 60 --known known-failures.txt',
     ),
   )
-    .argument('[path]', 'a repro, a folder of repros, or a run such as store/latest (default: the `repros` of dissent.yaml)')
+    .argument(
+      '[path]',
+      'a repro, a folder of repros, or a run such as store/latest (default: the `repros` of dissent.yaml)',
+    )
     .option(
       '--adapter <file>',
       'test this adapter (default: the recorded one, nearest to the repro)',
@@ -429,5 +438,9 @@ export const replayCommand = (): Command =>
     .addOption(dumpOption())
     .addOption(gdbOption())
     .option('--gdb-port <port>', 'with --gdb: wait for an editor on this loopback port', number)
-    .option('--at <ms>', 'with --dump or --gdb: the time to stop at (default: the failure)', milliseconds)
+    .option(
+      '--at <ms>',
+      'with --dump or --gdb: the time to stop at (default: the failure)',
+      milliseconds,
+    )
     .action(inShell(run));

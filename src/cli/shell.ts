@@ -10,9 +10,9 @@ import { documentText } from '#packages/core/format';
 import { shellWord } from '#packages/core/shell-word';
 import { shortPath } from '#packages/core/short-path';
 import { plainLines } from '#reports/kit/text';
+import { skipBuilds } from '../adapter/build.ts';
 import { printSlowTests } from '../run/programs/slow-tests.ts';
 import { type Interruption, interruptible } from './interruption.ts';
-import { skipBuilds } from '../adapter/build.ts';
 
 export const exitCodeOfValid = (valid: Valid): number =>
   exitCodes[valid === 'unknown' ? 'unknown' : valid ? 'valid' : 'violation'];

@@ -24,7 +24,7 @@ export const commonOptions: Readonly<Record<string, readonly string[]>> = {
 const pathOf = (command: Command): string =>
   command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name();
 
-export function shortHelp(command: Command, example: string, helpWidth = 80): string {
+export function shortHelp(command: Command, example: string): string {
   const common = commonOptions[command.name()];
   const help = command.createHelp();
   const shown = common
@@ -32,19 +32,18 @@ export function shortHelp(command: Command, example: string, helpWidth = 80): st
     : command.options.filter(({ hidden }) => !hidden);
   const commands = help.visibleCommands(command);
   Object.assign(help, {
-    helpWidth,
     visibleOptions: () => shown,
     visibleCommands: () => (common ? [] : commands),
     commandDescription: () => command.summary() || command.description(),
   });
-  Reflect.deleteProperty(help, 'groupItems');
   const more = common ? `All options: ${pathOf(command)} --help\n` : '';
   return `${help.formatHelp(command, help)}\nExample: ${example}\n${more}`;
 }
 
 export function shortMainHelp(program: Command): string {
   const { [startGroup]: start = [], Internal: _, ...others } = commandGroups;
-  const summaryOf = (name: string) => program.commands.find((one) => one.name() === name)?.summary();
+  const summaryOf = (name: string) =>
+    program.commands.find((one) => one.name() === name)?.summary();
   return [
     'Usage: dissent <command> [options]',
     '',
@@ -53,7 +52,9 @@ export function shortMainHelp(program: Command): string {
     `${startGroup}:`,
     ...start.map((name) => `  dissent ${name.padEnd(9)}${summaryOf(name)}`),
     '',
-    ...Object.entries(others).map(([title, names]) => `${`${title}:`.padEnd(15)}${names.join(', ')}`),
+    ...Object.entries(others).map(
+      ([title, names]) => `${`${title}:`.padEnd(15)}${names.join(', ')}`,
+    ),
     '',
     '`dissent <command> -h` shows its common options, and `--help` all of them.',
     '`dissent --help` describes every command and the exit codes.',

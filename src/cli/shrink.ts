@@ -21,7 +21,7 @@ import { shrinkReal } from '../batch/shrink/real.ts';
 import { ReproFile } from '../batch/shrink/repro-file.ts';
 import { shrinkSimulated } from '../batch/shrink/simulated.ts';
 import { newCommand } from './command.ts';
-import { seconds, number } from './options.ts';
+import { number, seconds } from './options.ts';
 import { type RunFlags, runOptions, withRunOptions } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 

@@ -78,7 +78,9 @@ function verdicts(text: string): StoredVerdict[] {
   return text.split(',').map((given) => {
     const found = storedVerdicts.find((one) => [one, verdictName(one)].includes(given.trim()));
     if (found !== undefined) return found;
-    throw new BadInput(`--verdict ${given}: allowed are ${storedVerdicts.map(verdictName).join(', ')}`);
+    throw new BadInput(
+      `--verdict ${given}: allowed are ${storedVerdicts.map(verdictName).join(', ')}`,
+    );
   });
 }
 

@@ -13,7 +13,14 @@ import { loadFaultFiles } from '../run/spec/fault-files.ts';
 import type { TestSpec } from '../run/spec/spec.ts';
 import { isWorkloadFile, loadWorkloadFile } from '../run/spec/workload-files.ts';
 import { worldKindOf } from '../run/spec/worlds.ts';
-import { consistencyModelOption, jsonObject, list, milliseconds, seconds, number } from './options.ts';
+import {
+  consistencyModelOption,
+  jsonObject,
+  list,
+  milliseconds,
+  number,
+  seconds,
+} from './options.ts';
 import {
   diskProfileOption,
   nodeCpuOption,

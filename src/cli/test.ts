@@ -3,23 +3,23 @@
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
+import { parseDuration } from '#packages/core/duration';
 import { BadInput } from '#packages/core/errors';
 import { exampleFile } from '../batch/example-file.ts';
 import { systemGiven } from '../batch/system-argument.ts';
 import { runUnbypassed } from '../run/run-unbypassed.ts';
 import { buildSpec } from '../run/spec/build-spec.ts';
 import { optionValue } from '../run/spec/subjects.ts';
+import { registerSystemFile, systemNamed } from '../run/spec/system-files.ts';
 import { finalChecks as allFinalChecks } from '../system-kind/tolerance.ts';
 import { type SystemFlag, systems } from '../systems/index.ts';
 import { newCommand } from './command.ts';
 import { grouped, optionGroups } from './help-groups.ts';
 import { list, machineOption } from './options.ts';
+import { applyDeclaredWorld, enterProject, findProjectFile } from './project.ts';
 import { runOptions, systemOptionsOption } from './shared-options.ts';
 import { inShell, type Outcome, type Shell } from './shell.ts';
 import { showPlan, type TestFlags, testRequest, withTestOptions } from './test-options.ts';
-import { applyDeclaredWorld, enterProject, findProjectFile } from './project.ts';
-import { registerSystemFile, systemNamed } from '../run/spec/system-files.ts';
-import { parseDuration } from '#packages/core/duration';
 
 interface Flags extends TestFlags {
   readonly machine?: string;
@@ -29,7 +29,12 @@ interface Flags extends TestFlags {
   readonly [systemFlag: string]: unknown;
 }
 
-async function run(shell: Shell, given: string | undefined, flags: Flags, command: Command): Promise<Outcome> {
+async function run(
+  shell: Shell,
+  given: string | undefined,
+  flags: Flags,
+  command: Command,
+): Promise<Outcome> {
   const system = await systemGiven(given ?? enterProject(command), flags.machine);
   applyDeclaredWorld(command, [system]);
   const { hosts, finalChecks = [] } = flags;
@@ -156,7 +161,8 @@ export function testCommand(): Command {
       'dissent test raft --nemesis partition,kill,pause --nodes 5 --time 30 --seed 7',
       'dissent test ./mine.ts --nemesis partition,kill',
     ).argument(
-'[system]', 'an adapter file, or a system from `dissent list` (default: the nearest dissent.yaml)',
+      '[system]',
+      'an adapter file, or a system from `dissent list` (default: the nearest dissent.yaml)',
     ),
   )
     .option('--name <name>', 'name of the run folder (default: <system>-<workload>)')

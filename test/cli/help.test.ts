@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { execaNode } from 'execa';
 import { commandsFor, entries } from '#src/cli/commands';
 import { commandGroups } from '#src/cli/help-groups';
+import { commonOptions } from '#src/cli/short-help';
 import { adaptToSystem, testCommand } from '#src/cli/test';
 
 async function helpOfTest(system?: string) {
@@ -20,8 +21,38 @@ describe('the help', () => {
       entries.filter(({ name }) => !grouped.includes(name)),
       [],
     );
-    assert.match(stdout, /^Commands:\n Test a system:\n {2}test /m);
+    assert.match(stdout, /^Commands:\n Start here.*:\n {2}init /m);
     assert.match(stdout, /^ Internal:\n {2}host .*(\n {3}.*)*\n\nExit codes/m);
+  });
+
+  it('fits a screen with -h, and shows the common options and an example', async () => {
+    for (const command of await commandsFor(entries.map(({ name }) => name))) {
+      const name = command.name();
+      if (name === 'host') continue;
+      let text = '';
+      command.exitOverride().configureOutput({
+        writeOut: (written) => {
+          text += written;
+        },
+      });
+      assert.throws(() => command.parse(['-h'], { from: 'user' }), { exitCode: 0 });
+      const rows = text
+        .trimEnd()
+        .split('\n')
+        .map(({ length }) => Math.ceil(length / 80) || 1);
+      assert(rows.reduce((a, b) => a + b) < 24, text);
+      assert.match(text, new RegExp(`^Example: dissent ${name}`, 'm'));
+      for (const flag of commonOptions[name] ?? [])
+        assert.match(text, new RegExp(`^ {2}(-., )?${flag} `, 'm'));
+    }
+    const { stdout } = await execaNode('bin/dissent.js', ['-h']);
+    assert.deepEqual(stdout.match(/(?<=^ {2}dissent )\w+/gm), [
+      'init',
+      'adapter',
+      'hunt',
+      'replay',
+    ]);
+    assert(stdout.split('\n').length < 24);
   });
 
   it('of test shows the flags of all systems until one is named', async () => {

@@ -10,6 +10,7 @@ import { limits } from '../../cluster/limits.ts';
 import { startDateAdvice } from '../../sim/runtime/kernel/start-date.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { Session } from '../../system-kind/system.ts';
+import { commandAdvice } from '../build-tools.ts';
 import type { Launcher } from '../client-program/launcher.ts';
 import { isClient, programSession } from '../client-program/session.ts';
 import { firstException, withException } from '../first-exception.ts';
@@ -60,10 +61,10 @@ async function startFailure(
   cluster: AdapterCluster,
   seed: number,
 ): Promise<unknown> {
-  const { commandAdvice } = cluster.program;
+  const toolAdvice = commandAdvice(cluster.program, cluster.world.nodes);
   // The tool's own output would mislead: rustup, for example, asks for a default toolchain.
-  if (commandAdvice !== undefined) {
-    return new BadInput(`${file}: the simulated cluster did not start: ${commandAdvice}`);
+  if (toolAdvice !== undefined) {
+    return new BadInput(`${file}: the simulated cluster did not start: ${toolAdvice}`);
   }
   if (error instanceof BadInput || error instanceof HarnessFailure) return error;
   const nodes = [...cluster.nodes.values()];

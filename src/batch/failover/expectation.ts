@@ -2,6 +2,7 @@
  * Objectives such as `kill p99 < 2s`: their syntax, and whether a measured distribution meets them.
  */
 
+import { parseDuration } from '#packages/core/duration';
 import { BadInput } from '#packages/core/errors';
 import { type Distribution, estimate } from '#packages/core/metrics/distribution';
 import { minSamplesFor } from '#packages/core/metrics/quantile-bounds';
@@ -9,7 +10,6 @@ import { readUserText } from '#packages/core/user-files/text';
 import type { BudgetOutcome } from '#reports/failover/types';
 import { duration } from '#reports/kit/text';
 import { faultOf } from './ways.ts';
-import { parseDuration } from '#packages/core/duration';
 
 export interface Expectation {
   /** As it was written. */

@@ -4,11 +4,11 @@
  */
 
 import { HarnessFailure, Interrupted, Undecided } from '#packages/core/errors';
+import { skipBuilds } from '../../adapter/build.ts';
 import { toSentError } from '../../run/execute/sent-error.ts';
 import { isStartFailure } from '../../run/execute/start-failure.ts';
 import type { RealJob, RealReply } from './real-process.ts';
 import { runReal } from './run-real.ts';
-import { skipBuilds } from '../../adapter/build.ts';
 
 skipBuilds();
 

@@ -144,7 +144,12 @@ export async function realHistory(
 ): Promise<History> {
   const { out, network, toxiproxy, signal, known } = options;
   const spec = { ...planned, ...(network && { network }) };
-  const running = { store: join(out, 'runs'), toxiproxy, signal, knownFailures: knownFailuresOf([spec.system], known) };
+  const running = {
+    store: join(out, 'runs'),
+    toxiproxy,
+    signal,
+    knownFailures: knownFailuresOf([spec.system], known),
+  };
   const outcome = await runReal(spec, running).catch((error: unknown) => {
     if (isHarnessError(error)) return undefined;
     throw error;

@@ -180,7 +180,10 @@ export async function simulatedHistory(
   failed: Run[],
 ): Promise<History> {
   try {
-    const outcome = await runSimulated(spec, { signal, knownFailures: knownFailuresOf([spec.system], known) });
+    const outcome = await runSimulated(spec, {
+      signal,
+      knownFailures: knownFailuresOf([spec.system], known),
+    });
     if (isUnsafe(outcome.verdict)) failed.push({ spec, outcome });
     return outcome.history;
   } catch (error) {

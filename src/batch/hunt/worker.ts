@@ -3,6 +3,7 @@
 import { workerData } from 'node:worker_threads';
 import { loadParts } from '../../run/spec/parts.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
+import { registerSystemFile } from '../../run/spec/system-files.ts';
 import { serveJobs } from '../pool.ts';
 import { isHarnessError, unfinished } from './harness-errors.ts';
 import type { Attempt, HuntJob, HuntResponses, Origin, WorkerData } from './jobs.ts';
@@ -15,7 +16,6 @@ import { shrinkTest } from './shrink/shrink-simulated.ts';
 import { drawTest } from './strategies.ts';
 import { factsOf } from './tested.ts';
 import { isUnexplained } from './unexplained.ts';
-import { registerSystemFile } from '../../run/spec/system-files.ts';
 
 type Response = HuntResponses[HuntJob['kind']];
 

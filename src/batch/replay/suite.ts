@@ -8,6 +8,7 @@ import { pickFields } from '#packages/core/fields';
 import { documentText } from '#packages/core/format';
 import { suiteFiles } from '#reports/replay/render';
 import type { ReplayedRepro, SuiteResult } from '#reports/replay/types';
+import { BuildFailure } from '../../adapter/build.ts';
 import { validityOf, worstExitCode } from '../../run/analyze/verdict.ts';
 import { createRunFolder, pointLatest, writeWhole } from '../../run/folder/folder.ts';
 import type { TestSpec } from '../../run/spec/spec.ts';
@@ -22,7 +23,6 @@ import type { RealOptions } from '../hunt/run-real.ts';
 import { concludeFromError, ReproRuns } from './repro-runs.ts';
 import { realRunner, simulatedRunner } from './runners.ts';
 import { share } from './share.ts';
-import { BuildFailure } from '../../adapter/build.ts';
 
 export interface SuiteOptions
   extends Overrides,

@@ -4,7 +4,14 @@ import { existsSync, globSync } from 'node:fs';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { upToShared } from '#packages/core/ancestors';
 import { shellWord } from '#packages/core/shell-word';
-import { type Candidate, listOf, readToml, type Table, type Toolchain, tableAt } from './toolchain.ts';
+import {
+  type Candidate,
+  listOf,
+  readToml,
+  type Table,
+  type Toolchain,
+  tableAt,
+} from './toolchain.ts';
 
 const manifest = 'Cargo.toml';
 
@@ -36,7 +43,9 @@ class Crates {
       for (const [key, value] of Object.entries(tableAt(this.at(folder), 'dependencies'))) {
         const own = tableAt(value);
         const inherits = own['workspace'] === true;
-        const entry = inherits ? tableAt(this.at(workspace), 'workspace', 'dependencies', key) : own;
+        const entry = inherits
+          ? tableAt(this.at(workspace), 'workspace', 'dependencies', key)
+          : own;
         const { package: name = key, path } = entry;
         const local = typeof path === 'string' && resolve(inherits ? workspace : folder, path);
         if (local && existsSync(local)) folders.add(local);
@@ -75,8 +84,14 @@ function targetsOf(folder: string, crate: Table, kind: Target['kind']): readonly
   });
   const declared = listOf(crate[kind]).map((entry) => {
     const { name, path, 'required-features': features } = tableAt(entry);
-    const found = typeof path === 'string' ? path : discovered.find((one) => one.name === name)?.path;
-    return { kind, name: String(name), path: normalize(found ?? 'src/main.rs'), features: listOf(features).join(',') };
+    const found =
+      typeof path === 'string' ? path : discovered.find((one) => one.name === name)?.path;
+    return {
+      kind,
+      name: String(name),
+      path: normalize(found ?? 'src/main.rs'),
+      features: listOf(features).join(','),
+    };
   });
   if (settings[`auto${kind}s`] === false) return declared;
   const isNew = ({ name, path }: Target): boolean =>

@@ -64,7 +64,11 @@ function scoreOf({ source, isDeclared }: Candidate, project: string): number {
 }
 
 function systemName(given: string): string {
-  const name = given.toLowerCase().match(/[a-z0-9]+/g)?.join('-') ?? 'store';
+  const name =
+    given
+      .toLowerCase()
+      .match(/[a-z0-9]+/g)
+      ?.join('-') ?? 'store';
   return /^\d/.test(name) || systems.has(name) ? `my-${name}` : name;
 }
 

@@ -62,7 +62,9 @@ function candidatesIn(tree: Tree, source: string): readonly Candidate[] {
   const mainClass = `${scope === undefined ? '' : `${scope}.`}${basename(source, '.java')}`;
   const module = moduleOf(tree, dirname(source));
   const isDeclared = valuesOf(pomOf(tree, module), '(?:exec\\.)?mainClass').includes(mainClass);
-  return [{ source, words: javaCommand(module, mainClass), build: buildOf(tree, module), isDeclared }];
+  return [
+    { source, words: javaCommand(module, mainClass), build: buildOf(tree, module), isDeclared },
+  ];
 }
 
 export const maven: Toolchain = {

@@ -2,14 +2,23 @@
 
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type Candidate, readToml, sourceText, type Toolchain, type Tree, tableAt } from './toolchain.ts';
+import {
+  type Candidate,
+  readToml,
+  sourceText,
+  type Toolchain,
+  type Tree,
+  tableAt,
+} from './toolchain.ts';
 
 const has = ({ root }: Tree, file: string): boolean => existsSync(join(root, file));
 
 /** `base`: the folder of its top-level package. */
 function launched(tree: Tree, source: string, base: string, args: readonly string[]): Candidate {
   const usesUv = has(tree, 'uv.lock');
-  const environment = usesUv ? '.venv' : ['.venv', 'venv'].find((one) => has(tree, `${one}/pyvenv.cfg`));
+  const environment = usesUv
+    ? '.venv'
+    : ['.venv', 'venv'].find((one) => has(tree, `${one}/pyvenv.cfg`));
   return {
     source,
     words: [environment === undefined ? 'python3' : `${environment}/bin/python`, ...args],
@@ -25,7 +34,8 @@ const baseOf = (tree: Tree, folder: string): string =>
 /** A module of a package needs `-m` for its relative imports. */
 function scriptAt(tree: Tree, source: string): Candidate {
   const base = baseOf(tree, dirname(source));
-  if (base === dirname(source)) return launched(tree, source, has(tree, 'src') ? 'src' : '.', [source]);
+  if (base === dirname(source))
+    return launched(tree, source, has(tree, 'src') ? 'src' : '.', [source]);
   const path = base === '.' ? source : source.slice(base.length + 1);
   const module = path.replace(/(?:\/__main__)?\.py$/, '').replaceAll('/', '.');
   return launched(tree, source, base, ['-m', module]);

@@ -7,19 +7,25 @@ import type { Project } from './inspect.ts';
 
 const othersMax = 5;
 
-const fields = (values: object): string => stringify(values, { lineWidth: 0, singleQuote: true }).trimEnd();
+const fields = (values: object): string =>
+  stringify(values, { lineWidth: 0, singleQuote: true }).trimEnd();
 
 const lineOf = (words: readonly string[]): string =>
   words.map(shellWord).join(' ').replaceAll('{', '{lbrace}');
 
 function otherPrograms({ others, server }: Project): readonly string[] {
   if (others.length === 0) return [];
-  const lines = others.slice(0, othersMax).flatMap(({ go, build, words }) => [
-    go === undefined ? `- command: ${lineOf(words)}` : `- go: ${go}`,
-    ...(build === server.build ? [] : [`  build: ${build}`]),
-  ]);
+  const lines = others
+    .slice(0, othersMax)
+    .flatMap(({ go, build, words }) => [
+      go === undefined ? `- command: ${lineOf(words)}` : `- go: ${go}`,
+      ...(build === server.build ? [] : [`  build: ${build}`]),
+    ]);
   const more = others.length > othersMax ? [`and ${others.length - othersMax} more`] : [];
-  return ['', ...['Other programs in this project:', ...lines, ...more].map((line) => `# ${plain(line)}`)];
+  return [
+    '',
+    ...['Other programs in this project:', ...lines, ...more].map((line) => `# ${plain(line)}`),
+  ];
 }
 
 export interface Choices {
@@ -43,10 +49,14 @@ export function projectLines(project: Project, given: Choices): readonly string[
     '# known: known-failures.txt',
     '',
     ...(builds.length > 0 ? [fields({ build: builds.join(' && ') })] : []),
-    ...(go ? [`${fields({ go })}     # built and run in place of the first word of \`command\``] : []),
+    ...(go
+      ? [`${fields({ go })}     # built and run in place of the first word of \`command\``]
+      : []),
     ...(given.command === undefined ? todo : []),
     fields({ command, env }),
-    ...(command.includes('{peers}') ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })] : []),
+    ...(command.includes('{peers}')
+      ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })]
+      : []),
     "# lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas",
     '# join: --join {first.client}     # more arguments for the first start of every node but n1',
     '# form: { POST: /init }     # requests that form the cluster',

@@ -5,6 +5,7 @@ import { observationOf } from '#checkers/observe';
 import { type Claim, combined, gapsOfRun, isMissed } from '#packages/core/claim';
 import { fieldOf } from '#packages/core/fields';
 import type { History } from '#packages/core/history/operation';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import type { FaultWindow } from '#packages/core/metrics/faults';
 import { missed, type Observation } from '#packages/core/observation';
 import { gapTexts } from '#reports/kit/claim-text';
@@ -12,14 +13,11 @@ import type { FoundBy } from '#reports/run/results';
 import { rules } from '../rules/all.ts';
 import type { TestSpec } from '../spec/spec.ts';
 
-/** A violation is named with the invariant's ID, as in `I1 election-safety`. */
-const withoutId = (name: string): string => name.replace(/^I\d+ /, '');
-
 function eventClaims({ observations = {}, eventCounts }: CheckResult): Claim[] {
   const claims = Object.entries(observations).map(
     ([name, observation]): Claim => ({
       kind: 'invariant',
-      name: withoutId(name),
+      name: withoutInvariantId(name),
       observation,
       tests: 1,
     }),
@@ -89,11 +87,11 @@ export function whyUnchecked(
     claims.find((one) => one.kind === kind && one.name === wanted);
   if (by === 'invariant') {
     // The invariants of a built-in algorithm are checked together.
-    const claim = named(by, withoutId(name)) ?? named('checker', 'invariants');
+    const claim = named(by, withoutInvariantId(name)) ?? named('checker', 'invariants');
     // The bug may have been that a node applied an index again.
     if (claim && isMissed(claim) && claim.observation.lacksRepeat) return undefined;
     if (claim !== undefined) return gapTexts([claim].filter(isMissed))[0];
-    return `the invariant ${withoutId(name)} is no longer declared; restore its pattern in \`events\`, or delete the repro`;
+    return `the invariant ${withoutInvariantId(name)} is no longer declared; restore its pattern in \`events\`, or delete the repro`;
   }
   if (by === 'liveness') {
     const checks = rules.find((rule) => rule.name === name)?.finalChecks ?? [];

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '#checkers/checker';
 import { ranksOf } from '#checkers/invariants/rank';
 import { logsInFolder } from '#checkers/log-pattern';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
 import { plain, plural } from '#reports/kit/text';
 import { huntSpaceOf } from '../../adapter/hunt-space.ts';
 import type { EventOffer, PatternMatches } from '../../system-kind/protocol.ts';
@@ -55,7 +56,7 @@ export const eventChecks = (
 export function invariantChecks(result: CheckResult | undefined): AdapterCheck[] {
   const names = (result?.['invariants'] ?? []) as readonly string[];
   if (names.length === 0) return [];
-  const name = `the invariants hold: ${names.join(', ')}`;
+  const name = `the invariants hold: ${names.map(withoutInvariantId).join(', ')}`;
   const details = result?.anomalies?.[0]?.explanation.split('\n');
   const problem = 'This is a bug, or a pattern also matches other lines, such as pre-votes.';
   return [{ name, ...(details && { details, problem }) }];

@@ -41,6 +41,7 @@ import { known } from '../spec/known.ts';
 import { loadParts } from '../spec/parts.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { spareNames } from '../spec/spares.ts';
+import { registerSystemFile } from '../spec/system-files.ts';
 import { valueTypesOf } from '../spec/value-types.ts';
 import { PointObserver } from '../triggers/observer.ts';
 import { DiskCalls } from './disk-calls.ts';
@@ -54,7 +55,6 @@ import { type SlowTest, slowTestMs } from './slow-tests.ts';
 import { programEvents } from './triggers.ts';
 import { WorkBudget } from './work-budget.ts';
 import { writeWorkerFiles } from './worker-files.ts';
-import { registerSystemFile } from '../spec/system-files.ts';
 
 export interface JobHost {
   readonly runSimulation: RunSimulation;

@@ -13,11 +13,10 @@ export interface PartFiles {
 }
 
 /** Registers the parts under their names. Throws BadInput for a file that cannot be loaded. */
-export async function loadParts({
-  faultFiles,
-  workloadFile,
-  systemFile,
-}: PartFiles, loadSystem = prepareSystemFile): Promise<void> {
+export async function loadParts(
+  { faultFiles, workloadFile, systemFile }: PartFiles,
+  loadSystem = prepareSystemFile,
+): Promise<void> {
   await loadFaultFiles(faultFiles ?? []);
   if (workloadFile !== undefined) await loadWorkloadFile(workloadFile);
   if (systemFile !== undefined) await loadSystem(systemFile);

@@ -1,13 +1,13 @@
 /** Loads a user's system from a module or a YAML file. */
 
 import { existsSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { BadInput } from '#packages/core/errors';
+import { buildOnce, forgetBuild } from '../../adapter/build.ts';
 import { describedSystem } from '../../adapter/described.ts';
 import { readAdapterYaml } from '../../adapter/yaml/read.ts';
 import { adapterOf, addExported, addMachine, systems } from '../../systems/index.ts';
 import { defaultExport, pathInTest } from './user-module.ts';
-import { dirname, resolve } from 'node:path';
-import { buildOnce, forgetBuild } from '../../adapter/build.ts';
 
 /** Whether this name of a system is a path, such as `./mine.ts`. */
 const isSystemFile = (text: string): boolean => /\.(?:[cm]?[jt]s|ya?ml)$/i.test(text);

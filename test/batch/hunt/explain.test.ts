@@ -91,7 +91,7 @@ describe('the HTML report of a repro', function () {
 
   it('warns if the replay does not reproduce the recorded failure', async () => {
     const other = await explain({ ...repro, failure: { ...repro.failure, name: 'I1 else' } });
-    assert.match(other.test.warning, /A different failure was recorded: invariant I1 else/);
+    assert.match(other.test.warning, /A different failure was recorded: invariant else/);
     const passing = await explain({
       ...repro,
       spec: { ...repro.spec, schedule: [], operations: [] },

@@ -5,6 +5,8 @@ import { BadInput } from '#packages/core/errors';
 import { isAnonymousCrash } from '#packages/core/stable-text';
 import { readUserText } from '#packages/core/user-files/text';
 import { plain, shorten } from '#reports/kit/text';
+import { besideAdapter } from '../../../run/spec/system-files.ts';
+import { adapterOf } from '../../../systems/index.ts';
 import {
   type ConditionName,
   conditionNames,
@@ -14,8 +16,6 @@ import {
   versionBound,
 } from './match.ts';
 import { publishedFailures } from './published.ts';
-import { besideAdapter } from '../../../run/spec/system-files.ts';
-import { adapterOf } from '../../../systems/index.ts';
 
 const signatureStart = /^(?:(?:crash|invariant|assertion|liveness|checker .+?): \S|checker .*\*)/;
 const condition = new RegExp(`^(${conditionNames.join('|')}): ?(.*)$`);
@@ -106,7 +106,9 @@ function readFile(path: string): readonly KnownFailure[] {
 export const readKnown = (sources: string | readonly string[] = []): readonly KnownFailure[] =>
   [sources].flat().flatMap((one) => (one === 'published' ? publishedFailures : readFile(one)));
 
-/** Those of `sources`, and those that each system's adapter declares, which mute no other system. */
+/**
+ * Those of `sources`, and those that each system's adapter declares, which mute no other system.
+ */
 export const knownFailuresOf = (
   systems: readonly string[],
   sources?: string | readonly string[],
@@ -116,6 +118,8 @@ export const knownFailuresOf = (
     [adapterOf(system)?.known ?? []]
       .flat()
       .flatMap((one) => readKnown(one === 'published' ? one : besideAdapter(system, one)))
-      .map((one): KnownFailure => ({ ...one, conditions: [['system', system], ...one.conditions] })),
+      .map(
+        (one): KnownFailure => ({ ...one, conditions: [['system', system], ...one.conditions] }),
+      ),
   ),
 ];

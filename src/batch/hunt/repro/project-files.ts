@@ -5,10 +5,10 @@
 
 import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { upFrom, upToShared } from '#packages/core/ancestors';
 import { isCommandFault } from '../../../run/spec/command-fault.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import { campaignFile } from '../../file-names.ts';
-import { upFrom, upToShared } from '#packages/core/ancestors';
 
 /** By a file's path in the test: its path from the root of its repository. */
 export type ProjectPaths = Readonly<Record<string, string>>;
