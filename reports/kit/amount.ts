@@ -4,6 +4,7 @@
  */
 
 import type { Quantity } from '#nemesis/quantity';
+import { parseDuration } from '#packages/core/duration';
 import { byteSize, duration, significant } from './text.ts';
 
 export type Unit = Quantity['unit'];
@@ -20,7 +21,8 @@ const factors: Readonly<Record<Unit, Readonly<Record<string, number>>>> = {
 export function readAmount(text: string, unit: Unit): number | undefined {
   const [, number, suffix = ''] = /^\s*(\d+(?:\.\d+)?|\.\d+)\s*(\D*?)\s*$/.exec(text) ?? [];
   const factor = factors[unit][suffix];
-  const amount = Number(number) * (factor ?? Number.NaN);
+  const withUnit = unit === 'ms' ? parseDuration(text) : undefined;
+  const amount = withUnit ?? Number(number) * (factor ?? Number.NaN);
   return amount > 0 && Number.isFinite(amount) ? amount : undefined;
 }
 

@@ -25,11 +25,13 @@ function remedyFor(tool: string, args: readonly string[]): string | undefined {
 function cargoRemedy(args: readonly string[]): string {
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
   const line = own.join(' ');
-  const valueOf = (flag: string): string | undefined =>
+  const argumentOf = (flag: string): string | undefined =>
     new RegExp(` (?:${flag})[ =](\\S+)`).exec(line)?.[1];
-  const profile = / (?:--release|-r)\b/.test(line) ? 'release' : (valueOf('--profile') ?? 'dev');
-  const example = valueOf('--example');
-  const name = example ? `examples/${example}` : (valueOf('--bin') ?? valueOf('-p|--package'));
+  const profile = / (?:--release|-r)\b/.test(line) ? 'release' : (argumentOf('--profile') ?? 'dev');
+  const example = argumentOf('--example');
+  const name = example
+    ? `examples/${example}`
+    : (argumentOf('--bin') ?? argumentOf('-p|--package'));
   // Without `--`, the node's arguments follow cargo's options directly.
   const options = line.match(
     / (?:(?:--(?:bin|example|package|profile|features|manifest-path)|-[pF])[ =]\S+|--release|-r\b|--(?:all|no-default)-features)/g,

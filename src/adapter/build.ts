@@ -32,7 +32,7 @@ async function run(line: string, file: string): Promise<void> {
     process.on(signal, stop);
     listeners.defer(() => process.off(signal, stop));
   }
-  // -e: any failed line of a script fails the build. Stdout is reserved for `--json`.
+  // -e: a script ends at a failed command. Stdout is reserved for `--json`.
   const { failed, exitCode, signal, code } = await execa('/bin/sh', ['-ec', line], {
     cwd: dirname(file),
     stdio: ['ignore', 2, 2],

@@ -3,8 +3,9 @@
  * are, and our own nodes for it.
  */
 
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BadInput } from '#packages/core/errors';
+import { ShortHelpCommand } from './command.ts';
 import type { Flags } from './maelstrom-test.ts';
 import { list, milliseconds, number, seconds } from './options.ts';
 import {
@@ -24,7 +25,7 @@ const withPlainDashes = (args: string[]): string[] => {
   return args.map((arg, at) => (at < end ? arg.replace(/^(?:[–—]-?|-[–—])(?=\w)/, '--') : arg));
 };
 
-class PastedCommand extends Command {
+class PastedCommand extends ShortHelpCommand {
   override parseOptions(args: string[]) {
     return super.parseOptions(withPlainDashes(args));
   }
@@ -97,7 +98,7 @@ export const maelstromCommand = (): Command =>
   ignoredOptions
     .reduce(
       (command, flag) => command.addOption(new Option(flag).hideHelp()),
-      new PastedCommand('maelstrom'),
+      new PastedCommand('maelstrom').withExamples(first),
     )
     .argument(
       '<test...>',
@@ -149,6 +150,4 @@ export const maelstromCommand = (): Command =>
     .addOption(nodeCpuOption())
     .addOption(outOption())
     .addOption(jsonOption())
-    .addHelpText('after', `\nExample: ${first}`)
-    .showHelpAfterError(`(for example: ${first}; --help shows all options)`)
     .action(inShell(run));

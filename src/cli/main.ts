@@ -17,9 +17,8 @@ import { withPages } from '../batch/example-file.ts';
 import { ShortHelpCommand } from './command.ts';
 import { commandsFor } from './commands.ts';
 import { commandGroups, grouped } from './help-groups.ts';
-import { shortMainHelp } from './short-help.ts';
 
-const program = new ShortHelpCommand('dissent', shortMainHelp)
+const program = new ShortHelpCommand('dissent')
   .description('Fault injection and consistency checking for replicated systems.')
   .version(dissentVersion)
   .configureHelp({ ...grouped('Commands:', commandGroups), subcommandTerm: (one) => one.name() })

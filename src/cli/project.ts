@@ -1,6 +1,6 @@
 /** Finds the project's adapter, and applies its settings to a command. */
 
-import { existsSync, globSync } from 'node:fs';
+import fs, { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { upToShared } from '#packages/core/ancestors';
@@ -19,7 +19,7 @@ export const findProjectFile = (): string | undefined =>
 
 /** Outside a project, `init` writes an adapter with another name, beside the schema. */
 const otherAdapter = (): string | undefined =>
-  existsSync('dissent.schema.json') ? globSync('*.{yaml,yml}').sort()[0] : undefined;
+  existsSync('dissent.schema.json') ? fs.globSync('*.{yaml,yml}').sort()[0] : undefined;
 
 /**
  * The adapter for a command without an argument, whose default `--out` then moves beside it. Throws

@@ -25,13 +25,12 @@ export async function replayAll(
   }
   const status = statusLine(shell.stream);
   const doing = `replaying ${plural(files.length, 'repro')}`;
-  status.phase(doing);
   const { ports: _, ...given } = flags;
   const { folder, result, exitCode } = await replaySuite(files, {
     ...given,
     ...runOptions(flags, shell),
     onProgress: (runs, failed) =>
-      status.phase(`${doing}: ${plural(runs, 'run')}, ${failed} failed`),
+      status.phase(runs === 0 ? doing : `${doing}: ${plural(runs, 'run')}, ${failed} failed`),
   }).finally(() => status.end());
   shell.line(suiteText(result, shortPath(folder)));
   return { result, exitCode };

@@ -383,14 +383,32 @@ function differences(before: Results | undefined, now: Results): readonly string
   ];
 }
 
+const withDebugOptions = (command: Command): Command =>
+  command
+    .option(
+      '--inspect [port]',
+      'simulated programs: wait for a debugger (default port: 9229)',
+      number,
+    )
+    .addOption(dumpOption())
+    .addOption(gdbOption())
+    .option('--gdb-port <port>', 'with --gdb: wait for an editor on this loopback port', number)
+    .option(
+      '--at <ms>',
+      'with --dump or --gdb: the time to stop at (default: the failure)',
+      milliseconds,
+    );
+
 export const replayCommand = (): Command =>
   withRunOptions(
-    newCommand(
-      'replay',
-      'dissent replay',
-      'dissent replay store/latest',
-      'dissent replay store/hunt/raft-15.repro.json --world real',
-      'dissent replay repros --time-budget 60 --known known-failures.txt',
+    withDebugOptions(
+      newCommand(
+        'replay',
+        'dissent replay',
+        'dissent replay store/latest',
+        'dissent replay store/hunt/raft-15.repro.json --world real',
+        'dissent replay repros --time-budget 60 --known known-failures.txt',
+      ),
     ),
   )
     .argument(
@@ -429,18 +447,5 @@ export const replayCommand = (): Command =>
       'variations to try when a simulated repro passes with a changed execution; if omitted, a calibrated repro ends once it has enough',
       number,
       defaultVariations,
-    )
-    .option(
-      '--inspect [port]',
-      'simulated programs: wait for a debugger (default port: 9229)',
-      number,
-    )
-    .addOption(dumpOption())
-    .addOption(gdbOption())
-    .option('--gdb-port <port>', 'with --gdb: wait for an editor on this loopback port', number)
-    .option(
-      '--at <ms>',
-      'with --dump or --gdb: the time to stop at (default: the failure)',
-      milliseconds,
     )
     .action(inShell(run));

@@ -118,6 +118,7 @@ export async function replaySuite(
   const folder = createRunFolder(options.store, 'replay', new Date());
   const runs = () => repros.flatMap((one) => [...one.runs.values()]);
   const failed = () => repros.filter((one) => one.failed !== undefined);
+  options.onProgress?.(0, 0);
   using _progress = setInterval(
     () => options.onProgress?.(runs().length, failed().length),
     progressMs,

@@ -1,6 +1,6 @@
 /** The binaries and examples of a Cargo package or workspace. */
 
-import { existsSync, globSync } from 'node:fs';
+import fs, { existsSync } from 'node:fs';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { upToShared } from '#packages/core/ancestors';
 import { shellWord } from '#packages/core/shell-word';
@@ -78,7 +78,7 @@ function targetsOf(folder: string, crate: Table, kind: Target['kind']): readonly
   const settings = tableAt(crate, 'package');
   const patterns =
     kind === 'bin' ? ['src/main.rs', 'src/bin/{*,*/main}.rs'] : ['examples/{*,*/main}.rs'];
-  const discovered = globSync(patterns, { cwd: folder }).map((path) => {
+  const discovered = fs.globSync(patterns, { cwd: folder }).map((path) => {
     const name = /^(?:src\/bin|examples)\/(.+?)(?:\/main)?\.rs$/.exec(path)?.[1];
     return { kind, path, name: name ?? String(settings['name']) };
   });

@@ -51,6 +51,7 @@ const filesIn = (root: string, folder = '.'): string[] =>
 const hints: readonly (readonly [RegExp, number])[] = [
   [/server|daemon|\bnode\b|replica/, 3],
   [/kv|key.?value|store/, 2],
+  [/http|api\b|\brun\b/, 1],
   [/client|\bcli\b|ctl\b|admin|bench|stress|\btest|\btools?\b|\bscripts\b|xtask|\bsim\b/, -6],
   [/example|demo/, -3],
 ];

@@ -56,7 +56,7 @@ function entryPoint(tree: Tree, reference: unknown): readonly Candidate[] {
 
 const isScript = (tree: Tree, file: string): boolean =>
   /^(?!setup\.py|test).*(?<!_test)\.py$/.test(basename(file)) &&
-  (basename(file) === '__main__.py' ||
+  (/^(?:__main__|main|run(?:_\w+)?)\.py$/.test(basename(file)) ||
     /^if\b.*['"]__main__['"]|^\w.*(?:sys\.argv|parse_args\()/m.test(sourceText(tree, file)));
 
 export const python: Toolchain = {

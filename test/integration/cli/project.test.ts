@@ -1,0 +1,134 @@
+/** The commands in a project: they find dissent.yaml, build once, and use its settings. */
+
+import assert from 'node:assert/strict';
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { execaNode } from 'execa';
+import { knownFailuresOf } from '#src/batch/hunt/known/file';
+import { keepRepro } from '#src/cli/project-repros';
+import { buildSpec, loadSystemFile, runTest } from '#src/index';
+import { loadPartsIfPresent } from '#src/run/spec/parts';
+
+/** Every node has its own data, so every test has a stale read. */
+const server = `import { createServer } from 'node:http';
+const data = new Map();
+createServer(({ url }, response) => {
+  const [, key, value] = url.split('/');
+  if (value) data.set(key, decodeURIComponent(value));
+  response.writeHead(data.has(key) ? 200 : 404).end(data.get(key));
+}).listen(Number(process.argv[3]), process.argv[2]);`;
+
+const adapter = `name: split
+build: |
+  printf x >> builds
+  cp source.mjs built.mjs
+  echo finished
+command: node built.mjs {client.host} {client.port}
+world: sim
+repros: regressions
+known: known.txt
+client:
+  read: { GET: '/{key}' }
+  write: { PUT: '/{key}/{value}' }
+`;
+
+describe('a project', () => {
+  let root: string;
+  const at = (file: string): string => join(root, file);
+  const builds = (): number => readFileSync(at('builds'), 'utf8').length;
+  const dissent = (line: string) =>
+    execaNode(resolve('bin/dissent.js'), line.split(' '), {
+      cwd: at('src'),
+      reject: false,
+      all: true,
+      nodeOptions: [],
+    });
+
+  beforeEach(() => {
+    root = mkdtempSync(join(tmpdir(), 'dissent-project-'));
+    mkdirSync(at('src'));
+    const files = { 'dissent.yaml': adapter, 'source.mjs': server, 'known.txt': '', builds: '' };
+    for (const [file, text] of Object.entries(files)) writeFileSync(at(file), text);
+  });
+  afterEach(() => rmSync(root, { recursive: true }));
+
+  it('is hunted and replayed from a subfolder, with one build for each command', async () => {
+    const hunt = await dissent(
+      'hunt --runs 5 --workers 1 --time 1s --nemesis none --workload register --shrink-budget 0 --json',
+    );
+    assert.deepEqual([hunt.exitCode, builds()], [1, 1], hunt.all);
+    assert(JSON.parse(hunt.stdout).virtualSeconds > 0);
+    assert.match(hunt.stderr, /replay: npx dissent replay \.\.\/regressions\/split-/);
+    assert.deepEqual(readdirSync(at('src')), []);
+
+    appendFileSync(at('known.txt'), 'checker *\nliveness: *\n');
+    const replay = await dissent('replay --workers 1');
+    assert.deepEqual([replay.exitCode, builds()], [0, 2], replay.all);
+    assert.match(replay.stdout, /1 known/);
+
+    rmSync(at('source.mjs'));
+    rmSync(at('store'), { recursive: true });
+    const [repro] = readdirSync(at('regressions'));
+    for (const line of ['adapter', 'test', 'replay', `shrink ../regressions/${repro}`]) {
+      const { exitCode, stdout, stderr } = await dissent(line);
+      assert.deepEqual([exitCode, stdout, existsSync(at('store'))], [254, '', false], line);
+      assert.match(stderr, /^cp: .*source\.mjs.*\n.*the build failed with exit code 1/m);
+    }
+    assert.match((await dissent('hunt --skip-build --runs 0')).stderr, /^dissent: --runs/);
+  });
+
+  it('is built by each load through the API, but not for an analysis', async () => {
+    await loadPartsIfPresent({ systemFile: at('dissent.yaml') });
+    assert.equal(builds(), 0);
+    const spec = buildSpec({ system: await loadSystemFile(at('dissent.yaml')) }, 1);
+    rmSync(at('source.mjs'));
+    await assert.rejects(loadSystemFile(at('dissent.yaml')), /the build failed/);
+    await assert.rejects(runTest(spec, { store: at('store') }), /the build failed/);
+    assert.equal(builds(), 2);
+  });
+
+  it('mutes only its own system, and replaces no repro', async () => {
+    await loadPartsIfPresent({ systemFile: at('dissent.yaml') });
+    appendFileSync(at('known.txt'), 'checker *\n');
+    const conditions = knownFailuresOf(['raft', 'split']).map((one) => one.conditions);
+    assert.deepEqual(conditions, [[['system', 'split']]]);
+    for (const content of ['a', 'b', 'a']) {
+      writeFileSync(at('s-1.repro.json'), content);
+      const copy = keepRepro('split', at('s-1.repro.json'), () => undefined);
+      assert.equal(readFileSync(copy, 'utf8'), content);
+    }
+    assert.equal(readdirSync(at('regressions')).length, 2);
+  });
+
+  it('is not looked for in a shared folder, and the message names init', async () => {
+    chmodSync(root, 0o1777);
+    const { exitCode, stderr } = await dissent('hunt');
+    assert.deepEqual([exitCode, builds()], [254, 0]);
+    assert.match(stderr, /no dissent\.yaml in .*\nnext: .*dissent init/);
+  });
+
+  it('is drafted without overwriting anything, and --command keeps its file', async () => {
+    writeFileSync(at('src/go.mod'), 'module kv\nrequire github.com/hashicorp/raft v1.7.0\n');
+    writeFileSync(at('src/main.go'), 'package main\nfunc main() {}\n');
+    symlinkSync('../elsewhere', at('src/dissent.schema.json'));
+    assert.equal((await dissent('init --client go')).exitCode, 0);
+    const draft = readFileSync(at('src/dissent.yaml'), 'utf8');
+    assert.match(draft, /^go: \. .*preset: hashicorp-raft.*program: dissent-client\/client /ms);
+    assert.match((await dissent('init')).stderr, /dissent\.yaml is there already/);
+    assert.match((await dissent('init --command kv')).stdout, /^wrote mine\.yaml/);
+    assert.equal(readFileSync(at('src/dissent.yaml'), 'utf8'), draft);
+    assert(!existsSync(at('elsewhere')));
+  });
+});
