@@ -64,6 +64,7 @@ export class StormDetector {
   /** Whether messages are multiplying, with or without a fault. */
   isExploding = false;
   readonly #limits: StormLimits;
+  readonly #start: Reading;
   #window: Reading;
   /** The latest reading at which traffic was usual, excused or of use to a client. */
   #onset: Reading;
@@ -77,6 +78,7 @@ export class StormDetector {
 
   constructor(limits: StormLimits, start: Reading) {
     this.#limits = limits;
+    this.#start = start;
     this.#window = start;
     this.#onset = start;
     this.#outage = start;
@@ -110,15 +112,25 @@ export class StormDetector {
     const seconds = (now.nowNs - from.nowNs) / 1e9;
     const least = (count: number, perSecond: number): number =>
       Math.max(this.#limits.factor * count, perSecond * seconds);
-    const messages = least(
-      costlyLoop.messages,
-      costlyLoop.timesUsualRate * (this.#usualPerSecond ?? 0),
-    );
-    const steps = least(costlyLoop.steps, costlyLoop.timesUsualSteps * this.#usualStepsPerSecond);
+    const usual = this.#usualUntil(from);
+    const messages = least(costlyLoop.messages, costlyLoop.timesUsualRate * usual.messages);
+    const steps = least(costlyLoop.steps, costlyLoop.timesUsualSteps * usual.steps);
     const catchUp = 2 * now.invoked * this.#limits.nodes;
     const isLoop =
       now.messages - from.messages >= messages + catchUp && stepsOf(now) - stepsOf(from) >= steps;
     return isLoop ? from : undefined;
+  }
+
+  /** Per second. A cluster that has served only under faults, such as slow links, has its mean. */
+  #usualUntil(end: Reading): { readonly messages: number; readonly steps: number } {
+    const start = this.#start;
+    if (this.#usualPerSecond !== undefined || end.succeeded === start.succeeded)
+      return { messages: this.#usualPerSecond ?? 0, steps: this.#usualStepsPerSecond };
+    const seconds = (end.nowNs - start.nowNs) / 1e9;
+    return {
+      messages: (end.messages - start.messages) / seconds,
+      steps: (stepsOf(end) - stepsOf(start)) / seconds,
+    };
   }
 
   #allowed(messages: number, { invoked }: Reading): number {

@@ -157,6 +157,16 @@ describe('the storm detector', () => {
     assert.equal(findsStorm(100, 200, serving), false);
   });
 
+  it('finds such a loop in a cluster that has served only under faults', () => {
+    const loop = (steps: number) => (s: number) => ({
+      isHealthy: s > 2,
+      messages: 100 * s + 500 * Math.max(0, s - 2),
+      steps: new Map([['n1', 3000 * s + steps * Math.max(0, s - 2)]]),
+    });
+    assert.equal(findsStorm(100, 35, loop(50_000)), true);
+    assert.equal(findsStorm(100, 200, loop(3000)), false);
+  });
+
   it('finds a flood that begins with the first request, although responses trickle out', () => {
     const flood = (perSecond: number) => (s: number) => ({
       messages: 200_000 * s,
