@@ -10,7 +10,7 @@ import { heldOut } from './protocol-bugs/bugs/held-out.ts';
 import { operationsHeldOut } from './protocol-bugs/bugs/operations-held-out.ts';
 import { operationsTuning } from './protocol-bugs/bugs/operations-tuning.ts';
 import { tuning } from './protocol-bugs/bugs/tuning.ts';
-import { adapterName, build } from './protocol-bugs/build.ts';
+import { adapterName, build, portableAdapter } from './protocol-bugs/build.ts';
 import { generatorParts } from './protocol-bugs/generator-parts.ts';
 import { harmOf } from './protocol-bugs/harm.ts';
 import { type Hunted, hunt } from './protocol-bugs/hunt.ts';
@@ -119,7 +119,12 @@ async function measure(subject: Subject, mode: string, seed: number): Promise<Hu
   const out = resolve(values.out, label.join('-'));
   const hunted = await hunt({
     dissent: resolve(values.against ?? join(import.meta.dirname, '..'), 'bin', 'dissent.js'),
-    adapter: join(folderOf(subject), adapterName(server, mode === 'events')),
+    adapter: join(
+      folderOf(subject),
+      values.against && server === 'operations'
+        ? portableAdapter
+        : adapterName(server, mode === 'events'),
+    ),
     bug: name,
     seed,
     cpuSeconds: count(values.cpu),

@@ -38,6 +38,7 @@ export async function huntFor(
   const total: Hunted = { runs: 0, seconds: 0, inconclusive: 0, found: new Map() };
   const isWanted = (bug: string): boolean => wanted.includes(bug) && !total.found.has(bug);
   const points = crashPointSearchOf(subject, world, {});
+  const byFocus = new Map<string, number>();
   while (wanted.some(isWanted) && total.seconds < limits.seconds && !limits.signal.aborted) {
     const seed = limits.seed + total.runs++;
     const test = async (spec = strategyOf(subject.system, world).generate(subject, seed)) => {
@@ -46,6 +47,8 @@ export async function huntFor(
     };
     const ran = await (points?.attempt(seed, test) ?? test());
     total.seconds += ran?.seconds ?? 0;
+    const focus = ran?.spec.focus ?? 'other';
+    byFocus.set(focus, (byFocus.get(focus) ?? 0) + (ran?.seconds ?? 0));
     if (ran?.verdict.kind === 'undecided') {
       total.inconclusive += 1;
       console.error(`seed ${seed}: inconclusive: ${ran.verdict.reason}`);
@@ -56,5 +59,7 @@ export async function huntFor(
     console.error(`${total.seconds.toFixed(0)} s, seed ${seed} (${parts}): ${ran.bug}: ${what}`);
     if (!total.found.has(ran.bug)) total.found.set(ran.bug, total.seconds);
   }
+  const shares = [...byFocus].map(([focus, seconds]) => `${focus} ${seconds.toFixed(0)} s`);
+  console.error(`${total.runs} tests: ${shares.join(', ')}`);
   return total;
 }

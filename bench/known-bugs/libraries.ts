@@ -128,9 +128,12 @@ function otherName(witness: Witness): string {
   return isLooping ? 'hashicorp-compacted-follower' : 'unrecognized';
 }
 
-/** Runs the test again, to read the nodes' logs. */
-export async function libraryBugOf(repro: Omit<Witness, 'logs'>): Promise<string> {
-  const { logs } = await runProgram({ spec: repro.spec, stopsAtCrash: true });
+/** Without `given` logs, it runs the test again. */
+export async function libraryBugOf(
+  repro: Omit<Witness, 'logs'>,
+  given?: ReadonlyMap<string, string>,
+): Promise<string> {
+  const logs = given ?? (await runProgram({ spec: repro.spec, stopsAtCrash: true })).logs;
   const witness = { ...repro, logs: [...logs.values()] };
   const bug = libraryBugs.find((one) => one.system === repro.spec.system && one.matches(witness));
   return bug?.name ?? otherName(witness);

@@ -6,12 +6,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { originOf, type Repro, reproOf, serializeRepro } from '#src/batch/hunt/repro/repro';
-import { inconclusive, runSimulated } from '#src/batch/hunt/run-simulated';
+import { inconclusive } from '#src/batch/hunt/run-simulated';
 import { shrinkTest } from '#src/batch/hunt/shrink/shrink-simulated';
 import { drawTest } from '#src/batch/hunt/strategies';
 import type { HuntSubject } from '#src/batch/hunt/subject';
 import { runProgram } from '#src/run/programs/run-program';
 import { SimWorker } from '#src/run/programs/worker';
+import { runInMemory } from '#src/run/run-in-memory';
 import { ownCpuSeconds } from '../tree-cpu.ts';
 import { undoneSnapshot } from './bugs.ts';
 import { type Hunted, huntFor, type Limits } from './hunt.ts';
@@ -141,8 +142,8 @@ async function otherName(repro: Failure): Promise<string> {
   return isUnsynced ? 'nats-unsynced-raft-log' : 'unrecognized';
 }
 
-async function recognized(repro: Failure): Promise<string> {
-  if (isLibrary(repro.spec.system)) return libraryBugOf(repro);
+async function recognized(repro: Failure, logs?: ReadonlyMap<string, string>): Promise<string> {
+  if (isLibrary(repro.spec.system)) return libraryBugOf(repro, logs);
   // It would also fit the rows of other divergences.
   if (await hasLostSnapshot(repro)) return 'etcd-snapshot-divergence';
   for (const bug of simulatedBugs) {
@@ -162,7 +163,7 @@ async function built(system: string, serverVersion: string, cache: string): Prom
 /**
  * Runs the tests of a default hunt of one release until they have shown all these bugs, or the time
  * is up. A release may have several, so a failure counts only if it still fits its bug after
- * shrinking, which is not timed. Each failure leaves a repro in `out`.
+ * shrinking, which is not timed. Each failure leaves a repro and logs in `out`.
  */
 export async function huntInSimulation(
   system: string,
@@ -175,12 +176,17 @@ export async function huntInSimulation(
   mkdirSync(out, { recursive: true });
   return huntFor(wanted, subject, 'sim', limits, async (spec, isWanted, seed) => {
     const before = ownCpuSeconds();
-    const outcome = await runSimulated(spec, { findsPoints: true }).catch(inconclusive);
+    const { logs, ...outcome } = await runInMemory(spec, { findsPoints: true, core: 'some' }).then(
+      ({ run, ...checked }) => ({ ...run, ...checked }),
+      (error: unknown) => ({ ...inconclusive(error), logs: undefined }),
+    );
     const ran = { ...outcome, seconds: ownCpuSeconds() - before };
     if (outcome.verdict.kind !== 'failed') return ran;
     const unshrunk = reproOf({ spec, outcome }, { ...originOf({ spec, outcome }), seed });
     writeFileSync(join(out, `${system}-${version}-${seed}.repro.json`), serializeRepro(unshrunk));
-    const bug = await recognized(unshrunk);
+    for (const [node, log] of logs ?? [])
+      writeFileSync(join(out, `${system}-${version}-${seed}-${node}.log`), log);
+    const bug = await recognized(unshrunk, logs);
     if (!isWanted(bug) || limits.shrinkSeconds === 0) return { ...ran, bug };
     const { repro } = await shrinkTest(spec, spec.seed, 1000 * limits.shrinkSeconds);
     return { ...ran, bug: await recognized(repro) };

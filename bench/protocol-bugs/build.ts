@@ -62,10 +62,13 @@ function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Fil
 export const adapterName = (server: Server, hasEvents: boolean): string =>
   `${server}${hasEvents ? '-events' : ''}.yaml`;
 
+/** For `operations` in an earlier release. It always has events. */
+export const portableAdapter = 'operations.ts';
+
 /** An adapter with events is the plain one followed by its `events`. */
 function adapters(): Files {
   const read = (name: string) => readFileSync(join(import.meta.dirname, 'adapters', name));
-  return new Map(
+  const files: Files = new Map(
     servers.flatMap((server) => {
       const [plain, events] = [adapterName(server, false), adapterName(server, true)];
       return [
@@ -74,6 +77,7 @@ function adapters(): Files {
       ];
     }),
   );
+  return files.set(portableAdapter, read(portableAdapter));
 }
 
 /**
