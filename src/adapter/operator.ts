@@ -186,6 +186,11 @@ class UserOperator implements Operator {
     });
   }
 
+  async memberViews(): Promise<Record<Node, readonly Node[]>> {
+    await this.#refreshMembers();
+    return this.#viewsOf(this.#cluster.members.nodes);
+  }
+
   failedJoins(): Joins['failures'] {
     return this.#nodes.joins.failures;
   }
@@ -366,21 +371,28 @@ class UserOperator implements Operator {
     }
   }
 
-  /** The membership that a majority of these nodes reports, if any. */
-  async #majorityView(nodes: readonly Node[]): Promise<readonly Node[] | undefined> {
+  /** Omits the nodes that do not respond. */
+  async #viewsOf(nodes: readonly Node[]): Promise<Record<Node, readonly Node[]>> {
     let failure: string | undefined;
     const requests = nodes
       .filter((node) => this.#cluster.isUp(node))
-      .map((node) =>
-        new Poll(async () => this.#system.members?.(this.#nodes.at(node)))
+      .map(async (node) => {
+        const view = await new Poll(async () => this.#system.members?.(this.#nodes.at(node)))
           .within(membersMs)
           .catch((error: unknown) => {
             failure = `\`members\` failed at ${node}: ${messageOf(error)}`;
             return undefined;
-          }),
-      );
-    const responses = (await Promise.all(requests)).filter((one) => one !== undefined);
+          });
+        return view === undefined ? [] : [[node, view] as const];
+      });
+    const views = (await Promise.all(requests)).flat();
     this.#membersError = failure;
+    return Object.fromEntries(views);
+  }
+
+  /** The membership that a majority of these nodes reports, if any. */
+  async #majorityView(nodes: readonly Node[]): Promise<readonly Node[] | undefined> {
+    const responses = Object.values(await this.#viewsOf(nodes));
     return responses.find((one) =>
       isMajority(responses.filter((other) => sameNodes(one, other)).length, nodes.length),
     );

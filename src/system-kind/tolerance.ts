@@ -9,13 +9,17 @@ import { z } from 'zod';
 export const toleranceSchema = z.union([z.enum(['minority', 'backups', 'none']), z.int().min(0)]);
 export type Tolerance = z.infer<typeof toleranceSchema>;
 
-/** What a test may do to its healed cluster at the end (docs/fault-tolerance.md), in this order. */
+/**
+ * What a test may do to its healed cluster at the end (docs/fault-tolerance.md), in this order:
+ * restarts come last, because they clear whatever the faults have left stuck in memory.
+ */
 export const finalChecks = [
   'idle',
+  'pauses',
   'transfers',
+  'reconfiguration',
   'failover',
   'long-outage',
-  'reconfiguration',
 ] as const;
 export type FinalCheck = (typeof finalChecks)[number];
 

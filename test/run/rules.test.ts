@@ -181,6 +181,13 @@ const table = [
     probed({ ...commits, indices: { n1: 5, n2: 4 } }),
   ],
   [
+    'nodes-end-alike',
+    'by another membership',
+    ...[['n2', 'n1'], ['n2']].map((n2) =>
+      probed({ kind: 'members', views: { n1: ['n1', 'n2'], n2 }, fromNs: 0, untilNs: 1 }),
+    ),
+  ],
+  [
     'requests-are-answered',
     'by an open request',
     probed(commits),

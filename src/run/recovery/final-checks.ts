@@ -8,7 +8,7 @@ import { appliesTo } from '../rules/all.ts';
 import { calmLeaderStays } from '../rules/replication.ts';
 import { serviceRequests } from './node-probes.ts';
 import { probeReconfiguration, probeTransfers } from './operations.ts';
-import { probeOutages } from './outages.ts';
+import { type OutageCheck, probeOutages } from './outages.ts';
 import { probeIdleLeader } from './progress.ts';
 import type { Recovery } from './recovery.ts';
 
@@ -32,7 +32,7 @@ const idle: Check = async (recovery) => {
 };
 
 const outages =
-  (name: 'failover' | 'long-outage'): Check =>
+  (name: OutageCheck): Check =>
   async (recovery) =>
     serviceRequests(recovery).length > 0
       ? probeOutages(recovery, name)
@@ -40,6 +40,7 @@ const outages =
 
 const checks: Readonly<Record<FinalCheck, Check>> = {
   idle,
+  pauses: outages('pauses'),
   transfers: probeTransfers,
   failover: outages('failover'),
   'long-outage': outages('long-outage'),

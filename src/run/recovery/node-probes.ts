@@ -1,9 +1,9 @@
 /** Probes some nodes again, once all have been seen to serve. */
 
 import { isReadOnly } from '#packages/core/metrics/read-only';
-import type { Step } from '../rules/probes.ts';
+import { recordsOf, type Step } from '../rules/probes.ts';
 import type { Recovery } from './recovery.ts';
-import { plainProbe, type Request, retryEach } from './retry.ts';
+import { type Probe, plainProbe, type Request, retryEach } from './retry.ts';
 
 export const wait = (
   { core: { clock, signal }, electionTimeoutMs }: Recovery,
@@ -37,9 +37,13 @@ export async function probeNodes(
   step: Step,
   nodes: readonly string[],
 ): Promise<boolean> {
-  const { core } = recovery;
+  const { core, evidence } = recovery;
+  // A client that a follower has refused may try a paused node next, and never get to the leader.
+  const isPaused =
+    step === 'outage' && recordsOf(evidence.probes, 'outage').at(-1)?.fault === 'pause';
+  const widened = (probe: Probe): Probe => (isPaused ? { reach: 'refused', ...probe } : probe);
   const requests = serviceRequests(recovery).flatMap((one) =>
-    nodes.map((node) => ({ ...one, node })),
+    nodes.map((node) => ({ ...one, probes: one.probes.map(widened), node })),
   );
   // The search for the leader must not end at a node that is down.
   const prober = step === 'outage' ? { ...recovery, core: { ...core, nodes } } : recovery;

@@ -57,6 +57,23 @@ async function transferTo(recovery: Recovery, node: string | undefined): Promise
   });
 }
 
+/**
+ * Requests a transfer to a voter that is down. The leader may refuse it or abandon it, but must not
+ * wait for the node. Resolves with whether there was a request.
+ */
+export async function requestFutileTransfer(
+  recovery: Recovery,
+  down: readonly string[],
+): Promise<boolean> {
+  const { spec, stage } = recovery.run;
+  const node = rolesOf(spec, stage.system.world.nodes).voters.find((one) => down.includes(one));
+  const operator = operatorFor(recovery, transfer.kind);
+  if (operator === undefined || node === undefined) return false;
+  await operator.handOver(node, { overlap: true });
+  recovery.record({ kind: 'futile-transfer', node });
+  return true;
+}
+
 async function changeTo(
   recovery: Recovery,
   operator: Operator,

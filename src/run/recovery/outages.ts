@@ -1,6 +1,6 @@
 /** Takes nodes of a healed cluster down, probes the others, and lets the nodes return. */
 
-import { damage, kill, membership } from '#nemesis/index';
+import { damage, kill } from '#nemesis/index';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { Miss } from '#packages/core/observation';
 import { shuffle } from '#packages/core/random/random';
@@ -11,7 +11,9 @@ import { isExcluded, possibleKinds } from '../spec/possible-faults.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
 import { probeCatchUp } from './catch-up.ts';
+import { hasUnfinishedChange } from './members.ts';
 import { probeNodes, wait } from './node-probes.ts';
+import { requestFutileTransfer } from './operations.ts';
 import type { Recovery } from './recovery.ts';
 
 const owner = 'final check';
@@ -22,21 +24,25 @@ const timeouts = { short: 3, long: 60, betweenProbes: 3, rejoin: 2 } as const;
 /** The nodes of the earlier outages return to an idle cluster. */
 const outageUnderLoad = 2;
 
+export type OutageCheck = 'failover' | 'pauses' | 'long-outage';
+
 /** A system that is not meant to survive restarts is paused. Undefined if neither is possible. */
-export function outageFaultOf({ system, systemOptions }: TestSpec): 'kill' | 'pause' | undefined {
+export function outageFaultOf(
+  { system, systemOptions }: TestSpec,
+  check: OutageCheck,
+): 'kill' | 'pause' | undefined {
   const kind = known(systems, 'system', system);
   const possible = kind.running?.(systemOptions)?.faults ?? possibleKinds(kind, systemOptions);
-  return (['kill', 'pause'] as const).find(
+  return (check === 'pauses' ? (['pause'] as const) : (['kill', 'pause'] as const)).find(
     (one) => possible.includes(one) && !isExcluded(one, [system]),
   );
 }
 
 /** Whether the faults may have used up the cluster's tolerance without its nodes showing that. */
-const isQuorumUncertain = ({ evidence }: Recovery): boolean =>
-  faultWindowsOf(evidence.history).some(
-    ({ kind, outcome }) =>
-      outcome.kind !== 'skipped' &&
-      (kind === damage.kind || (kind === membership.kind && outcome.kind !== 'installed')),
+const isQuorumUncertain = (recovery: Recovery): boolean =>
+  hasUnfinishedChange(recovery) ||
+  faultWindowsOf(recovery.evidence.history).some(
+    ({ kind, outcome }) => kind === damage.kind && outcome.kind !== 'skipped',
   );
 
 /** As many of the candidates as may be down together, in their order. */
@@ -66,6 +72,12 @@ interface Outage {
   readonly down: readonly string[];
   readonly primary: string | undefined;
   readonly fault: 'kill' | 'pause';
+  /** In election timeouts. */
+  readonly length: number;
+  /** Whether clients write while the nodes return. */
+  readonly isUnderLoad: boolean;
+  /** Whether leadership is to be transferred to an absent node. */
+  readonly hasTransfer: boolean;
 }
 
 async function servesThrough(
@@ -83,15 +95,10 @@ async function servesThrough(
   return false;
 }
 
-async function probeOutage(
-  recovery: Recovery,
-  outage: Outage,
-  length: number,
-  isUnderLoad: boolean,
-): Promise<boolean> {
+async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean> {
   const { core, run } = recovery;
   const { processes } = run.stage.system.world;
-  const { down, fault } = outage;
+  const { down, primary, fault, length, isUnderLoad } = outage;
   const up = core.nodes.filter((node) => !down.includes(node));
   const remark = (value: string): void => {
     for (const node of down) run.control.remark({ f: 'outage', node, value });
@@ -101,8 +108,10 @@ async function probeOutage(
   let goal: number;
   try {
     for (const node of down) await processes[fault](owner, node);
-    recovery.record({ kind: 'outage', ...outage });
+    recovery.record({ kind: 'outage', down, primary, fault });
     if (!(await servesThrough(recovery, up, length))) return false;
+    const isRequested = outage.hasTransfer && (await requestFutileTransfer(recovery, down));
+    if (isRequested && !(await probeNodes(recovery, 'outage', up))) return false;
     const statuses = recovery.evidence.traits.declared.reportsCommits ? await core.statuses() : [];
     goal = Math.max(-1, ...statuses.map(({ commitIndex = -1 }) => commitIndex));
   } finally {
@@ -123,18 +132,17 @@ async function probeOutage(
 }
 
 /**
- * `failover`: every node is absent once, the leader first. `long-outage`: random nodes are absent
- * for long. Resolves with whether to go on, or with why there was no outage.
+ * `failover`: every node is absent once, the leader first. `pauses`: the leader comes last, so that
+ * it depends on each follower, including one to which its replication is stuck. `long-outage`:
+ * random nodes are absent for long. Resolves with whether to go on, or with why there was no
+ * outage.
  */
-export async function probeOutages(
-  recovery: Recovery,
-  name: 'failover' | 'long-outage',
-): Promise<boolean | Miss> {
+export async function probeOutages(recovery: Recovery, name: OutageCheck): Promise<boolean | Miss> {
   const { spec, stage } = recovery.run;
   const { world } = stage.system;
-  const fault = outageFaultOf(spec);
+  const fault = outageFaultOf(spec, name);
   if (fault === undefined)
-    return { cause: 'its nodes may be neither killed nor paused', remedy: 'omit this check' };
+    return { cause: 'its nodes may not be stopped in this way', remedy: 'omit this check' };
   if (isQuorumUncertain(recovery)) {
     const cause = 'corruption or an unconfirmed membership change left the quorum uncertain';
     return { cause, remedy: 'test without these faults', isOptional: true };
@@ -144,14 +152,20 @@ export async function probeOutages(
   const open = new Set(order);
   for (let count = 0; open.size > 0; count += 1) {
     const [primary] = await world.leaders();
-    const first =
-      name === 'failover' && primary !== undefined && open.has(primary) ? [primary] : [];
-    const down = tolerated(recovery, [...new Set([...first, ...open, ...order])], primary);
+    const isLeaderDue = name === 'failover' || open.size === 1;
+    const first = isLeaderDue && primary !== undefined && open.has(primary) ? [primary] : [];
+    const others = [...open, ...order].filter((node) => name !== 'pauses' || node !== primary);
+    const down = tolerated(recovery, [...new Set([...first, ...others])], primary);
     if (!down.some((node) => open.has(node))) break;
-    const outage = { down, primary, fault };
-    if (name === 'long-outage') return probeOutage(recovery, outage, timeouts.long, false);
-    if (!(await probeOutage(recovery, outage, timeouts.short, count === outageUnderLoad)))
-      return false;
+    const isServed = await probeOutage(recovery, {
+      down,
+      primary,
+      fault,
+      length: name === 'long-outage' ? timeouts.long : timeouts.short,
+      isUnderLoad: name === 'failover' && count === outageUnderLoad,
+      hasTransfer: count === 0 && spec.finalChecks?.includes('transfers') === true,
+    });
+    if (!isServed || name === 'long-outage') return isServed;
     for (const node of down) open.delete(node);
   }
   if (open.size < order.length) return true;

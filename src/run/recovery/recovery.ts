@@ -22,6 +22,7 @@ import { toleranceOf } from '../rules/traits.ts';
 import { known } from '../spec/known.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { runFinalChecks } from './final-checks.ts';
+import { probeMembers } from './members.ts';
 import {
   coreOf,
   type ProgressProber,
@@ -118,8 +119,10 @@ function stepsOf(recovery: Recovery, unread: readonly UnreadKeys[]): readonly St
     () => probeService(recovery, true),
     appliesTo(writesAreVisible, spec) && probeReadBack,
     traits.declared.reportsCommits === true && probeConvergence,
+    probeMembers,
     isStrict && probeIdleLeader,
     runFinalChecks,
+    spec.finalChecks !== undefined && probeMembers,
     inspectNodes,
   ].filter((step) => step !== false);
 }

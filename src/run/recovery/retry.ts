@@ -8,8 +8,11 @@ import type { ProbeRecord, RequestRecord, Step } from '../rules/probes.ts';
 
 export interface Probe {
   readonly request: unknown;
-  /** When to try the other nodes: never, or after any error. By default after "not the leader". */
-  readonly reach?: 'own' | 'any';
+  /**
+   * When to try the other nodes: never, after any refusal, or after any error. By default after
+   * "not the leader".
+   */
+  readonly reach?: 'own' | 'refused' | 'any';
   /** Undefined if the outcome shows service. */
   readonly errorOf: (outcome: Outcome) => string | undefined;
 }
@@ -60,8 +63,11 @@ function sender(core: Core, node: string) {
       let error: string | undefined;
       for (const next of reach === 'own' ? [node] : new Set([node, ...core.nodes])) {
         const connection = getOrCreate(connections, next, () => core.connect(next));
-        error = errorOf(await connection.call(request, timeoutMs));
+        const outcome = await connection.call(request, timeoutMs);
+        error = errorOf(outcome);
         if (error === undefined || core.signal.aborted) break;
+        if (reach === 'refused' && (outcome.kind === 'fail' || outcome.node !== undefined))
+          continue;
         if (reach !== 'any' && !isNotLeaderError(error)) break;
       }
       return error;

@@ -4,6 +4,7 @@ import { type Claim, isMissed } from '#packages/core/claim';
 import { type Counts, type Miss, observed } from '#packages/core/observation';
 import type { FinalCheck } from '../../system-kind/tolerance.ts';
 import { evidenceIn, type RecordedRun } from './all.ts';
+import { majorityServes } from './fault-tolerance.ts';
 import { type ProbeRecord, recordsOf, requestsOf } from './probes.ts';
 import type { Evidence } from './rule.ts';
 
@@ -82,10 +83,13 @@ export function finalClaims(run: RecordedRun): Claim[] {
       isOptional: true,
     },
   );
+  const hasReturns = requestsOf(probes, 'return').length > 0;
   return [
     ...finalChecks.map((name) => checkClaim(probes, name)),
-    ...(finalChecks.includes('failover') ? [] : untestedFailover(evidence)),
-    ...(requestsOf(probes, 'return').length > 0 ? [catchUp] : []),
+    ...(finalChecks.some((name) => majorityServes.finalChecks?.includes(name))
+      ? []
+      : untestedFailover(evidence)),
+    ...(hasReturns && (spec.systemFile !== undefined || !isMissed(catchUp)) ? [catchUp] : []),
   ];
 }
 

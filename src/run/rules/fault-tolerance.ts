@@ -15,13 +15,18 @@ export const majorityServes: Rule = {
   name: 'majority-serves',
   requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
   otherwise: 'liveness failure',
-  finalChecks: ['failover', 'long-outage'],
+  finalChecks: ['failover', 'pauses', 'long-outage'],
   check(evidence) {
     const { down, fault } = lastOutage(evidence) ?? {};
     if (down === undefined) return [];
     const state = `${down.length === 1 ? 'was' : 'were'} ${fault === 'kill' ? 'down' : 'paused'}`;
+    const last = evidence.probes.findLast(({ kind }) =>
+      ['outage', 'futile-transfer'].includes(kind),
+    );
+    const after =
+      last?.kind === 'futile-transfer' ? `, after a leadership transfer to ${last.node}` : '';
     return violationBy(unservedIn(evidence.probes, 'outage'), evidence.traits.toleranceAdvice).map(
-      (one) => ({ ...one, when: ` while only ${listed(down)} ${state}` }),
+      (one) => ({ ...one, when: ` while only ${listed(down)} ${state}${after}` }),
     );
   },
 };
@@ -41,7 +46,7 @@ export const returningNodeRecovers: Rule = {
   requires:
     'A node that returns to an idle cluster catches up before any write, if it reports its commit index. Then all nodes serve.',
   otherwise: 'liveness failure',
-  finalChecks: ['failover', 'long-outage'],
+  finalChecks: ['failover', 'pauses', 'long-outage'],
   check(evidence) {
     const { down } = lastOutage(evidence) ?? {};
     if (down === undefined) return [];

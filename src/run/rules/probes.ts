@@ -83,6 +83,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     owing: nodes,
     ...interval,
   }),
+  /** The voters as each member reported them, when they agreed or the time was up. */
+  z.object({ kind: z.literal('members'), views: z.record(z.string(), nodes), ...interval }),
   /** The leader before and after a period without requests. */
   z.object({ kind: z.literal('idle'), before: z.string(), after: z.string(), ...interval }),
   /** A new node that exited, with its last log line. */
@@ -104,6 +106,8 @@ export const probeSchema = z.discriminatedUnion('kind', [
     fault: z.enum(['kill', 'pause']),
     primary: z.string().optional(),
   }),
+  /** During the last outage, the leader was asked to transfer leadership to this absent node. */
+  z.object({ kind: z.literal('futile-transfer'), node: z.string() }),
   /** The highest commit index of a node that returned when the others had reached `goal`. */
   z.object({
     kind: z.literal('catch-up'),

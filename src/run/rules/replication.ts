@@ -1,7 +1,7 @@
 /** The rules on defects that clients do not notice while a majority serves. */
 
 import { quotedError } from '#packages/core/metrics/client-errors';
-import { recordsOf } from './probes.ts';
+import { type RecordOf, recordsOf } from './probes.ts';
 import type { Rule } from './rule.ts';
 
 /** If no node reports an index, all are behind. */
@@ -10,16 +10,28 @@ export function laggingNodes(indices: readonly (readonly [string, number])[]): s
   return indices.flatMap(([node, index]) => (index < highest ? node : []));
 }
 
+/** Each distinct membership, with the nodes that report it. */
+export const distinctViews = (views: RecordOf<'members'>['views']): string[] =>
+  [...Map.groupBy(Object.keys(views), (node) => views[node]?.toSorted().join(', '))].map(
+    ([members, nodes]) => `{${members}} at ${nodes.join(', ')}`,
+  );
+
 export const nodesEndAlike: Rule = {
   name: 'nodes-end-alike',
-  requires: 'The replicas converge on one commit index, if they report it.',
+  requires: 'The replicas converge on one commit index and one membership, if they report them.',
   otherwise: 'liveness failure',
-  check: ({ probes }) =>
-    recordsOf(probes, 'commits').flatMap(({ indices, fromNs, untilNs }) => {
+  check: ({ probes }) => [
+    ...recordsOf(probes, 'commits').flatMap(({ indices, fromNs, untilNs }) => {
       const behind = laggingNodes(Object.entries(indices));
       const explanation = `${behind.join(', ')} did not reach the highest commit index`;
       return behind.length === 0 ? [] : { explanation, fromNs, untilNs };
     }),
+    ...recordsOf(probes, 'members').flatMap(({ views, fromNs, untilNs }) => {
+      const distinct = distinctViews(views);
+      const explanation = `the members kept reporting different voters: ${distinct.join('; ')}`;
+      return distinct.length < 2 ? [] : { explanation, fromNs, untilNs };
+    }),
+  ],
 };
 
 export const requestsAreAnswered: Rule = {

@@ -51,7 +51,7 @@ describe('fault tolerance', function () {
   const failover = { finalChecks: ['failover'] };
 
   it('passes a correct store, with evidence for each check', async () => {
-    const finalChecks = ['idle', 'transfers', 'failover', 'long-outage'];
+    const finalChecks = ['idle', 'pauses', 'transfers', 'failover', 'long-outage'];
     const { results } = await runTest(specOf(await systemWith(), 'none', { finalChecks }), {
       store: store(),
     });
@@ -62,7 +62,7 @@ describe('fault tolerance', function () {
     assert.deepEqual(['transfers', 'idle', 'catch-up'].map(countsOf), [
       { operations: 3 },
       { 'idle periods': 1 },
-      { 'returning nodes watched': 4 },
+      { 'returning nodes watched': 7 },
     ]);
     assert.deepEqual(results.traits[0], { name: 'tolerates', value: 'minority', isDeclared: true });
   });
@@ -86,6 +86,34 @@ describe('fault tolerance', function () {
     });
   }
 
+  it('finds a node that waits for a silent peer, which a refused connection hides', async () => {
+    const system = await systemWith();
+    assert.equal(await verdictOf(system, 'waits-for-all', failover), 'passed');
+    const verdict = await verdictOf(system, 'waits-for-all', { finalChecks: ['pauses'] });
+    assert.match(verdict, /^majority-serves: .* while only n[23] was paused$/);
+  });
+
+  it('does not blame a follower whose clients look for the leader at a paused node', async () => {
+    const system = await systemWith('tolerates: backups');
+    assert.equal(
+      await verdictOf(system, 'refusing-followers', { finalChecks: ['pauses'] }),
+      'passed',
+    );
+  });
+
+  it('finds a leader that waits for the absent target of a transfer', async () => {
+    const verdictWith = async (...finalChecks) =>
+      verdictOf(await systemWith(), 'endless-transfer', { finalChecks });
+    assert.deepEqual(
+      [await verdictWith('pauses'), await verdictWith('transfers')],
+      ['passed', 'passed'],
+    );
+    assert.match(
+      await verdictWith('pauses', 'transfers'),
+      /paused, after a leadership transfer to n[23]$/,
+    );
+  });
+
   it('accepts a leader that steps down for another successor', async () => {
     assert.equal(
       await verdictOf(await systemWith(), 'steps-down', { finalChecks: ['transfers'] }),
@@ -97,6 +125,33 @@ describe('fault tolerance', function () {
     const system = await systemWith('excludeFaults: [kill]');
     assert.equal(await verdictOf(system, 'broken-restart', failover), 'passed');
     assert.match(await verdictOf(system, 'needs-n3', failover), /n3 was paused; .*`tolerates`/);
+  });
+
+  const withRemoval = () =>
+    systemWith(
+      "members: { GET: /members }\nadd: { GET: /members }\nremove: { PUT: /remove, body: '{node}' }",
+    );
+  const removal = {
+    at: 500,
+    for: 1,
+    target: 'n3',
+    fault: { kind: 'membership', change: 'remove' },
+  };
+
+  it('lets a node exit after a removal that commits late, but not as a member', async () => {
+    const [system, request] = [await withRemoval(), { time: 15, rate: 2, schedule: [removal] }];
+    assert.equal(await verdictOf(system, 'late-removal', request), 'passed');
+    assert.match(await verdictOf(system, 'exits-as-member', request), /n3/);
+  });
+
+  it('finds a member that forgets a change when it restarts', async () => {
+    const restart = { at: 1500, for: 1, target: 'n2', fault: { kind: 'kill' } };
+    const [system, request] = [await withRemoval(), { time: 2, schedule: [removal, restart] }];
+    assert.equal(await verdictOf(system, 'none', request), 'passed');
+    assert.match(
+      await verdictOf(system, 'forgets-removal', request),
+      /^nodes-end-alike: .*{n1, n2} at n1; {n1, n2, n3} at n2/,
+    );
   });
 
   const outageOf = (target) => ({

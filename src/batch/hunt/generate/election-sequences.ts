@@ -331,7 +331,8 @@ export const shiftingQuorums: Generate = (random, placement) => {
 
 /**
  * The leader is deposed during a leadership transfer or a membership change, which must not outlive
- * its term. Half of the operations concern a node that is unreachable, and so take long.
+ * its term. Half of the operations concern a node that is unreachable, and so have time to expire
+ * and to be retried.
  */
 export const interruptedOperation: Generate = (random, placement) => {
   const { anchor, t, nodes, hopMs = 1 } = placement;
@@ -339,12 +340,14 @@ export const interruptedOperation: Generate = (random, placement) => {
   const change = pick(random, ['add', 'remove', 'replace']);
   const operations = allowedOf([{ kind: 'transfer' }, { kind: 'membership', change }], placement);
   const start = afterwards(anchor, t);
-  const unreachable = { ...anchor, for: 1.5 * t, fault: { ...isolate, style: 'hold' }, target };
+  const isUnreachable = random.below(2) === 0;
+  const lastsMs = statusMs + between(random, 0, isUnreachable ? 3 * t : 4 * hopMs);
+  const hold = { ...isolate, style: 'hold' };
   return [
-    ...(random.below(2) === 0 ? [unreachable] : []),
+    ...(isUnreachable ? [{ ...anchor, for: 2 * t + lastsMs, fault: hold, target }] : []),
     { ...start, for: t, fault: pick(random, operations), target },
     {
-      ...afterwards(start, between(random, statusMs, statusMs + 4 * hopMs)),
+      ...afterwards(start, lastsMs),
       ...untilElection(placement, tenureMs(random, placement)),
       fault: deposition(random, placement),
     },

@@ -6,6 +6,7 @@
 
 import type { ScheduleEntry } from '#nemesis/schedule/schedule';
 import { independentStream, pick, type Random } from '#packages/core/random/random';
+import { weighted } from '#packages/core/random/weighted';
 import { hasSimulatedSockets } from '../../../run/spec/sockets.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
 import type { SimOptions } from '../../../sim/test-options.ts';
@@ -13,7 +14,7 @@ import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { compose, inTimeOrder } from './compose.ts';
 import { chain } from './layouts.ts';
 import { hasLightClients, traitsOf } from './magnitudes.ts';
-import { between } from './sequence.ts';
+import { between, crashKinds } from './sequence.ts';
 import { chooseSequence } from './sequences.ts';
 import {
   allows,
@@ -34,9 +35,10 @@ const latencies = [1 / 40, 1 / 15, 1 / 15, 1 / 6];
 const rates = [1, 3, 5, 8];
 /**
  * Sequences start until then, if the test has no fixed duration. A long test amortizes the start of
- * its cluster, but a database with maintenance operations needs that time for its storage.
+ * its cluster, but a database with maintenance operations needs that time for its storage, and an
+ * operation test for its final checks.
  */
-const durations = { usual: 52, withMaintenance: 26 };
+const durations = { usual: 52, short: 26 };
 /** In a shorter test, the timeout is scaled down. */
 const minDuration = 6;
 const requestTimeout = 1.5;
@@ -55,8 +57,12 @@ const maxRate = 50;
 /** Polls and periodic tasks cost by the second, so a long timeout gets fewer sequences. */
 const maxDurationMs = 26_000;
 
-/** In an operation test, this many sequences include one election sequence. */
-const electionsOneIn = 4;
+/** The sequences of an operation test, by weight. */
+const sources = [
+  ['operation', 5],
+  ['interrupted-operation', 2],
+  ['election', 1],
+] as const;
 
 function scheduleOf(
   random: Random,
@@ -65,16 +71,21 @@ function scheduleOf(
   hasOperations: boolean,
 ) {
   const hopMs = allows(given, 'slow-link') ? Math.ceil(given.t * pick(random, latencies)) : 1;
-  const space = { ...given, hopMs };
+  // A restart would clear what an interrupted operation has left in memory.
+  const hasCrashes = !hasOperations || random.below(2) === 0;
+  const faults = given.faults.filter(
+    ({ kind }) => hasCrashes || !crashKinds.some((crash) => crash.kind === kind),
+  );
+  const space = { ...given, hopMs, faults };
   const duration =
-    allows(given, 'maintenance') && !hasOperations ? durations.withMaintenance : durations.usual;
+    allows(given, 'maintenance') || hasOperations ? durations.short : durations.usual;
   const untilMs = fixedMs ?? Math.min(duration * space.t, maxDurationMs);
   const window = [between(random, space.t, 2 * space.t), untilMs] as const;
   // Shrinking tells consecutive sequences apart by their names.
   const next = (previous?: string) => {
-    const isOperation =
-      hasOperations && (previous === undefined || random.below(electionsOneIn) > 0);
-    return chooseSequence(random, isOperation ? 'operation' : 'election', space, previous);
+    const source = hasOperations ? weighted(random, sources) : 'election';
+    if (source !== 'interrupted-operation') return chooseSequence(random, source, space, previous);
+    return source === previous ? chooseSequence(random, 'operation', space) : source;
   };
   const placed = chain(random, space, window, next);
   const endMs = fixedMs ?? placed.endMs;

@@ -1,6 +1,7 @@
 /** Chooses the final checks of a generated test (docs/fault-tolerance.md). */
 
 import { membership, transfer } from '#nemesis/index';
+import { independentStream } from '#packages/core/random/random';
 import { expendable } from '#packages/core/roles';
 import { outageFaultOf } from '../../../run/recovery/outages.ts';
 import { toleranceOf } from '../../../run/rules/traits.ts';
@@ -8,7 +9,8 @@ import { isLeaderless, nodesOf } from '../../../run/spec/build-spec.ts';
 import { isExcluded } from '../../../run/spec/possible-faults.ts';
 import { rolesOf } from '../../../run/spec/roles.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import type { FinalCheck } from '../../../system-kind/tolerance.ts';
+import { type FinalCheck, finalChecks } from '../../../system-kind/tolerance.ts';
+import { type FocusName, foci } from './focus.ts';
 import type { Strategy } from './strategy.ts';
 import { kindsOf } from './swarm.ts';
 
@@ -27,6 +29,7 @@ const ranges: readonly (readonly [FinalCheck, from: number, to: number])[] = [
   ['long-outage', 0.3, 0.35],
   ['reconfiguration', 0.4, 0.5],
   ['transfers', 0.55, 0.7],
+  ['pauses', 0.75, 0.85],
   ['idle', 0.9, 0.95],
 ];
 
@@ -47,7 +50,7 @@ function applies(check: FinalCheck, spec: TestSpec, kinds: readonly string[]): b
       ? Math.min(value, spec.nodes - 1)
       : expendable(nodesOf(spec), roles).length;
   if (value === 'none' || spare === 0) return false;
-  if (check !== 'idle') return kinds.includes(outageFaultOf(spec) ?? '');
+  if (check !== 'idle') return kinds.includes(outageFaultOf(spec, check) ?? '');
   const isFast =
     spec.regions === undefined &&
     (spec.sim?.network.latencyMs.mean ?? Infinity) <= idleLatencyMsMax;
@@ -60,7 +63,10 @@ export const withFinalChecks =
     const spec = generate(subject, seed);
     const point = (((seed + period - 1) % period) * stride) % 1;
     const [check] = ranges.find(([, from, to]) => point >= from && point < to) ?? [];
-    return check !== undefined && applies(check, spec, kindsOf(subject, spec.world))
-      ? { ...spec, finalChecks: [check] }
-      : spec;
+    const random = independentStream(seed, 'final-checks');
+    const shares = foci[(spec.focus ?? 'anything') as FocusName].finalChecks ?? {};
+    const chosen = finalChecks
+      .filter((one) => random.below(100) < 100 * (shares[one] ?? 0) || one === check)
+      .filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
+    return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
   };

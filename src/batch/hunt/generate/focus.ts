@@ -4,6 +4,7 @@
  * minutes, so consecutive seeds take the foci in turn.
  */
 
+import type { FinalCheck } from '../../../system-kind/tolerance.ts';
 import type { Limits } from './declared.ts';
 import type { SequenceName } from './sequences.ts';
 
@@ -29,6 +30,8 @@ export interface Focus {
    * the slower file system that injects them.
    */
   readonly disks?: 'faulty' | 'errors' | 'plain';
+  /** The share of its tests with each check that would reveal what its faults have left stuck. */
+  readonly finalChecks?: Readonly<Partial<Record<FinalCheck, number>>>;
 }
 
 const crash = ['kill', 'power-loss'];
@@ -50,6 +53,7 @@ const table = {
     needsReplicas: true,
     pace: 'low',
     workload: 'sensitive',
+    finalChecks: { transfers: 1, reconfiguration: 0.5, pauses: 0.35 },
   },
   anything: {},
   // The more entries a node applies, the likelier a crash falls between two of its writes.
@@ -99,7 +103,12 @@ const table = {
     workload: 'sensitive',
     disks: 'plain',
   },
-  'installed-state': { ...ofReplicas, sequences: ['catch-up-and-lead'], limits: 'lowest' },
+  'installed-state': {
+    ...ofReplicas,
+    sequences: ['catch-up-and-lead', 'interrupted-catch-up'],
+    limits: 'lowest',
+    finalChecks: { pauses: 0.75 },
+  },
   quorums: { ...ofReplicas, sequences: ['bare-quorum', 'truncate-and-restart'], disks: 'faulty' },
   // The other foci have hardly any faults but crashes and partitions.
   'other-kinds': { size: 'replicated', sequences: ['several-kinds'], disks: 'faulty' },

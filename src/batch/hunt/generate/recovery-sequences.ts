@@ -102,9 +102,11 @@ export const crashOnSlowDisk = relative((random, { t, nodes }) => {
  */
 export const maintenanceCrash = relative((random, { t, nodes }) => {
   const at = between(random, t / 2, 2 * t);
+  // Without a pause, an operation that returns at once would cost more than all other requests.
+  const everyMs = Math.ceil(t / 25);
   const operations = nodes.map((target) => {
-    const fault = { kind: 'maintenance', ...(random.below(3) > 0 && { everyMs: 1 }) };
-    return { at: 0, for: at + t, fault, target };
+    const fault = { kind: 'maintenance', ...(random.below(3) > 0 && { everyMs }) };
+    return { at: 0, for: at + everyMs, fault, target };
   });
   const target = pick(random, ['all', 'all', 'all', 'leader']);
   return [...operations, { at, for: logUniform(random, 10, t), fault: crash(random), target }];
@@ -145,6 +147,22 @@ export const catchUpAndLead = relative((random, space) => {
     });
   }
   return [...slots, ...promote(random, { at: endOf(slots) + 2 * t, target }, space)];
+});
+
+/**
+ * A node falls behind, and is interrupted again and again while it catches up over a slow link. It
+ * gets further each time, so that one interruption falls into the transfer of a snapshot.
+ */
+export const interruptedCatchUp = relative((random, { t, nodes }) => {
+  const target = pick(random, nodes.slice(1));
+  const latencyMs = between(random, t / 25, t / 8);
+  const backAt = between(random, 2.5 * t, 4 * t);
+  const slots: Slot[] = [{ at: 0, for: backAt, fault: crash(random), target }];
+  const fault = pick(random, [crash(random), crash(random), { ...isolate, style: 'refuse' }]);
+  for (let upMs = between(random, 3 * latencyMs, 5 * latencyMs); upMs < 2.5 * t; upMs *= 1.5)
+    slots.push({ at: endOf(slots) + Math.round(upMs), for: latencyMs, fault, target });
+  const slow = { kind: 'slow-link', direction: 'both', latencyMs, jitterMs: 0 };
+  return [...slots, { at: backAt, for: endOf(slots) - backAt, fault: slow, target }];
 });
 
 /**

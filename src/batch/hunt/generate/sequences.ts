@@ -49,6 +49,7 @@ const table = {
   'crash-in-maintenance': { family: 'recovery', generate: recovery.maintenanceCrash, needs: [canCrash, has('maintenance')] },
   'long-outage': { family: 'recovery', generate: recovery.longOutage, needs: [canIsolate] },
   'catch-up-and-lead': { family: 'recovery', generate: recovery.catchUpAndLead, needs: [canIsolate] },
+  'interrupted-catch-up': { family: 'recovery', generate: recovery.interruptedCatchUp, needs: [canCrash, hasReplicas], weight: 0 },
   'bare-quorum': { family: 'recovery', generate: recovery.bareQuorum, needs: [canCrash, canIsolate] },
   'truncate-and-restart': { family: 'recovery', generate: recovery.truncateAndRestart, needs: [canCrash, canIsolate] },
   'disk-errors': { family: 'recovery', generate: recovery.diskErrors, needs: [has('disk')], weight: 0 },
