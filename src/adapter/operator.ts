@@ -64,6 +64,7 @@ class UserOperator implements Operator {
   readonly #returns = new Map<Node, 'promote' | 'rejoin'>();
   /** The last error of `members` in the latest poll. */
   #membersError: string | undefined;
+  #hasUnconfirmedChange = false;
 
   constructor(
     system: System,
@@ -182,12 +183,18 @@ class UserOperator implements Operator {
         await Promise.allSettled(joins.exited.map((node) => this.#startJoining(node)));
         await delay(this.#timing.rejoinMs);
       }
+      if (this.#hasUnconfirmedChange) {
+        // The next leader may still commit it.
+        while ((await this.#leader()) === undefined && performance.now() < deadlineMs)
+          await delay(this.#timing.pauseMs);
+        await delay(this.#timing.rejoinMs);
+      }
       await this.#refreshMembers();
     });
   }
 
   async memberViews(): Promise<Record<Node, readonly Node[]>> {
-    await this.#refreshMembers();
+    if (this.#hasUnconfirmedChange) await this.#refreshMembers();
     return this.#viewsOf(this.#cluster.members.nodes);
   }
 
@@ -326,6 +333,7 @@ class UserOperator implements Operator {
         this.#timing.patienceMs,
         hasExited,
       );
+      this.#hasUnconfirmedChange ||= outcome.kind !== 'confirmed';
       if (outcome.kind === 'confirmed') this.#confirm(wanted());
       else await this.#refreshMembers();
       return outcome;

@@ -27,8 +27,10 @@ export const hasUnfinishedChange = (recovery: Recovery): boolean =>
 export async function probeMembers(recovery: Recovery): Promise<boolean> {
   const { run, core, patience, electionTimeoutMs } = recovery;
   const { operator } = run.stage.system.world;
+  if (operator?.memberViews === undefined) return true;
+  if (hasUnfinishedChange(recovery)) await core.learnMembers();
   // Only a confirmed change shows that the adapter's `members` works.
-  if (operator?.memberViews === undefined || !confirmations(recovery).includes(true)) return true;
+  if (!confirmations(recovery).includes(true)) return true;
   const fromNs = core.clock.nowNs();
   const limitMs = Math.max(patience.recoveryTimeoutMs, stallMsOf(electionTimeoutMs, false));
   while (!core.signal.aborted) {

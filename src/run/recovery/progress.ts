@@ -37,7 +37,10 @@ export const coreOf = (
   get nodes() {
     return nodes.filter((node) => system.world.nodes.includes(node));
   },
-  learnMembers: () => system.world.leaders(),
+  async learnMembers() {
+    await system.world.leaders();
+    await system.world.operator?.memberViews?.();
+  },
   connect: (node) => system.connect(node),
   statuses: async () => (await system.statuses()).filter(({ node }) => nodes.includes(node)),
   owing: () => nodes.filter((node) => system.owing?.has(node)),

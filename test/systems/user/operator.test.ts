@@ -78,6 +78,22 @@ describe("an adapter's administrative operations", () => {
     assert.deepEqual(await operator.changeMembers(without('n1')), { kind: 'confirmed' });
   });
 
+  it('adopt a removal that the next leader commits after the faults', async () => {
+    let elect = () => {};
+    const { operator, members } = cluster(
+      (state) => {
+        state.leader = '';
+        elect = () => void Object.assign(state, { leader: 'n1', members: ['n1', 'n3'] });
+        return { remove: noOp, members: async () => state.members };
+      },
+      (leader) => (leader ? [leader] : []),
+    );
+    assert.equal((await operator.changeMembers(without('n2'))).kind, 'unconfirmed');
+    setTimeout(elect, 5);
+    await operator.settled();
+    assert.deepEqual(members.nodes, ['n1', 'n3']);
+  });
+
   it('overlap on request, and confirm both changes', async () => {
     const removal = Promise.withResolvers<void>();
     const { operator, members } = cluster((state) => ({
