@@ -5,46 +5,38 @@
  * Undici resends only requests that were pipelined behind a failed one, and none is pipelined here.
  */
 
-import { createRequire } from 'node:module';
 import type * as Undici from 'undici';
 import { fetchClient, type HttpClient, type HttpRequest } from './http.ts';
+import { FinalResponseSocket } from './interim-responses.ts';
 import type { Response } from './responses.ts';
 
-/** The package's entry point would replace the dispatcher of every `fetch` in this process. */
-const load = createRequire(import.meta.resolve('undici'));
-const Client = load('./lib/dispatcher/client.js') as typeof Undici.Client;
-const buildConnector = load('./lib/core/connect.js') as typeof Undici.buildConnector;
-const { kParser } = load('./lib/core/symbols.js') as { readonly kParser: symbol };
-
-interface Parser {
-  onHeadersComplete(code: number, ...flags: boolean[]): number;
-}
-
-const openSocket = buildConnector({ timeout: 0 });
-
-/**
- * A client must skip any interim response (RFC 9110, 15.2). Undici skips 102, but closes the
- * connection at 100 Continue, and has no option for that.
- */
-const connect: Undici.buildConnector.connector = (target, attach) =>
-  openSocket(target, (...result) => {
-    attach(...result);
-    const parser: Parser | undefined = Object(result[1])[kParser];
-    if (!parser) return;
-    const complete = parser.onHeadersComplete.bind(parser);
-    parser.onHeadersComplete = (code, ...flags) => complete(code === 100 ? 102 : code, ...flags);
-  });
+// Loads Node's `fetch` first. The package would otherwise install its own dispatcher for it.
+void new Headers();
+const { Client } = await import('undici');
 
 /** The operation has its own timeout. */
 const options: Undici.Client.Options = {
   pipelining: 1,
-  connect,
-  // Selects the parser that `connect` wraps.
-  useMilo: false,
   headersTimeout: 0,
   bodyTimeout: 0,
   keepAliveTimeoutThreshold: 1000,
 };
+
+/** A client of one host, and its current socket. */
+class Connection {
+  readonly client: Undici.Client;
+  socket: FinalResponseSocket | undefined;
+
+  constructor(host: string) {
+    const connect: Undici.buildConnector.connector = ({ hostname, port }, attach) => {
+      const socket = new FinalResponseSocket({ noDelay: true });
+      const fail = (error: Error): void => attach(error, null);
+      this.socket = socket.once('error', fail);
+      socket.connect(Number(port || 80), hostname, () => attach(null, socket.off('error', fail)));
+    };
+    this.client = new Client(`http://${host}`, { ...options, connect });
+  }
+}
 
 const utf8 = new TextDecoder();
 
@@ -52,12 +44,18 @@ type ResponseHeaders = Record<string, string | string[] | undefined>;
 
 class Receiver implements Undici.Dispatcher.DispatchHandler {
   readonly result = Promise.withResolvers<Response>();
+  readonly #connection: Connection;
   readonly #chunks: Buffer[] = [];
   #code = 0;
   #headers: ResponseHeaders = {};
 
-  /** Undici requires it. */
-  onRequestStart(): void {}
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  onRequestStart(): void {
+    this.#connection.socket?.expectResponse();
+  }
 
   onResponseStart(_: unknown, code: number, headers: ResponseHeaders): void {
     this.#code = code;
@@ -85,15 +83,15 @@ class Receiver implements Undici.Dispatcher.DispatchHandler {
   }
 }
 
-function exchange(client: Undici.Client, path: string, given: HttpRequest): Promise<Response> {
+function exchange(connection: Connection, path: string, given: HttpRequest): Promise<Response> {
   const { method, body = null } = given;
   const headers: Record<string, string> = { accept: '*/*', 'user-agent': 'node' };
   if (body !== null) headers['content-type'] = 'text/plain;charset=UTF-8';
   for (const [name, value] of Object.entries(given.headers)) headers[name] = value.trim();
   // By default, undici reconnects after a GET or DELETE with a body.
   const reset = headers['connection']?.toLowerCase() === 'close';
-  const receiver = new Receiver();
-  client.dispatch({ path, method, headers, body, reset, idempotent: false }, receiver);
+  const receiver = new Receiver(connection);
+  connection.client.dispatch({ path, method, headers, body, reset, idempotent: false }, receiver);
   return receiver.result.promise;
 }
 
@@ -123,7 +121,7 @@ function normalized(url: string): readonly string[] {
 
 /** Keeps its own connections alive. It leaves compression and TLS to `fetch`. */
 export function keepAliveClient(): HttpClient {
-  const byHost = new Map<string, Undici.Client>();
+  const byHost = new Map<string, Connection>();
   const fallback = fetchClient();
   let isClosed = false;
   const send = async (url: string, given: HttpRequest, hops = 0): Promise<Response> => {
@@ -131,12 +129,9 @@ export function keepAliveClient(): HttpClient {
     if (!url.startsWith('http:') || 'accept-encoding' in given.headers)
       return fallback.send(url, given);
     const [, host = '', path = ''] = plainUrl.exec(url) ?? normalized(url);
-    let client = byHost.get(host);
-    if (client === undefined) {
-      client = new Client(`http://${host}`, options);
-      byHost.set(host, client);
-    }
-    const response = await exchange(client, path, given);
+    const connection = byHost.get(host) ?? new Connection(host);
+    byHost.set(host, connection);
+    const response = await exchange(connection, path, given);
     const location = redirects.has(response.code) && response.header?.('location');
     if (!location || given.redirect === 'manual') return response;
     const next = URL.parse(location, url);
@@ -149,7 +144,7 @@ export function keepAliveClient(): HttpClient {
     send,
     close() {
       isClosed = true;
-      for (const client of byHost.values()) void client.destroy();
+      for (const { client } of byHost.values()) void client.destroy();
       fallback.close();
     },
   };

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { buffer, text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
 import { isAdapterBug } from '#src/adapter/mistakes';
 import { connectGrpc, isRefusal } from '#src/adapter/system';
 import { fetchClient } from '#src/adapter/yaml/http';
@@ -168,6 +169,28 @@ describe('client transports', () => {
       assert.deepEqual([response.code, response.text], [200, count]);
     }
     assert.equal(new Set(sockets).size, 1);
+  });
+
+  it('HTTP: skips interim responses that arrive in pieces, but no body that looks like one', async () => {
+    const interim = 'HTTP/1.1 100 Continue\r\n\r\n';
+    const hints = 'HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n';
+    const head = `HTTP/1.1 200 OK\r\ncontent-length: ${interim.length}\r\n\r\n`;
+    const { port } = await listening(
+      createServer(async ({ socket }) => {
+        for (const piece of [...`${hints}${interim}${head}`.split(''), interim]) {
+          socket.write(piece);
+          await setImmediate();
+        }
+      }),
+    );
+    const client = closing(keepAliveClient());
+    const response = await client.send(`http://127.0.0.1:${port}/`, { method: 'GET', headers: {} });
+    assert.deepEqual([response.code, response.text], [200, interim]);
+  });
+
+  it('HTTP: leaves the dispatcher of fetch alone', async () => {
+    const { Agent, getGlobalDispatcher } = await import('undici');
+    assert.ok(!(getGlobalDispatcher() instanceof Agent));
   });
 
   it('HTTP: sends bodies and follows redirects as fetch does', async () => {
