@@ -3,7 +3,8 @@
  * path through the pattern's position automaton, so its cost is the automaton's ambiguity.
  */
 
-import { type Choice, parseRegExp, type Term } from './regex-syntax.ts';
+import type { AST } from '@eslint-community/regexpp';
+import { parseRegExp } from './regex-syntax.ts';
 
 interface Position {
   readonly id: number;
@@ -36,12 +37,12 @@ class Automaton {
     const latin1 = Array.from({ length: 256 }, (_, code) => String.fromCharCode(code));
     this.alphabet = [...new Set([...latin1, ...Array.from(pattern.source)])];
     this.#flags = pattern.flags;
-    this.#choice(parseRegExp(pattern));
+    this.#choice(parseRegExp(pattern).alternatives);
   }
 
-  #choice(choice: Choice): Fragment {
-    const parts = choice.map((terms) =>
-      terms.reduce((a, term) => this.#join(a, this.#term(term)), empty),
+  #choice(alternatives: readonly AST.Alternative[]): Fragment {
+    const parts = alternatives.map(({ elements }) =>
+      elements.reduce((a, element) => this.#join(a, this.#term(element)), empty),
     );
     return {
       first: parts.flatMap(({ first }) => first),
@@ -60,21 +61,25 @@ class Automaton {
     };
   }
 
-  #term({ atom, isAssertion, min, max }: Term): Fragment {
+  #term(term: AST.Element): Fragment {
+    const { element, min, max } =
+      term.type === 'Quantifier' ? term : { element: term, min: 1, max: 1 };
     const isLoop = max > maxCopies;
     let rest = empty;
     for (let copy = isLoop ? 1 : max; copy > 0 && ++this.size <= maxSize; copy -= 1) {
-      const one = typeof atom === 'string' ? this.#position(atom) : this.#choice(atom);
+      const one =
+        'alternatives' in element ? this.#choice(element.alternatives) : this.#position(element);
       if (isLoop) this.#join(one, one);
       rest = this.#join(one, rest);
       if (copy > min) rest = { ...rest, isNullable: true };
     }
-    return isAssertion ? empty : rest;
+    return element.type === 'Assertion' ? empty : rest;
   }
 
-  #position(atom: string): Fragment {
-    const isBackreference = /^\\[k1-9]/.test(atom);
-    const pattern = new RegExp(isBackreference ? '.' : atom, this.#flags);
+  #position({ type, raw }: AST.Element): Fragment {
+    // The backslash of an incomplete \c stands for itself.
+    const source = type === 'Backreference' ? '.' : raw.replace(/^\\$/, '\\\\');
+    const pattern = new RegExp(source, this.#flags);
     const accepts = BigInt(`0b${this.alphabet.map((one) => Number(pattern.test(one))).join('')}`);
     const position = { id: this.positions.length, accepts, next: [] };
     this.positions.push(position);

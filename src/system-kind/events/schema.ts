@@ -10,7 +10,7 @@ import { backtrackingProblem } from './backtracking.ts';
 import { customKinds, eventKinds, fieldOfGroup, type Groups } from './events.ts';
 import { patternsOf } from './patterns.ts';
 import { presets } from './presets.ts';
-import { groupNames, tokensOf, toRegExp } from './regex-syntax.ts';
+import { foreignSyntax, groupNames, toRegExp } from './regex-syntax.ts';
 
 type Path = readonly (string | number)[];
 
@@ -48,10 +48,9 @@ function groupProblem(pattern: RegExp, groups: Groups): string | undefined {
   return undefined;
 }
 
-/** JavaScript would read these constructs of other dialects as plain text. */
 function dialectProblem(pattern: RegExp): string | undefined {
-  const foreign = tokensOf(pattern).find((text) => /^\\[AzZQhpP]|^\[.*\[:\w+:\]$/.test(text));
-  if (foreign === undefined || /[uv]/.test(pattern.flags)) return undefined;
+  const foreign = foreignSyntax(pattern);
+  if (foreign === undefined) return undefined;
   return `uses ${foreign}, which JavaScript's regular expressions lack; use ^, $ or a class such as [0-9a-f]`;
 }
 
