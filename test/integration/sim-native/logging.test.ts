@@ -1,6 +1,7 @@
 /** A simulated native program runs the same way at every log level. */
 
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { executableIn } from '#packages/core/executable';
@@ -53,11 +54,24 @@ describe('logging in a simulated native program', function () {
     assert.equal(runs[6].code, 0, runs[6].refusal);
   });
 
-  it("changes neither Go's scheduler, its select nor its garbage collector", async function () {
+  it("changes neither Go's scheduler, its select nor its garbage collector, or says so", async function () {
     if (!executableIn(process.env['PATH'] ?? '', 'go')) skip(this, 'go is not installed');
     const file = join(directory.path, 'in-go');
     const source = join(import.meta.dirname, 'fixtures/logging.go');
     await execa('go', ['build', '-ldflags=-s -w', '-o', file, source]);
-    assertSameRun(await simulate(atBothLevels({ words: [file], goroutines })));
+    // As if a release of Go had renamed the type.
+    const renamed = readFileSync(file, 'latin1').replaceAll(
+      'gcControllerState',
+      'gcControllerOther',
+    );
+    writeFileSync(`${file}-next`, renamed, { encoding: 'latin1', mode: 0o755 });
+    const [usual, verbose, next] = await simulate([
+      ...atBothLevels({ words: [file], goroutines }),
+      { words: [`${file}-next`] },
+    ]);
+    assertSameRun([usual, verbose]);
+    const misses = ({ notices = [] }) => notices.filter((text) => text.includes('Go runtime'));
+    assert.deepEqual(misses(usual), []);
+    assert.match(misses(next).join(), /^the Go runtime of in-go-next .* garbage collection$/);
   });
 });

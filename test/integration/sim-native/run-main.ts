@@ -93,6 +93,9 @@ for (const one of JSON.parse(host.argv[2])) {
     machine.volume.mount('/scratch', machine.volume.data);
     machine.volume.setTroubles(troubles);
     simulation.onNodeEvent = ({ text }) => result.diskEvents.push(text);
+    simulation.onNotice = (text) => {
+      result.notices = [...(result.notices ?? []), text];
+    };
     const coverage = coversLines && new LineCoverage(simulation);
     if (hasEchoServer) startEchoServer(simulation);
     if (beside) void execute(simulation, machine, beside, cwd, result);

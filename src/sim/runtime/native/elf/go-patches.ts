@@ -1,9 +1,12 @@
 /**
  * Changes a loaded Go runtime so that logging leaves no trace in its scheduler. Each patch selects
- * behaviour that the runtime could show anyway, and is skipped if the code looks unfamiliar.
+ * behaviour that the runtime could show anyway, and is skipped with a notice if the code looks
+ * unfamiliar.
  */
 
+import { basename } from 'node:path';
 import { address, hint, limit } from '#packages/syscall-shim/protocol';
+import type { VirtualProcess } from '../../kernel/process.ts';
 import { ints } from '../descriptors/structs.ts';
 import { goFunctions } from '../diagnostics/symbols.ts';
 import type { Guest } from '../guest.ts';
@@ -88,27 +91,40 @@ function writeLogDirectly(codeOf: CodeOf, stubAt: number): Code[] {
   ];
 }
 
-const patchesOf = perFile((elf): readonly Code[] => {
+/** By what each patch protects from logging. A patch that does not apply is empty. */
+const patchesOf = perFile((elf): Readonly<Record<string, readonly Code[]>> => {
   const functions = goFunctions(elf);
   const codeOf: CodeOf = (name) => {
     // A wrapper for assembly has the same name, and comes later.
     const found = functions.find((one) => one.name === name);
     return found && { address: found.address, bytes: elf.readLoaded(found.address, found.size) };
   };
-  return [
-    ...postponeCollection(codeOf),
-    ...keepRandomState(codeOf),
-    ...writeLogDirectly(codeOf, stubAddress(elf)),
-  ];
+  return {
+    'garbage collection': postponeCollection(codeOf),
+    'the order of select': keepRandomState(codeOf),
+    'goroutine scheduling': writeLogDirectly(codeOf, stubAddress(elf)),
+  };
 });
 
+function reportPatches({ simulation, machine }: VirtualProcess, elf: ElfFile): void {
+  const runtime = `the Go runtime of ${basename(elf.hostPath)}`;
+  const applied: string[] = [];
+  for (const [subject, code] of Object.entries(patchesOf(elf))) {
+    if (code.length > 0) applied.push(subject);
+    else simulation.notice(`${runtime} could not be patched, so logging may change ${subject}`);
+  }
+  if (applied.length > 0)
+    simulation.record?.(machine.name, 'process', `patched ${runtime}: ${applied.join(', ')}`);
+}
+
 export function patchGoRuntime(
-  { space, channel, memory }: Guest,
+  { space, channel, memory, tree }: Guest,
   elf: ElfFile,
   base: number,
 ): void {
+  reportPatches(tree.process, elf);
   space.mapZeros(base + stubAddress(elf), pageBytes);
-  for (const { address: at, bytes } of patchesOf(elf)) {
+  for (const { address: at, bytes } of Object.values(patchesOf(elf)).flat()) {
     const pages = [pageFloor(base + at), (at % pageBytes) + bytes.length];
     channel.realCall('mprotect', [...pages, PROT.READ | PROT.WRITE]);
     memory.write(base + at, bytes);
