@@ -25,10 +25,10 @@ describe('the election sequence', function () {
   before(() => loadSystemFile('test/protocol/fixtures/elect.yaml'));
 
   it('`second-vote` exposes a vote that is not persisted', async () => {
-    const failedBy = async (mode) =>
-      (await runSimulated(testOf('second-vote', mode), { by: ['invariant'] })).verdict.by;
-    assert.equal(await failedBy('forgets'), 'invariant');
-    assert.equal(await failedBy('correct'), undefined);
+    const verdictOf = async (mode) =>
+      (await runSimulated(testOf('second-vote', mode), { by: ['invariant'] })).verdict;
+    assert.equal((await verdictOf('forgets')).by, 'invariant');
+    assert.deepEqual(await verdictOf('correct'), { kind: 'passed' });
   });
 
   it('`late-votes` gives a candidate a stale vote, without any events', async () => {
