@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { isMainThread } from 'node:worker_threads';
 import { Interrupted, Undecided } from '#packages/core/errors';
 import { show } from '#reports/kit/text';
 import type { LoggedEvent } from '#reports/trace/event-log';
@@ -38,7 +39,7 @@ const earlierOf = (spec: ProgramJob['spec']): typeof earlier =>
   isDeepStrictEqual({ ...spec, trace: true }, earlier?.spec) ? earlier : undefined;
 
 async function runFresh(job: ProgramJob, observers: Observers): Promise<ProgramRun> {
-  using worker = new SimWorker();
+  using worker = new SimWorker({ isShortLived: true });
   return (await worker.run(job, observers)) as ProgramRun;
 }
 
@@ -72,7 +73,8 @@ export async function runProgram(
   options: Observers & WorkerOptions = {},
 ): Promise<ProgramRun> {
   if (options.inspectPort !== undefined) return runInspected(job, options);
-  const worker = idle.pop() ?? new SimWorker();
+  // Hunts, shrinking and replay suites run their many tests from worker threads.
+  const worker = idle.pop() ?? new SimWorker({ isShortLived: isMainThread });
   let run: ProgramRun | undefined;
   try {
     if (worker.isAlive && worker.cwd === process.cwd()) run = await worker.run(job, options);

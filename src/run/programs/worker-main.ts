@@ -2,6 +2,8 @@
 
 import { enableCompileCache, flushCompileCache } from 'node:module';
 import { inspect } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { startWatchdog } from '../../sim/runtime/busy-loop.ts';
 import { installRuntime } from '../../sim/runtime/install.ts';
 import { outside } from '../../sim/runtime/kernel/running.ts';
@@ -14,6 +16,14 @@ import type { JobHost } from './run-job.ts';
 const host = process;
 const send = (response: Response): void => void outside(() => host.send?.(response));
 
+// On demand, because `--expose-gc` invalidates the code cache of Node's own modules.
+globalThis.gc = (() =>
+  outside(() => {
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc()');
+    setFlagsFromString('--no-expose-gc');
+  })) as NodeJS.GCFunction;
+
 enableCompileCache();
 startWatchdog(busyMarker);
 const runSimulation = installRuntime((error) => {
@@ -21,8 +31,7 @@ const runSimulation = installRuntime((error) => {
   host.exit(1);
 });
 // Only now: the harness must find the virtual timers when it loads Node's modules.
-// The cache is otherwise written at exit, and a worker is killed.
-const loading = import('./run-job.ts').finally(flushCompileCache);
+const loading = import('./run-job.ts');
 
 let isAborted = false;
 let isInterrupted = false;
@@ -68,9 +77,12 @@ host.on('message', (request: Request) => {
   if (request === 'interrupt') return;
   isAborted = request === 'abort';
   if (request === 'abort') return;
-  respond(request.job).then(send, (error: unknown) =>
-    send({ kind: 'failed', error: toSentError(error, 'the simulation failed') }),
-  );
+  // The cache is otherwise written at exit, and a worker is killed.
+  respond(request.job)
+    .finally(flushCompileCache)
+    .then(send, (error: unknown) =>
+      send({ kind: 'failed', error: toSentError(error, 'the simulation failed') }),
+    );
 });
 host.on('disconnect', () => host.kill(host.pid, 'SIGKILL'));
 // Ctrl-C, `timeout` and a closed terminal signal the whole process group. The parent decides.

@@ -25,6 +25,8 @@ export interface WorkerOptions {
    */
   readonly inspectPort?: number | undefined;
   readonly hasGdbPipe?: boolean;
+  /** Prefers a quick start to the speed of many runs. */
+  readonly isShortLived?: boolean;
 }
 
 export interface Observers {
@@ -40,10 +42,16 @@ const nodeFlags = [
   '--zero-fill-buffers',
   '--experimental-import-meta-resolve',
   '--no-warnings',
-  '--expose-gc',
   // Short-lived objects dominate, and hunts already use every core.
   '--min-semi-space-size=16',
   '--single-threaded-gc',
+];
+
+/**
+ * These slow down the start. In particular, most V8 flags invalidate the code cache of Node's own
+ * modules.
+ */
+const longLivedFlags = [
   // Pauses do not matter in virtual time, and one full collection costs a fraction of an
   // incremental one.
   '--no-incremental-marking',
@@ -64,10 +72,10 @@ export class SimWorker {
   #stderr = '';
   #isAlive = true;
 
-  constructor({ inspectPort, hasGdbPipe }: WorkerOptions = {}) {
+  constructor({ inspectPort, hasGdbPipe, isShortLived }: WorkerOptions = {}) {
     const inspect = inspectPort === undefined ? [] : [`--inspect-wait=127.0.0.1:${inspectPort}`];
     this.#child = fork(fileURLToPath(import.meta.resolve('#src/run/programs/worker-main')), {
-      execArgv: [...nodeFlags, ...inspect],
+      execArgv: [...nodeFlags, ...(isShortLived ? [] : longLivedFlags), ...inspect],
       env: { ...process.env, ...fixedEnvironment },
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', hasGdbPipe ? 'pipe' : 'ignore'],

@@ -16,7 +16,6 @@ import { cannotSimulate, watchRealHandles } from './kernel/escapes.ts';
 import { Simulation, type SimulationOptions } from './kernel/simulation.ts';
 import { routeUncaughtErrors } from './kernel/turns.ts';
 import { guardBuiltins } from './loader/builtins.ts';
-import { warmUpCompiler } from './loader/compile.ts';
 import { consoleOf, processObjectOf } from './loader/process-object.ts';
 import { installStackTraces } from './loader/stacks.ts';
 import { installHttp } from './net/http.ts';
@@ -36,7 +35,6 @@ export function installRuntime(onHostError: (error: unknown) => void): RunSimula
   // The host's own streams are created lazily, from the real `net.Socket`.
   void [process.stdout, process.stderr];
   routeUncaughtErrors(onHostError);
-  warmUpCompiler();
   installTimers();
   installClocks();
   installPerformance();

@@ -3,8 +3,6 @@
  * breakpoint looks like a loop.
  */
 
-import { writeSync } from 'node:fs';
-import { Session } from 'node:inspector/promises';
 import { flushCompileCache } from 'node:module';
 import { setTimeout as delay } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
@@ -26,6 +24,7 @@ const { heartbeat, seconds, hook, marker } = workerData as WatchdogData;
  * The inspector interrupts the main thread wherever it is, so the hook sees the stack of the loop.
  */
 async function describe(): Promise<unknown> {
+  const { Session } = await import('node:inspector/promises');
   const session = new Session();
   session.connectToMainThread();
   const alive = setInterval(() => undefined, 1000);
@@ -50,6 +49,7 @@ for (;;) {
     if (user + system < seconds * 1e6) continue;
     const message = await describe();
     if (typeof message === 'string' && Atomics.load(heartbeat, 0) === beat) {
+      const { writeSync } = await import('node:fs');
       writeSync(2, `\n${marker}${JSON.stringify(message)}\n`);
       process.kill(process.pid, 'SIGKILL');
     }

@@ -1,12 +1,12 @@
-/** The cache of compiled dependencies never changes what is compiled. */
+/** The cache of compiled files never changes what is compiled. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { transformCached } from '#src/sim/runtime/loader/transform-cache';
 
-describe('the cache of compiled dependencies', () => {
+describe('the cache of compiled files', () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'dissent-transforms-'));
@@ -20,12 +20,23 @@ describe('the cache of compiled dependencies', () => {
     assert.equal(compile('a(1 )'), 'a(1);\n');
     const cache = join(folder, 'node_modules/.cache/dissent');
     const entry = join(cache, readdirSync(cache)[0]);
-    writeFileSync(entry, JSON.stringify({ code: 'cached', map: '' }));
+    writeFileSync(
+      entry,
+      JSON.stringify({ ...JSON.parse(readFileSync(entry, 'utf8')), code: 'cached' }),
+    );
     assert.equal(compile('a(1 )'), 'cached');
     assert.equal(compile('a(2 )'), 'a(2);\n');
     assert.equal(compile('a(1 )', { define: { a: 'b' } }), 'b(1);\n');
     writeFileSync(entry, '{"code');
     assert.equal(compile('a(1 )'), 'a(1);\n');
+  });
+
+  it("follows each edit of the program's own file", () => {
+    for (const value of [1, 2, 2, 1])
+      assert.equal(
+        transformCached(join(folder, 'a.js'), `a(${value} )`, {}).code,
+        `a(${value});\n`,
+      );
   });
 
   it('is bypassed if it is not writable', () => {

@@ -9,7 +9,7 @@ import module from 'node:module';
 import { dirname, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
-import { type TransformFailure, type TransformOptions, transformSync } from 'esbuild';
+import type { TransformFailure, TransformOptions } from 'esbuild';
 import { refuse } from '../kernel/escapes.ts';
 import { outside } from '../kernel/running.ts';
 import { coverageSuffix } from './coverage.ts';
@@ -202,9 +202,4 @@ export function compiled(file: string, project: TsxProject | undefined): Compile
   }
   cache.set(key, code);
   return code;
-}
-
-/** esbuild starts a thread on first use, which must not happen within a run. */
-export function warmUpCompiler(): void {
-  transformSync('');
 }

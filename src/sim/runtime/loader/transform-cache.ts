@@ -1,14 +1,19 @@
 /**
- * Keeps compiled dependencies on disk. Every repeat of a run starts a fresh worker, which would
- * send each file through esbuild again.
+ * Keeps compiled files on disk. Every repeat of a run starts a fresh worker, which would
+ * start esbuild and send each file through it again.
  */
 
 import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createRequire, getCompileCacheDir } from 'node:module';
 import { dirname, join } from 'node:path';
-import { type TransformOptions, transformSync, version } from 'esbuild';
+import type { TransformOptions } from 'esbuild';
+
+const load = createRequire(import.meta.resolve('esbuild'));
 
 interface Transformed {
+  /** The hash of the compiler's version, its options and the source. */
+  readonly key: string;
   readonly code: string;
   readonly map: string;
 }
@@ -33,19 +38,29 @@ function write(entry: string, transformed: Transformed): void {
   }
 }
 
-/** The program's own files change with every edit, and are not kept. */
+/** The program's own files change with every edit, so only their latest version is kept. */
+function entryOf(file: string, options: TransformOptions, key: string): string | undefined {
+  const [modules] = /^.*?\/node_modules\//.exec(file) ?? [];
+  if (modules !== undefined) return join(modules, '.cache', 'dissent', key);
+  const folder = getCompileCacheDir();
+  return folder && join(folder, 'simulated', hash('sha256', JSON.stringify([file, options])));
+}
+
+/** Call it outside a simulated process, because esbuild starts a thread on first use. */
 export function transformCached(
   file: string,
   source: string,
   options: TransformOptions,
 ): Transformed {
-  const [modules] = /^.*?\/node_modules\//.exec(file) ?? [];
-  if (modules === undefined) return transformSync(source, options);
+  const { version } = load('esbuild/package.json');
   const key = hash('sha256', JSON.stringify([version, options, source]));
-  const entry = join(modules, '.cache', 'dissent', key);
-  const known = read(entry);
-  if (known !== undefined) return known;
-  const { code, map } = transformSync(source, options);
-  write(entry, { code, map });
-  return { code, map };
+  const entry = entryOf(file, options, key);
+  const known = entry === undefined ? undefined : read(entry);
+  if (known?.key === key) return known;
+  const { code, map } = (load('esbuild') as typeof import('esbuild')).transformSync(
+    source,
+    options,
+  );
+  if (entry !== undefined) write(entry, { key, code, map });
+  return { key, code, map };
 }
