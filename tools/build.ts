@@ -9,6 +9,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { buildSync, transformSync } from 'esbuild';
+import { withoutRepeatedImports } from './chunk-imports.ts';
 import {
   entryPoints,
   exported,
@@ -43,7 +44,11 @@ function redirect(text: string, file: string, { exports }: Manifest): string {
 const nodeTypes = '/// <reference types="node" />\n';
 
 function declare(): void {
-  execFileSync('tsc', ['-p', 'tsconfig.build.json'], { cwd: root, stdio: 'inherit' });
+  // With more threads, the order of inferred properties could differ between builds.
+  execFileSync('tsc', ['-p', 'tsconfig.build.json', '--singleThreaded'], {
+    cwd: root,
+    stdio: 'inherit',
+  });
   const manifest = manifestIn(carried);
   for (const file of globSync('**/*.d.ts', { cwd: dist })) {
     if (file.startsWith(carried)) continue;
@@ -110,7 +115,7 @@ function bundle(entries: readonly string[], { dependencies, peerDependencies }: 
     minifySyntax: true,
     banner: { js: versionCheck },
   });
-  for (const { path, text } of outputFiles) {
+  for (const { path, text } of withoutRepeatedImports(outputFiles)) {
     const [place] = /\bimport\.meta\.(url|dirname|filename|main)\b.*/.exec(text) ?? [];
     if (place !== undefined) throw new Error(`use import.meta.resolve('#...') instead of ${place}`);
     write(path, withoutComments(text));

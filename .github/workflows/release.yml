@@ -63,6 +63,7 @@ jobs:
         with:
           node-version: 24
       - run: npm ci --no-audit --no-fund
+      - run: npm run typecheck
       # npm can trust a workflow only for a package that exists: the first release of each needs a token.
       - env:
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}

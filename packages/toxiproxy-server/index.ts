@@ -17,7 +17,6 @@
  *   status 400.
  */
 
-import { createServer } from 'node:http';
 import type { Reply } from './api.ts';
 import { ProxyCollection } from './collection.ts';
 import { handleRequest } from './http.ts';
@@ -59,6 +58,8 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<EmbeddedS
     queue = result.catch(() => {});
     return result;
   };
+  // An import would also load Node's WebSocket and TLS, which doubles the start-up time.
+  const { createServer } = process.getBuiltinModule('node:http');
   const server = createServer({ keepAliveTimeout: limits.keepAliveMs }, (request, response) => {
     void handleRequest(request, response, {
       proxies,

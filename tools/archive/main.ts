@@ -27,6 +27,7 @@ import { createGzip } from 'node:zlib';
 import { Argument, Command, Option } from 'commander';
 import { build } from 'esbuild';
 import { packTar } from 'modern-tar/fs';
+import { withoutRepeatedImports } from '../chunk-imports.ts';
 import {
   entryPoints,
   inliningOptions,
@@ -52,7 +53,7 @@ async function writeCode(dist: string): Promise<void> {
   });
   const hook = join(dist, 'resolve-hook.js');
   cpSync(join(root, 'tools/archive/resolve-hook.js'), hook);
-  for (const { path, text } of outputFiles) {
+  for (const { path, text } of withoutRepeatedImports(outputFiles)) {
     const { entryPoint = '', exports = [] } = metafile.outputs[relative(root, path)] ?? {};
     const isProgram = entries.includes(entryPoint) && exports.length === 0;
     const preload = isProgram ? `import '${relative(dirname(path), hook)}';\n` : '';

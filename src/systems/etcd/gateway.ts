@@ -1,6 +1,5 @@
 /** Requests to the JSON gateway of an etcd member. */
 
-import { Agent, request } from 'node:http';
 import { type Address, aborted, refused } from '../../adapter/system.ts';
 
 /**
@@ -58,6 +57,8 @@ interface Asking {
   readonly signal?: AbortSignal;
 }
 
+// An import would also load Node's WebSocket and TLS, at the start of every command.
+const { Agent, request } = process.getBuiltinModule('node:http');
 const agent = new Agent({ keepAlive: true });
 
 /** Not `fetch`, which takes several times the CPU time, and would limit the rate of a test. */

@@ -1,7 +1,6 @@
 /** The option `url`: brokers of a running cluster, and how to authenticate to them. */
 
 import { isIP } from 'node:net';
-import { checkServerIdentity } from 'node:tls';
 import type { ConnectionOptions } from '@platformatic/kafka';
 import type { Options } from '../../adapter/system.ts';
 
@@ -66,7 +65,11 @@ export function securityOf(options: Options, host: string): ConnectionOptions {
   return {
     ...(username && mechanism && { sasl: { mechanism, username, password: password ?? '' } }),
     ...(url.protocol === 'kafkas:' && {
-      tls: { checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate) },
+      // An import would parse the root certificates at the start of every command.
+      tls: {
+        checkServerIdentity: (_, certificate) =>
+          process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate),
+      },
       tlsServerName: isIP(host) === 0 && host,
     }),
   };

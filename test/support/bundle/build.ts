@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+import { withoutRepeatedImports } from '../../../tools/chunk-imports.ts';
 import {
   entryPoints,
   inliningOptions,
@@ -56,7 +57,8 @@ const salting: Plugin = {
 async function buildInto(folder: string): Promise<void> {
   const entries = [...entryPoints(), 'reports/viewers.ts'];
   const options = inliningOptions([...entries, launcher], folder, [salting]);
-  const { metafile } = await build({ ...options, metafile: true });
+  const { metafile, outputFiles } = await build({ ...options, metafile: true, write: false });
+  for (const { path, text } of withoutRepeatedImports(outputFiles)) write(path, text);
   const built = (source: string, extension = '.js'): string =>
     join(folder, source.replace(/\.ts$/, extension));
   const programs = entries.filter(

@@ -25,6 +25,13 @@ export function redirect(which: 'entries' | 'programs', bundle: URL): void {
   );
   registerHooks({
     resolve(specifier, context, nextResolve) {
+      // Chunks need no look at the file system.
+      if (/^\..*\.js$/.test(specifier) && context.parentURL?.startsWith(bundle.href))
+        return {
+          url: new URL(specifier, context.parentURL).href,
+          format: 'module',
+          shortCircuit: true,
+        };
       const resolved = nextResolve(specifier, context);
       const url = targets.get(resolved.url);
       return url === undefined ? resolved : { url, format: 'module' };
