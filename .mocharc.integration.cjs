@@ -12,7 +12,7 @@ const cpuBound = filesOf(
   'checkers/porcupine-ts/test/integration/*.test.ts',
   'test/integration/{algorithms,corpus,parts,twin}/*.test.ts',
   'test/integration/cli/{bad-input,check-own-histories,guided-hunt,hunt,report}.test.ts',
-  'test/integration/examples/promised-violations.test.ts',
+  'test/integration/examples/{promised-violations,quick-starts}.test.ts',
   'test/integration/browser/**/!(real-recording).test.ts',
 );
 const all = filesOf(

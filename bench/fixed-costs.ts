@@ -44,6 +44,11 @@ async function prepareJava(): Promise<void> {
   cpSync(join(root, 'bench/fixed-costs/java'), join(work, 'java'), { recursive: true });
   process.chdir(join(work, 'java'));
   if (existsSync('Client.class')) return;
+  const example = join(root, 'examples/java-kv');
+  cpSync(join(example, 'pom.xml'), 'pom.xml');
+  // With its bug, the example would end the hunt at once.
+  const server = readFileSync(join(example, 'src/main/java/Server.java'), 'utf8');
+  writeFileSync('Server.java', server.replace('EVENTUAL_CONSISTENCY', 'LINEARIZABLE'));
   await execa`mvn -B -q dependency:copy-dependencies -DoutputDirectory=lib -Dmdep.stripVersion`;
   await execa`javac -cp lib/* -d . Server.java ${join(root, 'examples/clients/Client.java')}`;
 }

@@ -1,4 +1,7 @@
 name: tinyraft
+world: sim
+repros: repros
+build: cargo build --target-dir target
 command: target/debug/tinyraft {number} {dir} {client} {peer} {peers}
 peers: '{number}={host}:{port}'
 client:

@@ -4,12 +4,13 @@
  * - `sh` is typed into one shell, and must succeed unless the next block is its output.
  * - No language is output that must match. `text` is output that depends on the execution.
  * - `gdb` is a session: the commands after its prompts are the input, and the rest must match.
- * - `diff` is applied, and a block whose first comment names a file is appended to that file.
+ * - `diff` is applied, and a block whose first comment names a file is saved as that file, or
+ *   appended if it says "continued".
  */
 
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
@@ -18,8 +19,8 @@ interface Block {
   readonly text: string;
 }
 
-const blocksOf = (page: string) =>
-  [...readFileSync(page, 'utf8').matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(
+const blocksOf = (markdown: string) =>
+  [...markdown.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map(
     ([, language = '', text = '']): Block => ({ language, text }),
   );
 
@@ -57,11 +58,11 @@ function applyDiff(folder: string, diff: string): void {
 }
 
 function saveListing(folder: string, text: string): void {
-  const [comment = '', name] = /^(?:#|\/\/) (\S+\.\w+)(?:, continued)?\n/.exec(text) ?? [];
+  const [comment = '', name, continued] = /^(?:#|\/\/) (\S+\.\w+)(, continued)?\n/.exec(text) ?? [];
   if (name === undefined) return;
   const file = join(folder, name);
   mkdirSync(dirname(file), { recursive: true });
-  appendFileSync(file, text.slice(comment.length));
+  writeFileSync(file, text.slice(comment.length), { flag: continued ? 'a' : 'w' });
 }
 
 const prompts = /^\(gdb\) (.*)\n/gm;
@@ -88,12 +89,12 @@ export class Reader {
   }
 
   /** `adapt` changes what the page tells its reader to change, or what tests cannot share. */
-  async follow(page: string, adapt = (commands: string) => commands): Promise<void> {
-    const blocks = blocksOf(page);
+  async follow(page: string, adapt = (markdown: string) => markdown): Promise<void> {
+    const blocks = blocksOf(adapt(readFileSync(page, 'utf8')));
     for (const [i, { language, text }] of blocks.entries()) {
       if (language === 'diff') applyDiff(this.#directory, text);
       else if (language !== 'sh') saveListing(this.#directory, text);
-      else if (!/^(npm|apt-get) install/.test(text)) await this.#type(adapt(text), blocks[i + 1]);
+      else if (!/^(npm|apt-get) install/.test(text)) await this.#type(text, blocks[i + 1]);
     }
   }
 

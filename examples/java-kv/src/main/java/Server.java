@@ -12,7 +12,11 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.Consumer;
 
-/** An in-memory store on MicroRaft. Arguments: NAME CLIENT_ADDRESS PEER_ADDRESS NAME=ADDRESS... */
+/**
+ * An in-memory key-value store on MicroRaft, with a bug that docs/quick-start-java.md finds.
+ *
+ * <p>Arguments: NAME CLIENT_ADDRESS PEER_ADDRESS NAME=ADDRESS...
+ */
 public class Server implements StateMachine, Transport {
   record Member(String name) implements RaftEndpoint, Serializable {
     public Object getId() { return name; }
@@ -72,11 +76,19 @@ public class Server implements StateMachine, Transport {
     }
   }
 
-  void serve(HttpExchange exchange) throws IOException {
+  void get(HttpExchange exchange) {
+    String[] operation = {exchange.getRequestURI().getPath()};
+    QueryPolicy policy = QueryPolicy.EVENTUAL_CONSISTENCY;
+    raft.<String>query(operation, policy, Optional.empty(), Optional.empty()).whenComplete((done, error) -> {
+      if (error == null) respond(exchange, 200, done.getResult());
+      else respond(exchange, 503, "cannot read here");
+    });
+  }
+
+  void put(HttpExchange exchange) throws IOException {
     String key = exchange.getRequestURI().getPath();
     String value = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-    String[] operation = value.isEmpty() ? new String[] {key} : new String[] {key, value};
-    raft.<String>replicate(operation).whenComplete((done, error) -> {
+    raft.<String>replicate(new String[] {key, value}).whenComplete((done, error) -> {
       if (error == null) respond(exchange, 200, done.getResult());
       else respond(exchange, error instanceof CannotReplicateException ? 503 : 504, "failed");
     });
@@ -115,7 +127,8 @@ public class Server implements StateMachine, Transport {
     HttpServer http = HttpServer.create(address(args[1]), 0);
     http.createContext("/status", exchange -> respond(exchange, 200, "leads " + server.leads()));
     http.createContext("/kv/", exchange -> {
-      if (server.leads()) server.serve(exchange);
+      if (exchange.getRequestMethod().equals("GET")) server.get(exchange);
+      else if (server.leads()) server.put(exchange);
       else respond(exchange, 503, "not the leader");
     });
     http.start();
