@@ -26,7 +26,7 @@ export function redirect(which: 'entries' | 'programs', bundle: URL): void {
   registerHooks({
     resolve(specifier, context, nextResolve) {
       // Chunks need no look at the file system.
-      if (/^\..*\.js$/.test(specifier) && context.parentURL?.startsWith(bundle.href))
+      if (/^\..*\.js$/.test(specifier) && String(context.parentURL).startsWith(bundle.href))
         return {
           url: new URL(specifier, context.parentURL).href,
           format: 'module',
