@@ -329,7 +329,9 @@ export interface Operator {
    * change may still be committed.
    */
   settled(): Promise<void>;
-  /** The voters as each member reports them, if it does. Adopts a change that has committed late. */
+  /**
+   * The voters as each member reports them, if it does. Adopts a change that has committed late.
+   */
   memberViews?(): Promise<Readonly<Record<Node, readonly Node[]>>>;
   /** The new nodes whose last attempt to join ended in an exit, each with its last log line. */
   failedJoins?(): readonly { readonly node: Node; readonly line: string }[];

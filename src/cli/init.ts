@@ -13,6 +13,7 @@ import { createInterface } from 'node:readline/promises';
 import { type Command, Option } from 'commander';
 import { parse } from 'yaml';
 import { BadInput } from '#packages/core/errors';
+import { executableIn } from '#packages/core/executable';
 import { shellWord } from '#packages/core/shell-word';
 import { readUserJson } from '#packages/core/user-files/json';
 import { plain } from '#reports/kit/text';
@@ -25,6 +26,7 @@ import { newCommand } from './command.ts';
 import { inspectProject, type Project } from './draft/inspect.ts';
 import { projectLines } from './draft/text.ts';
 import {
+  type ClientTemplate,
   clientBuildIn,
   clientLanguages,
   clientSource,
@@ -88,6 +90,7 @@ const quoted = (text: string): string => JSON.stringify(text);
 const clients: Readonly<Record<string, (path: string) => readonly string[]>> = {
   http: (path) => [
     `  read: { GET: ${quoted(path)}, missing: 404 }     # the response is the value, as JSON. Within an object: field: value`,
+    '  #   If the server stores strings, also add: decode: json',
     `  write: { PUT: ${quoted(path)}, body: "{value}" }`,
     `  # cas: { POST: ${quoted(path)}, body: '{"from":{from},"to":{to}}', no: 409 }`,
     '  refused: []     # statuses that guarantee that the request was not executed, such as [421, 503]',
@@ -101,7 +104,7 @@ const clients: Readonly<Record<string, (path: string) => readonly string[]>> = {
 };
 
 const clientTodo =
-  '  # TODO: your requests, over HTTP, gRPC or the Redis protocol. For any other, see docs/client-programs.md';
+  '  # TODO: your requests, over HTTP, gRPC or the Redis protocol. For any other: dissent init --client python';
 
 function huntLines(preset?: string): readonly string[] {
   const example = (key: keyof typeof eventKinds): string => `${key}: '${eventKinds[key].example}'`;
@@ -153,9 +156,9 @@ function textOf(head: readonly string[], { protocol, path }: Answers, project?: 
 /** Also by a dangling link, which a write would follow. */
 const isTaken = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
-function refuseToReplace(file: string): void {
+function refuseToReplace(file: string, next = 'name another file, or remove it'): void {
   if (!isTaken(file)) return;
-  throw new BadInput(`${file} is there already.\nnext: name another file, or remove it`);
+  throw new BadInput(`${file} is there already.\nnext: ${next}`);
 }
 
 /**
@@ -200,7 +203,9 @@ function projectFor(given: string | undefined, flags: Flags): Project | undefine
   if (!isDraft || flags.example) return undefined;
   const folder = dirname(given ?? projectFile);
   const project = inspectProject(folder);
-  if (project) for (const name of projectFiles) refuseToReplace(join(folder, name));
+  if (project)
+    for (const name of projectFiles)
+      refuseToReplace(join(folder, name), 'edit it, or remove it for a new draft');
   return project;
 }
 
@@ -211,6 +216,14 @@ function printProject({ manifest, server, others }: Project): void {
       ? withPages('no program; to test a library, see docs/libraries.md')
       : `the server ${server.source}${choice}`;
   console.log(plain(`found ${manifest} and ${found}`));
+  if (
+    server.words[0] === 'python3' &&
+    executableIn(process.env['PATH'] ?? '', 'python3')?.includes('/shims/')
+  ) {
+    console.log(
+      'note: your python3 is a shim, which slows every start of a node; prefer .venv/bin/python in `command`',
+    );
+  }
   if (server.preset)
     console.log(`found a Raft library: its events have the preset ${server.preset}`);
 }
@@ -223,12 +236,35 @@ function checkCommand(file: string, build: string | undefined): string {
   return build === undefined ? check : `${build} && ${check}`;
 }
 
+/** Beside the project's sources, client.go would join their package. */
+const projectClientFolder = 'dissent-client';
+
+function writeClient(folder: string, client: ClientTemplate): void {
+  const file = join(folder, client.file);
+  refuseToReplace(file, 'edit it, or remove it');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(file, clientSource(client));
+  console.log(`wrote ${file}`);
+}
+
+/** The adapter is the user's by now, so they change it. */
+function addClient(adapter: string, client: ClientTemplate): void {
+  writeClient(projectClientFolder, client);
+  const field = withClient('client:', client.program(projectClientFolder)).trimEnd();
+  console.log(`next: adapt its \`execute\`, and replace \`client\` in ${adapter} by\n${field}`);
+  const build = clientBuildIn(projectClientFolder, client);
+  if (build !== undefined) console.log(`and add to its \`build\`: ${build}`);
+}
+
 async function run(given: string | undefined, flags: Flags): Promise<void> {
-  const project = projectFor(given, flags);
   const client = flags.client === undefined ? undefined : clientTemplate(flags.client);
   if (client !== undefined && (flags.protocol ?? flags.path) !== undefined) {
     throw new BadInput('--client replaces --protocol and --path: edit the program that it writes');
   }
+  const existing = projectFiles.find(isTaken);
+  if (client && existing && (given ?? flags.command ?? flags.example) === undefined)
+    return addClient(existing, client);
+  const project = projectFor(given, flags);
   const isTalking =
     process.stdin.isTTY && flags.command === undefined && !project && !flags.example;
   const answers = isTalking ? await asked(flags) : { ...usual, ...flags };
@@ -237,10 +273,9 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   if (!/\.ya?ml$/i.test(file)) throw new BadInput(`${file}: allowed are names that end with .yaml`);
   refuseToReplace(file);
   const folder = dirname(file);
-  // Beside the project's sources, client.go would join their package.
-  const clientFolder = project ? 'dissent-client' : '.';
+  const clientFolder = project ? projectClientFolder : '.';
   if (client !== undefined) refuseToReplace(join(folder, clientFolder, client.file));
-  mkdirSync(client ? join(folder, clientFolder) : folder, { recursive: true });
+  mkdirSync(folder, { recursive: true });
   const head = project
     ? projectLines(project, { ...flags, clientBuild: clientBuildIn(clientFolder, client) })
     : answerLines(answers);
@@ -251,10 +286,7 @@ async function run(given: string | undefined, flags: Flags): Promise<void> {
   writeFileSync(file, `# yaml-language-server: $schema=./${schemaFile}\n${text}`);
   console.log(`wrote ${file}`);
   writeSchema(join(folder, schemaFile));
-  if (client !== undefined) {
-    writeFileSync(join(folder, clientFolder, client.file), clientSource(client));
-    console.log(`wrote ${join(folder, clientFolder, client.file)}`);
-  }
+  if (client !== undefined) writeClient(join(folder, clientFolder), client);
   if (isExample && !flags.example && given === undefined) {
     console.log(
       'for your own server, run `init` beside its Cargo.toml, go.mod, pom.xml or pyproject.toml, or `init dissent.yaml --command ...`',

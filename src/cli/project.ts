@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { upToShared } from '#packages/core/ancestors';
 import { BadInput } from '#packages/core/errors';
 import { shellWord } from '#packages/core/shell-word';
+import { readUserText } from '#packages/core/user-files/text';
 import { adapterOf } from '../systems/index.ts';
 
 export const projectFile = 'dissent.yaml';
@@ -21,6 +22,19 @@ export const findProjectFile = (): string | undefined =>
 const otherAdapter = (): string | undefined =>
   existsSync('dissent.schema.json') ? fs.globSync('*.{yaml,yml}').sort()[0] : undefined;
 
+/** The guessed arguments fail in ways that suggest other causes, such as fixed addresses. */
+function warnOfDraft(file: string): void {
+  const lines = readUserText(file, 'the system')
+    .split('\n')
+    .flatMap((line, index) =>
+      /^ *# TODO: (?:the arguments|your )/.test(line) ? [`${file}:${index + 1}`] : [],
+    );
+  if (lines.length === 0) return;
+  console.error(
+    `note: \`init\` only guessed what follows ${lines.join(' and ')}. Edit it, and delete the TODO.`,
+  );
+}
+
 /**
  * The adapter for a command without an argument, whose default `--out` then moves beside it. Throws
  * BadInput if there is none; `example` is an argument for that message.
@@ -33,6 +47,7 @@ export function enterProject(command: Command, example = otherAdapter() ?? 'raft
         `next: run \`npx dissent init\` in your project, or give an argument: npx dissent ${command.name()} ${shellWord(example)}`,
     );
   }
+  warnOfDraft(file);
   if (command.getOptionValueSource('out') === 'default') {
     command.setOptionValue('out', join(dirname(file), String(command.getOptionValue('out'))));
   }

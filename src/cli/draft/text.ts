@@ -58,7 +58,8 @@ export function projectLines(project: Project, given: Choices): readonly string[
       ? [fields({ peers: given.peers ?? '{number}={host}:{port}' })]
       : []),
     "# lists: { cluster: { each: '{number}={host}:{port}' } }     # {cluster}: all nodes in one word, with commas",
-    '# join: --join {first.client}     # more arguments for the first start of every node but n1',
+    '# join: --join {first.client}     # for the first start of all nodes but n1; appended, or in place of {join}',
+    "# config: { node.conf: 'id = {number}' }     # files to write into {dir}",
     '# form: { POST: /init }     # requests that form the cluster',
     "# cwd: '{dir}'     # if it writes to its working directory",
     ...otherPrograms(project),

@@ -8,6 +8,7 @@ import { buildSpec, type TestRequest } from '../spec/build-spec.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
+import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
 
 /** A restart and, if there are patterns to try, a pause that deposes the leader. */
@@ -63,7 +64,9 @@ export async function checkSimulation(
       name: `the cluster serves requests${restarts ? ' after a restart' : ''}`,
       ...(verdict.kind === 'failed' && { problem: verdict.explanation }),
       ...(verdict.kind === 'undecided' && { problem: verdict.reason }),
+      ...(['failed', 'undecided'].includes(verdict.kind) && { details: commonErrors(run.history) }),
     },
+    ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
     ...(await logChecks(logs, kind.logRules?.(options))),
     ...eventChecks(kind.events?.(options), run.matches),
     ...invariantChecks(run.invariants),

@@ -18,7 +18,8 @@ import { join, resolve } from 'node:path';
 import { execaNode } from 'execa';
 import { knownFailuresOf } from '#src/batch/hunt/known/file';
 import { keepRepro } from '#src/cli/project-repros';
-import { buildSpec, loadSystemFile, runTest } from '#src/index';
+import { buildSpec, loadSystemFile, runTest, systems } from '#src/index';
+import { checkSimulation } from '#src/run/doctor/simulation-check';
 import { loadPartsIfPresent } from '#src/run/spec/parts';
 
 /** Every node has its own data, so every test has a stale read. */
@@ -26,6 +27,7 @@ const server = `import { createServer } from 'node:http';
 const data = new Map();
 createServer(({ url }, response) => {
   const [, key, value] = url.split('/');
+  if (key === 'hang') return;
   if (value) data.set(key, decodeURIComponent(value));
   response.writeHead(data.has(key) ? 200 : 404).end(data.get(key));
 }).listen(Number(process.argv[3]), process.argv[2]);`;
@@ -112,6 +114,24 @@ describe('a project', () => {
     assert.equal(readdirSync(at('regressions')).length, 2);
   });
 
+  it('is told of the usual mistakes by the simulated smoke test', async () => {
+    const checked = async (name: string, text: string) => {
+      writeFileSync(at(name), text.replace(/build:.*built\.mjs/s, 'command: node source.mjs'));
+      const kind = systems.get(await loadSystemFile(at(name)));
+      return JSON.stringify(
+        await checkSimulation(kind, {}, new AbortController().signal, mkdtempSync(at('run-'))),
+      );
+    };
+    assert.match(await checked('split.yaml', adapter), /shows an anomaly.*form one cluster/);
+    assert.match(
+      await checked('path.yaml', adapter.replace("PUT: '", "PUT: '/hang")),
+      /"write: [^"]*time.* times\)/,
+    );
+    writeFileSync(at('cargo'), '#!/usr/bin/env node\nprocess.exit(1);\n');
+    const launched = adapter.replace(/build:.*built\.mjs/s, 'command: ./cargo run --bin kv --');
+    await assert.rejects(checked('cargo.yaml', launched), /`build: cargo build --bin kv`/);
+  });
+
   it('is not looked for in a shared folder, and the message names init', async () => {
     chmodSync(root, 0o1777);
     const { exitCode, stderr } = await dissent('hunt');
@@ -126,6 +146,8 @@ describe('a project', () => {
     assert.equal((await dissent('init --client go')).exitCode, 0);
     const draft = readFileSync(at('src/dissent.yaml'), 'utf8');
     assert.match(draft, /^go: \. .*preset: hashicorp-raft.*program: dissent-client\/client /ms);
+    assert.match((await dissent('init --client python')).stdout, /^wrote dissent-client.client.py/);
+    assert.match((await dissent('replay')).stderr, /only guessed.*yaml:\d+.*no repros in repros/s);
     assert.match((await dissent('init')).stderr, /dissent\.yaml is there already/);
     assert.match((await dissent('init --command kv')).stdout, /^wrote mine\.yaml/);
     assert.equal(readFileSync(at('src/dissent.yaml'), 'utf8'), draft);

@@ -1,0 +1,30 @@
+/** What the history of a smoke test says about the adapter. */
+
+import type { History } from '#packages/core/history/operation';
+import { plain, plural, shorten } from '#reports/kit/text';
+import type { Verdict } from '../analyze/verdict.ts';
+import type { AdapterCheck } from './adapter-check.ts';
+
+const errorsMax = 3;
+
+/** The most frequent errors of clients, which show a wrong path, method or port. */
+export function commonErrors(history: History): readonly string[] {
+  const texts = history
+    .filter(({ process, error }) => process !== 'nemesis' && error !== undefined)
+    .map(({ f, error }) => `${f}: ${typeof error === 'string' ? error : JSON.stringify(error)}`);
+  return [...Map.groupBy(texts, (text) => shorten(plain(text), 200))]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .slice(0, errorsMax)
+    .map(([text, { length }]) => `${text} (${plural(length, 'time')})`);
+}
+
+/** Only a remark, because the anomaly may be a bug of the system, which is for a hunt to report. */
+export function anomalyChecks(verdict: Verdict): readonly AdapterCheck[] {
+  if (verdict.kind !== 'failed' || verdict.by !== 'checker') return [];
+  const details = [
+    shorten(verdict.explanation.replace(/\n.*/s, ''), 300),
+    'Before you hunt, check that the nodes form one cluster, that `refused` is right, and that',
+    'the system is linearizable or declares its `consistencyModel`.',
+  ];
+  return [{ name: 'even this short test shows an anomaly', isOpen: true, details }];
+}
