@@ -80,12 +80,17 @@ install_servers() {
   install_kafka
 }
 
+# For the stacks that only the nightly suite simulates.
+install_stacks() {
+  install_debian erlang-base python3-pip
+}
+
 install_tools() {
   has chromium || install_debian chromium
   has javac || install_debian default-jdk-headless
   has rustc || install_debian rustc
   has cargo || install_debian cargo
-  install_debian e2fsprogs python3 gcc gdb g++ libc6-dev faketime openssh-client openssh-server
+  install_debian e2fsprogs python3 gcc gdb g++ libc6-dev faketime openssl openssh-client openssh-server
   install_toxiproxy
   install_servers
 }

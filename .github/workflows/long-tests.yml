@@ -24,4 +24,5 @@ jobs:
       - run: |
           source .ci/tools.sh
           install_tools
+          install_stacks
           as_root env PATH="$PATH" CI=true npm run test:nightly

@@ -77,36 +77,50 @@ export const sourceHash = (): string =>
 export const compilerHere = (): string =>
   execFileSync('gcc', ['--version'], { encoding: 'utf8' }).split('\n')[0] ?? '';
 
+type Built = Readonly<Record<'code' | 'selfTest', Buffer>>;
+
 /** Throws when gcc is missing or fails. */
-export function build(): Buffer {
+export function build(): Built {
   const cwd = mkdtempSync(join(tmpdir(), 'dissent-shim-'));
   const gcc = (...args: readonly string[]): string =>
     execFileSync('gcc', [...commonFlags, ...args], { cwd, encoding: 'utf8', stdio: 'pipe' });
   try {
     const files = sources();
     for (const [name, text] of files) writeFileSync(join(cwd, name), text);
-    const units = files.map(([name]) => name).filter((name) => /(?<!vdso)\.[cS]$/.test(name));
+    const units = files
+      .map(([name]) => name)
+      .filter((name) => /(?<!vdso|self-test)\.[cS]$/.test(name));
     gcc(...vdsoFlags, 'vdso.c', '-o', 'vdso.so');
     gcc(...shimFlags, ...units, '-o', 'shim');
-    return readFileSync(join(cwd, 'shim'));
+    // Its `cpuid` can be patched only with unwind tables.
+    gcc('-static', '-fasynchronous-unwind-tables', 'self-test.c', '-o', 'self-test');
+    return {
+      code: readFileSync(join(cwd, 'shim')),
+      selfTest: readFileSync(join(cwd, 'self-test')),
+    };
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
 
-function render(code: Buffer): string {
+function literal(code: Buffer): string {
   const lines = code.toString('base64').match(/.{1,90}/g) ?? [];
-  return `/** The executable that build.ts makes of source/; not to be edited. */
-
-export const shim = {
-  compiler: '${compilerHere()}',
-  sourceHash: '${sourceHash()}',
-  code: Buffer.from(
+  return `Buffer.from(
     [
 ${lines.map((line) => `      '${line}',`).join('\n')}
     ].join(''),
     'base64',
-  ),
+  )`;
+}
+
+function render({ code, selfTest }: Built): string {
+  return `/** The executables that build.ts makes of source/; not to be edited. */
+
+export const shim = {
+  compiler: '${compilerHere()}',
+  sourceHash: '${sourceHash()}',
+  code: ${literal(code)},
+  selfTest: ${literal(selfTest)},
 } as const;
 `;
 }

@@ -77,15 +77,20 @@ export async function runInMemory(
       },
       signal: signal ? AbortSignal.any([found.signal, signal]) : found.signal,
     }));
-  const [crash] = by.includes('crash') ? run.brokenNodes : [];
   // The monitor's violation, if any, is added below.
   const monitored = monitor && { invariants: { valid: true, checked: events } };
   const finished = { ...finishedRun(spec, run), ...monitored };
-  const { verdict: checked, claims } = await checkRun(finished, {
+  const {
+    verdict: checked,
+    claims,
+    findings,
+  } = await checkRun(finished, {
     by,
     allowsStalls,
     isBrief: true,
   });
+  const isExcused = findings.some(({ kind }) => kind === 'unsupported-call');
+  const [crash] = by.includes('crash') && !isExcused ? run.brokenNodes : [];
   const symptoms = symptomsIn(checked);
   const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
   const verdict = first === undefined ? checked : failedWith(first, symptoms);

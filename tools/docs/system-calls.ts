@@ -21,7 +21,7 @@ export function systemCalls(): string {
   );
   return [
     block(served),
-    'These fail as on an older kernel or without privileges, so that programs fall back:',
+    'These fail without a note, as on an older kernel or without privileges:',
     block(Object.keys(probeCalls)),
   ].join('\n\n');
 }

@@ -12,6 +12,10 @@
 #define CLTS 0x060f
 #define RDTSC 0x310f
 #define RDTSCP 0xf9010f
+#define EXACT_READS 16
+
+/* Since the latest system call. */
+static long counter_reads;
 
 static bool is_at_instruction(unsigned opcode, int size) {
   unsigned code = 0;
@@ -28,7 +32,15 @@ static void emulate_cpuid(void) {
   call_at_stop(EVENT_CPUID, (long[6]){(unsigned)registers[REG_RAX], (unsigned)registers[REG_RCX]});
 }
 
-/* The time stamp counter runs at 1 GHz. */
+/*
+ * The time stamp counter runs at 1 GHz. A long series of reads gets jitter, without which the
+ * entropy source of AWS-LC aborts. That is less than a read takes, so the counter never goes back.
+ */
+static u64 read_counter(void) {
+  u64 state = SHARED->now;
+  return SHARED->now + (counter_reads++ < EXACT_READS ? 0 : next_random(&state) % TRAP_NS);
+}
+
 static bool emulate_instruction(void) {
   greg_t *registers = current->registers;
   if (is_at_cpuid()) {
@@ -38,8 +50,9 @@ static bool emulate_instruction(void) {
   bool reads_core = is_at_instruction(RDTSCP, 3);
   if (!reads_core && !is_at_instruction(RDTSC, 2)) return false;
   registers[REG_RIP] += reads_core ? 3 : 2;
-  registers[REG_RAX] = (unsigned)SHARED->now;
-  registers[REG_RDX] = SHARED->now >> 32;
+  u64 ticks = read_counter();
+  registers[REG_RAX] = (unsigned)ticks;
+  registers[REG_RDX] = ticks >> 32;
   if (reads_core) registers[REG_RCX] = 0;
   return true;
 }
@@ -61,6 +74,7 @@ static void handle_trap(int signal, const siginfo_t *info) {
   } else if (info->si_arch != AUDIT_ARCH_X86_64) {
     report(EVENT_LEGACY_CALL, info->si_syscall, 0);
   } else {
+    counter_reads = 0;
     current->call = (unsigned)info->si_syscall;
     long result = system_call(current->call);
     current->registers[REG_RAX] = result;

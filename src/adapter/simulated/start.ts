@@ -8,6 +8,7 @@ import { BadInput, HarnessFailure, Undecided } from '#packages/core/errors';
 import { withPeerBytes } from '#packages/core/metrics/usage';
 import { limits } from '../../cluster/limits.ts';
 import { startDateAdvice } from '../../sim/runtime/kernel/start-date.ts';
+import { describeNeed } from '../../sim/runtime/kernel/unsupported-call.ts';
 import type { SimulatedContext, SimulatedSystem } from '../../system-kind/simulated-system.ts';
 import type { Session } from '../../system-kind/system.ts';
 import { commandAdvice } from '../build-tools.ts';
@@ -80,11 +81,11 @@ async function startFailure(
   const elsewhere =
     advice === undefined ? await cluster.program.listenAdvice(hasExited) : undefined;
   const next = elsewhere ?? `next: ${advice ?? 'check that it starts with --world real'}`;
-  const probes = [...(shown?.machine.failedProbes ?? [])].join(' or ');
-  if (probes === '') return new BadInput(`${failure}\n${next}`);
-  return new Undecided(
-    `${failure}\n${shown?.id} may need the system call ${probes}, which cannot be simulated.\n${next}`,
-  );
+  const calls = (hasExited ? [shown] : nodes).flatMap(({ machine }) => [
+    ...machine.unsupportedCalls.values(),
+  ]);
+  if (calls.length === 0) return new BadInput(`${failure}\n${next}`);
+  return new Undecided(`${failure}\n${describeNeed(calls)}.\n${next}`);
 }
 
 function targetOf(

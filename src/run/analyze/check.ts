@@ -20,6 +20,7 @@ import { type Finding, findings } from './findings.ts';
 import { readBackChecker } from './read-back.ts';
 import { withSymptoms } from './signature.ts';
 import { unlessSilent } from './silent-nodes.ts';
+import { unlessUnsupported } from './unsupported-calls.ts';
 import {
   type CheckResults,
   checkersOf,
@@ -108,8 +109,10 @@ export async function checkRun(run: FinishedRun, options: CheckOptions = {}): Pr
   claims.push(...finalClaims(run));
   claims.push(...faultClaims(run.spec, faultWindowsOf(history)));
   const found = findings(run, options).filter((finding) => isSelected(finding, by));
-  const verdict = await withSymptoms(verdictOf(checkers, found), run, checkers, found);
-  return { verdict, checkers, findings: found, claims: sumOfClaims(claims) };
+  const kept = await unlessUnsupported(run, checkers, found);
+  const first = verdictOf(kept.checkers, kept.findings);
+  const verdict = await withSymptoms(first, run, kept.checkers, kept.findings);
+  return { verdict, ...kept, claims: sumOfClaims(claims) };
 }
 
 function checkersFor(run: FinishedRun, isBrief: boolean): readonly Checker[] {

@@ -21,8 +21,10 @@ import {
   frameByName,
   framesIn,
 } from '../../sim/runtime/go/traces.ts';
+import type { UnsupportedCall } from '../../sim/runtime/kernel/unsupported-call.ts';
 import { readTimedLines } from '../folder/log-lines.ts';
 import { isCrash } from '../rules/external-causes.ts';
+import { callsBehindCrashes } from '../rules/unsupported-calls.ts';
 import type { FinishedRun } from './check.ts';
 import { type Excerpt, excerptBefore, excerptsAround } from './log-excerpts.ts';
 
@@ -36,6 +38,8 @@ export interface SignedCrash {
   /** As the log check or the finding of the exit words them. */
   readonly reason: string;
   readonly explanation: string;
+  /** The system calls at which the node gave up, so that it is not to blame. */
+  readonly unsupported?: readonly UnsupportedCall[];
 }
 
 export const crashSignature = (message: string): string => `crash: ${stableText(message)}`;
@@ -161,7 +165,7 @@ function explains(exit: Operation, match: LogMatch): boolean {
 
 /**
  * Fatal errors in logs, the earliest first, and then the exits that neither they nor a fault
- * explain. One for each signature.
+ * explain. One for each signature. Those with `unsupported` are listed only if there is no other.
  */
 export async function crashesIn(
   run: FinishedRun,
@@ -190,8 +194,15 @@ export async function crashesIn(
     else if (report.signature !== ofExit.signature)
       all[at] = { formerSignature: ofExit.signature, ...report };
   }
-  return all.filter(
-    (one, i) => all.findIndex(({ signature }) => signature === one.signature) === i,
+  const causes = callsBehindCrashes(
+    run.history,
+    all.map(({ crash }) => crash),
+  );
+  const own = all.filter((_, i) => causes[i]?.length === 0);
+  const listed =
+    own.length > 0 ? own : all.map((one, i) => ({ ...one, unsupported: causes[i] ?? [] }));
+  return listed.filter(
+    (one, i) => listed.findIndex(({ signature }) => signature === one.signature) === i,
   );
 }
 
@@ -200,6 +211,6 @@ export async function crashIn(
   run: FinishedRun,
   results: Pick<Results, 'checkers' | 'failure'>,
 ): Promise<Crash | undefined> {
-  const all = await crashesIn(run, results);
+  const all = (await crashesIn(run, results)).filter(({ unsupported }) => !unsupported);
   return (all.find(({ signature }) => signature === results.failure?.signature) ?? all[0])?.crash;
 }

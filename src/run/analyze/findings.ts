@@ -29,6 +29,7 @@ export interface Finding {
     | 'driver-error'
     | 'unexplained-response'
     | 'silent-nodes'
+    | 'unsupported-call'
     | 'no-value'
     /** A healed cluster did not give the evidence that it was asked for. */
     | 'withheld'

@@ -74,11 +74,12 @@ export async function withSymptoms(
 ): Promise<Verdict> {
   if (verdict.kind !== 'failed') return verdict;
   const crashes = await crashesIn(run, { checkers });
+  const blamed = crashes.filter(({ unsupported }) => !unsupported);
   const all = [
     ...Object.entries(checkers).flatMap(([name, result]) =>
       result.valid === false && name !== 'log-pattern' ? symptomsOf(name, result) : [],
     ),
-    ...crashes.map(({ signature, formerSignature, explanation, reason }): Symptom => {
+    ...blamed.map(({ signature, formerSignature, explanation, reason }): Symptom => {
       const name = explanation === verdict.explanation ? verdict.name : sameCrash(reason);
       return {
         by: 'crash',

@@ -35,6 +35,7 @@ import { type Environment, type Executed, execute } from '../execute/execute.ts'
 import { trafficRemark } from '../execute/link-traffic.ts';
 import type { OnProgress } from '../execute/perform.ts';
 import { nativeWorkloadOf } from '../folder/recorded.ts';
+import { unsupportedRemark } from '../rules/unsupported-calls.ts';
 import { fittedTest, supportedBy } from '../spec/abilities.ts';
 import { nodesOf } from '../spec/build-spec.ts';
 import { known } from '../spec/known.ts';
@@ -53,6 +54,7 @@ import { eventSummary, violationWatch } from './protocol-events.ts';
 import { largestShares } from './shares.ts';
 import { type SlowTest, slowTestMs } from './slow-tests.ts';
 import { programEvents } from './triggers.ts';
+import { UnsupportedCalls } from './unsupported-calls.ts';
 import { WorkBudget } from './work-budget.ts';
 import { writeWorkerFiles } from './worker-files.ts';
 
@@ -109,7 +111,7 @@ class ProgramTest {
   /** Where the run was cut off. What the harness then saw of frozen nodes is no evidence. */
   #cut: { readonly records: number; readonly atNs: number } | undefined;
 
-  constructor(job: ProgramJob, host: JobHost, simulation: Simulation) {
+  constructor(job: ProgramJob, host: JobHost, simulation: Simulation, calls: UnsupportedCalls) {
     this.#job = job;
     this.#host = host;
     this.#simulation = simulation;
@@ -127,6 +129,7 @@ class ProgramTest {
     // Stalls are faults: the cluster forms without them, and must recover once they have ended.
     simulation.stallsUntilNs = 0;
     simulation.nodeEnv = job.spec.env;
+    simulation.onUnsupportedCall = (process, call) => calls.record(this.#control, process, call);
     if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
     this.#offer = systems.get(job.spec.system)?.events?.(job.spec.systemOptions);
     this.#isViolated = job.spec.sim?.followsEvents ? violationWatch(job.spec) : undefined;
@@ -380,10 +383,10 @@ function summary(
 ) {
   const { timeline, hash } = simulation;
   const fsyncs = system.nodes.reduce((sum, { disk }) => sum + disk.fsyncs, 0);
-  // Without error texts, which may contain paths, and without the traffic, which older repros lack.
+  // Without error texts, which may contain paths, and without the remarks that older repros lack.
   hash.json(
     history
-      .filter(({ f }) => f !== trafficRemark)
+      .filter(({ f }) => f !== trafficRemark && f !== unsupportedRemark)
       .map(({ time, type, f, value, process }) => [time, type, f, process === 'nemesis' || value]),
   );
   return {
@@ -430,7 +433,14 @@ const simulationOptionsOf = ({ spec }: ProgramJob) => ({
 
 const notExecuted = { history: [], faults: [], probes: [], ended: 'exhausted' } as const;
 
-export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
+export function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun> {
+  const calls = new UnsupportedCalls();
+  return simulateJob(job, host, calls).catch((error: unknown) => {
+    throw calls.explain(error);
+  });
+}
+
+async function simulateJob(job: ProgramJob, host: JobHost, calls: UnsupportedCalls) {
   const startSystem = await loadTest(job, host.print);
   const { time } = job.spec;
   let logged: LoggedEvent[] = [];
@@ -443,7 +453,7 @@ export async function runJob(job: ProgramJob, host: JobHost): Promise<ProgramRun
     options,
     async (simulation) => {
       if (job.files && !job.spec.openLoop) simulation.network.capture = new MessageCapture();
-      const test = new ProgramTest(job, host, simulation);
+      const test = new ProgramTest(job, host, simulation, calls);
       const system = await test.start(startSystem).catch(failSeed);
       const executed: Executed = job.isTrial
         ? { ...notExecuted, spec: fittedTest(job.spec, system) }

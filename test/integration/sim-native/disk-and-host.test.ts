@@ -46,10 +46,10 @@ const kills = {
 };
 
 const refusals = {
-  flag: /sendto with the flags 0x1\b/,
-  option: /setsockopt with the option 18 of level 1\b/,
-  command: /fcntl with the command 1024\b/,
-  request: /ioctl with the request 0x8905\b/,
+  flag: /fails with EOPNOTSUPP/,
+  option: /fails with ENOPROTOOPT/,
+  command: /fails with EINVAL/,
+  request: /fails with ENOTTY/,
 };
 
 describe('the disk and the host of a native program', function () {
@@ -149,9 +149,8 @@ describe('the disk and the host of a native program', function () {
   });
 
   for (const [what, message] of Object.entries(refusals)) {
-    it(`an unknown ${what} is inconclusive and named`, () => {
-      assert.match(results[what].refusal, /^Undecided/);
-      assert.match(results[what].refusal, message);
+    it(`an unknown ${what} fails as on a kernel without it`, () => {
+      assert.match(results[what].stdout, message);
     });
   }
 });

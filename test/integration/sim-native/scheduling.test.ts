@@ -79,6 +79,12 @@ describe('a simulated native program', function () {
     );
   });
 
+  scenario('gets repeatable jitter from rdtsc', Array(2).fill('time_stamps'), (one, again) => {
+    const steps = one.stdout.trim().split(' ').map(Number);
+    assert.ok(new Set(steps).size > 50 && Math.min(...steps) > 0, one.stdout);
+    assert.equal(again.stdout, one.stdout);
+  });
+
   const stalling = Array.from({ length: 256 }, (_, i) => ({
     name: 'race',
     goroutines: {
@@ -142,11 +148,10 @@ describe('a simulated native program', function () {
 
   const unknown = ['unknown_call', 'unknown_flag', 'legacy_call', 'probe'];
   scenario(
-    'is inconclusive after an unknown call, except a probe',
+    'gets an error from an unknown call, unless that is a 32-bit one',
     unknown,
     (call, flag, legacy, probe) => {
-      assert.match(call.refusal, /^Undecided: n1 uses the system call msgget,.*at unknown_call/s);
-      assert.match(flag.refusal, /^Undecided: n1 uses the system call mmap with the flags 0x100,/);
+      assert.deepEqual([call.stdout, flag.stdout], ['ENOSYS', 'EINVAL']);
       // A kernel without 32-bit calls raises a fault instead.
       assert.match(legacy.refusal ?? legacy.stderr, /32-bit system call 20|SIGSEGV/);
       assert.equal(probe.stdout, '1');
@@ -196,9 +201,12 @@ describe('a simulated native program', function () {
   });
 
   it('runs under a shim that matches a fresh build of its source', function () {
-    const code = build();
+    const { code, selfTest } = build();
     if (compilerHere() !== shim.compiler)
       skip(this, `made by ${shim.compiler}, and here is ${compilerHere()}`);
-    assert.ok(code.equals(shim.code), 'run node packages/syscall-shim/build.ts');
+    assert.ok(
+      code.equals(shim.code) && selfTest.equals(shim.selfTest),
+      'run node packages/syscall-shim/build.ts',
+    );
   });
 });

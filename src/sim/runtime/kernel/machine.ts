@@ -7,6 +7,7 @@ import type { Environment } from '../../options.ts';
 import { Volume } from '../fs/volume.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { Draws } from './draws.ts';
+import type { UnsupportedCall } from './unsupported-call.ts';
 
 export class Machine {
   readonly name: string;
@@ -27,7 +28,7 @@ export class Machine {
   /** Called after the clock was set. */
   readonly clockWatchers = new Set<() => void>();
   /** System calls that are not simulated, and that its native programs may have needed. */
-  readonly failedProbes = new Set<string>();
+  readonly unsupportedCalls = new Map<string, UnsupportedCall>();
   readonly #draws = new Map<string, Draws>();
   /**
    * The monotonic clock at the start of the simulation: up to a day, and different on every

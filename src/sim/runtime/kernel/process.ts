@@ -55,6 +55,8 @@ export class VirtualProcess {
   /** Referenced timers, sockets and requests. The process exits when none is left. */
   handles = 0;
   isDead = false;
+  /** Whether it has exited by itself, with a code other than 0. */
+  hasFailed = false;
   cwd = '/';
   /** Otherwise stdout is a channel to the harness, and only stderr is the log. */
   logsToStdout = false;
@@ -253,6 +255,7 @@ export class VirtualProcess {
       }
       if (this.isDead) return;
     }
+    this.hasFailed = exit.code !== 0;
     this.#end();
     this.effect({ commit: () => this.onExit(exit) });
   }

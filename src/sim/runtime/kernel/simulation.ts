@@ -15,6 +15,7 @@ import { VirtualProcess } from './process.ts';
 import { running } from './running.ts';
 import { setStartDate } from './start-date.ts';
 import { leaveSimulation, turnsOf } from './turns.ts';
+import type { UnsupportedCall } from './unsupported-call.ts';
 import { WorkMeter } from './work.ts';
 
 export interface SimulationOptions {
@@ -71,6 +72,8 @@ export class Simulation {
    * the cause.
    */
   onPanic: (() => void) | undefined;
+  /** Called in an event of the process. Has no effect on the run. */
+  onUnsupportedCall: ((process: VirtualProcess, call: UnsupportedCall) => void) | undefined;
   /** Called in an event of the sender of a message. */
   onSend: ((route: { readonly from: string; readonly to: string }) => void) | undefined;
   /** No goroutine begins to stall from this time on. */

@@ -1,4 +1,4 @@
-/** Routes each request of a shim to its handler. A call without one makes the run inconclusive. */
+/** Routes each request of a shim to its handler. A call without one fails with ENOSYS. */
 
 import { appendFileSync } from 'node:fs';
 import host from 'node:process';
@@ -49,8 +49,9 @@ export const implementedCalls: CallTable<Thread> = {
   mmap: mmapWith(ioCalls.mmap as Handler),
 };
 
-const handlers = callNames.map((name) => name && (implementedCalls[name] ?? probeCalls[name]));
-const unknownCall: Handler = () => unsupported('');
+const failingCalls: CallTable = { ...probeCalls, chroot: () => unsupported('', 'EPERM') };
+const handlers = callNames.map((name) => name && (implementedCalls[name] ?? failingCalls[name]));
+const unknownCall: Handler = () => unsupported('', 'ENOSYS');
 
 /** For debugging: a file to which every call that reaches the simulator is appended. */
 const traceFile = host.env['DISSENT_SIM_STRACE'];
@@ -61,7 +62,7 @@ function trace(file: string, thread: Thread, at: number, result: number | undefi
   const args = [0, 1, 2, 3]
     .map((i) => argument(at, i))
     .map((one) => (one < 65_536 ? one : hex(one)));
-  const call = `${callNames[thread.callNumber]}(${args.join(', ')}) = ${result ?? '...'}`;
+  const call = `${callNames[thread.callNumber] ?? thread.callNumber}(${args.join(', ')}) = ${result ?? '...'}`;
   const { process, tid } = thread;
   appendFileSync(file, `${process.nowNs()} ${process.machine.name} ${tid} ${call}\n`);
 }

@@ -1,6 +1,7 @@
-/** The two ways in which a system call fails: with an errno, or because it is not simulated. */
+/** How a system call fails: as on Linux, or because it is not simulated. */
 
 import { constants } from 'node:os';
+import type { UnsupportedCode } from '../kernel/unsupported-call.ts';
 import type { ErrorCode } from '../system-error.ts';
 
 /** Negative, as system calls return them. */
@@ -31,19 +32,30 @@ export function errnoOf(error: unknown): number {
   return number;
 }
 
-export class UnsupportedCall extends Error {}
+export class NotSimulated extends Error {
+  readonly code: UnsupportedCode | undefined;
+
+  constructor(detail: string, code?: UnsupportedCode) {
+    super(detail);
+    this.code = code;
+  }
+}
 
 /**
- * Makes the run inconclusive. `detail` continues "uses the system call NAME with", as in "the flag
- * O_PATH".
+ * Fails as a kernel without the feature would, and records that. Call it before any effect.
+ * `detail` continues "the system call NAME with", as in "the flag O_PATH".
  */
-export function unsupported(detail: string): never {
-  throw new UnsupportedCall(detail);
+export function unsupported(detail: string, code: UnsupportedCode = 'EINVAL'): never {
+  throw new NotSimulated(detail, code);
+}
+
+/** Ends the run as inconclusive, where no program could expect an error. */
+export function abortRun(detail: string): never {
+  throw new NotSimulated(detail);
 }
 
 export const hex = (value: number): string => `0x${value.toString(16)}`;
 
-/** Makes the run inconclusive if `flags` has a bit that is not in `known`. */
-export function requireKnownFlags(flags: number, known: number): void {
-  if ((flags & ~known) !== 0) unsupported(`the flags ${hex((flags & ~known) >>> 0)}`);
+export function requireKnownFlags(flags: number, known: number, code?: UnsupportedCode): void {
+  if ((flags & ~known) !== 0) unsupported(`the flags ${hex((flags & ~known) >>> 0)}`, code);
 }

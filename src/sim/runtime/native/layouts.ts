@@ -52,6 +52,8 @@ export const msghdr = struct({
   msg_control: i64, msg_controllen: i64, msg_flags: i32,
 });
 export const cmsghdr = struct({ cmsg_len: i64, cmsg_level: i32, cmsg_type: i32 });
+export const in_pktinfo = struct({ ipi_ifindex: i32, ipi_spec_dst: chars(4), ipi_addr: chars(4) });
+export const in6_pktinfo = struct({ ipi6_addr: chars(16), ipi6_ifindex: i32 });
 export const linger = struct({ l_onoff: i32, l_linger: i32 });
 export const ifconf = struct({ ifc_len: i32, ifc_buf: i64 });
 

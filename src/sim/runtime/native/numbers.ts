@@ -57,7 +57,9 @@ const from424 = [
   'openat2', 'pidfd_getfd', 'faccessat2', 'process_madvise', 'epoll_pwait2', 'mount_setattr',
   'quotactl_fd', 'landlock_create_ruleset', 'landlock_add_rule', 'landlock_restrict_self',
   'memfd_secret', 'process_mrelease', 'futex_waitv', 'set_mempolicy_home_node', 'cachestat',
-  'fchmodat2', 'map_shadow_stack',
+  'fchmodat2', 'map_shadow_stack', 'futex_wake', 'futex_wait', 'futex_requeue', 'statmount',
+  'listmount', 'lsm_get_self_attr', 'lsm_set_self_attr', 'lsm_list_modules', 'mseal', 'setxattrat',
+  'getxattrat', 'listxattrat', 'removexattrat', 'open_tree_attr',
 ] as const;
 
 export type CallName = (typeof from0)[number] | (typeof from424)[number];

@@ -10,7 +10,7 @@ import { trapsCpuid } from './cpu.ts';
 import { TaskIo } from './descriptors/io.ts';
 import { serve } from './dispatch.ts';
 import { findExecutable, type Invocation } from './elf/executable.ts';
-import { errno, errnoOf, UnsupportedCall } from './errors.ts';
+import { errno, errnoOf, NotSimulated } from './errors.ts';
 import { Guest } from './guest.ts';
 import { startProgram } from './processes/lifecycle.ts';
 import { Task } from './task.ts';
@@ -56,7 +56,7 @@ function startRoot(tree: ProcessTree, io: TaskIo, command: NativeCommand): void 
   try {
     startProgram(tree.root, findExecutable(io, invocationOf(command)));
   } catch (error) {
-    if (error instanceof UnsupportedCall) {
+    if (error instanceof NotSimulated) {
       throw cannotSimulate(process.machine.name, `runs ${command.file}, ${error.message}`);
     }
     const number = errnoOf(error);

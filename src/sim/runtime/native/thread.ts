@@ -7,9 +7,9 @@ import { command, result as special } from '#packages/syscall-shim/protocol';
 import type { VirtualProcess } from '../kernel/process.ts';
 import type { Attempt, Call, MappedFile, WaitOptions } from './call.ts';
 import type { TaskIo } from './descriptors/io.ts';
-import { cannotSimulateCall } from './diagnostics/reports.ts';
+import { reportUnsupported } from './diagnostics/reports.ts';
 import { hookLocks } from './elf/lock-hook.ts';
-import { errno, errnoOf, UnsupportedCall } from './errors.ts';
+import { errno, errnoOf, NotSimulated } from './errors.ts';
 import type { Guest } from './guest.ts';
 import type { MapRequest } from './memory/address-space.ts';
 import type { GuestMemory } from './memory/guest-memory.ts';
@@ -86,7 +86,7 @@ export class Thread implements Call {
 
   /** The errno of an error that a handler threw. Any other error ends the run. */
   resultOf(error: unknown): number {
-    if (error instanceof UnsupportedCall) throw cannotSimulateCall(this, error.message);
+    if (error instanceof NotSimulated) return reportUnsupported(this, error);
     return errnoOf(error);
   }
 

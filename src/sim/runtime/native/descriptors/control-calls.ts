@@ -1,6 +1,7 @@
 /** Duplicating, closing and configuring descriptors. */
 
 import type { Call, CallTable } from '../call.ts';
+import { fcntlNames, ioctlNames } from '../constant-names.ts';
 import { errno, fail, hex, requireKnownFlags, unsupported } from '../errors.ts';
 import { lockCommands } from '../files/lock-calls.ts';
 import { interfaceRequests } from '../sockets/interfaces.ts';
@@ -124,7 +125,9 @@ export const controlCalls: CallTable = {
     (fd | 0) === (to | 0) ? errno.EINVAL : duplicateTo(call, fd | 0, to | 0, flags),
   fcntl(call, fd, number, argument) {
     if (call.io.table.find(fd) === undefined) return errno.EBADF;
-    const command = commands[number | 0] ?? unsupported(`the command ${number | 0}`);
+    const command =
+      commands[number | 0] ??
+      unsupported(`the command ${fcntlNames.get(number | 0) ?? number | 0}`);
     return command(call, fd, argument);
   },
   ioctl(call, fd, given, argument) {
@@ -132,6 +135,7 @@ export const controlCalls: CallTable = {
     const number = given >>> 0;
     if (deviceRequests.has(number)) return errno.ENOTTY;
     const request = requests[number] ?? (isSocket ? interfaceRequests[number] : undefined);
-    return (request ?? unsupported(`the request ${hex(number)}`))(call, fd, argument);
+    if (!request) unsupported(`the request ${ioctlNames.get(number) ?? hex(number)}`, 'ENOTTY');
+    return request(call, fd, argument);
   },
 };

@@ -12,7 +12,11 @@ const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 16 };
 
 /** The open flags that the flags of `preadv2` and `pwritev2` stand for. */
 export function openFlagsOf(flags: number): number {
-  requireKnownFlags(flags, RWF.HIPRI | RWF.DSYNC | RWF.SYNC | RWF.NOWAIT | RWF.APPEND);
+  requireKnownFlags(
+    flags,
+    RWF.HIPRI | RWF.DSYNC | RWF.SYNC | RWF.NOWAIT | RWF.APPEND,
+    'EOPNOTSUPP',
+  );
   return (
     (flags & RWF.DSYNC && O.DSYNC) |
     (flags & RWF.SYNC && O.SYNC) |

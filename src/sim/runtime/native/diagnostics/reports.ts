@@ -5,7 +5,7 @@ import { Undecided } from '#packages/core/errors';
 import { command } from '#packages/syscall-shim/protocol';
 import { useRealWorld } from '../../kernel/escapes.ts';
 import { perProcess } from '../../kernel/running.ts';
-import { hex } from '../errors.ts';
+import { errno, hex, type NotSimulated } from '../errors.ts';
 import { callNames, callNumber } from '../numbers.ts';
 import { signalName } from '../processes/signals.ts';
 import type { Thread } from '../thread.ts';
@@ -52,9 +52,17 @@ export const cannotSimulateThread = (thread: Thread, problem: string): Undecided
     `${thread.process.machine.name} ${problem}\n${describeThread(thread)}\n${useRealWorld}`,
   );
 
-export function cannotSimulateCall(thread: Thread, detail: string): Undecided {
+/** Returns the result of the thread's call, or ends the run if it has none. */
+export function reportUnsupported(thread: Thread, { message: detail, code }: NotSimulated): number {
   const call = `${callNames[thread.callNumber] ?? thread.callNumber}${detail && ` with ${detail}`}`;
-  return cannotSimulateThread(thread, `uses the system call ${call}, which cannot be simulated`);
+  if (code === undefined)
+    throw cannotSimulateThread(thread, `uses the system call ${call}, which cannot be simulated`);
+  const { machine, simulation } = thread.process;
+  const failed = { node: machine.name, call, code };
+  machine.unsupportedCalls.set(call, failed);
+  simulation.notice(`the system call ${call} is not simulated, and fails with ${code}`);
+  simulation.onUnsupportedCall?.(thread.process, failed);
+  return errno[code];
 }
 
 const failure = (message: string): Error =>

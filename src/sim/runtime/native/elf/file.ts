@@ -9,7 +9,7 @@ import {
   Elf64_Shdr,
   EM_X86_64,
 } from '#packages/struct-layout/elf';
-import { fail, unsupported } from '../errors.ts';
+import { abortRun, fail } from '../errors.ts';
 
 export const PT = { LOAD: 1, INTERP: 3, GNU_STACK: 0x6474_e551 } as const;
 const [ET_EXEC, ET_DYN] = [2, 3];
@@ -57,7 +57,7 @@ export class ElfFile {
       fail('ENOEXEC');
     const header = Elf64_Ehdr.decode(bytes);
     if (header.ei_class !== ELFCLASS64 || header.e_machine !== EM_X86_64) {
-      unsupported('a program that is not built for x86-64');
+      abortRun('a program that is not built for x86-64');
     }
     const type = header.e_type;
     this.isRelocatable = type === ET_DYN;

@@ -61,7 +61,7 @@ const setAttribute =
   (call, file, nameAt) => {
     lookup(call, file);
     return call.memory.string(nameAt).startsWith('user.')
-      ? unsupported('a user attribute')
+      ? unsupported('a user attribute', 'EOPNOTSUPP')
       : errno.EOPNOTSUPP;
   };
 

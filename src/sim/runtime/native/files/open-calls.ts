@@ -88,7 +88,7 @@ function openat(
   requireKnownFlags(flags, knownFlags);
   const path = pathAt(call, at);
   if (path === assertionsPath) return install(call, new AssertionOutput(statusFlags(flags)), flags);
-  if (path === '/dev/ptmx') unsupported('a pseudoterminal');
+  if (path === '/dev/ptmx') unsupported('a pseudoterminal', 'ENODEV');
   const creates = flags & O.CREAT && !(flags & O.PATH);
   const isExclusive = creates && flags & O.EXCL;
   const follows = !(isExclusive || flags & O.NOFOLLOW) || path.endsWith('/');

@@ -37,7 +37,7 @@ export const sizeCalls: CallTable = {
     return 0;
   },
   fallocate(call, fd, mode, offset, length) {
-    requireKnownFlags(mode, FALLOC.KEEP_SIZE | FALLOC.PUNCH_HOLE | FALLOC.ZERO_RANGE);
+    requireKnownFlags(mode, FALLOC.KEEP_SIZE | FALLOC.PUNCH_HOLE | FALLOC.ZERO_RANGE, 'EOPNOTSUPP');
     const { table, disk } = call.io;
     const { inode } = table.get(fd, 'write');
     if (offset < 0 || length <= 0) return errno.EINVAL;

@@ -43,7 +43,7 @@ const checkPages = (thread: Thread, at: number, size: number): number =>
 function remove({ guest }: Thread, at: number, size: number): number {
   if (size === 0) return 0;
   const region = guest.space.regionAt(at);
-  if (region?.isShared) unsupported('MADV_REMOVE on a shared mapping');
+  if (region?.isShared) unsupported('MADV_REMOVE on a shared mapping', 'EOPNOTSUPP');
   return region?.file === undefined ? errno.EINVAL : errno.EACCES;
 }
 

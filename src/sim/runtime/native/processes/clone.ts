@@ -2,7 +2,7 @@
 
 import { command, limit } from '#packages/syscall-shim/protocol';
 import type { CallTable } from '../call.ts';
-import { errno, hex, requireKnownFlags, unsupported } from '../errors.ts';
+import { abortRun, errno, hex, requireKnownFlags, unsupported } from '../errors.ts';
 import { Guest } from '../guest.ts';
 import { Task } from '../task.ts';
 import { Thread } from '../thread.ts';
@@ -34,7 +34,7 @@ function checkFlags(flags: number): void {
 }
 
 function childTask({ task, guest, io }: Thread, flags: number): Task {
-  if (task.tree.guests.length >= processesMax) unsupported(`more than ${processesMax} processes`);
+  if (task.tree.guests.length >= processesMax) abortRun(`more than ${processesMax} processes`);
   return new Task(flags & CLONE.VM ? guest : new Guest(task.tree, guest), io.fork(), task);
 }
 
@@ -48,7 +48,7 @@ function clone(
 ): number | undefined {
   if (flags & CLONE.THREAD && !(flags & CLONE.SIGHAND)) return errno.EINVAL;
   checkFlags(flags);
-  if (parent.guest.threads.size >= limit.threads) unsupported(`more than ${limit.threads} threads`);
+  if (parent.guest.threads.size >= limit.threads) abortRun(`more than ${limit.threads} threads`);
   const task = flags & CLONE.THREAD ? parent.task : childTask(parent, flags);
   const tid = flags & CLONE.THREAD ? task.tree.table.nextId() : task.pid;
   const child = new Thread(task, tid, parent.name);

@@ -4,7 +4,7 @@
  */
 
 import type { CallTable } from '../call.ts';
-import { errno, errnoOf, unsupported } from '../errors.ts';
+import { abortRun, errno, errnoOf, unsupported } from '../errors.ts';
 import type { Guest } from '../guest.ts';
 import { robust_list_head } from '../layouts.ts';
 import type { Thread } from '../thread.ts';
@@ -63,11 +63,15 @@ export function releaseFutexes(thread: Thread): void {
   }
 }
 
+/** REQUEUE, CMP_REQUEUE and WAKE_OP. Nobody checks their result, so a wake-up would be lost. */
+const otherWakeUps = [3, 4, 5];
+
 export const futexCalls: CallTable<Thread> = {
   futex({ guest }, at, flags, count, _timeout, _other, bits) {
     const operation = flags & 127;
+    if (otherWakeUps.includes(operation)) abortRun(`the operation ${operation}`);
     if (operation !== FUTEX.WAKE && operation !== FUTEX.WAKE_BITSET)
-      unsupported(`the operation ${operation}`);
+      unsupported(`the operation ${operation}`, 'ENOSYS');
     return wake(guest, at, Math.max(1, count | 0), operation === FUTEX.WAKE ? anyBits : bits | 0);
   },
 

@@ -59,7 +59,7 @@ function prlimit64(
     ];
     if (soft > hard) return errno.EINVAL;
     if (hard > old.hard) return errno.EPERM;
-    if ((resource | 0) === RLIMIT.FSIZE && soft !== unlimited) unsupported('RLIMIT_FSIZE');
+    if ((resource | 0) === RLIMIT.FSIZE && soft !== unlimited) unsupported('RLIMIT_FSIZE', 'EPERM');
     limits[resource | 0] = { soft, hard };
   }
   if (oldAt !== 0) memory.write(oldAt, words(encode(old.soft), encode(old.hard)));

@@ -18,7 +18,14 @@ export const isLocalhost = (host: string): boolean => host === '::1' || host.sta
 
 export const hostBytes = (host: string): Buffer => Buffer.from(host.split('.').map(Number));
 
-function v6HostOf(bytes: Buffer): string {
+export const v6HostBytes = (host: string): Buffer =>
+  Buffer.concat(
+    isV6(host)
+      ? [Buffer.alloc(15), Buffer.of(Number(host === '::1'))]
+      : [mappedPrefix, hostBytes(host)],
+  );
+
+export function v6HostOf(bytes: Buffer): string {
   if (bytes.subarray(0, 12).equals(mappedPrefix)) return bytes.subarray(12).join('.');
   const groups = Array.from({ length: 8 }, (_, i) => bytes.readUInt16BE(2 * i).toString(16));
   return groups.join(':').replace(/^(0:){7}0?/, '::');
@@ -40,12 +47,9 @@ export function encodeAddress(family: number, { address, port }: Address): Buffe
     const sin_addr = hostBytes(isV6(address) ? '127.0.0.1' : address);
     return sockaddr_in.encode({ sin_family: family, sin_port: port, sin_addr });
   }
-  const parts = isV6(address)
-    ? [Buffer.alloc(15), Buffer.of(Number(address === '::1'))]
-    : [mappedPrefix, hostBytes(address)];
   return sockaddr_in6.encode({
     sin6_family: family,
     sin6_port: port,
-    sin6_addr: Buffer.concat(parts),
+    sin6_addr: v6HostBytes(address),
   });
 }

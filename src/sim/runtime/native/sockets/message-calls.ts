@@ -22,7 +22,7 @@ const blockingOf = (flags: number): Blocking => ({
 });
 
 function send(call: Call, socket: Socket, message: Message, flags: number): number | undefined {
-  requireKnownFlags(flags, sendFlags | (socket.isStream ? MSG.MORE : 0));
+  requireKnownFlags(flags, sendFlags | (socket.isStream ? MSG.MORE : 0), 'EOPNOTSUPP');
   // Descriptors go with the first part only.
   const put = (bytes: Buffer): number | undefined =>
     socket.send(bytes === message.bytes ? message : { bytes }, call);
@@ -112,13 +112,16 @@ export const messageCalls: CallTable = {
     const address = to && toSize | 0 ? addressAt(call, to, toSize) : undefined;
     return send(call, socketOf(call, fd), { bytes: bytesAt(call, at, size), address }, flags);
   },
-  sendmsg: (call, fd, at, flags) => send(call, socketOf(call, fd), messageAt(call, at), flags),
-  sendmmsg(call, fd, at, count, flags) {
-    requireKnownFlags(flags, sendFlags);
+  sendmsg(call, fd, at, flags) {
     const socket = socketOf(call, fd);
-    if (socket.isStream) unsupported('a stream socket');
+    return send(call, socket, messageAt(call, socket, at), flags);
+  },
+  sendmmsg(call, fd, at, count, flags) {
+    requireKnownFlags(flags, sendFlags, 'EOPNOTSUPP');
+    const socket = socketOf(call, fd);
+    if (socket.isStream) unsupported('a stream socket', 'ENOSYS');
     const prepare = (headerAt: number) => {
-      const message = messageAt(call, headerAt);
+      const message = messageAt(call, socket, headerAt);
       return () => socket.send(message, call);
     };
     return block(call, socket, 'write', ...batch(call, at, count, flags, prepare));

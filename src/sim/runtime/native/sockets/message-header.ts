@@ -1,4 +1,4 @@
-/** `struct msghdr`, and the descriptors that its control messages pass. */
+/** `struct msghdr`, and its control messages. */
 
 import type { Call } from '../call.ts';
 import type { Description } from '../descriptors/description.ts';
@@ -7,15 +7,17 @@ import {
   bytesAt,
   gather,
   ints,
+  noBytes,
   output,
   sizeOf,
   type Vector,
   vectorAt,
 } from '../descriptors/structs.ts';
 import { install } from '../descriptors/table.ts';
-import { fail, unsupported } from '../errors.ts';
+import { fail } from '../errors.ts';
 import { cmsghdr, msghdr } from '../layouts.ts';
-import type { Message } from './socket.ts';
+import { refuseControl } from './ip-control.ts';
+import { type ControlMessage, IPPROTO, type Message, type Socket } from './socket.ts';
 import { addressAt, addressOutput } from './socket-calls.ts';
 
 export const MSG = {
@@ -49,30 +51,50 @@ const aligned = (size: number): number => (size + 7) & ~7;
 const vectorOf = (call: Call, header: Buffer): Vector =>
   vectorAt(call, msghdr.msg_iov.get(header), msghdr.msg_iovlen.get(header));
 
-function rightsIn(call: Call, control: Buffer): Description[] {
-  if (control.length < cmsghdr.sizeof) return [];
-  const { cmsg_len: size, cmsg_level: level, cmsg_type: type } = cmsghdr.decode(control);
-  if (size < cmsghdr.sizeof || size > control.length) fail('EINVAL');
-  if (level !== SOL_SOCKET || type !== SCM_RIGHTS) {
-    unsupported(`the control message ${type} of level ${level}`);
-  }
-  const rights = Array.from(
-    { length: (size - cmsghdr.sizeof) >> 2 },
-    (_, i) => call.io.table.entry(control.readInt32LE(cmsghdr.sizeof + 4 * i)).description,
-  );
-  return [...rights, ...rightsIn(call, control.subarray(aligned(size)))];
+function decodeControl(bytes: Buffer): ControlMessage[] {
+  if (bytes.length < cmsghdr.sizeof) return [];
+  const { cmsg_len: size, cmsg_level: level, cmsg_type: type } = cmsghdr.decode(bytes);
+  if (size < cmsghdr.sizeof || size > bytes.length) fail('EINVAL');
+  const data = bytes.subarray(cmsghdr.sizeof, size);
+  return [{ level, type, data }, ...decodeControl(bytes.subarray(aligned(size)))];
 }
 
-export function messageAt(call: Call, at: number): Message {
+/** As on Linux, the message that does not fit is cut off. */
+function encodeControl(messages: readonly ControlMessage[], capacity: number) {
+  let bytes: Buffer = noBytes;
+  let isTruncated = false;
+  for (const { level, type, data } of messages) {
+    const size = Math.min(cmsghdr.sizeof + data.length, capacity - bytes.length);
+    isTruncated ||= size < cmsghdr.sizeof + data.length;
+    if (size < cmsghdr.sizeof) break;
+    const header = cmsghdr.encode({ cmsg_len: size, cmsg_level: level, cmsg_type: type });
+    bytes = Buffer.concat([bytes, header, data], Math.min(capacity, bytes.length + aligned(size)));
+  }
+  return { bytes, isTruncated };
+}
+
+const hasRights = ({ level, type }: ControlMessage): boolean =>
+  level === SOL_SOCKET && type === SCM_RIGHTS;
+
+const rightsIn = ({ io }: Call, { data }: ControlMessage): Description[] =>
+  Array.from(
+    { length: data.length >> 2 },
+    (_, i) => io.table.entry(data.readInt32LE(4 * i)).description,
+  );
+
+export function messageAt(call: Call, socket: Socket, at: number): Message {
   const header = call.memory.read(at, headerBytes);
   const [name, nameSize] = [msghdr.msg_name.get(header), msghdr.msg_namelen.get(header)];
+  const all = decodeControl(
+    bytesAt(call, msghdr.msg_control.get(header), msghdr.msg_controllen.get(header)),
+  );
+  const control = all.filter((one) => !hasRights(one));
+  if (control[0] && socket.protocol !== IPPROTO.UDP) refuseControl(control[0]);
   return {
     bytes: gather(call, vectorOf(call, header)),
     address: name && nameSize ? addressAt(call, name, nameSize) : undefined,
-    rights: rightsIn(
-      call,
-      bytesAt(call, msghdr.msg_control.get(header), msghdr.msg_controllen.get(header)),
-    ),
+    rights: all.filter(hasRights).flatMap((one) => rightsIn(call, one)),
+    control,
   };
 }
 
@@ -85,28 +107,20 @@ export function destinationAt(call: Call, at: number, flags: number): Destinatio
     at + msghdr.msg_namelen.offset,
   );
   const capacity = msghdr.msg_controllen.get(header);
-  const describe = ({ bytes, address, rights = [] }: Message): void => {
+  const describe = ({ bytes, address, rights = [], control = [] }: Message): void => {
     storeAddress(address);
     const fds = rights
       .slice(0, Math.max(0, (capacity - cmsghdr.sizeof) >> 2))
       .map((one) => install(call, one, flags & MSG.CMSG_CLOEXEC && O.CLOEXEC));
-    const size = fds.length && cmsghdr.sizeof + 4 * fds.length;
-    output(
-      call,
-      msghdr.msg_control.get(header),
-      Buffer.concat([
-        cmsghdr.encode({ cmsg_len: size, cmsg_level: SOL_SOCKET, cmsg_type: SCM_RIGHTS }),
-        ints(...fds),
-      ]).subarray(0, size),
+    const stored = encodeControl(
+      fds.length > 0 ? [{ level: SOL_SOCKET, type: SCM_RIGHTS, data: ints(...fds) }] : control,
+      capacity,
     );
+    output(call, msghdr.msg_control.get(header), stored.bytes);
     const lost =
       (bytes.length > sizeOf(vector) ? MSG.TRUNC : 0) |
-      (fds.length < rights.length ? MSG.CTRUNC : 0);
-    output(
-      call,
-      at + msghdr.msg_controllen.offset,
-      ints(Math.min(capacity, aligned(size)), 0, lost),
-    );
+      (fds.length < rights.length || stored.isTruncated ? MSG.CTRUNC : 0);
+    output(call, at + msghdr.msg_controllen.offset, ints(stored.bytes.length, 0, lost));
   };
   return { vector, describe };
 }

@@ -53,7 +53,7 @@ function dump(call: Call, request: Buffer): Entry[] {
       return [...(family === AF.INET6 ? [] : v4), ...(family === AF.INET ? [] : v6)];
     }
     default:
-      return unsupported(`the netlink request ${type}`);
+      return unsupported(`the netlink request ${type}`, 'EOPNOTSUPP');
   }
 }
 

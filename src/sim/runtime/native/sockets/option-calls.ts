@@ -2,6 +2,7 @@
 
 import { defaultTimeouts } from '../../net/timeouts.ts';
 import type { CallTable } from '../call.ts';
+import { socketOptionNames } from '../constant-names.ts';
 import { ints, output, padded } from '../descriptors/structs.ts';
 import { errno, fail, unsupported } from '../errors.ts';
 import { platform } from '../platform.ts';
@@ -11,7 +12,6 @@ import { UnixSocket } from './unix.ts';
 
 const SOL = { IP: 0, SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 };
 
-/** One with neither `initial` nor `compute` fails as on a kernel that lacks it. */
 interface Option {
   readonly level: number;
   readonly number: number;
@@ -44,7 +44,6 @@ const computed = (number: number, compute: (socket: Socket) => number): Option =
   number,
   compute: (socket) => ints(compute(socket)),
 });
-const absent = (level: number, number: number): Option => ({ level, number });
 
 function takeErrno(socket: Socket): number {
   const code = socket.takeError();
@@ -73,6 +72,9 @@ const options = {
   SO_RCVTIMEO: struct(20, 16),
   SO_SNDTIMEO: struct(21, 16),
   IPV6_V6ONLY: flag(SOL.IPV6, 26),
+  IP_PKTINFO: flag(SOL.IP, 8),
+  IPV6_RECVPKTINFO: flag(SOL.IPV6, 49),
+  IPV6_RECVTCLASS: flag(SOL.IPV6, 66),
   SO_KEEPALIVE: flag(SOL.SOCKET, 9),
   TCP_KEEPIDLE: integer(SOL.TCP, 4, defaultTimeouts.TCP_KEEPIDLE),
   TCP_KEEPINTVL: integer(SOL.TCP, 5, defaultTimeouts.TCP_KEEPINTVL),
@@ -106,21 +108,8 @@ const options = {
   IPV6_MTU_DISCOVER: integer(SOL.IPV6, 23, 1),
   IPV6_RECVERR: flag(SOL.IPV6, 25),
   IPV6_MULTICAST_ALL: flag(SOL.IPV6, 29, 1),
+  IPV6_DONTFRAG: flag(SOL.IPV6, 62),
   IPV6_TCLASS: integer(SOL.IPV6, 67),
-
-  // The JVM clears it on every datagram socket.
-  IPV6_RECVPKTINFO: {
-    ...flag(SOL.IPV6, 49),
-    normalize: (value) => value && unsupported('the option IPV6_RECVPKTINFO'),
-  },
-
-  // Optimizations for which libraries probe.
-  SO_INCOMING_NAPI_ID: absent(SOL.SOCKET, 56),
-  SO_ZEROCOPY: absent(SOL.SOCKET, 60),
-  TCP_ULP: absent(SOL.TCP, 31),
-  TCP_INQ: absent(SOL.TCP, 36),
-  UDP_SEGMENT: absent(SOL.UDP, 103),
-  UDP_GRO: absent(SOL.UDP, 104),
 } satisfies Record<string, Option>;
 
 export type OptionName = keyof typeof options;
@@ -131,10 +120,9 @@ function optionOf(socket: Socket, level: number, number: number): [OptionName, O
   if (level !== SOL.SOCKET && socket.family === AF.UNIX) fail('EOPNOTSUPP');
   if (level === SOL.TCP && !(socket instanceof TcpSocket)) fail('ENOPROTOOPT');
   if (level === SOL.IPV6 && socket.family !== AF.INET6) fail('ENOPROTOOPT');
-  return (
-    entries.find(([, one]) => one.level === level && one.number === number) ??
-    unsupported(`the option ${number} of level ${level}`)
-  );
+  const entry = entries.find(([, one]) => one.level === level && one.number === number);
+  const name = socketOptionNames[level]?.get(number) ?? `${number} of level ${level}`;
+  return entry ?? unsupported(`the option ${name}`, 'ENOPROTOOPT');
 }
 
 export const optionCalls: CallTable = {

@@ -52,7 +52,8 @@ function classOf(family: number, type: number, protocol: number) {
     // Go tries it first for every listener.
     if (protocol === IPPROTO.MPTCP) fail('EPROTONOSUPPORT');
   }
-  return unsupported(`the family ${family}, type ${type} and protocol ${protocol}`);
+  const code = Object.values<number>(AF).includes(family) ? 'EPROTONOSUPPORT' : 'EAFNOSUPPORT';
+  return unsupported(`the family ${family}, type ${type} and protocol ${protocol}`, code);
 }
 
 function create(call: Call, family: number, type: number, protocol: number): Socket {

@@ -16,12 +16,20 @@ export const IPPROTO = { TCP: 6, UDP: 17, MPTCP: 262 } as const;
 /** Linux's default for both buffers. */
 export const bufferBytes = 212_992;
 
+export interface ControlMessage {
+  readonly level: number;
+  readonly type: number;
+  readonly data: Buffer;
+}
+
 export interface Message {
   readonly bytes: Buffer;
   /** The destination when it is sent, and the source when it is received. */
   readonly address?: Buffer | undefined;
   /** Passed descriptors. A received message holds a reference to each. */
   readonly rights?: readonly Description[] | undefined;
+  /** The other control messages. Only for UDP. */
+  readonly control?: readonly ControlMessage[];
 }
 
 export abstract class Socket extends Description {

@@ -125,7 +125,8 @@ export class TcpSocket extends InternetSocket {
   }
 
   connect(address: Buffer, call: Call): number | undefined {
-    if (address.readUInt16LE() === AF.UNSPEC) unsupported('AF_UNSPEC on a TCP socket');
+    if (address.readUInt16LE() === AF.UNSPEC)
+      unsupported('AF_UNSPEC on a TCP socket', 'EAFNOSUPPORT');
     if (this.backlog || (this.#endpoint && !this.#isConnecting)) return errno.EISCONN;
     const pending = this.#isConnecting ? errno.EALREADY : errno.EINPROGRESS;
     const endpoint = this.#endpoint ?? this.#dial(this.destinationOf(address));

@@ -6,6 +6,7 @@ import { noBytes } from '../descriptors/structs.ts';
 import { fail } from '../errors.ts';
 import { encodeAddress, isLocalhost, isWildcard } from './addresses.ts';
 import { InternetSocket, type Port, Ports, recipientOf, sourceFor } from './internet-socket.ts';
+import { controlFor, sourceIn } from './ip-control.ts';
 import { AF, bufferBytes, IPPROTO, type Message } from './socket.ts';
 
 const ports = new Ports<DatagramSocket, UdpSocket>();
@@ -33,9 +34,11 @@ export class DatagramSocket extends InternetSocket {
     return 0;
   }
 
-  send({ bytes, address }: Message): number {
+  send({ bytes, address, control = [] }: Message): number {
     const to = address ? this.destinationOf(address) : (this.remote ?? fail('EDESTADDRREQ'));
     if (bytes.length > datagramBytesMax) fail('EMSGSIZE');
+    const source = sourceIn(control);
+    if (source && !this.network.isLocal(this.machine, source)) fail('ENETUNREACH');
     this.throwError();
     if (this.isShutDown.write) fail('EPIPE');
     if (this.#port === undefined) this.bindTo(this.local);
@@ -44,7 +47,12 @@ export class DatagramSocket extends InternetSocket {
       this.onNetworkChange();
     };
     const target = isLocalhost(to.address) ? { ...to, address: '127.0.0.1' } : to;
-    this.#port?.binding?.send(bytes, target, this.#sourceFor(to), this.remote && onRefused);
+    this.#port?.binding?.send(
+      bytes,
+      target,
+      source ?? this.#sourceFor(to),
+      this.remote && onRefused,
+    );
     return bytes.length;
   }
 
@@ -102,13 +110,14 @@ export class DatagramSocket extends InternetSocket {
   #distribute(sockets: readonly DatagramSocket[], { bytes, from }: Datagram): void {
     const connected = sockets.filter(({ remote }) => remote?.port === from.port);
     const candidates = connected.length > 0 ? connected : sockets.filter(({ remote }) => !remote);
-    const socket = recipientOf(
-      candidates,
-      sourceFor(from.address, this.machine.address),
-      from.port,
-    );
+    const host = sourceFor(from.address, this.machine.address);
+    const socket = recipientOf(candidates, host, from.port);
     if (socket === undefined || socket.#inboxBytes + bytes.length > bufferBytes) return;
-    socket.#inbox.push({ bytes, address: encodeAddress(socket.family, socket.remote ?? from) });
+    socket.#inbox.push({
+      bytes,
+      address: encodeAddress(socket.family, socket.remote ?? from),
+      control: controlFor(socket, host),
+    });
     socket.#inboxBytes += bytes.length;
     socket.notify(POLL.IN);
   }

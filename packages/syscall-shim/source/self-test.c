@@ -1,0 +1,77 @@
+/*
+ * Not part of the shim: the program that `dissent doctor` simulates. It prints lines of a name and
+ * a hexadecimal value.
+ */
+#include <cpuid.h>
+#include <linux/futex.h>
+#include <linux/sched.h>
+#include "shim.h"
+
+#define THREADS 3
+#define STEPS 10
+#define THREAD_FLAGS (CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SETTLS)
+
+static volatile int finished;
+static volatile u64 order, intact_steps;
+
+static void print(const char *name, u64 value) {
+  char line[64], *end = line;
+  while (*name) *end++ = *name++;
+  *end++ = ' ';
+  for (int shift = 60; shift >= 0; shift -= 4) *end++ = "0123456789abcdef"[value >> shift & 15];
+  *end++ = '\n';
+  REAL(write, 1, line, end - line);
+}
+
+/* A switch must keep the thread's own storage and vector registers. */
+__attribute__((used)) static void work(u64 id) {
+  __asm__ volatile("movq %0, %%xmm7" : : "r"(id));
+  for (int step = 0; step < STEPS; step++) {
+    u64 local, vector;
+    REAL(getppid, 0);
+    __asm__ volatile("mov %%fs:0, %0; movq %%xmm7, %1" : "=r"(local), "=r"(vector));
+    intact_steps += local == id && vector == id;
+    order = order << 2 | id;
+  }
+  finished++;
+  REAL(futex, &finished, FUTEX_WAKE_PRIVATE, 1);
+  REAL(exit, 0);
+}
+
+static void start_thread(u64 id) {
+  static _Alignas(16) u64 stacks[THREADS][512];
+  stacks[id][0] = id;
+  long number = SYS_clone;
+  register u64 *storage __asm__("r8") = stacks[id];
+  __asm__ volatile("syscall; test %%eax, %%eax; jnz 1f; mov %%rbx, %%rdi; call work; 1:"
+                   : "+a"(number)
+                   : "D"((long)THREAD_FLAGS), "S"(stacks + id + 1), "b"(id), "r"(storage)
+                   : "rcx", "r11", "memory");
+}
+
+static long monotonic_ns(void) {
+  struct timespec time = {0, 0};
+  REAL(clock_gettime, CLOCK_MONOTONIC, &time);
+  return time.tv_sec * SECOND + time.tv_nsec;
+}
+
+__attribute__((force_align_arg_pointer)) void _start(void) {
+  for (int id = 0; id < THREADS; id++) start_thread(id);
+  for (int seen; (seen = finished) < THREADS;) REAL(futex, &finished, FUTEX_WAIT_PRIVATE, seen);
+  print("order", order);
+  print("corruptSteps", THREADS * STEPS - intact_steps);
+
+  struct timespec hour = {3600, 0};
+  u64 ns = monotonic_ns(), ticks = __builtin_ia32_rdtsc();
+  REAL(nanosleep, &hour);
+  print("sleptSeconds", (monotonic_ns() - ns) / SECOND);
+  print("counterSeconds", (__builtin_ia32_rdtsc() - ticks) / SECOND);
+
+  u64 bits = 0;
+  unsigned a, b, c, d;
+  REAL(getrandom, &bits, sizeof bits);
+  __cpuid(1, a, b, c, d);
+  print("random", bits);
+  print("rdrand", c & bit_RDRND);
+  REAL(exit_group, 0);
+}
