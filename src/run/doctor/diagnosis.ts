@@ -12,6 +12,8 @@ import { nativeProblem } from '../../sim/runtime/native/launcher.ts';
 import { adapterOf, type SystemKind } from '../../systems/index.ts';
 import { lackHere, possibleKinds } from '../spec/possible-faults.ts';
 import type { TestSpec } from '../spec/spec.ts';
+import { routeToLinux } from './linux-route.ts';
+import { selfTestProblems } from './self-test.ts';
 
 export interface Diagnosis {
   readonly name: string;
@@ -144,18 +146,20 @@ export async function diagnoseTest(spec: TestSpec): Promise<Part> {
   };
 }
 
-function diagnoseSimulation(): readonly Diagnosis[] {
+async function nativePart(): Promise<Part> {
   const problem = nativeProblem();
+  const details = problem === undefined ? await selfTestProblems() : [problem];
+  return details.length === 0
+    ? found('tested threads, clocks, randomness and an exact replay')
+    : { works: false, details, fixes: routeToLinux(process) };
+}
+
+async function diagnoseSimulation(): Promise<readonly Diagnosis[]> {
   const hasGo = findServer({ program: 'go' }) !== undefined;
   return [
     { name: 'Node programs', ...found() },
     { name: 'Go packages', ...(hasGo ? found() : missing('there is no go on PATH', 'install Go')) },
-    {
-      name: 'native programs',
-      ...(problem === undefined
-        ? found()
-        : missing(problem, 'use --world real, or an x86-64 Linux virtual machine')),
-    },
+    { name: 'native programs', ...(await nativePart()) },
   ];
 }
 
@@ -166,9 +170,10 @@ export async function diagnose(
   Readonly<Record<'systems' | 'networks' | 'faults' | 'simulation', readonly Diagnosis[]>>
 > {
   const namespaces = tryNamespaces();
-  const [systems, own] = await Promise.all([
+  const [systems, own, simulation] = await Promise.all([
     Promise.all(kinds.map((kind) => diagnoseSystem(kind, namespaces))),
     namespaces,
+    diagnoseSimulation(),
   ]);
   const networks = [
     { name: 'proxies', ...found() },
@@ -178,6 +183,6 @@ export async function diagnose(
     systems,
     networks,
     faults: shippedKinds.map((name) => diagnoseFault(name, kinds)),
-    simulation: diagnoseSimulation(),
+    simulation,
   };
 }

@@ -40,7 +40,13 @@ describe('dissent doctor', function () {
   it('lists every system and fault, and succeeds whatever is missing', async () => {
     const { exitCode, stdout } = await dissent(['doctor', '--json'], { env: { PATH: store.path } });
     assert.equal(exitCode, 0);
-    const { systems, faults } = JSON.parse(stdout);
+    const { systems, faults, simulation } = JSON.parse(stdout);
+    const native = simulation.find(({ name }) => name === 'native programs');
+    assert.equal(
+      native.works,
+      process.platform === 'linux' && process.arch === 'x64',
+      native.details.join(),
+    );
     const works = Object.fromEntries([...systems, ...faults].map((one) => [one.name, one.works]));
     assert.deepEqual(
       [works.raft, works.etcd, works.kill, works['power-loss']],
