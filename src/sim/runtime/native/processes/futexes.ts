@@ -63,7 +63,7 @@ export function releaseFutexes(thread: Thread): void {
   }
 }
 
-/** REQUEUE, CMP_REQUEUE and WAKE_OP. Nobody checks their result, so a wake-up would be lost. */
+/** REQUEUE, CMP_REQUEUE and WAKE_OP. libc ignores their errors, so a wake-up would be lost. */
 const otherWakeUps = [3, 4, 5];
 
 export const futexCalls: CallTable<Thread> = {
