@@ -58,9 +58,11 @@ function repositoryOf({ GITHUB_SERVER_URL, GITHUB_REPOSITORY }: NodeJS.ProcessEn
 
 /** The published manifest, with source paths replaced by build paths. */
 export function published(manifest: Json): Json {
-  const { exports, imports, sideEffects } = manifest;
+  // A checkout installs its own Node, so only the package requires one.
+  const { engines = { node: '>=24' }, exports, imports, sideEffects } = manifest;
   const rest = Object.entries(manifest).filter(([name]) => !devOnlyFields.includes(name));
   const changed = {
+    engines,
     exports: mapped(exports, exported),
     imports: mapped(imports, compiled),
     sideEffects: Array.isArray(sideEffects) ? sideEffects.map(compiled) : sideEffects,
