@@ -7,7 +7,7 @@ const filesOf = (...patterns) => [...new Set(patterns.flatMap((one) => globSync(
 
 // In each pool the longest files start first, so that no worker is left alone with one at the end.
 const cpuBound = filesOf(
-  'test/integration/compatibility/released.test.ts',
+  'test/integration/compatibility/released{,-files}.test.ts',
   'test/integration/sim-*/*.test.ts',
   'checkers/porcupine-ts/test/integration/*.test.ts',
   'test/integration/{algorithms,corpus,parts,twin}/*.test.ts',
@@ -24,7 +24,8 @@ const all = filesOf(
 
 const cores = availableParallelism();
 const pools = {
-  'cpu-bound': { spec: cpuBound, jobs: Math.min(Math.max(cores, 2), 8), timeout: 600_000 },
+  // One job more than cores, because these tests also wait, as for a browser.
+  'cpu-bound': { spec: cpuBound, jobs: Math.min(cores + 1, 8), timeout: 600_000 },
   'real-time': {
     spec: all.filter((file) => !cpuBound.includes(file)),
     jobs: Math.min(cores + 2, 8),

@@ -44,7 +44,7 @@ function redirect(text: string, file: string, { exports }: Manifest): string {
 const nodeTypes = '/// <reference types="node" />\n';
 
 function declare(): void {
-  // With more threads, the order of inferred properties could differ between builds.
+  // One thread, so that the order of inferred properties is the same in every build.
   execFileSync('tsc', ['-p', 'tsconfig.build.json', '--singleThreaded'], {
     cwd: root,
     stdio: 'inherit',

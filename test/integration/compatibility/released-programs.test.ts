@@ -2,13 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
-import { passedChecks, released } from './released.ts';
+import { passedChecks, released, timeoutMs } from './released.ts';
 
 describe('programs written for earlier releases', function () {
-  this.timeout(1_200_000);
+  this.timeout(timeoutMs);
 
   it('all run and type-check', async () => {
     const programs = globSync('programs/*.{ts,sh}', { cwd: released });
-    assert.equal(await passedChecks('run-programs.sh'), programs.length + 1);
+    const env = { NODE_OPTIONS: `--require "${released}/../support/bundle/user-program.cjs"` };
+    assert.equal(await passedChecks('run-programs.sh', env), programs.length + 1);
   });
 });

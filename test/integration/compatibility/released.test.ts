@@ -1,21 +1,12 @@
-/** The public API and the stored files of earlier releases keep working. */
+/** The public API of earlier releases keeps working. */
 
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { passedChecks, released } from './released.ts';
+import { passedChecks, timeoutMs } from './released.ts';
 
 describe('compatibility with earlier releases', function () {
-  this.timeout(1_200_000);
+  this.timeout(timeoutMs);
 
   it('keeps their commands, exports, files and fields', async () => {
     assert.ok((await passedChecks('check-surface.sh')) > 0);
-  });
-
-  it('opens the stored files of every release, with the same verdicts', async () => {
-    const rows = globSync('stored-*/expected.tsv', { cwd: released }).flatMap((file) =>
-      readFileSync(join(released, file), 'utf8').match(/^\d/gm),
-    );
-    assert.equal(await passedChecks('open-stored.sh'), rows.length);
   });
 });

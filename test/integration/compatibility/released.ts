@@ -6,9 +6,13 @@ import { execa } from 'execa';
 
 export const released = join(import.meta.dirname, '../../released');
 
+/** Only ends a hang: beside the real clusters, a script may get a fifteenth of a core. */
+export const timeoutMs = 2_400_000;
+
 /** Returns the number of checks, all of which have passed. */
-export async function passedChecks(script: string): Promise<number> {
+export async function passedChecks(script: string, env = {}): Promise<number> {
   const { exitCode, all } = await execa('bash', [join(released, script)], {
+    env,
     all: true,
     reject: false,
   });

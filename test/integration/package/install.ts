@@ -29,6 +29,8 @@ export function cloneSources(folder: string): string {
     cpSync(join(root, file), join(clone, file));
   }
   mustRun(clone, 'git', 'init', '--quiet');
+  mustRun(clone, 'git', 'config', 'core.compression', '0');
+  mustRun(clone, 'git', 'config', 'pack.window', '0');
   mustRun(clone, 'git', 'add', '--all');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
   mustRun(clone, 'git', ...author, 'commit', '--quiet', '--message', 'as it is');

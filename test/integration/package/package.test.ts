@@ -15,6 +15,7 @@ import { cloneSources, gitUrl, install, pack } from './install.ts';
 
 interface Manifest {
   readonly name: string;
+  readonly engines?: object;
   readonly exports: Readonly<Record<string, string>>;
   readonly scripts?: Readonly<Record<string, string>>;
 }
@@ -151,6 +152,7 @@ describe('the package', function () {
   });
 
   it('names the required version on an older Node', function () {
+    assert.deepEqual(manifestOf(join(app, 'node_modules/dissent')).engines, { node: '>=24' });
     const node = olderNode();
     if (node === undefined) {
       return skip(this, 'no Node 20 to 23 on PATH');
@@ -169,8 +171,7 @@ describe('the package', function () {
   });
 
   const dissent = (expected: number, words: string): string => {
-    const args = ['--offline', 'dissent', ...words.split(' ')];
-    const { status, stdout, stderr } = run(app, 'npx', ...args);
+    const { status, stdout, stderr } = run(app, 'node_modules/.bin/dissent', ...words.split(' '));
     assert.equal(status, expected, `${words}: ${stdout}${stderr}`);
     return stdout;
   };

@@ -102,7 +102,7 @@ export function startHosts(count: number): Hosts {
       'UsePAM no',
       'PasswordAuthentication no',
       'PermitRootLogin yes',
-      `SetEnv TMPDIR=${temporary(name)}`,
+      `SetEnv TMPDIR=${temporary(name)} DISSENT_TEST_BUNDLE=${process.env['DISSENT_TEST_BUNDLE'] ?? ''}`,
     ];
     writeFileSync(at(name), `${settings.join('\n')}\n`);
     const server = ['netns', 'exec', space, sshd, '-D', '-f', at(name), '-E', at(`${name}.log`)];

@@ -175,14 +175,13 @@ describe('client transports', () => {
     const interim = 'HTTP/1.1 100 Continue\r\n\r\n';
     const hints = 'HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n';
     const head = `HTTP/1.1 200 OK\r\ncontent-length: ${interim.length}\r\n\r\n`;
-    const { port } = await listening(
-      createServer(async ({ socket }) => {
-        for (const piece of [...`${hints}${interim}${head}`.split(''), interim]) {
-          socket.write(piece);
-          await setImmediate();
-        }
-      }),
-    );
+    async function trickle(socket) {
+      for (const piece of [...`${hints}${interim}${head}`.split(''), interim]) {
+        socket.write(piece);
+        await setImmediate();
+      }
+    }
+    const { port } = await listening(createServer(({ socket }) => void trickle(socket)));
     const client = closing(keepAliveClient());
     const response = await client.send(`http://127.0.0.1:${port}/`, { method: 'GET', headers: {} });
     assert.deepEqual([response.code, response.text], [200, interim]);
