@@ -1,7 +1,7 @@
 /**
  * Builds the self-contained archives and their checksums, for all platforms on any of them:
  *
- *     npm run archive -- [--out archives] [--level 6] [linux-x64 ...]
+ *     npm run archive -- [--out archives] [--level 6] [--no-site] [linux-x64 ...]
  *
  * An archive is laid out like a project that has installed the package, beside a Node.
  */
@@ -37,6 +37,7 @@ import {
   writeViewers,
 } from '../contents.ts';
 import { published } from '../manifest.ts';
+import { buildSite } from '../site/main.ts';
 import { dependenciesFor, folderOf, nodePackages } from './packages.ts';
 
 const manifest = manifestIn('.');
@@ -93,7 +94,7 @@ function noticesOf(top: string, paths: readonly string[]): string {
 const isNeeded = (path: string): boolean => !/\.(map|d\.[cm]?ts)$|\/node_modules$/.test(path);
 
 function assemble(top: string, platform: string, scratch: string): void {
-  cpSync(join(scratch, 'dissent'), join(top, 'node_modules/dissent'), { recursive: true });
+  cpSync(join(scratch, 'shared'), top, { recursive: true });
   const paths = dependenciesFor(platform);
   for (const path of paths) {
     cpSync(folderOf(path, scratch), join(top, path), { recursive: true, filter: isNeeded });
@@ -132,19 +133,25 @@ const compress = (folder: string, file: string, level: number): Promise<void> =>
     createWriteStream(file),
   );
 
+interface Flags {
+  readonly out: string;
+  readonly level: string;
+  readonly site: boolean;
+}
+
 async function buildArchives(
   platforms: readonly string[],
-  out: string,
-  level: number,
+  { out, level, site }: Flags,
 ): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'dissent-archive-'));
   try {
     mkdirSync(out, { recursive: true });
-    await writePackage(join(scratch, 'dissent'));
+    if (site) await buildSite(join(scratch, 'shared/site'));
+    await writePackage(join(scratch, 'shared/node_modules/dissent'));
     for (const platform of platforms) {
       const name = `dissent-${manifest.version}-${platform}`;
       assemble(join(scratch, platform, name), platform, scratch);
-      await compress(join(scratch, platform), join(out, `${name}.tar.gz`), level);
+      await compress(join(scratch, platform), join(out, `${name}.tar.gz`), Number(level));
       console.log(join(out, `${name}.tar.gz`));
     }
     const sums = globSync(`dissent-${manifest.version}-*.tar.gz`, { cwd: out })
@@ -163,8 +170,7 @@ if (import.meta.main) {
     .addArgument(new Argument('[platforms...]', 'the targets').choices(all).default(all, 'all'))
     .option('--out <dir>', 'where to write them', 'archives')
     .addOption(new Option('--level <n>', 'gzip level').choices('0123456789'.split('')).default('6'))
-    .action((platforms: string[], { out, level }: { out: string; level: string }) =>
-      buildArchives(platforms, out, Number(level)),
-    )
+    .option('--no-site', "omit the manual's site, whose generator needs Python")
+    .action(buildArchives)
     .parseAsync();
 }

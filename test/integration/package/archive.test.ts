@@ -20,6 +20,7 @@ import { execa } from 'execa';
 import { parse } from 'yaml';
 import { dissentVersion } from '#packages/core/format';
 import { dependenciesFor, nodePackages } from '../../../tools/archive/packages.ts';
+import { describeSite } from './site.ts';
 
 const action = parse(readFileSync('action.yml', 'utf8'));
 const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
@@ -96,6 +97,8 @@ describe('the archive', function () {
     await execa('chmod', ['-R', 'u+w', top]);
     await execa('rm', ['-rf', top]);
   });
+
+  describeSite(() => join(bin, '../site'));
 
   it('has every driver and licence, and the esbuild of its platform', async () => {
     assert.doesNotMatch(await dissent('doctor'), /missing drivers/);
