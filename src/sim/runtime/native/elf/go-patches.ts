@@ -113,7 +113,8 @@ function reportPatches({ simulation, machine }: VirtualProcess, elf: ElfFile): v
     if (code.length > 0) applied.push(subject);
     else simulation.notice(`${runtime} could not be patched, so logging may change ${subject}`);
   }
-  if (applied.length > 0)
+  // Not again at each restart, which sequence diagrams would show.
+  if (applied.length > 0 && machine.starts <= 1)
     simulation.record?.(machine.name, 'process', `patched ${runtime}: ${applied.join(', ')}`);
 }
 
