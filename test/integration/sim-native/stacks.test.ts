@@ -1,4 +1,6 @@
-/** Each common stack passes a test of three nodes with kills and a partition, and replays exactly. */
+/**
+ * Each common stack passes a test of three nodes with kills and a partition, and replays exactly.
+ */
 
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * Common network stacks, each with a small store of our own. The manual's table comes from this list.
+ * Common network stacks, each with a small store of our own. The manual's table comes from this
+ * list.
  *
  * A store takes its client port, its peer address, that of n1, a certificate and its key. It serves
  * `POST /KEY` and `POST /KEY=VALUE` by forwarding them over its stack to n1, which has the files.
