@@ -64,7 +64,7 @@ describe('election tests', () => {
 
   it('occur in each of two shards', () => {
     for (const system of ['etcd', 'elect']) {
-      const shards = electionTests({ system }, 'sim', 14).map(({ seed }) => seed % 2);
+      const shards = electionTests({ system }, 'sim', 21).map(({ seed }) => seed % 2);
       assert.equal(new Set(shards).size, 2, system);
     }
   });
@@ -108,8 +108,27 @@ describe('election tests', () => {
     assert.equal(new Set(operations.map(({ fault }) => fault.kind)).size, 2);
     for (const operation of operations) {
       const later = entries.slice(entries.indexOf(operation) + 1);
-      assert.ok(later.find(({ target }) => target === 'leader').at < operation.at + operation.for);
+      const { at } = later.find(({ target }) => target === 'leader');
+      // An operation is pending for as long as its node is unreachable.
+      const cut = entries
+        .slice(0, entries.indexOf(operation))
+        .findLast(({ sequence }) => sequence === operation.sequence);
+      const pending = cut?.target === operation.target ? cut : operation;
+      assert.ok(at < pending.at + pending.for);
     }
+  });
+
+  it("have more operation tests for a user's system than for a shipped one, with final checks", () => {
+    const parts = { command: () => ['kv'], connect: () => ({}), leads: async () => true };
+    addSystem(
+      { name: 'moves', ...parts, transfer: async () => {}, tolerates: 'minority' },
+      'moves.ts',
+    );
+    const [own, shipped] = ['moves', 'etcd'].map((system) =>
+      testsOf({ system }, 'sim', 34).filter(({ focus }) => focus === 'operations'),
+    );
+    assert.ok(own.length >= 8 && shipped.length === 2);
+    assert.ok(own.every(({ finalChecks }) => finalChecks.includes('transfers')));
   });
 
   it('find a vote that is not persisted, and pass the correct program', async () => {

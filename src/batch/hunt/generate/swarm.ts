@@ -5,6 +5,7 @@ import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestRequest } from '../../../run/spec/build-spec.ts';
 import { needsPeers } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
+import { systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { withDamagedFiles } from './damage.ts';
@@ -122,13 +123,23 @@ function withKeyLifetime(
   };
 }
 
+/**
+ * An operation test of a database costs as much as many storage tests, and the known bugs of the
+ * shipped servers are in storage. So they get only its first turn.
+ */
+function turnsOf({ system }: HuntSubject, world: TestSpec['world']): readonly FocusName[] {
+  const { turns } = profiles[world];
+  if (systems.get(system)?.file !== undefined) return turns;
+  return turns.filter((name, i) => name !== 'operations' || i === turns.indexOf(name));
+}
+
 /** The focus of a seed's test. */
 export const focusFor = (subject: HuntSubject, world: TestSpec['world'], seed: number): FocusName =>
   focusOf(
     seed,
     kindsOf(subject, world),
     clusterSizes(subject, declaredSpace(subject) ?? {}),
-    profiles[world].turns,
+    turnsOf(subject, world),
   );
 
 /** `settings`: the world, and the parts of the test that only it has. */
