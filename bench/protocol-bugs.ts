@@ -10,7 +10,7 @@ import { heldOut } from './protocol-bugs/bugs/held-out.ts';
 import { operationsHeldOut } from './protocol-bugs/bugs/operations-held-out.ts';
 import { operationsTuning } from './protocol-bugs/bugs/operations-tuning.ts';
 import { tuning } from './protocol-bugs/bugs/tuning.ts';
-import { adapterName, build, portableAdapter } from './protocol-bugs/build.ts';
+import { adapterAgainst, adapterName, build } from './protocol-bugs/build.ts';
 import { generatorParts } from './protocol-bugs/generator-parts.ts';
 import { harmOf } from './protocol-bugs/harm.ts';
 import { type Hunted, hunt } from './protocol-bugs/hunt.ts';
@@ -119,12 +119,10 @@ async function measure(subject: Subject, mode: string, seed: number): Promise<Hu
   const out = resolve(values.out, label.join('-'));
   const hunted = await hunt({
     dissent: resolve(values.against ?? join(import.meta.dirname, '..'), 'bin', 'dissent.js'),
-    adapter: join(
-      folderOf(subject),
+    adapter:
       values.against && server === 'operations'
-        ? portableAdapter
-        : adapterName(server, mode === 'events'),
-    ),
+        ? adapterAgainst(folderOf(subject), resolve(values.against))
+        : join(folderOf(subject), adapterName(server, mode === 'events')),
     bug: name,
     seed,
     cpuSeconds: count(values.cpu),

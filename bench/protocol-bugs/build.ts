@@ -9,6 +9,8 @@ import {
   mkdirSync,
   readFileSync,
   renameSync,
+  rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -62,8 +64,16 @@ function plantedSources(cache: string, server: Files, bugs: readonly Bug[]): Fil
 export const adapterName = (server: Server, hasEvents: boolean): string =>
   `${server}${hasEvents ? '-events' : ''}.yaml`;
 
-/** For `operations` in an earlier release. It always has events. */
-export const portableAdapter = 'operations.ts';
+const portableAdapter = 'operations.ts';
+
+/** The adapter of `operations` for another checkout, whose API it imports. It always has events. */
+export function adapterAgainst(folder: string, checkout: string): string {
+  const link = join(folder, 'node_modules', 'dissent');
+  mkdirSync(dirname(link), { recursive: true });
+  rmSync(link, { force: true });
+  symlinkSync(checkout, link);
+  return join(folder, portableAdapter);
+}
 
 /** An adapter with events is the plain one followed by its `events`. */
 function adapters(): Files {
