@@ -22,12 +22,13 @@ describe('triggers on real processes', function () {
   after(() => rmSync(store, { recursive: true }));
 
   /**
-   * Kills the leader, then the node that reports that it succeeded it. Returns the trigger's text
-   * and a reader of that node's files.
+   * Isolates the leader, then kills the node that reports that it succeeded it. Returns the
+   * trigger's text and a reader of that node's files.
    */
   async function killSuccessor(system, on) {
     const schedule = [
-      { at: 500, for: 5000, fault: { kind: 'kill' }, target: 'leader' },
+      // Not a kill: if an election is under way, both entries choose its winner.
+      { at: 500, for: 5000, fault: { kind: 'partition' }, target: 'leader' },
       { at: 500, on, for: 500, fault: { kind: 'kill' }, target: 'trigger' },
     ];
     const spec = buildSpec({ system, nodes: 3, clients: 3, rate: 20, time: 8, schedule }, 1);
