@@ -23,7 +23,7 @@ const confirmations = ({ evidence: { history, probes } }: Recovery): readonly bo
 export const hasUnfinishedChange = (recovery: Recovery): boolean =>
   confirmations(recovery).at(-1) === false;
 
-/** Waits until the members agree on the voters. Resolves with whether they did. */
+/** Waits until the members agree on the voters. Resolves with whether to go on. */
 export async function probeMembers(recovery: Recovery): Promise<boolean> {
   const { run, core, patience, electionTimeoutMs } = recovery;
   const { operator } = run.stage.system.world;
@@ -31,12 +31,13 @@ export async function probeMembers(recovery: Recovery): Promise<boolean> {
   if (hasUnfinishedChange(recovery)) await core.learnMembers();
   // Only a confirmed change shows that the adapter's `members` works.
   if (!confirmations(recovery).includes(true)) return true;
+  if (core.nodes.length < 2) return true;
   const fromNs = core.clock.nowNs();
   const limitMs = Math.max(patience.recoveryTimeoutMs, stallMsOf(electionTimeoutMs, false));
   while (!core.signal.aborted) {
     const views = await operator.memberViews();
     const [isAgreed, untilNs] = [distinctViews(views).length < 2, core.clock.nowNs()];
-    if (isAgreed || untilNs - fromNs >= limitMs * 1e6) {
+    if ((isAgreed && Object.keys(views).length > 1) || untilNs - fromNs >= limitMs * 1e6) {
       recovery.record({ kind: 'members', views, fromNs, untilNs });
       return isAgreed;
     }

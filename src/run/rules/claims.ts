@@ -69,6 +69,18 @@ function untestedFailover({ spec, traits }: Evidence): Claim[] {
   return [claimOf('failover', {}, { ...miss, isOptional: true })];
 }
 
+/** A single view agrees with itself. */
+function memberClaims(probes: readonly ProbeRecord[]): Claim[] {
+  const last = recordsOf(probes, 'members').at(-1);
+  if (last === undefined) return [];
+  const { length } = Object.keys(last.views);
+  const miss = {
+    cause: 'fewer than two members reported their voters',
+    remedy: "make the adapter's `members` work at every node, also after a restart",
+  };
+  return [claimOf('members', { 'views compared': length > 1 ? length : 0 }, miss)];
+}
+
 export function finalClaims(run: RecordedRun): Claim[] {
   const evidence = evidenceIn(run);
   const { spec, probes } = evidence;
@@ -79,17 +91,20 @@ export function finalClaims(run: RecordedRun): Claim[] {
     { 'returning nodes watched': recordsOf(probes, 'catch-up').length },
     {
       cause: 'no returning node reported its commit index',
-      remedy: 'add `committed` to `leads` in the adapter',
+      remedy:
+        spec.systemFile === undefined
+          ? 'a stuck node is noticed only when it must serve'
+          : 'add `committed` to `leads` in the adapter',
       isOptional: true,
     },
   );
-  const hasReturns = requestsOf(probes, 'return').length > 0;
   return [
     ...finalChecks.map((name) => checkClaim(probes, name)),
     ...(finalChecks.some((name) => majorityServes.finalChecks?.includes(name))
       ? []
       : untestedFailover(evidence)),
-    ...(hasReturns && (spec.systemFile !== undefined || !isMissed(catchUp)) ? [catchUp] : []),
+    ...(requestsOf(probes, 'return').length > 0 ? [catchUp] : []),
+    ...memberClaims(probes),
   ];
 }
 

@@ -154,6 +154,17 @@ describe('fault tolerance', function () {
     );
   });
 
+  it('is inconclusive if too few members report their voters for a comparison', async () => {
+    const restart = { at: 1500, for: 1, target: 'n2', fault: { kind: 'kill' } };
+    const spec = specOf(await withRemoval(), 'hides-members', {
+      time: 2,
+      schedule: [removal, restart],
+    });
+    const { exitCode, reasons } = (await runTest(spec, { store: store() })).results;
+    assert.equal(exitCode, 2);
+    assert.match(reasons.join(), /fewer than two members reported their voters/);
+  });
+
   const outageOf = (target) => ({
     time: 6,
     schedule: [{ at: 500, for: 5000, target, fault: { kind: 'kill' } }],
