@@ -219,8 +219,9 @@ describe('a capacity comparison in which Dissent saturates', () => {
   });
 
   it('chooses the same allowance after slightly different measurements', () => {
-    const [a, b] = [0.06, 0.07].map((costMs) => compared(() => ({ costMs })).throttled.nodeCpu);
-    assert.equal(a, b);
+    const [a, b] = [0.055, 0.065].map((costMs) => compared(() => ({ costMs })).throttled.nodeCpu);
+    // About a third of the 0.275 and 0.325 cores that the leader used.
+    assert.deepEqual([a, b], [0.096, 0.096]);
   });
 
   it('says that a system that waits for its disk saturated no CPU', () => {

@@ -4,10 +4,10 @@ import { busiestNodeOf, capacityOf, type LoadStep } from '#packages/core/metrics
 import { roundedAllowance } from '../../../run/load/node-cpu.ts';
 
 /**
- * The fraction of its lower bound that the fastest system should reach. The rest is for the steps
- * above the capacity, and for the larger batches of a throttled node.
+ * The fraction of its unthrottled CPU time that the busiest node keeps. A throttled node makes
+ * larger batches, so with half it still reaches most of the rate at which Dissent saturated.
  */
-const headroom = 0.5;
+const headroom = 1 / 3;
 
 /** Infinity if Dissent kept up with this search. */
 function allowanceFor(steps: readonly LoadStep[]): number {
