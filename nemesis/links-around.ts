@@ -11,8 +11,10 @@ export function linksAround(
 ): readonly Link[] {
   const isMeant = ({ from, to }: Link): boolean =>
     (direction !== 'in' && targets.includes(from)) || (direction !== 'out' && targets.includes(to));
-  return nodes
-    .flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })))
+  // A target may be a node that is joining, or a former voter.
+  const all = [...new Set([...nodes, ...targets])];
+  return all
+    .flatMap((from) => all.filter((to) => to !== from).map((to) => ({ from, to })))
     .filter(isMeant);
 }
 

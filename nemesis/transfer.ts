@@ -14,6 +14,8 @@ const schema = z.strictObject({
   everyMs: z.number().min(50).max(60_000).optional(),
   /** Does not wait for earlier membership changes and transfers. Only with an adapter. */
   overlap: z.boolean().optional(),
+  /** Does not repeat a request that failed. Only with an adapter. */
+  once: z.boolean().optional(),
 });
 type Transfer = z.infer<typeof schema>;
 
@@ -87,13 +89,13 @@ export const transfer: ShippedFault<Transfer> = {
       ? [{ parameters: { kind: 'transfer' as const }, target: 'follower', weight: 2 }]
       : []),
   ],
-  async inject({ everyMs, overlap }, firing) {
-    const detail = await handOver(firing, firing.targets, { overlap });
+  async inject({ everyMs, overlap, once }, firing) {
+    const detail = await handOver(firing, firing.targets, { overlap, once });
     const later: Transferred[] = [];
     const observe = confirmed('transfers confirmed', () => 1 + later.length);
     if (everyMs === undefined) return { kind: 'installed', detail, observe };
     const during: During = (clock, signal) =>
-      keepTransferring(firing, { everyMs, overlap }, later, clock, signal);
+      keepTransferring(firing, { everyMs, overlap, once }, later, clock, signal);
     return { kind: 'installed', detail, observe, during };
   },
   heal: () => Promise.resolve(),

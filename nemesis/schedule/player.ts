@@ -209,7 +209,8 @@ function resolveAndReserve(
   const random = randomFor(options, `target/${index}`);
   const roles = (options.rolesOf ?? uniformRoles)(nodes);
   const shardOf = (node: Node): string | undefined => world.shardOf?.(node);
-  const members = { nodes, leaders, shardOf, harms: before, roles };
+  const formerVoters = world.operator?.restorable?.();
+  const members = { nodes, formerVoters, leaders, shardOf, harms: before, roles };
   const found =
     triggeredAt === undefined || entry.target !== triggerTarget
       ? resolveTarget(entry.target, members, random, entry.withLeader)

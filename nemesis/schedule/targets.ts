@@ -16,6 +16,8 @@ import { triggerTarget } from './trigger.ts';
 
 export interface Members {
   readonly nodes: readonly Node[];
+  /** Demoted nodes, and removed ones that can return. Only their names select them. */
+  readonly formerVoters?: readonly Node[] | undefined;
   /** The nodes that claim leadership, highest term first. */
   readonly leaders: readonly Node[];
   /** By default, there is one shard. */
@@ -149,7 +151,9 @@ export function resolveTarget(
   const primaries = primariesOf(members);
   const leader = primaries.length > 1 ? pick(random, primaries) : primaries[0];
   const resolved = (chosen: readonly Node[], otherwise: string): Resolution => {
-    const found = nodes.filter((node) => chosen.includes(node));
+    const found = [...nodes, ...(members.formerVoters ?? [])].filter((node) =>
+      chosen.includes(node),
+    );
     return found.length === 0 ? skipped(otherwise) : { kind: 'resolved', nodes: found };
   };
   if (needsLeader(target) && leader === undefined) {

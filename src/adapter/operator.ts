@@ -134,8 +134,12 @@ class UserOperator implements Operator {
         };
       }
       let current = from;
-      const request = async () =>
-        system.transfer?.(this.#nodes.at(target), this.#nodes.at(current));
+      let sent: Promise<unknown> | undefined;
+      const request = async () => {
+        if (sent === undefined || !options?.once)
+          sent = system.transfer?.(this.#nodes.at(target), this.#nodes.at(current));
+        return sent;
+      };
       const patienceMs = this.#timing.patienceMs * (options?.overlap ? overlapPatience : 1);
       let successor: Node | undefined;
       const mismatch = async (): Promise<string | undefined> => {

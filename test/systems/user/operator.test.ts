@@ -215,6 +215,9 @@ describe("an adapter's administrative operations", () => {
     }));
     assert.equal((await operator.handOver('n2')).kind, 'confirmed');
     assert.deepEqual(await operator.handOver('n3'), { kind: 'unconfirmed', why: 'it is busy' });
+    calls = 0;
+    const once = await operator.handOver('n1', { once: true });
+    assert.deepEqual([once, calls], [{ kind: 'unconfirmed', why: 'it is busy' }, 1]);
   });
 
   it('count a transfer that another node wins, unless the schedule named the successor', async () => {
