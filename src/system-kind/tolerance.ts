@@ -16,12 +16,21 @@ export type Tolerance = z.infer<typeof toleranceSchema>;
 export const finalChecks = [
   'idle',
   'pauses',
+  'isolation',
   'transfers',
   'reconfiguration',
   'failover',
   'long-outage',
 ] as const;
 export type FinalCheck = (typeof finalChecks)[number];
+
+/** The faults of the final outages, each with the remarks on its nodes at its start and end. */
+export const outageRemarks = {
+  kill: ['killed', 'restarted'],
+  pause: ['paused', 'resumed'],
+  partition: ['isolated', 'reconnected'],
+} as const;
+export type OutageFault = keyof typeof outageRemarks;
 
 interface Checked {
   readonly finalChecks?: readonly string[] | undefined;

@@ -2,6 +2,7 @@
 
 import type { FaultEvent } from '#nemesis/schedule/player';
 import type { History, Operation } from '#packages/core/history/operation';
+import { outageRemarks } from '../../system-kind/tolerance.ts';
 import type { Phase } from '../execute/phase-marks.ts';
 
 /** One or two operations in a row may fail on a healthy cluster, as a compare-and-set does. */
@@ -14,11 +15,12 @@ export class Activity {
   #pending = 0;
   #failedInARow = 0;
   #read = 0;
+  #hasIsolatedNodes = false;
   readonly #faults = new Set<number>();
 
   /** A fault ends when its heal begins, because a storm may keep the heal from being verified. */
   get hasFault(): boolean {
-    return this.#faults.size > 0;
+    return this.#faults.size > 0 || this.#hasIsolatedNodes;
   }
 
   /** Whether clients or the liveness check are waiting for the cluster. */
@@ -45,6 +47,7 @@ export class Activity {
 
   #onNemesis({ type, f, value }: Operation): void {
     if (f === 'phase') this.phase = value as Phase;
+    if (f === 'outage') this.#hasIsolatedNodes = value === outageRemarks.partition[0];
     if (this.phase === 'final') this.#faults.clear();
     const { index, outcome } = Object(value) as Partial<FaultEvent['value']>;
     if (index === undefined) return;

@@ -1,10 +1,17 @@
 /** Watches nodes catch up after an outage. */
 
-import { probeNodes, wait } from './node-probes.ts';
+import { probeNodes, serviceRequests, wait } from './node-probes.ts';
 import type { Recovery } from './recovery.ts';
+import { retryEach } from './retry.ts';
 
 /** In election timeouts. */
 const pollTimeouts = 0.25;
+
+/** The highest commit index, or -1 if it is not known. */
+export async function highestCommit({ core, evidence }: Recovery): Promise<number> {
+  const statuses = evidence.traits.declared.reportsCommits ? await core.statuses() : [];
+  return Math.max(-1, ...statuses.map(({ commitIndex = -1 }) => commitIndex));
+}
 
 /**
  * Waits until each node has rejoined and reached the commit index `goal`, which is -1 if it is not
@@ -44,4 +51,20 @@ export async function probeCatchUp(
     if (index < goal) return false;
   }
   return true;
+}
+
+/**
+ * A snapshot can take a node to the commit index although its log accepts no further entry. One
+ * write at `node` shows that, whereas many would cause the next snapshot.
+ */
+export async function probeNextEntry(
+  recovery: Recovery,
+  returned: readonly string[],
+  node: string,
+): Promise<boolean> {
+  const writes = serviceRequests(recovery).flatMap((one) => (one.isRead ? [] : { ...one, node }));
+  return (
+    (await retryEach(recovery, 'return', writes.slice(0, 1))) &&
+    probeCatchUp(recovery, returned, await highestCommit(recovery), [])
+  );
 }

@@ -41,6 +41,7 @@ const outages =
 const checks: Readonly<Record<FinalCheck, Check>> = {
   idle,
   pauses: outages('pauses'),
+  isolation: outages('isolation'),
   transfers: probeTransfers,
   failover: outages('failover'),
   'long-outage': outages('long-outage'),

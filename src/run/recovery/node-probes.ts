@@ -38,10 +38,10 @@ export async function probeNodes(
   nodes: readonly string[],
 ): Promise<boolean> {
   const { core, evidence } = recovery;
-  // A client that a follower has refused may try a paused node next, and never get to the leader.
-  const isPaused =
-    step === 'outage' && recordsOf(evidence.probes, 'outage').at(-1)?.fault === 'pause';
-  const widened = (probe: Probe): Probe => (isPaused ? { reach: 'refused', ...probe } : probe);
+  // A client that a follower has refused may try a silent node next, and never get to the leader.
+  const isSilent =
+    step === 'outage' && recordsOf(evidence.probes, 'outage').at(-1)?.fault !== 'kill';
+  const widened = (probe: Probe): Probe => (isSilent ? { reach: 'refused', ...probe } : probe);
   const requests = serviceRequests(recovery).flatMap((one) =>
     nodes.map((node) => ({ ...one, probes: one.probes.map(widened), node })),
   );

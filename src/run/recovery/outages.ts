@@ -1,16 +1,19 @@
 /** Takes nodes of a healed cluster down, probes the others, and lets the nodes return. */
 
-import { damage, kill } from '#nemesis/index';
+import { damage } from '#nemesis/index';
 import { faultWindowsOf } from '#packages/core/metrics/fault-windows';
 import type { Miss } from '#packages/core/observation';
 import { shuffle } from '#packages/core/random/random';
 import { canMakeProgress } from '#packages/core/roles';
+import { type OutageFault, outageRemarks } from '../../system-kind/tolerance.ts';
 import { systems } from '../../systems/index.ts';
+import type { outageChecks } from '../rules/fault-tolerance.ts';
 import { known } from '../spec/known.ts';
 import { isExcluded, possibleKinds } from '../spec/possible-faults.ts';
 import { rolesOf } from '../spec/roles.ts';
 import { streamIn, type TestSpec } from '../spec/spec.ts';
-import { probeCatchUp } from './catch-up.ts';
+import { highestCommit, probeCatchUp, probeNextEntry } from './catch-up.ts';
+import { isolate } from './isolation.ts';
 import { hasUnfinishedChange } from './members.ts';
 import { probeNodes, wait } from './node-probes.ts';
 import { requestFutileTransfer } from './operations.ts';
@@ -24,18 +27,24 @@ const timeouts = { short: 3, long: 60, betweenProbes: 3, rejoin: 2 } as const;
 /** The nodes of the earlier outages return to an idle cluster. */
 const outageUnderLoad = 2;
 
-export type OutageCheck = 'failover' | 'pauses' | 'long-outage';
+export type OutageCheck = (typeof outageChecks)[number];
 
-/** A system that is not meant to survive restarts is paused. Undefined if neither is possible. */
+/** By preference: a system that is not meant to survive restarts is paused. */
+const faultsOf: Readonly<Record<OutageCheck, readonly OutageFault[]>> = {
+  failover: ['kill', 'pause'],
+  pauses: ['pause'],
+  isolation: ['partition'],
+  'long-outage': ['kill', 'pause'],
+};
+
+/** Undefined if none is possible. */
 export function outageFaultOf(
   { system, systemOptions }: TestSpec,
   check: OutageCheck,
-): 'kill' | 'pause' | undefined {
+): OutageFault | undefined {
   const kind = known(systems, 'system', system);
   const possible = kind.running?.(systemOptions)?.faults ?? possibleKinds(kind, systemOptions);
-  return (check === 'pauses' ? (['pause'] as const) : (['kill', 'pause'] as const)).find(
-    (one) => possible.includes(one) && !isExcluded(one, [system]),
-  );
+  return faultsOf[check].find((one) => possible.includes(one) && !isExcluded(one, [system]));
 }
 
 /** Whether the faults may have used up the cluster's tolerance without its nodes showing that. */
@@ -71,7 +80,7 @@ function tolerated(
 interface Outage {
   readonly down: readonly string[];
   readonly primary: string | undefined;
-  readonly fault: 'kill' | 'pause';
+  readonly fault: OutageFault;
   /** In election timeouts. */
   readonly length: number;
   /** Whether clients write while the nodes return. */
@@ -97,45 +106,51 @@ async function servesThrough(
 
 async function probeOutage(recovery: Recovery, outage: Outage): Promise<boolean> {
   const { core, run } = recovery;
-  const { processes } = run.stage.system.world;
+  const { processes, links } = run.stage.system.world;
   const { down, primary, fault, length, isUnderLoad } = outage;
   const up = core.nodes.filter((node) => !down.includes(node));
   const remark = (value: string): void => {
     for (const node of down) run.control.remark({ f: 'outage', node, value });
   };
   const fromNs = core.clock.nowNs();
-  remark(fault === kill.kind ? 'killed' : 'paused');
+  const [begun, ended] = outageRemarks[fault];
+  remark(begun);
   let goal: number;
   try {
-    for (const node of down) await processes[fault](owner, node);
+    if (fault === 'partition') await isolate(recovery, owner, down, primary);
+    else for (const node of down) await processes[fault](owner, node);
     recovery.record({ kind: 'outage', down, primary, fault });
     if (!(await servesThrough(recovery, up, length))) return false;
     const isRequested = outage.hasTransfer && (await requestFutileTransfer(recovery, down));
     if (isRequested && !(await probeNodes(recovery, 'outage', up))) return false;
-    const statuses = recovery.evidence.traits.declared.reportsCommits ? await core.statuses() : [];
-    goal = Math.max(-1, ...statuses.map(({ commitIndex = -1 }) => commitIndex));
+    goal = await highestCommit(recovery);
+    // The return may cause an election, and a new leader need not commit without a write. So every
+    // possible successor first learns that commit index.
+    if (fault === 'partition') await wait(recovery, 1);
   } finally {
     if (!core.signal.aborted) {
-      remark(fault === kill.kind ? 'restarted' : 'resumed');
-      await processes.release(owner);
+      remark(ended);
+      await (fault === 'partition' ? links.heal(owner) : processes.release(owner));
     }
   }
   // Peers that reconnect with exponential backoff may wait about as long as the outage lasted.
   const recoveryTimeoutMs =
     recovery.patience.recoveryTimeoutMs + (core.clock.nowNs() - fromNs) / 1e6;
   const patient = { ...recovery, patience: { ...recovery.patience, recoveryTimeoutMs } };
+  const [writer] = fault === 'partition' && goal >= 0 ? up : [];
   if (goal < 0) await wait(recovery, timeouts.rejoin);
   return (
     (await probeCatchUp(patient, down, goal, isUnderLoad ? up.slice(0, 1) : [])) &&
+    (writer === undefined || (await probeNextEntry(patient, down, writer))) &&
     probeNodes(patient, 'return', core.nodes)
   );
 }
 
 /**
  * `failover`: every node is absent once, the leader first. `pauses`: the leader comes last, so that
- * it depends on each follower, including one to which its replication is stuck. `long-outage`:
- * random nodes are absent for long. Resolves with whether to go on, or with why there was no
- * outage.
+ * it depends on each follower, including one to which its replication is stuck. `isolation`: the
+ * leader is deposed, and returns with a conflicting log. `long-outage`: random nodes are absent for
+ * long. Resolves with whether to go on, or with why there was no outage.
  */
 export async function probeOutages(recovery: Recovery, name: OutageCheck): Promise<boolean | Miss> {
   const { spec, stage } = recovery.run;
@@ -152,7 +167,7 @@ export async function probeOutages(recovery: Recovery, name: OutageCheck): Promi
   const open = new Set(order);
   for (let count = 0; open.size > 0; count += 1) {
     const [primary] = await world.leaders();
-    const isLeaderDue = name === 'failover' || open.size === 1;
+    const isLeaderDue = name === 'failover' || name === 'isolation' || open.size === 1;
     const first = isLeaderDue && primary !== undefined && open.has(primary) ? [primary] : [];
     const others = [...open, ...order].filter((node) => name !== 'pauses' || node !== primary);
     const down = tolerated(recovery, [...new Set([...first, ...others])], primary);
@@ -165,7 +180,7 @@ export async function probeOutages(recovery: Recovery, name: OutageCheck): Promi
       isUnderLoad: name === 'failover' && count === outageUnderLoad,
       hasTransfer: count === 0 && spec.finalChecks?.includes('transfers') === true,
     });
-    if (!isServed || name === 'long-outage') return isServed;
+    if (!isServed || name === 'long-outage' || name === 'isolation') return isServed;
     for (const node of down) open.delete(node);
   }
   if (open.size < order.length) return true;

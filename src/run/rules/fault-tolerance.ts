@@ -5,6 +5,10 @@ import { inspections } from './monitored.ts';
 import { type RecordOf, recordsOf, unservedIn } from './probes.ts';
 import { type Evidence, type Rule, type Violation, violationBy } from './rule.ts';
 
+export const outageChecks = ['failover', 'pauses', 'isolation', 'long-outage'] as const;
+
+const states = { kill: 'down', pause: 'paused', partition: 'isolated' } as const;
+
 /** Probing ends at the first failure, so only the last outage can have one. */
 function lastOutage({ probes, traits }: Evidence): RecordOf<'outage'> | undefined {
   const outage = recordsOf(probes, 'outage').at(-1);
@@ -15,11 +19,11 @@ export const majorityServes: Rule = {
   name: 'majority-serves',
   requires: 'While nodes are down that the system `tolerates`, the others serve reads and writes.',
   otherwise: 'liveness failure',
-  finalChecks: ['failover', 'pauses', 'long-outage'],
+  finalChecks: outageChecks,
   check(evidence) {
     const { down, fault } = lastOutage(evidence) ?? {};
-    if (down === undefined) return [];
-    const state = `${down.length === 1 ? 'was' : 'were'} ${fault === 'kill' ? 'down' : 'paused'}`;
+    if (down === undefined || fault === undefined) return [];
+    const state = `${down.length === 1 ? 'was' : 'were'} ${states[fault]}`;
     const last = evidence.probes.findLast(({ kind }) =>
       ['outage', 'futile-transfer'].includes(kind),
     );
@@ -35,8 +39,8 @@ const lagging = ({ probes }: Evidence, isUnderLoad: boolean): Violation[] =>
   recordsOf(probes, 'catch-up')
     .filter((one) => one.isUnderLoad === isUnderLoad && one.index < one.goal)
     .map(({ node, index, goal, fromNs, untilNs }) => ({
-      explanation: `${node} ${index < 0 ? 'reported no commit index' : `stayed at commit index ${index}`} after its outage, although ${goal} was committed before it returned`,
-      when: isUnderLoad ? ' and clients kept writing' : ' to an idle cluster',
+      explanation: `${node} ${index < 0 ? 'reported no commit index' : `stayed at commit index ${index}`} after its outage, although ${goal} was committed`,
+      when: isUnderLoad ? ' and clients kept writing' : ' in an idle cluster',
       fromNs,
       untilNs,
     }));
@@ -46,7 +50,7 @@ export const returningNodeRecovers: Rule = {
   requires:
     'A node that returns to an idle cluster catches up before any write, if it reports its commit index. Then all nodes serve.',
   otherwise: 'liveness failure',
-  finalChecks: ['failover', 'pauses', 'long-outage'],
+  finalChecks: outageChecks,
   check(evidence) {
     const { down } = lastOutage(evidence) ?? {};
     if (down === undefined) return [];

@@ -103,7 +103,7 @@ export const probeSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('outage'),
     down: nodes,
-    fault: z.enum(['kill', 'pause']),
+    fault: z.enum(['kill', 'pause', 'partition']),
     primary: z.string().optional(),
   }),
   /** During the last outage, the leader was asked to transfer leadership to this absent node. */

@@ -51,7 +51,7 @@ describe('fault tolerance', function () {
   const failover = { finalChecks: ['failover'] };
 
   it('passes a correct store, with evidence for each check', async () => {
-    const finalChecks = ['idle', 'pauses', 'transfers', 'failover', 'long-outage'];
+    const finalChecks = ['idle', 'pauses', 'isolation', 'transfers', 'failover', 'long-outage'];
     const { results } = await runTest(specOf(await systemWith(), 'none', { finalChecks }), {
       store: store(),
     });
@@ -62,7 +62,7 @@ describe('fault tolerance', function () {
     assert.deepEqual(['transfers', 'idle', 'catch-up'].map(countsOf), [
       { operations: 3 },
       { 'idle periods': 1 },
-      { 'returning nodes watched': 7 },
+      { 'returning nodes watched': 9 },
     ]);
     assert.deepEqual(results.traits[0], { name: 'tolerates', value: 'minority', isDeclared: true });
   });
@@ -75,6 +75,8 @@ describe('fault tolerance', function () {
     'needs-n3': ['failover', /^majority-serves: .* while only n3 was down$/],
     'gives-up': ['long-outage', /^majority-serves: /],
     'no-idle-catch-up': ['failover', /^returning-node-recovers: n1 stayed at .* idle cluster$/],
+    'no-retry': ['isolation', /^returning-node-recovers: n1 stayed at .* idle cluster$/],
+    'deaf-after-catch-up': ['isolation', /^returning-node-recovers: n1 stayed at /],
     'broken-restart': ['failover', /^returning-node-recovers: write at n1 .*still recovering/],
     'n3-cannot-lead': ['transfers', /^transfer-completes: .* to n3 .*a transfer is in progress/],
     restless: ['idle', /^calm-leader-stays: /],
