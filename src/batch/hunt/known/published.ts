@@ -58,7 +58,12 @@ export const publishedFailures: readonly KnownFailure[] = [
     ['crash: *execute job failed*', 'crash: *equal to snapshot index*'],
     { version: lastEtcd, log: 'createMergedSnapshotMessage' },
   ),
-  finding('etcd-snapshot-divergence', otherRevisions, { version: lastEtcd, disk: undoneSnapshot }),
+  // If the missing write was indeterminate, the checker cannot call the read stale.
+  finding(
+    'etcd-snapshot-divergence',
+    [...otherRevisions, 'checker linearizable: nonlinearizable'],
+    { version: lastEtcd, disk: undoneSnapshot },
+  ),
   finding('etcd-defragmentation-divergence', otherRevisions, {
     version: '3.5.5',
     log: 'defragmenting',
