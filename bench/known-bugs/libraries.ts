@@ -64,8 +64,8 @@ export const libraryBugs: readonly {
     source: 'https://github.com/hashicorp/raft/issues/696',
     system: 'hashicorp',
     buggy: '1.7.3',
-    matches: ({ failure }) =>
-      failure.by === 'liveness' && failure.explanation.includes('leadership transfer in progress'),
+    matches: (witness) =>
+      isStuckAt(witness, /leadership transfer in progress\n(?=(?:.*\n){0,20}$)/),
   },
   {
     // A follower keeps a conflicting log after a snapshot, and is sent the snapshot without end.

@@ -4,7 +4,7 @@
  */
 
 import { connect } from 'node:net';
-import { refused, type System } from 'dissent/system';
+import { type At, refused, type System } from 'dissent/system';
 
 interface Address {
   readonly host: string;
@@ -73,4 +73,22 @@ export const client = {
       close: () => void connection?.socket.destroy(),
     };
   },
+} satisfies Partial<System>;
+
+const change =
+  (op: string) =>
+  (at: At, leader: At): Promise<unknown> =>
+    call(leader, { op, node: at.node, address: hostPort(at.peer(at.node)) });
+
+export const operations = {
+  members: (at) => call(at, { op: 'members' }),
+  async add(at, [leader = at], start) {
+    await start();
+    await change('add')(at, leader);
+  },
+  remove: (at, _, leader = at) => change('remove')(at, leader),
+  rejoin: change('add'),
+  demote: change('demote'),
+  promote: change('add'),
+  maintenance: { snapshot: (at) => call(at, { op: 'snapshot' }) },
 } satisfies Partial<System>;

@@ -1,7 +1,7 @@
 /** The store in ./hashicorp. The option `binary` names a build of it. */
 
 import type { System } from 'dissent/system';
-import { call, client, hostPort } from './client.ts';
+import { call, client, hostPort, operations } from './client.ts';
 
 const system: System = {
   name: 'hashicorp',
@@ -22,12 +22,7 @@ const system: System = {
   ],
   ...client,
   events: { preset: 'hashicorp-raft', apply: /^applied (?<index>\d+) (?<value>\w+)/ },
-  members: (at) => call(at, { op: 'members' }),
-  async add(at, [leader = at], start) {
-    await start();
-    await call(leader, { op: 'add', node: at.node, address: hostPort(at.peer(at.node)) });
-  },
-  remove: (at, _, leader = at) => call(leader, { op: 'remove', node: at.node }),
+  ...operations,
   transfer: ({ node }, from) =>
     call(from, { op: 'transfer', node, address: hostPort(from.peer(node)) }),
   hunt: {

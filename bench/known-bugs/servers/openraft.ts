@@ -1,7 +1,7 @@
 /** The store in ./openraft. The option `binary` names a build of it. */
 
 import type { System } from 'dissent/system';
-import { client, hostPort } from './client.ts';
+import { client, hostPort, operations } from './client.ts';
 
 const system: System = {
   name: 'openraft',
@@ -13,6 +13,8 @@ const system: System = {
     batch: 300,
     chunkBytes: 3 * 2 ** 20,
   },
+  // With the smallest chunks, a snapshot of large values would outlast the recovery timeout.
+  maxValueSize: 1024,
   command: (at) => [
     String(at.options['binary']),
     JSON.stringify({
@@ -21,10 +23,12 @@ const system: System = {
       dir: at.dir,
       client: hostPort(at.listen.client),
       peer: hostPort(at.listen.peer),
-      members: at.nodes.map((node) => hostPort(at.peer(node))),
+      voters: at.nodes.length,
+      addresses: (at.potentialNodes ?? at.nodes).map((node) => hostPort(at.peer(node))),
     }),
   ],
   ...client,
+  ...operations,
   events: { preset: 'openraft', apply: /^applied (?<index>\d+) (?<value>\w+)/ },
   hunt: {
     faults: ['power-loss'],

@@ -108,13 +108,19 @@ func execute(node *raft.Raft, r request) (any, error) {
 	case "members":
 		names := []raft.ServerID{}
 		for _, server := range node.GetConfiguration().Configuration().Servers {
-			names = append(names, server.ID)
+			if server.Suffrage == raft.Voter {
+				names = append(names, server.ID)
+			}
 		}
 		return names, nil
 	case "add":
 		return nil, node.AddVoter(r.Node, r.Address, 0, 0).Error()
 	case "remove":
 		return nil, node.RemoveServer(r.Node, 0, 0).Error()
+	case "demote":
+		return nil, node.DemoteVoter(r.Node, 0, 0).Error()
+	case "snapshot":
+		return "took a snapshot", node.Snapshot().Error()
 	case "transfer":
 		return nil, node.LeadershipTransferToServer(r.Node, r.Address).Error()
 	}

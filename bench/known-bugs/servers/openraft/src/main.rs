@@ -6,7 +6,7 @@ mod api;
 mod network;
 mod store;
 
-use openraft::{Config, SnapshotPolicy};
+use openraft::{ChangeMembers, Config, EmptyNode, SnapshotPolicy};
 use serde_json::{Value, json};
 use store::{Command, Store};
 
@@ -17,8 +17,10 @@ struct Options {
     dir: std::path::PathBuf,
     client: String,
     peer: String,
-    /// The addresses of nodes 1, 2 and so on.
-    members: Vec<String>,
+    /// How many nodes the cluster starts with.
+    voters: u64,
+    /// Of nodes 1, 2 and so on, including those that may join.
+    addresses: Vec<String>,
     election_timeout_ms: u64,
     snapshot: u64,
     trailing: u64,
@@ -26,7 +28,26 @@ struct Options {
     chunk_bytes: u64,
 }
 
-async fn execute((raft, store): (api::Raft, Store), command: Command) -> Value {
+#[derive(serde::Deserialize)]
+struct Request {
+    #[serde(flatten)]
+    command: Command,
+    /// The subject of a membership change, such as `n2`.
+    node: Option<String>,
+}
+
+async fn change_members(raft: &api::Raft, op: &str, id: u64) -> Value {
+    let change = match op {
+        "add" => ChangeMembers::AddVoters([(id, EmptyNode {})].into()),
+        _ => ChangeMembers::RemoveVoters([id].into()),
+    };
+    match raft.change_membership(change, op != "remove").await {
+        Ok(_) => json!({}),
+        Err(error) => json!({"error": error.to_string()}),
+    }
+}
+
+async fn execute((raft, store): (api::Raft, Store), Request { command, node }: Request) -> Value {
     let metrics = api::metrics(&raft);
     metrics.running_state.expect("Raft has stopped");
     let leads = metrics.state.is_leader();
@@ -34,9 +55,20 @@ async fn execute((raft, store): (api::Raft, Store), command: Command) -> Value {
         let committed = metrics.last_applied.map_or(0, |id| id.index);
         return json!({"value": {"leads": leads, "term": metrics.current_term, "committed": committed}});
     }
+    if command.op == "members" {
+        let voters = metrics.membership_config.membership().voter_ids();
+        return json!({"value": voters.map(|id| format!("n{id}")).collect::<Vec<_>>()});
+    }
+    if command.op == "snapshot" {
+        raft.trigger().snapshot().await.expect("Raft has stopped");
+        return json!({"value": "triggered a snapshot"});
+    }
     if !leads {
         let leader = metrics.current_leader.map(|id| format!("n{id}"));
         return json!({"refused": "not the leader", "leader": leader});
+    }
+    if let Some(node) = node {
+        return change_members(&raft, &command.op, node[1..].parse().unwrap()).await;
     }
     if command.op == "read" {
         return match api::confirm_read(&raft).await {
@@ -69,8 +101,8 @@ async fn main() {
     let config = config.validate().unwrap().into();
     let store = Store::open(&options.dir);
     let is_new = store.lock().vote.is_none();
-    let ids: std::collections::BTreeSet<u64> = (1..=options.members.len() as u64).collect();
-    let network = network::Network(options.members);
+    let ids: std::collections::BTreeSet<u64> = (1..=options.voters).collect();
+    let network = network::Network(options.addresses);
     let raft = api::Raft::new(options.id, config, network, store.clone(), store.clone());
     let raft = raft.await.unwrap();
     if is_new && options.id == 1 {
