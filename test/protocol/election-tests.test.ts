@@ -58,7 +58,7 @@ describe('election tests', () => {
   }
 
   it('leave most seeds to the storage of a system with disk faults and maintenance', () => {
-    assert.equal(electionTests({ system: 'etcd' }, 'sim', 18).length, 3);
+    assert.equal(electionTests({ system: 'etcd' }, 'sim', 30).length, 3);
     assert.equal(electionTests({ system: 'elect' }, 'sim', 9).length, 3);
   });
 
@@ -103,7 +103,7 @@ describe('election tests', () => {
   });
 
   it('depose the leader during the operations that a system tolerates', () => {
-    const entries = entriesOf(electionTests({ system: 'etcd' }));
+    const entries = entriesOf(electionTests({ system: 'etcd' }, 'sim', 200));
     const operations = entries.filter(({ fault }) => /transfer|membership/.test(fault.kind));
     assert.equal(new Set(operations.map(({ fault }) => fault.kind)).size, 2);
     for (const operation of operations) {
@@ -127,8 +127,23 @@ describe('election tests', () => {
     const [own, shipped] = ['moves', 'etcd'].map((system) =>
       testsOf({ system }, 'sim', 34).filter(({ focus }) => focus === 'operations'),
     );
-    assert.ok(own.length >= 8 && shipped.length === 2);
+    assert.ok(own.length >= 7 && shipped.length === 1);
     assert.ok(own.every(({ finalChecks }) => finalChecks.includes('transfers')));
+  });
+
+  it('promote a learner while it is cut off, if the system can demote', () => {
+    const done = async () => {};
+    const parts = { command: () => ['kv'], connect: () => ({}), leads: async () => true };
+    const changes = { ...parts, members: async () => [], add: done, remove: done };
+    addSystem({ name: 'removes', ...changes }, 'removes.ts');
+    addSystem({ name: 'demotes', ...changes, demote: done, promote: done }, 'demotes.ts');
+    const [none, [demotion, cut, promotion]] = ['removes', 'demotes'].map((system) =>
+      entriesOf(testsOf({ system })).filter(({ sequence }) => sequence === 'missed-promotion'),
+    );
+    assert.deepEqual(none, []);
+    assert.deepEqual([demotion.fault.change, promotion.fault.change], ['demote', 'restore']);
+    assert.equal(cut.target, demotion.target);
+    assert.ok(promotion.at > cut.at && promotion.at < cut.at + cut.for);
   });
 
   it('find a vote that is not persisted, and pass the correct program', async () => {

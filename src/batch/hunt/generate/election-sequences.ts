@@ -28,7 +28,9 @@ const commits = ['apply', 'chosen', 'commit'];
 const eventAmong = (names: readonly string[], { triggers }: FaultSpace): Trigger | undefined =>
   triggers.find(({ event = '' }) => names.includes(event));
 
-const elected: Trigger = { event: 'becomeLeader' };
+export const campaignOf = (space: FaultSpace): Trigger | undefined => eventAmong(campaigns, space);
+
+export const elected: Trigger = { event: 'becomeLeader' };
 
 export const seesElections = (space: FaultSpace): boolean =>
   !space.isLeaderless && space.triggers.some(({ event }) => event === elected.event);
@@ -188,7 +190,7 @@ export const lateVotes: Generate = (random, placement) => {
     { ...start, for: sendsMs + heldMs, fault: { ...hold, direction: 'in' } },
     { ...afterwards(start, sendsMs), for: heldMs, fault: { ...hold, direction: 'out' } },
   ];
-  const on = eventAmong(campaigns, placement);
+  const on = campaignOf(placement);
   if (on === undefined || random.below(2) === 0) {
     // A node that receives nothing campaigns. Without clients, its log stays up to date.
     const start = { at: anchor.at + t / 4 + 2 * hopMs, target: pick(random, nodes) };

@@ -26,6 +26,7 @@ const period = 1_000_000;
 
 const ranges: readonly (readonly [FinalCheck, from: number, to: number])[] = [
   ['failover', 0, 0.25],
+  ['isolation', 0.25, 0.3],
   ['long-outage', 0.3, 0.35],
   ['reconfiguration', 0.4, 0.5],
   ['transfers', 0.55, 0.7],
@@ -64,9 +65,10 @@ export const withFinalChecks =
     const point = (((seed + period - 1) % period) * stride) % 1;
     const [check] = ranges.find(([, from, to]) => point >= from && point < to) ?? [];
     const random = independentStream(seed, 'final-checks');
-    const shares = foci[(spec.focus ?? 'anything') as FocusName].finalChecks ?? {};
+    const { finalChecks: shares = {}, isBrief } = foci[(spec.focus ?? 'anything') as FocusName];
     const chosen = finalChecks
       .filter((one) => random.below(100) < 100 * (shares[one] ?? 0) || one === check)
+      .filter((one) => !isBrief || one === 'failover')
       .filter((one) => applies(one, spec, kindsOf(subject, spec.world)));
     return chosen.length > 0 ? { ...spec, finalChecks: chosen } : spec;
   };

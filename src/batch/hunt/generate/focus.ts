@@ -32,6 +32,8 @@ export interface Focus {
   readonly disks?: 'faulty' | 'errors' | 'plain';
   /** The share of its tests with each check that would reveal what its faults have left stuck. */
   readonly finalChecks?: Readonly<Partial<Record<FinalCheck, number>>>;
+  /** A final check would cost more than the test itself, so it gets only `failover`. */
+  readonly isBrief?: true;
 }
 
 const crash = ['kill', 'power-loss'];
@@ -58,6 +60,7 @@ const table = {
   anything: {},
   // The more entries a node applies, the likelier a crash falls between two of its writes.
   recovery: {
+    isBrief: true,
     needs: [crash],
     sequences: ['crashes', 'crash-loop'],
     size: 'replicated',
@@ -67,6 +70,7 @@ const table = {
   },
   // Replication hides a node's missing sync, and so do tiny batches, which are synced at once.
   durability: {
+    isBrief: true,
     needs: [crash, ['disk']],
     sequences: ['crash-on-slow-disk'],
     limits: 'default',
@@ -77,6 +81,7 @@ const table = {
     disks: 'faulty',
   },
   races: {
+    isBrief: true,
     sequences: [],
     size: 'smallest',
     pace: 'closed',
@@ -86,6 +91,7 @@ const table = {
   },
   // A comparison of the replicas shows an entry that was skipped or applied twice.
   maintenance: {
+    isBrief: true,
     needs: [crash, ['maintenance']],
     sequences: ['crash-in-maintenance'],
     size: 'replicated',
@@ -105,9 +111,16 @@ const table = {
   },
   'installed-state': {
     ...ofReplicas,
-    sequences: ['catch-up-and-lead', 'interrupted-catch-up'],
+    sequences: ['catch-up-and-lead', 'interrupted-catch-up', 'missed-promotion'],
     limits: 'lowest',
-    finalChecks: { pauses: 0.75 },
+    finalChecks: { pauses: 0.5, isolation: 0.5 },
+  },
+  // Unlike operation tests, these have fast links, so an election can end before any lease does.
+  transfers: {
+    ...ofReplicas,
+    needs: [['partition'], ['transfer']],
+    sequences: ['unnoticed-transfer', 'stalled-transfer'],
+    finalChecks: { transfers: 1 },
   },
   quorums: { ...ofReplicas, sequences: ['bare-quorum', 'truncate-and-restart'], disks: 'faulty' },
   // The other foci have hardly any faults but crashes and partitions.

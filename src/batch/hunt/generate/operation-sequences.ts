@@ -6,6 +6,8 @@
 import type { FaultSpec } from '#nemesis/schedule/schedule';
 import { triggerTarget } from '#nemesis/schedule/trigger';
 import { pick, type Random } from '#packages/core/random/random';
+import { campaignOf, elected } from './election-sequences.ts';
+import { withInterruptions } from './recovery-sequences.ts';
 import {
   between,
   crash,
@@ -169,4 +171,68 @@ export const formerVoter: Generate = (random, placement) => {
     cut,
     ...request(endOf([cut]) + between(random, -t, t), undo, 'one'),
   ];
+};
+
+/**
+ * A learner is promoted while it is cut off, and is interrupted while it catches up. Until then it
+ * never campaigns, so no election restarts a replication that is stuck.
+ */
+export const missedPromotion: Generate = (random, placement) => {
+  const { anchor, t, nodes, hopMs = 1 } = placement;
+  const target = pick(random, nodes.slice(1));
+  const cut = {
+    at: anchor.at + t + 6 * hopMs,
+    for: between(random, 3 * t, 4 * t),
+    fault: { ...isolate, style: 'refuse' },
+    target,
+  };
+  return [
+    ...request(anchor.at, membership('demote'), target),
+    ...request(cut.at + t, membership('restore'), 'one'),
+    ...withInterruptions(random, cut, placement),
+  ];
+};
+
+/**
+ * Transfers to an unreachable node expire and are repeated, and the leader is deposed while one is
+ * pending. It must have forgotten them when it leads again.
+ */
+export const stalledTransfer: Generate = (random, { anchor, t, nodes }) => {
+  const target = pick(random, nodes);
+  const deposedAt = anchor.at + between(random, 2.5 * t, 4 * t);
+  const hold = { ...isolate, style: 'hold' };
+  return [
+    { ...anchor, for: deposedAt - anchor.at + between(random, t, 2 * t), fault: hold, target },
+    ...[1, 2.25].flatMap((timeouts) => request(anchor.at + timeouts * t, transfer, target)),
+    { at: deposedAt, for: between(random, t, 3 * t), fault: anyCut(random), target: 'leader' },
+  ];
+};
+
+/**
+ * The leader misses the election of the successor that it has named, too briefly for any timeout.
+ * Its clients' requests then race with the first messages of the new term.
+ */
+export const unnoticedTransfer: Generate = (random, placement) => {
+  const { anchor, t } = placement;
+  // A candidate first persists its term.
+  const on = campaignOf(placement) ?? placement.triggers.find(({ disk }) => disk === 'write');
+  return [0, 1, 2].flatMap((round) => {
+    const at = anchor.at + round * 1.25 * t;
+    const requestAt = at + t / 2;
+    const healed = { ...elected, delay: between(random, t / 20, t / 8) };
+    const resumed = { ...elected, delay: between(random, t / 6, t / 3) };
+    const held = { kind: 'client-cut', style: 'hold' };
+    return [
+      { at, for: t, until: resumed, fault: held, target: 'all' },
+      ...request(requestAt, { ...transfer, once: true }, 'follower'),
+      {
+        at: requestAt,
+        ...(on && { on }),
+        for: t / 2,
+        until: healed,
+        fault: { ...isolate, style: 'refuse' },
+        target: 'leader',
+      },
+    ];
+  });
 };

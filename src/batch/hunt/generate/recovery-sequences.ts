@@ -150,19 +150,25 @@ export const catchUpAndLead = relative((random, space) => {
 });
 
 /**
- * A node falls behind, and is interrupted again and again while it catches up over a slow link. It
- * gets further each time, so that one interruption falls into the transfer of a snapshot.
+ * Interrupts a node again and again while it catches up over a slow link. It gets further each
+ * time, so that one interruption falls into the transfer of a snapshot.
  */
-export const interruptedCatchUp = relative((random, { t, nodes }) => {
-  const target = pick(random, nodes.slice(1));
+export function withInterruptions(random: Random, outage: Slot, { t }: FaultSpace): Slot[] {
+  const { target } = outage;
   const latencyMs = between(random, t / 25, t / 8);
-  const backAt = between(random, 2.5 * t, 4 * t);
-  const slots: Slot[] = [{ at: 0, for: backAt, fault: crash(random), target }];
+  const slots = [outage];
+  const backAt = endOf(slots);
   const fault = pick(random, [crash(random), crash(random), { ...isolate, style: 'refuse' }]);
   for (let upMs = between(random, 3 * latencyMs, 5 * latencyMs); upMs < 2.5 * t; upMs *= 1.5)
     slots.push({ at: endOf(slots) + Math.round(upMs), for: latencyMs, fault, target });
   const slow = { kind: 'slow-link', direction: 'both', latencyMs, jitterMs: 0 };
   return [...slots, { at: backAt, for: endOf(slots) - backAt, fault: slow, target }];
+}
+
+export const interruptedCatchUp = relative((random, space) => {
+  const target = pick(random, space.nodes.slice(1));
+  const downMs = between(random, 2.5 * space.t, 4 * space.t);
+  return withInterruptions(random, { at: 0, for: downMs, fault: crash(random), target }, space);
 });
 
 /**

@@ -18,6 +18,8 @@ const hasReplicas = ({ nodes }: FaultSpace): boolean => nodes.length > 2;
 const canIsolate = (space: FaultSpace): boolean => hasReplicas(space) && allows(space, 'partition');
 const hasOperations = (space: FaultSpace): boolean =>
   allows(space, 'transfer') || allows(space, 'membership');
+const canDemote = (space: FaultSpace): boolean =>
+  allows(space, 'membership') && space.changes?.canDemote === true;
 
 // biome-ignore format: one line per entry
 const table = {
@@ -42,6 +44,9 @@ const table = {
   'crash-in-operation': { family: 'operation', generate: operation.crashInOperation, needs: [hasOperations, canCrash] },
   'missed-change': { family: 'operation', generate: operation.missedChange, needs: [has('membership'), canIsolate] },
   'former-voter': { family: 'operation', generate: operation.formerVoter, needs: [has('membership'), canIsolate] },
+  'missed-promotion': { family: 'operation', generate: operation.missedPromotion, needs: [canDemote, canIsolate], weight: 0 },
+  'stalled-transfer': { family: 'operation', generate: operation.stalledTransfer, needs: [has('transfer'), canIsolate], weight: 0 },
+  'unnoticed-transfer': { family: 'operation', generate: operation.unnoticedTransfer, needs: [has('transfer'), canIsolate, election.seesElections], weight: 0 },
 
   crashes: { family: 'recovery', generate: recovery.crashes, needs: [canCrash] },
   'crash-loop': { family: 'recovery', generate: recovery.crashLoop, needs: [has('kill'), hasReplicas] },

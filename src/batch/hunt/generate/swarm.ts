@@ -5,7 +5,7 @@ import type { HuntSpace } from '../../../adapter/system.ts';
 import type { TestRequest } from '../../../run/spec/build-spec.ts';
 import { needsPeers } from '../../../run/spec/possible-faults.ts';
 import type { TestSpec } from '../../../run/spec/spec.ts';
-import { systems } from '../../../systems/index.ts';
+import { adapterOf, systems } from '../../../systems/index.ts';
 import { defaultsOf, type HuntSubject } from '../subject.ts';
 import { buildTest, fittingNodes, takesOddValues } from './build.ts';
 import { withDamagedFiles } from './damage.ts';
@@ -123,14 +123,21 @@ function withKeyLifetime(
   };
 }
 
+const operationFoci: readonly FocusName[] = ['operations', 'transfers'];
+
 /**
- * An operation test of a database costs as much as many storage tests, and the known bugs of the
- * shipped servers are in storage. So they get only its first turn.
+ * The known bugs of the shipped servers are in storage, so they get each operation focus once. In
+ * simulation, a test of a database's protocol costs as much as five storage tests, so every second
+ * round has none.
  */
 function turnsOf({ system }: HuntSubject, world: TestSpec['world']): readonly FocusName[] {
   const { turns } = profiles[world];
-  if (systems.get(system)?.file !== undefined) return turns;
-  return turns.filter((name, i) => name !== 'operations' || i === turns.indexOf(name));
+  if (systems.get(system)?.file !== undefined || adapterOf(system) === undefined) return turns;
+  const first = turns.filter(
+    (name, i) => !operationFoci.includes(name) || i === turns.indexOf(name),
+  );
+  const second = turns.filter((name) => name !== 'elections' && !operationFoci.includes(name));
+  return world === 'sim' ? [...first, ...second] : first;
 }
 
 /** The focus of a seed's test. */
