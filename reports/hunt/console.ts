@@ -14,7 +14,7 @@ import {
   omittedTexts,
 } from './coverage.ts';
 import { depthTexts } from './depth.ts';
-import { entryLines, entryOf } from './entries.ts';
+import { entryLines, entryOf, isRule } from './entries.ts';
 import { sourceLines } from './source.ts';
 import type { FailureRow as Failure, HuntSummary } from './types.ts';
 
@@ -196,7 +196,10 @@ const evidenceLines = ({
     ...liveness,
     ...logged,
     ...advice,
-    ...signatures.map((one) => `signature: ${entryOf(one, faultKinds)}`),
+    ...signatures.flatMap((one, i) => [
+      ...(i === 1 && isRule(signatures[0]) ? ['other symptoms in the same test:'] : []),
+      `${i > 0 && isRule(signatures[0]) ? '  ' : ''}signature: ${entryOf(one, faultKinds)}`,
+    ]),
   ].map((line) => `  ${plain(line)}`);
 
 /** For the moment at which a failure is found, before it is shrunk. */

@@ -10,6 +10,9 @@ import type { SignatureRow } from './types.ts';
  */
 export const needsFaults = (signature: string): boolean => !/^(?:crash|assertion):/.test(signature);
 
+/** A violated invariant is closer to the cause than whatever follows it. */
+export const isRule = (signature = ''): boolean => signature.startsWith('invariant:');
+
 export function entryOf(signature: string, kinds: readonly string[] = []): string {
   if (isAnonymousCrash(signature)) return `${signature} | log: <text that only this crash logs>`;
   return needsFaults(signature) && kinds.length > 0

@@ -92,6 +92,9 @@ export async function runInMemory(
   const isExcused = findings.some(({ kind }) => kind === 'unsupported-call');
   const [crash] = by.includes('crash') && !isExcused ? run.brokenNodes : [];
   const symptoms = symptomsIn(checked);
+  const violatedNs = run.invariants?.anomalies?.[0]?.events?.at(-1)?.timeNs ?? Infinity;
+  if (crash && violatedNs <= crash.timeNs)
+    violation ??= symptoms.find(({ by }) => by === 'invariant');
   const first = violation ?? (crash && crashSymptom(crash, symptoms, crashContext));
   const verdict = first === undefined ? checked : failedWith(first, symptoms);
   return { run, verdict, claims, coverage: { ...monitor?.coverage(), ...coverageOf(run) } };

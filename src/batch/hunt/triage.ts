@@ -1,10 +1,10 @@
 /**
  * Decides which failed tests get a repro, and when each is shrunk. Two bugs can share a signature,
  * but shrinking tells which fault kinds a failure needs: a test that shows its signature without
- * one of them is another failure.
+ * one of them is another failure. Tests that first violate the same invariant are one failure.
  */
 
-import { needsFaults } from '#reports/hunt/entries';
+import { isRule, needsFaults } from '#reports/hunt/entries';
 import { hasAll, signaturesOf } from '../formats/hunt-coverage.ts';
 import { type HuntCounts, type HuntFailure, noCounts } from '../formats/hunt-result.ts';
 import { runBatch } from '../run-batch.ts';
@@ -100,6 +100,10 @@ export class Triage {
   async take(tried: TestedSeed, seen: readonly string[]): Promise<HuntCounts | undefined> {
     const [first, ...others] = newSignaturesOf(tried);
     if (first === undefined || this.isFull) return undefined;
+    if (isRule(first)) {
+      const isSaved = this.#saved.values().some(({ signatures }) => signatures?.[0] === first);
+      return isSaved ? undefined : this.#save(tried, first, this.#searchesFirst());
+    }
     const likeness = this.#likeness(first, kindsOf(tried));
     const signature = likeness === 'new' ? first : others.find((one) => !seen.includes(one));
     if (signature !== undefined) return this.#save(tried, signature, this.#searchesFirst());

@@ -227,6 +227,23 @@ describe('a hunt', () => {
     }
   });
 
+  it('groups failures by their first invariant, whatever their faults and other symptoms', async () => {
+    const verdicts = {
+      1: showing('invariant: a', 'invariant: b'),
+      2: { ...showing('invariant: a', 'c'), faults: { partition: 1 } },
+      3: showing('invariant: b'),
+    };
+    const result = await runHunt(limits(), world(undefined, verdicts));
+    assert.deepEqual(
+      result.failures.map(({ seed }) => seed),
+      [1, 3],
+    );
+    assert.match(
+      huntSummary(result).join('\n'),
+      /: a .*\n +other symptoms.*\n +signature: invariant: b/,
+    );
+  });
+
   it('passes with known failures, unless another checker was inconclusive', async () => {
     const hunted = (verdict) => runHunt(limits(undefined, 1), world(undefined, { 1: verdict }));
     const result = await hunted(showing('old'));
