@@ -5,7 +5,7 @@
 
 import { catalogue, type InvariantId } from '#packages/core/invariant-catalogue';
 import type { LogEvent, Matched, Scope } from './log-event.ts';
-import { type Rank, ranksOf } from './rank.ts';
+import { precedes, type Rank, ranksOf } from './rank.ts';
 
 export const invariantName = (id: InvariantId): string => `${id} ${catalogue[id].name}`;
 
@@ -18,12 +18,16 @@ export interface Rule {
   readonly form: 'unique' | 'monotonic';
   readonly per: Scope;
   /** The fields of the key. One that an event lacks is a value of its own, unless it is needed. */
-  readonly key: readonly ('ballot' | 'index' | 'key')[];
-  readonly value: 'ballot' | 'candidate' | 'index' | 'node' | 'value';
+  readonly key: readonly ('ballot' | 'index' | 'key' | 'entryTerm')[];
+  readonly value: 'ballot' | 'candidate' | 'index' | 'node' | 'value' | 'entryTerm';
   /** The fields without which an event states nothing. */
   readonly needs: readonly ('ballot' | 'index' | 'candidate' | 'value')[];
   /** Compares with the values of this other event, and adds none to them. */
   readonly against?: string;
+  /** Compares with the values of this other event, and adds its own. */
+  readonly among?: string;
+  /** Default: every earlier event binds every later one. */
+  binds?(earlier: LogEvent, later: LogEvent): boolean;
   /** Default: to every event that has what it needs. */
   appliesTo?(event: Matched): boolean;
   explain(earlier: LogEvent, later: LogEvent): string;
@@ -50,6 +54,28 @@ const keepsPromise = (key: Rule['key']): Rule => ({
   explain: (a, b) => `${b.node} accepted in ballot ${b.ballot} after it promised ${a.ballot}`,
 });
 
+const inTerm = ({ ev, ballot }: LogEvent): string =>
+  `${ev === 'voteGranted' ? 'voted' : 'responded'} in term ${ballot}`;
+
+const termsGrow: Rule = {
+  ...ballotsGrow,
+  invariant: 'I8',
+  key: [],
+  among: 'voteGranted',
+  explain: (a, b) => `${a.node} ${inTerm(b)} after it ${inTerm(a)}`,
+};
+
+const oneValuePerBallot: Rule = {
+  invariant: 'I27',
+  form: 'unique',
+  per: 'cluster',
+  key: ['ballot', 'index'],
+  value: 'value',
+  needs: ['ballot', 'index', 'value'],
+  explain: (a, b) =>
+    `${a.node} ${a.ev} ${a.value} and ${b.node} ${b.ev} ${b.value} for slot ${a.index} in ballot ${a.ballot}`,
+};
+
 /** By event. */
 export const rules: ReadonlyMap<string, readonly Rule[]> = new Map(
   Object.entries<readonly Rule[]>({
@@ -75,12 +101,7 @@ export const rules: ReadonlyMap<string, readonly Rule[]> = new Map(
         explain: (a, b) =>
           `${a.node} voted for both ${a.candidate} and ${b.candidate} in term ${a.ballot}`,
       },
-      {
-        ...ballotsGrow,
-        invariant: 'I8',
-        key: [],
-        explain: (a, b) => `${a.node} voted in term ${b.ballot} after it voted in term ${a.ballot}`,
-      },
+      termsGrow,
     ],
     apply: [
       agreement('I5', 'applied', 'at index'),
@@ -116,18 +137,54 @@ export const rules: ReadonlyMap<string, readonly Rule[]> = new Map(
         explain: (a, b) =>
           `${a.node} accepted in ballot ${b.ballot} after it accepted in ${a.ballot}`,
       },
-      {
-        invariant: 'I27',
-        form: 'unique',
-        per: 'cluster',
-        key: ['ballot', 'index'],
-        value: 'value',
-        needs: ['ballot', 'index', 'value'],
-        explain: (a, b) =>
-          `${a.node} accepted ${a.value} and ${b.node} accepted ${b.value} for slot ${a.index} in ballot ${a.ballot}`,
-      },
+      oneValuePerBallot,
     ],
     chosen: [agreement('I24', 'decided', 'for slot')],
+  }),
+);
+
+const oneTermPerIndex = {
+  form: 'unique',
+  per: 'cluster',
+  key: ['index'],
+  value: 'entryTerm',
+  needs: ['index'],
+} as const;
+
+/** For what only messages tell. */
+const messageRules: ReadonlyMap<string, readonly Rule[]> = new Map(
+  Object.entries<readonly Rule[]>({
+    termReported: [termsGrow],
+    proposed: [oneValuePerBallot],
+    entrySent: [
+      {
+        invariant: 'I3',
+        form: 'unique',
+        per: 'cluster',
+        key: ['index', 'entryTerm'],
+        value: 'value',
+        needs: ['value'],
+        explain: (a, b) =>
+          `${a.node} sent one entry for index ${a.index} and term ${a.entryTerm}, and ${b.node} sent another`,
+      },
+      {
+        ...oneTermPerIndex,
+        invariant: 'I4',
+        against: 'commit',
+        // A deposed leader may go on sending entries that were never committed.
+        binds: (a, b) => precedes(a.ballot ?? '', b.ballot ?? ''),
+        explain: (a, b) =>
+          `${a.node} committed an entry of term ${a.entryTerm} at index ${a.index}, but ${b.node} leads term ${b.ballot} with one of term ${b.entryTerm} there`,
+      },
+    ],
+    commit: [
+      {
+        ...oneTermPerIndex,
+        invariant: 'I5',
+        explain: (a, b) =>
+          `${a.node} committed an entry of term ${a.entryTerm} at index ${a.index}, and ${b.node} committed one of term ${b.entryTerm}`,
+      },
+    ],
   }),
 );
 
@@ -138,8 +195,8 @@ function explainCustom(a: LogEvent, b: LogEvent): string {
     : `${what} decreased from ${a.value} at ${a.node} to ${b.value} at ${b.node}`;
 }
 
-function rulesOf({ ev, rule: form, per = 'cluster' }: LogEvent): readonly Rule[] {
-  if (form === undefined) return rules.get(ev) ?? [];
+function rulesOf({ ev, rule: form, per = 'cluster', message }: LogEvent): readonly Rule[] {
+  if (form === undefined) return (message && messageRules.get(ev)) ?? rules.get(ev) ?? [];
   const rule: Rule = {
     form,
     per,
@@ -170,7 +227,14 @@ export function factsOf(event: LogEvent): Fact[] {
       const ranks = rule.form === 'monotonic' ? ranksOf(value) : [];
       const own = rule.key.map((field) => event[field]).join('\n');
       return (ranks.length > 0 ? ranks : [undefined]).map((rank) => {
-        const key = [rule.against ?? event.ev, rank?.format, event.group, own].join('\n');
+        // Logs and messages may spell the same node, ballot or value differently.
+        const key = [
+          event.message && 'sent',
+          rule.against ?? rule.among ?? event.ev,
+          rank?.format,
+          event.group,
+          own,
+        ].join('\n');
         return { rule, event, key, value, rank };
       });
     });

@@ -11,15 +11,48 @@ export interface Captured {
   readonly ballot?: string;
   readonly candidate?: string;
   /** Or the slot. */
-  readonly index?: string;
+  readonly index?: string | undefined;
   readonly key?: string;
-  readonly value?: string;
+  readonly value?: string | undefined;
   /** One of several consensus groups in a process. */
-  readonly group?: string;
+  readonly group?: string | undefined;
+}
+
+/** The message that gave an event. */
+export interface MessageOrigin {
+  readonly to: string;
+  readonly label: string;
+  /** Counts the messages of the run, from 1. */
+  readonly number: number;
+  /** The messages up to this number had been sent before this one was composed. */
+  readonly composedAfter: number;
+}
+
+/** What `events.messages` saw in a run. */
+export interface MessageSummary {
+  /** By key, such as `messages.vote`. */
+  readonly mappings: Readonly<
+    Record<
+      string,
+      { readonly count: number; readonly example?: string; readonly problems: readonly string[] }
+    >
+  >;
+  /** The first types that were decoded. */
+  readonly types: readonly string[];
+  /** Each continues "some traffic is". */
+  readonly undecoded: readonly string[];
+  /** The world does not show messages. */
+  readonly isUnread?: true;
 }
 
 export interface Matched extends Captured {
   readonly ev: string;
+  /** `line` then has its text. */
+  readonly message?: MessageOrigin;
+  /** Of the log entry at `index`. */
+  readonly entryTerm?: string;
+  /** The log gives such events too, so this one is only checked. */
+  readonly isSecondary?: true;
   /** Omitted if the event comes from the harness or from a status poll. */
   readonly line?: string;
   /** The program prints the line only when its content is durable. */
@@ -49,6 +82,8 @@ export interface LogEvent extends TraceEvent, Matched {
   readonly lateNs?: number;
   /** `stdout`, `stderr` or the name of a log file. */
   readonly source?: string;
+  /** In `messagesRead`, the last event of a run. */
+  readonly summary?: MessageSummary;
   /** In `started`. */
   readonly declared?: readonly DeclaredPattern[];
   /** In `started`: an undisturbed node has this long to persist what it logs. */

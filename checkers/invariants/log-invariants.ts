@@ -55,7 +55,9 @@ const isStronger = (fact: Fact, known: Fact | undefined): boolean =>
  * logs a batch after its sync may print a promise before the acceptance that preceded it.
  */
 function isInOrder(earlier: Fact, { rule, event }: Fact): boolean {
-  if (rule.form === 'unique') return true;
+  if (rule.form === 'unique') return rule.binds?.(earlier.event, event) ?? true;
+  if (event.message)
+    return (earlier.event.message?.number ?? Infinity) <= event.message.composedAfter;
   const isOneSource = earlier.event.source === event.source;
   if (rule.per !== 'cluster' && !rule.against && isOneSource) return true;
   // A log file may repeat the console's lines at any later time.
@@ -164,11 +166,13 @@ export class LogInvariants {
   #restart(state: NodeState, { node, timeNs, persistMs = 0, sent = [] }: LogEvent): void {
     const calmNs = lastCalmStart(this.#disturbances, node, persistMs * 1e6, timeNs);
     const wasSent = `${node} went on to send to a peer, so what it logged first had to be durable`;
-    const hadTime = `${node} ran undisturbed for over ${Math.floor(persistMs)} ms after the first line, so it had time to persist it`;
+    const hadTime = ({ message }: LogEvent): string =>
+      `${node} ran undisturbed for over ${Math.floor(persistMs)} ms after the first ${message ? 'message' : 'line'}, so it had time to persist it`;
     for (const fact of state.pending) {
       if (fact.event.isDurable) keep(state.kept, fact);
       else if (sent.includes(fact.event.seq)) keep(state.kept, { ...fact, basis: wasSent });
-      else if (fact.event.timeNs <= calmNs) keep(state.kept, { ...fact, basis: hadTime });
+      else if (fact.event.timeNs <= calmNs)
+        keep(state.kept, { ...fact, basis: hadTime(fact.event) });
     }
     state.pending = [];
     state.current.clear();

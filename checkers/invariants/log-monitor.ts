@@ -2,6 +2,8 @@
 
 import { plain } from 'porcupine-ts/plain';
 import type { History } from '#packages/core/history/operation';
+import { withoutInvariantId } from '#packages/core/invariant-catalogue';
+import type { Observation } from '#packages/core/observation';
 import type { Anomaly } from '../checker.ts';
 import type { EventMonitor } from './check-events.ts';
 import { type Disturbance, disturbancesIn, type EffectOf } from './disturbances.ts';
@@ -17,8 +19,21 @@ const milestones = new Set(['started', 'becomeLeader', 'becomeFollower', 'snapsh
 /** Of what happened between two lines, this many first and last steps are shown. */
 const stepsAtEachEnd = 4;
 
-const textOf = ({ node, line }: LogEvent): string =>
-  line === undefined ? `${node} started` : `${node} logged: ${line}`;
+function textOf({ node, line, message }: LogEvent): string {
+  if (message !== undefined) return `${node} sent to ${message.to}: ${line}`;
+  return line === undefined ? `${node} started` : `${node} logged: ${line}`;
+}
+
+/** How a correct system could have sent these messages. */
+function mappingCauses({ rule, events: [, { ev, group, ballot = '' }] }: Conflict): string[] {
+  return [
+    ev === 'voteGranted' &&
+      'If one of these is a pre-vote, exclude it with `when` in events.messages.',
+    (ev === 'proposed' || (rule.form === 'monotonic' && ranksOf(ballot).length > 1)) &&
+      'If a ballot has several fields, list them all in the order in which they are compared.',
+    group === undefined && 'If a process runs several consensus groups, map `group`.',
+  ].filter((text) => text !== false);
+}
 
 /** How a correct system could have printed these lines. */
 function otherCauses({ name, rule, events: [, later] }: Conflict): string[] {
@@ -78,7 +93,7 @@ function anomalyOf(
     ...between,
     step(second.timeNs, textOf(second)),
     ...(basis === undefined ? [] : [`${basis}.`]),
-    ...otherCauses(conflict),
+    ...(second.message ? mappingCauses : otherCauses)(conflict),
   ];
   return {
     name,
@@ -86,6 +101,17 @@ function anomalyOf(
     operations: [],
     events: events.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),
   };
+}
+
+/** Without those whose mappings are missing or have failed. */
+function checkedNames(
+  { checked, tallies }: LogInvariants,
+  observations: Record<string, Observation>,
+): string[] {
+  const unmapped = [...tallies]
+    .filter(([name, one]) => one.fromMessages > 0 && observations[name]?.kind !== 'observed')
+    .map(([name]) => withoutInvariantId(name));
+  return [...checked].filter((name) => !unmapped.includes(name)).sort();
 }
 
 /** `originNs` is time 0 of the history on the clock of the events. */
@@ -101,13 +127,17 @@ export function logMonitor(
   const nodes = new Set<string>();
   const leaders = new Set<string>();
   let declared: LogEvent['declared'];
+  let messages: LogEvent['summary'];
   return withoutSplices({
     observe(event) {
       declared ??= event.declared;
-      const { ev, line } = event;
+      const { ev, line, summary } = event;
+      messages ??= summary;
+      if (summary !== undefined) return;
       if (ev === 'becomeLeader') leaders.add(event.node);
       nodes.add(event.node);
       invariants.observe(event);
+      if (event.isSecondary) return;
       if (ev !== 'started' && ev !== 'stepDown') counts.set(ev, (counts.get(ev) ?? 0) + 1);
       if (milestones.has(ev) && (line !== undefined || ev === 'started')) context.push(event);
     },
@@ -117,21 +147,21 @@ export function logMonitor(
       const conflicts = invariants.conflicts.filter(
         ({ name }) => !hasDiverged || name !== applyOrder,
       );
+      const sizes = { nodes: nodes.size, leaders: leaders.size };
+      const evidence = { tallies, counts, messages, exempt, ...sizes };
+      const observations = observationsOf(declared ?? [], evidence);
       return {
         anomalies: conflicts.map((one) => anomalyOf(one, context, disturbances, originNs)),
         reason: conflicts[0] && plain(conflicts[0].explanation),
         details: {
           eventCounts: Object.fromEntries(counts),
-          invariants: [...invariants.checked].sort(),
+          invariants: checkedNames(invariants, observations),
           exempt: Object.fromEntries(exempt),
-          observations: observationsOf(declared ?? [], {
-            tallies,
-            counts,
-            exempt,
-            nodes: nodes.size,
-            leaders: leaders.size,
-          }),
-          unmatched: (declared ?? []).flatMap(([key, ev]) => (counts.has(ev) ? [] : key)),
+          observations,
+          unmatched: (declared ?? []).flatMap(([key, ev]) =>
+            counts.has(ev) || messages?.mappings[key]?.count ? [] : key,
+          ),
+          ...(messages && { messages }),
         },
       };
     },

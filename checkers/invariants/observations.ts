@@ -3,11 +3,14 @@
 import { plain } from 'porcupine-ts/plain';
 import { type Miss, missed, type Observation, observed } from '#packages/core/observation';
 import { applyOrder, type Fact, invariantName, rules } from './facts.ts';
-import type { DeclaredPattern, LogEvent } from './log-event.ts';
+import type { DeclaredPattern, LogEvent, MessageSummary } from './log-event.ts';
+import { isMessageKey, missOfMappings, undecodedTraffic } from './message-observations.ts';
 
 /** The evidence for one invariant. */
 export class Tally {
   lines = 0;
+  /** How many of them are events from messages. */
+  fromMessages = 0;
   /** The lines for which an earlier one with the same key existed. */
   compared = 0;
   /** The lines whose value must not decrease, but holds no integer. */
@@ -18,7 +21,7 @@ export class Tally {
   hasMixedFormats = false;
   #last: LogEvent | undefined;
   #lastCompared: LogEvent | undefined;
-  /** By node. */
+  /** By node, for its log and its messages. */
   readonly #previous = new Map<string, Fact>();
 
   /** The facts of a line arrive together, its leading rank first. */
@@ -36,9 +39,11 @@ export class Tally {
       return;
     }
     this.lines += 1;
+    if (event.message !== undefined) this.fromMessages += 1;
     if (rank === undefined || this.hasMixedFormats) return;
-    const previous = this.#previous.get(event.node) ?? fact;
-    this.#previous.set(event.node, fact);
+    const source = event.message ? `${event.node} sent` : event.node;
+    const previous = this.#previous.get(source) ?? fact;
+    this.#previous.set(source, fact);
     if (previous.rank?.format === rank.format) return;
     if (previous.event.group !== event.group || previous.event.key !== event.key) return;
     this.hasMixedFormats = true;
@@ -53,6 +58,7 @@ export interface Evidence {
   readonly counts: ReadonlyMap<string, number>;
   /** By node: the kind of fault after which its own lines were not compared. */
   readonly exempt: ReadonlyMap<string, string>;
+  readonly messages?: MessageSummary | undefined;
   readonly nodes: number;
   /** How many nodes have led. */
   readonly leaders: number;
@@ -65,10 +71,12 @@ function invariantsOf([key, ev, details]: DeclaredPattern): readonly string[] {
   return id ? [invariantName(id)] : key.includes('.') ? [ev] : [];
 }
 
-function whyNoLines(patterns: readonly DeclaredPattern[], { counts, exempt }: Evidence): Miss {
+function whyNoLines(all: readonly DeclaredPattern[], { counts, exempt }: Evidence): Miss {
+  const ofLogs = all.filter(([key]) => !isMessageKey(key));
+  const patterns = ofLogs.length > 0 ? ofLogs : all;
   const fields = patterns.map(([key]) => `events.${key}`).join(' or ');
   const orOptional = `or list ${patterns[0]?.[0]} in events.optional`;
-  if (patterns.every(([, ev]) => !counts.has(ev))) {
+  if (ofLogs.length > 0 && patterns.every(([, ev]) => !counts.has(ev))) {
     const remedy = `compare the pattern with the logs (\`dissent adapter\` does), flush each line, name log files in logs.files, ${orOptional}`;
     return { cause: `no line matched ${fields}`, remedy };
   }
@@ -76,6 +84,13 @@ function whyNoLines(patterns: readonly DeclaredPattern[], { counts, exempt }: Ev
   if (kind !== undefined) {
     const cause = `${fields} matched only after a ${kind} fault, which may erase a node's state`;
     return { cause, remedy: 'also test without that fault', isOptional: true };
+  }
+  if (ofLogs.length === 0) {
+    const cause = `the messages of ${fields} carried nothing that the invariant compares`;
+    return {
+      cause,
+      remedy: 'compare the fields with the examples of `dissent adapter --world sim`',
+    };
   }
   const cause = `the lines of ${fields} lack a value that the invariant needs`;
   return { cause, remedy: `log and capture every group of the pattern, ${orOptional}` };
@@ -86,12 +101,17 @@ function observationOf(
   patterns: readonly DeclaredPattern[],
   evidence: Evidence,
 ): Observation {
-  const { lines, compared, withoutOrder, disorder, hasMixedFormats } =
+  const { lines, fromMessages, compared, withoutOrder, disorder, hasMixedFormats } =
     evidence.tallies.get(name) ?? new Tally();
   const isAlone = evidence.nodes === 1;
+  const unmapped = missOfMappings(patterns, evidence.messages);
+  const hasOnlyMessages = patterns.every(([key]) => isMessageKey(key));
+  if (unmapped && (!isAlone || hasOnlyMessages))
+    return missed({ ...unmapped, ...(isAlone && { isOptional: true }) });
   // A single node needs no votes, and neither does the first leader of a cluster that others join.
   const mayBeAbsent = ([key, , details]: DeclaredPattern) =>
     details?.isOptional ||
+    (isMessageKey(key) && (isAlone || evidence.messages?.isUnread)) ||
     (key === 'vote' && (isAlone || (details?.isPreset && evidence.leaders < 2)));
   // A miss of `apply` is reported once.
   const isOptional = name === applyOrder || patterns.every(mayBeAbsent);
@@ -100,7 +120,7 @@ function observationOf(
     const remedy = 'capture a value that begins with a decimal integer, as (7, node-a) does';
     return missed({ cause: plain(disorder), remedy, ...optional });
   }
-  if (name === invariantName('I5') && lines > 0 && compared === 0) {
+  if (name === invariantName('I5') && lines > 0 && fromMessages === 0 && compared === 0) {
     const remedy = 'log what every node applies, also after a restart';
     const cause = 'events.apply matched no index twice, so no values were compared';
     return missed({
@@ -112,7 +132,8 @@ function observationOf(
     });
   }
   const counts = {
-    'lines checked': lines,
+    ...(lines > fromMessages && { 'lines checked': lines - fromMessages }),
+    ...(fromMessages > 0 && { 'message events checked': fromMessages }),
     'values compared': compared,
     ...(withoutOrder > 0 && { 'unordered values': withoutOrder }),
   };
@@ -124,11 +145,14 @@ export function observationsOf(
   declared: readonly DeclaredPattern[],
   evidence: Evidence,
 ): Record<string, Observation> {
-  const names = new Set([...declared.flatMap(invariantsOf), ...evidence.tallies.keys()]);
-  return Object.fromEntries(
+  // Messages give some events whose invariant needs a further mapping to be tested.
+  const logged = [...evidence.tallies].flatMap(([name, one]) => (one.fromMessages > 0 ? [] : name));
+  const names = new Set([...declared.flatMap(invariantsOf), ...logged]);
+  const ofInvariants = Object.fromEntries(
     [...names].map((name) => {
       const patterns = declared.filter((pattern) => invariantsOf(pattern).includes(name));
       return [name, observationOf(name, patterns, evidence)];
     }),
   );
+  return { ...ofInvariants, ...undecodedTraffic(evidence.messages) };
 }

@@ -82,7 +82,7 @@ function messageSteps(
       isSplit,
       isEnd: false,
       isFolded,
-      isKey: false,
+      isKey: event.isWitness === true,
     };
     return isSplit ? [sent, { ...sent, timeMs: event.endMs ?? 0, isEnd: true }] : [sent];
   };

@@ -34,11 +34,18 @@ export function bytesText({ buffer, byteOffset, length }: Uint8Array): string {
   return cut(words.filter(Boolean).join(' '), shownBytes.binary);
 }
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' &&
+  value !== null &&
+  !Array.isArray(value) &&
+  !ArrayBuffer.isView(value);
 
 const isName = (value: unknown): value is string =>
   typeof value === 'string' && /^[a-z][\w./:-]{0,59}$/i.test(value);
+
+/** MessagePack's strings are decoded as bytes. */
+const asText = (value: unknown): unknown =>
+  value instanceof Uint8Array && value.length <= 60 ? bytesText(value) : value;
 
 /** In order of preference. */
 const typeFields = [
@@ -57,10 +64,10 @@ export function namedMessage(value: unknown, depth = 0): DecodedMessage | undefi
   if (!isRecord(value)) return undefined;
   const entries = Object.entries(value);
   for (const pattern of typeFields) {
-    const type = entries.find(([name, one]) => pattern.test(name) && isName(one));
+    const type = entries.find(([name, one]) => isName(asText(one)) && pattern.test(name));
     if (type)
       return {
-        label: type[1] as string,
+        label: asText(type[1]) as string,
         fields: Object.fromEntries(entries.filter((one) => one !== type)),
       };
   }
@@ -87,7 +94,7 @@ const hasType = (record: object): boolean =>
 
 /** A tuple such as that of MessagePack-RPC, or a batch. */
 function namedList(items: readonly unknown[], depth: number): DecodedMessage | undefined {
-  const head = items.slice(0, 3);
+  const head = items.slice(0, 3).map(asText);
   const label =
     head
       .map((one) => (isRecord(one) ? namedMessage(one, depth + 1)?.label : undefined))

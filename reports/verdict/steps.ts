@@ -134,11 +134,11 @@ function leaderSteps({ leaderships, era }: RunContext, [fromMs, toMs]: Interval)
 function protocolSteps(events: readonly RunEvent[], toMs: number): EvidenceStep[] {
   const witness = events.filter(({ isWitness }) => isWitness);
   if (witness.some(({ timeMs }) => timeMs > toMs + lateMs)) return [];
-  return witness.map(({ timeMs, node, text }) => ({
+  return witness.map(({ timeMs, node, text, kind, to }) => ({
     kind: 'protocol',
     timeMs,
     node,
-    text: `${node} ${text}.`,
+    text: kind === 'message' ? `${node} sent to ${to}: ${logText(text)}` : `${node} ${text}.`,
   }));
 }
 

@@ -2,7 +2,9 @@
 
 import { dirname, resolve } from 'node:path';
 import { problemsIn } from '#packages/core/shape';
+import { linesOf } from '../system-kind/events/problems.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
+import { mappedIn } from '../system-kind/messages/mapping.ts';
 import { modelFromDescription } from './consistency-model.ts';
 import {
   checkedSystem,
@@ -16,6 +18,7 @@ import type { NodeSetup, Server, System } from './system.ts';
 import { filled } from './template.ts';
 import { referenceProblems } from './yaml/check.ts';
 import { grpcProblems } from './yaml/check-grpc.ts';
+import { mappedFieldProblems } from './yaml/check-messages.ts';
 import { connectorOf } from './yaml/client.ts';
 import { clientProgramOf } from './yaml/client-program.ts';
 import { type Adapter, type Execute, probed } from './yaml/commands.ts';
@@ -28,7 +31,7 @@ import {
   startCommand,
   valuesIn,
 } from './yaml/placeholders.ts';
-import { loadMethods } from './yaml/proto.ts';
+import { loadMethods, readMethods } from './yaml/proto.ts';
 import { dialOf } from './yaml/requests.ts';
 import { type Described, type DescribedNode, requestsIn, yamlSchema } from './yaml/schema.ts';
 
@@ -141,6 +144,11 @@ export function systemFactory(value: unknown, source: string, execute?: Execute)
   const grpc =
     described.proto === undefined ? undefined : loadMethods([described.proto].flat(), source);
   refuse([...referenceProblems(described), ...grpcProblems(described, grpc)]);
+  const mapped = mappedIn(Object(value).events);
+  if (described.proto !== undefined && mapped.length > 0) {
+    const methods = readMethods([described.proto].flat(), source);
+    refuse(linesOf('events', mappedFieldProblems(mapped, methods), source));
+  }
   const adapter = {
     described,
     cwd: dirname(resolve(source)),

@@ -1,8 +1,9 @@
 /** Where an adapter's protocol events come from: `events`, `roleIn` or polls of `leads`. */
 
 import { offerOf } from '../system-kind/events/offer.ts';
-import { patternsOf } from '../system-kind/events/patterns.ts';
-import { type RecorderOptions, roleEvents } from '../system-kind/events/recorder.ts';
+import { hasPattern, patternsOf } from '../system-kind/events/patterns.ts';
+import { type EventSources, roleEvents } from '../system-kind/events/recorder.ts';
+import { mappedIn } from '../system-kind/messages/mapping.ts';
 import type { EventOffer } from '../system-kind/protocol.ts';
 import { hasLeads } from './groups.ts';
 import type { Options, System } from './system.ts';
@@ -12,16 +13,20 @@ const defaultElectionTimeoutMs = 1000;
 export const electionTimeoutOf = (system: System, { electionTimeoutMs: set }: Options): number =>
   typeof set === 'number' ? set : (system.electionTimeoutMs ?? defaultElectionTimeoutMs);
 
-export const logSourcesOf = (
-  system: System,
-): Pick<RecorderOptions, 'patterns' | 'parsesRoles'> => ({
+export const logSourcesOf = (system: System): EventSources => ({
   patterns: patternsOf(system.events),
+  mapped: mappedIn(system.events),
   parsesRoles: system.roleIn !== undefined,
 });
 
-export function eventOfferOf(system: System): EventOffer {
+export function eventOfferOf(system: System, world?: string): EventOffer {
+  const mapped = world === 'sim' ? mappedIn(system.events) : [];
   const patterns = patternsOf(system.events);
-  if (system.roleIn !== undefined) return offerOf(patterns, Object.values(roleEvents));
-  const offer = offerOf(patterns, hasLeads(system) ? [roleEvents.leader] : []);
+  if (system.roleIn !== undefined)
+    return {
+      ...offerOf(patterns, Object.values(roleEvents), mapped),
+      logsLeaders: hasPattern(patterns, 'leader'),
+    };
+  const offer = offerOf(patterns, hasLeads(system) ? [roleEvents.leader] : [], mapped);
   return { ...offer, pollsLeaders: hasLeads(system) && !offer.logsLeaders };
 }

@@ -570,7 +570,7 @@ class Nodes implements UserProgram, OperatorHooks {
   }
 
   #loggedStatus(node: string): Status {
-    if (!this.recorder.logsLeaders) return { leads: false };
+    if (!this.recorder.logsLeaders && !this.recorder.readsLeaders) return { leads: false };
     const own = this.recorder.leaderships().find((one) => one.node === node);
     if (own !== undefined) return { leads: true, term: own.term, shard: own.shard };
     return { leads: false, answer: 'no line of its log makes it the leader by `events.leader`' };

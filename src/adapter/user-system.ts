@@ -268,7 +268,7 @@ export const userSystem = (system: System, file?: string): SystemKind<Options> =
   ...workloadsOf(system),
   requests: storeRequests,
   electionTimeoutMs: (options) => electionTimeoutOf(system, options),
-  events: () => eventOfferOf(system),
+  events: (_, world) => eventOfferOf(system, world),
   logRules: () => logRulesOf(system.logs),
   controls: (options) => options,
   start: (context) => start(watched(system, context), file, context),

@@ -155,9 +155,10 @@ async function run(
   }
 }
 
-function checkLine({ name, problem, isOpen, details = [] }: AdapterCheck): string {
+function checkLine({ name, problem, isOpen, details = [], proposal }: AdapterCheck): string {
   if (problem !== undefined) return [`✗ ${name}`, ...details, problem].join('\n    ');
-  return [`${isOpen ? '?' : '✓'} ${name}`, ...details].join('\n    ');
+  const text = [`${isOpen ? '?' : '✓'} ${name}`, ...details].join('\n    ');
+  return proposal === undefined ? text : `${text}\n\n${proposal}`;
 }
 
 /** Only for a user's adapter that has passed the other checks. */
@@ -213,6 +214,18 @@ const starter =
       onNodeExit: (node, message) => shell.line(`✗ ${node}: ${message}`),
     });
 
+/** Only a simulation shows the messages between nodes. */
+function suggestMessages(
+  shell: Shell,
+  kind: SystemKind,
+  options: unknown,
+  system: RunningSystem,
+): void {
+  const isOwnCluster = kind.file !== undefined && !system.external && system.world.nodes.length > 1;
+  if (isOwnCluster && !kind.events?.(options).declared.length)
+    shell.line('For Raft or Paxos, --world sim proposes and checks a mapping of its messages.');
+}
+
 async function checkReal(
   shell: Shell,
   kind: SystemKind,
@@ -256,6 +269,7 @@ async function checkReal(
       ? `\nThe adapter passed. Supported workloads: ${workloads.join(', ')}.`
       : '\nThe adapter or its system failed these checks, so test results would not be reliable.',
   );
+  if (valid) suggestMessages(shell, kind, options, system);
   if (valid && links !== undefined) {
     shell.line('Network faults would have no effect on it; the other faults work.');
     const hasChoice = flags.network === undefined && (kind.networks?.length ?? 0) > 1;

@@ -1,4 +1,4 @@
-/** `--events`: the protocol events in the stderr of Maelstrom nodes. */
+/** `--events`: the protocol events in the stderr and the messages of Maelstrom nodes. */
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -10,11 +10,14 @@ import { outside } from '../sim/runtime/kernel/running.ts';
 import type { Events, PresetName } from '../system-kind/events/events.ts';
 import { followLogs } from '../system-kind/events/followed-logs.ts';
 import { type LogPatterns, logPatternFields, logRulesOf } from '../system-kind/events/log-rules.ts';
-import { type Pattern, patternsOf } from '../system-kind/events/patterns.ts';
+import { patternsOf } from '../system-kind/events/patterns.ts';
 import { presets } from '../system-kind/events/presets.ts';
 import { realRecorder } from '../system-kind/events/real-events.ts';
+import type { EventSources } from '../system-kind/events/recorder.ts';
 import { eventProblems, logProblems } from '../system-kind/events/schema.ts';
+import { mappedIn } from '../system-kind/messages/mapping.ts';
 import type { StartContext } from '../system-kind/system.ts';
+import { type MessageHooks, messageHooksFor } from './message-events.ts';
 import { electionTimeoutOf, type Options } from './options.ts';
 import { logFileOf } from './run-files.ts';
 
@@ -43,8 +46,12 @@ function declaredIn(source: string | undefined): Declared {
   });
 }
 
-export const patternsIn = (source: string | undefined): readonly Pattern[] =>
-  patternsOf(declaredIn(source).events);
+/** Undefined if there are none. */
+export function eventSourcesIn(file: string | undefined): EventSources | undefined {
+  const { events } = declaredIn(file);
+  const [patterns, mapped] = [patternsOf(events), mappedIn(events)];
+  return patterns.length + mapped.length > 0 ? { patterns, mapped, file } : undefined;
+}
 
 /** A stored run can be analyzed without its file. */
 export const logRulesIn = (source = ''): LogRules =>
@@ -54,18 +61,25 @@ export const logRulesIn = (source = ''): LogRules =>
 export function followEvents(
   { nodes, folder, trace, options }: StartContext<Options>,
   owner: AsyncDisposableStack,
-): { readonly leaders: () => readonly string[]; readonly onStart: (node: string) => void } {
-  const patterns = patternsIn(options.events);
-  if (patterns.length === 0) return { leaders: () => [], onStart: () => undefined };
+): {
+  readonly leaders: () => readonly string[];
+  readonly onStart: (node: string) => void;
+  readonly messages?: MessageHooks | undefined;
+} {
+  const sources = eventSourcesIn(options.events);
+  if (sources === undefined) return { leaders: () => [], onStart: () => undefined };
   const traceFileOf = (node: string) =>
     trace ? join(dirname(logFileOf(folder, node)), 'trace.jsonl') : undefined;
-  const recorder = realRecorder({ patterns }, traceFileOf, electionTimeoutOf(options));
+  const recorder = realRecorder(sources, traceFileOf, electionTimeoutOf(options));
   owner.defer(() => recorder.close());
+  const sink = recorder.readMessages();
+  owner.defer(() => recorder.endMessages());
   const files = new Map(nodes.map((node) => [node, logFileOf(folder, node)]));
   const logs = owner.use(
     followLogs(files, (node, line, lateNs) => recorder.line(node, line, { lateNs })),
   );
   return {
+    messages: sink && messageHooksFor(sink, nodes),
     leaders() {
       logs.poll();
       return recorder.leaders();

@@ -48,7 +48,7 @@ export interface NetworkOptions {
   /** False leaves the journal empty, for runs that write no files. */
   readonly isJournaled?: boolean;
   /** Called for every message when it is sent, and when it arrives. */
-  readonly onSend?: Receive;
+  readonly onSend?: (message: Message, from: string) => void;
   readonly onReceive?: Receive;
 }
 
@@ -120,7 +120,7 @@ export class Network {
    */
   send(message: Message, from = message.src, bytes = 0): void {
     const { dest } = message;
-    this.#options.onSend?.(message);
+    this.#options.onSend?.(message, from);
     if (this.#isJournaled) this.journal.onSend(message, from, this.timers.nowNs());
     this.#traffic[involvesClient(message) ? 'clients' : 'servers'] += 1;
     if (isClient(from) || isClient(dest)) return this.#deliver(message);

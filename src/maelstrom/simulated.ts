@@ -10,7 +10,8 @@ import { programFaults } from '../sim/runtime/program-faults.ts';
 import { SimulatedEvents } from '../system-kind/events/simulated-events.ts';
 import type { SimulatedContext, SimulatedSystem } from '../system-kind/simulated-system.ts';
 import { startCluster } from './cluster.ts';
-import { logRulesIn, patternsIn } from './events.ts';
+import { eventSourcesIn, logRulesIn } from './events.ts';
+import { type MessageHooks, messageHooksFor } from './message-events.ts';
 import type { Network } from './network.ts';
 import { dataDirVariable, type Runtime, stdoutReader } from './node.ts';
 import { clusterOptions, electionTimeoutOf, type Options } from './options.ts';
@@ -33,15 +34,22 @@ function commandOf({ bin, args }: Options) {
   return { words, cwd: process.cwd(), env: {}, hasInput: true };
 }
 
-function messageHooks({ simulation: { record }, options, print }: SimulatedContext) {
+function messageHooks(
+  { simulation: { record }, options, print, nodes }: SimulatedContext,
+  events: SimulatedEvents,
+): MessageHooks {
+  const messages = events.sink && messageHooksFor(events.sink, nodes);
   const { logNetSend, logNetRecv } = options as Options;
   const deliveries = new WeakMap<object, () => void>();
-  const onSend = (message: Message): void => {
+  const onSend = (message: Message, from: string): void => {
+    // The last output of a process must not count for its successor.
+    if (!events.hasStoppedWithin(from, drainMs)) messages?.onSend(message, from);
     const { src, dest, body } = message;
     if (record) deliveries.set(body, record(src, 'message', JSON.stringify(body), dest));
     if (logNetSend) print?.('send', JSON.stringify(message));
   };
   const onReceive = (message: Message): void => {
+    messages?.onReceive(message);
     deliveries.get(message.body)?.();
     // A duplicate must not move the arrival of its original.
     deliveries.delete(message.body);
@@ -108,8 +116,12 @@ function startNodeIn(
 export async function startMaelstrom(context: SimulatedContext): Promise<SimulatedSystem> {
   const { simulation, seed, signal } = context;
   const options = context.options as Options;
-  const patterns = patternsIn(options.events);
-  const events = new SimulatedEvents(context, { patterns }, electionTimeoutOf(options));
+  const sources = eventSourcesIn(options.events);
+  const events = new SimulatedEvents(
+    context,
+    sources ?? { patterns: [] },
+    electionTimeoutOf(options),
+  );
   const nodes = new Map<string, ProgramNode>();
   const damaged = new DamagedNodes(new MembersInForce(context.nodes));
   const { processes, clocks, disks, meters } = programFaults(simulation, nodes, damaged);
@@ -118,13 +130,13 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     nodes: context.nodes,
     seed,
     signal,
-    startNode: startNodeIn(context, patterns.length > 0 ? events : undefined, nodes),
+    startNode: startNodeIn(context, sources && events, nodes),
     faults: { processes, clocks, disks, meters },
     leaders: () => events.recorder.leaders(),
     timers: timersOf(simulation),
     ...clusterOptions(options),
     isJournaled: simulation.record !== undefined,
-    ...messageHooks(context),
+    ...messageHooks(context, events),
     onStopped(network) {
       stopped = network;
     },
@@ -135,7 +147,7 @@ export async function startMaelstrom(context: SimulatedContext): Promise<Simulat
     nodes: [...nodes.values()],
     world: cluster.world,
     connect: (node) => cluster.connect(node),
-    protocolEvents: events.list,
+    protocolEvents: () => events.finish(),
     statuses: async () => [],
     usage: cluster.usage,
     linkTraffic: () => cluster.linkTraffic(),

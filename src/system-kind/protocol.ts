@@ -66,11 +66,13 @@ export interface TracedRun {
 export interface EventOffer {
   /** The events that can trigger faults. */
   readonly names: readonly string[];
-  /** Whether its log tells who leads. */
+  /** Whether it maps messages, and the world shows them. */
+  readonly readsMessages?: boolean;
+  /** Whether its log or its messages tell who leads. */
   readonly logsLeaders: boolean;
   /** Whether only status requests reveal a new leader. */
   readonly pollsLeaders?: boolean;
-  /** Its patterns, by their field below `events`. */
+  /** Its patterns and mappings, by their field below `events`. */
   readonly declared: readonly {
     readonly key: string;
     readonly event: string;

@@ -4,6 +4,7 @@ import type { LogEvent } from '#checkers/invariants/log-event';
 import type { NodeEnd } from '../sim/process.ts';
 import type { Simulation } from '../sim/runtime/kernel/simulation.ts';
 import type { ProgramNode } from '../sim/runtime/node.ts';
+import type { MessageSink } from './messages/message.ts';
 import type { RunningSystem, StartContext } from './system.ts';
 
 export interface SimulatedContext
@@ -23,6 +24,8 @@ export interface SimulatedContext
   readonly followsEvents: boolean;
   /** It must not start timers or I/O: it may run in an event of a node. */
   readonly onEvent?: (event: LogEvent) => void;
+  /** Decodes the traffic between the nodes' sockets. The result tells why some was not decoded. */
+  readonly watchMessages?: ((sink: MessageSink) => () => readonly string[]) | undefined;
   /** Called when a node exits by itself. */
   readonly onEnd: (end: NodeEnd) => void;
   /** A response made no sense, unlike earlier ones. Returns whether the history records that. */
@@ -55,8 +58,8 @@ export interface SimulatedSystem extends Omit<RunningSystem, 'proxy'> {
   readonly build?: ModuleBuild;
   /** Between nodes. */
   traffic(): { readonly messages: number; readonly bytes: number };
-  /** So far, on the simulation's timeline. */
-  readonly protocolEvents: readonly LogEvent[];
+  /** Call it once, after the run. Their times are on the simulation's timeline. */
+  protocolEvents(): readonly LogEvent[];
   /** Requests a node's status, which records a change of its role. Never rejects. */
   readonly leads?: (node: string) => Promise<boolean>;
   /**

@@ -185,8 +185,8 @@ export interface SystemKind<Options = unknown>
   readonly simulation?: Simulator;
   /** Built-in algorithms: their protocol events. */
   readonly protocol?: Protocol;
-  /** External programs: the protocol events from their logs and statuses. */
-  events?(options: Options): EventOffer;
+  /** External programs: the protocol events from their logs, statuses and messages. */
+  events?(options: Options, world?: string): EventOffer;
   /** External programs: what the log check adds and exempts. */
   logRules?(options: Options): LogRules;
   /** Built-in algorithms: the `program` of a `SimCluster` with these options. */

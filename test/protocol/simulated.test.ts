@@ -81,6 +81,63 @@ describe('protocol events in simulation', function () {
     assert.equal((await twoVotes('defers', doubleVote(30))).run.invariants?.valid, true);
   });
 
+  const withMessages = (text: string): string =>
+    text.replace(
+      /^events:.*/ms,
+      `events:
+  messages:
+    requestVote: { type: ask, term: term }
+    vote: { type: vote, term: term }
+    appendEntries: { type: heartbeat, term: term }
+${leads}`,
+    );
+
+  it('finds a forgotten vote in the messages, and marks both in the report', async () => {
+    const { spec, verdict } = await twoVotes('forgets', doubleVote(30), withMessages);
+    assert.match(
+      Object(verdict).explanation,
+      /n3 sent to n1: vote.*n3 started.*n3 sent to n2: vote/s,
+    );
+    const { results } = await runTest(spec, { store: folder });
+    assert.equal(results.failure?.signature, 'invariant: I26 promise-respected');
+    assert.deepEqual(
+      results.evidence?.steps.flatMap(({ kind, text }) => (kind === 'protocol' ? text : [])),
+      ['n1', 'n2'].map((to) => `n3 sent to ${to}: vote from=n3 term=2`),
+    );
+    const correct = await runInMemory(
+      { ...spec, systemOptions: { mode: 'defers' } },
+      { by: ['invariant'] },
+    );
+    assert.equal(correct.run.invariants?.valid, true);
+  });
+
+  it('names a failure by a violation or a crash, whichever came first', async () => {
+    const { spec, run } = await twoVotes('forgets', doubleVote(30));
+    for (const [timeNs, by] of [
+      [0, 'crash'],
+      [run.endNs, 'invariant'],
+    ] as const) {
+      const brokenNodes = [{ node: 'n1', error: 'panic', cause: 'system', timeNs }] as never;
+      const { verdict } = await runInMemory(spec, { finished: { ...run, brokenNodes } });
+      assert.equal(Object(verdict).by, by);
+    }
+  });
+
+  it('names the line of a field that the messages or the .proto file lack', async () => {
+    const misspelt = (text: string) =>
+      withMessages(text).replace('ask, term: term', 'ask, term: trem');
+    const { claims } = await runInMemory(specOf(await load(misspelt), 'correct', []), {
+      by: ['invariant'],
+    });
+    const { observation } = claims.find(({ name }) => name === 'monotone-term');
+    assert.match(Object(observation).cause, /yaml:11: .*trem.*there are: from, term/);
+    const proto = `proto: ${fixture('../../run/messages/peer.proto')}\n`;
+    await assert.rejects(
+      load((text) => misspelt(text).replace('ask', 'Append') + proto),
+      /yaml:11: .*trem, which Entry lacks; there are: index, command/,
+    );
+  });
+
   it('holds a node to a line that it had time to persist, unless it was paused', async () => {
     const rule =
       "  unique: { once: { pattern: '(?<value>heard.*)', per: node, durable: false } }\n";
@@ -163,7 +220,10 @@ describe('protocol events in simulation', function () {
     const kind = systems.get(name) as SystemKind;
     const { checks } = await checkSimulation(kind, {}, new AbortController().signal, folder);
     assert.match(JSON.stringify(checks), /events.leader matches \d.*the invariants hold/);
-    assert.doesNotMatch(JSON.stringify(checks), /election-safety/);
+    assert.doesNotMatch(
+      JSON.stringify(checks.filter(({ proposal }) => !proposal)),
+      /election-safety/,
+    );
   });
 
   it('`adapter` shows matches, fails an unmatched pattern, and asks for power losses', async () => {

@@ -40,6 +40,21 @@ for (const world of ['sim', 'real'] as const) {
       assert.deepEqual(results.faults[0]?.resolved, ['n3']);
     });
 
+    it('the messages of Maelstrom nodes are checked and paired', async () => {
+      const systemOptions = { bin: fixture('usurper.mjs'), events: fixture('usurper.yaml') };
+      const test = {
+        system: 'maelstrom',
+        systemOptions,
+        workload: 'echo',
+        world,
+        nodes: 3,
+        time: 1,
+      };
+      const { results } = await runTest(buildSpec(test, 1), { store });
+      assert.equal(results.failure?.signature, 'invariant: I1 election-safety');
+      assert.deepEqual(results.checkers['invariants']?.['unmatched'], []);
+    });
+
     it('a number decreases across a restart, and a line cut short by the kill is ignored', async () => {
       const system = await loadSystemFile(fixture('epochs.ts'));
       const schedule = [{ at: 0, for: 10, target: 'leader', fault: { kind: 'kill' } }];

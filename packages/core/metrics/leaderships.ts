@@ -14,6 +14,7 @@ import type { Leadership } from './types.ts';
 
 /** A role change in a node's trace. */
 export interface RoleEvent {
+  readonly isFromMessage?: true;
   readonly timeNs: number;
   readonly node: string;
   /** Counts the starts of the node's process. */
@@ -93,7 +94,7 @@ export function* roleEventsOf(node: string, lines: Iterable<string>): Generator<
     }
     const ev = roleEvents.get(field(value, 'ev'));
     const term = field(value, 'term');
-    if (ev === undefined) continue;
+    if (ev === undefined || field(value, 'isSecondary') === true) continue;
     const counted = field(value, 'isCounted') === true && { isCounted: true as const };
     const [shard, group] = [field(value, 'shard'), field(value, 'group')];
     yield {
@@ -103,6 +104,7 @@ export function* roleEventsOf(node: string, lines: Iterable<string>): Generator<
       ev,
       term: typeof term === 'number' ? term : 0,
       ...counted,
+      ...(field(value, 'message') !== undefined && { isFromMessage: true }),
       ...(typeof shard === 'string' && { shard }),
       ...(typeof group === 'string' && { group }),
     };
@@ -149,6 +151,8 @@ function leadershipsOf(
   for (const event of events) {
     const open = byGroup.get(event.group);
     if (event.ev === 'becomeLeader' && open?.term === event.term) continue;
+    // A request for votes may leave a node after it has won.
+    if (event.ev === 'becomeCandidate' && event.isFromMessage) continue;
     for (const one of event.ev === 'started' ? byGroup.values() : [open]) close(one, event.timeNs);
     if (event.ev === 'becomeLeader') byGroup.set(event.group, event);
   }

@@ -41,7 +41,7 @@ export class AdapterCluster {
     this.#context = context;
     this.#members = new MembersInForce(nodes);
     const timeoutMs = electionTimeoutOf(system, context.options as Options);
-    this.events = new SimulatedEvents(context, logSourcesOf(system), timeoutMs);
+    this.events = new SimulatedEvents(context, { ...logSourcesOf(system), file }, timeoutMs);
     const cwd = outside(() => dirname(resolve(file)));
     this.program = userProgram({
       system,
@@ -115,10 +115,12 @@ export class AdapterCluster {
   #loggedLeaders(): readonly string[] | undefined {
     const { recorder } = this.events;
     const prefersLeads = !this.#context.followsEvents && hasLeads(this.#system);
-    if (!recorder.logsLeaders || prefersLeads) return undefined;
-    return recorder
+    if (!(recorder.logsLeaders || recorder.readsLeaders) || prefersLeads) return undefined;
+    const leaders = recorder
       .leaders()
       .filter((node) => this.node(node).isResponsive && !this.program.hasLeft?.(node));
+    // A leader that has no connection to a follower is missing from the messages.
+    return leaders.length > 0 || recorder.logsLeaders ? leaders : undefined;
   }
 
   async #leaders(): Promise<readonly string[]> {

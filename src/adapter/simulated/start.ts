@@ -184,7 +184,7 @@ export async function startAdapter(
       return { nodes: withPeerBytes(disks, simulation.network.sentBytes()) };
     },
     traffic: () => simulation.network.traffic,
-    protocolEvents: cluster.events.list,
+    protocolEvents: () => cluster.events.finish(),
     patternMatches: () => cluster.events.recorder.matches,
     leads: (node) => cluster.leads(node),
     writeFiles(folder, originNs) {

@@ -6,6 +6,12 @@ import { z } from 'zod';
 import { schemaBehind } from '#packages/core/shape';
 import { eventKinds } from '../../system-kind/events/events.ts';
 import { presets } from '../../system-kind/events/presets.ts';
+import {
+  compoundRoles,
+  type MessageKey,
+  messageKinds,
+  rolesOf,
+} from '../../system-kind/messages/mapping.ts';
 import { fieldDescriptions } from './descriptions.ts';
 import { yamlSchema } from './schema.ts';
 
@@ -31,6 +37,22 @@ function convert(schema: z.ZodType): Json {
   return converted;
 }
 
+function mappingSchema(kind: MessageKey): z.ZodType {
+  const paths = z.union([z.string(), z.array(z.string())]);
+  const fields = rolesOf(kind).map((role) => [
+    role,
+    (compoundRoles.includes(role) ? paths : z.string()).describe(
+      'The path of a field, such as body.term.',
+    ),
+  ]);
+  const type = z.string().describe('The type of the message, as diagrams name it.');
+  const when = z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .describe('The values that fields must have.');
+  const mapping = z.strictObject({ type, when, ...Object.fromEntries(fields) }).partial();
+  return z.union([mapping, z.array(mapping)]).describe('The type and the fields of this message.');
+}
+
 /** `eventProblems` validates this field without a schema. */
 function eventsSchema(): z.ZodType {
   const patterns = z.union([z.string(), z.array(z.string())]);
@@ -45,8 +67,13 @@ function eventsSchema(): z.ZodType {
       key === 'apply' ? settings.extend({ ordered: z.boolean().optional() }) : settings,
     ).describe(`A regular expression for the log line, such as '${example}'.`),
   ]);
+  const messages = (Object.keys(messageKinds) as MessageKey[]).map((key) => [
+    key,
+    mappingSchema(key),
+  ]);
   const fields = {
     ...Object.fromEntries(kinds),
+    messages: z.strictObject(Object.fromEntries(messages)).partial(),
     preset,
     unique: custom,
     monotonic: custom,

@@ -79,7 +79,10 @@ const methodsIn = (scope: Partial<Protobuf.Service>): readonly Protobuf.Method[]
  * `files` are relative to the adapter. An import that is not found is skipped, since many only
  * define options.
  */
-function readMethods(files: readonly string[], adapterFile: string): readonly Protobuf.Method[] {
+export function readMethods(
+  files: readonly string[],
+  adapterFile: string,
+): readonly Protobuf.Method[] {
   const root = new (driver(adapterFile).Root)();
   const skipped = new Set<string>();
   root.resolvePath = (origin, name) => {

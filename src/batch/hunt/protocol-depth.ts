@@ -8,8 +8,8 @@ import { isElectionLayout } from './generate/focus.ts';
 import type { Outcome, Run } from './runner.ts';
 import type { HuntSubject } from './subject.ts';
 
-const offerFor = ({ system, systemOptions }: TestSpec) =>
-  systems.get(system)?.events?.(systemOptions);
+const offerFor = ({ system, systemOptions, world }: TestSpec) =>
+  systems.get(system)?.events?.(systemOptions, world);
 
 export const showsElections = (spec: TestSpec): boolean =>
   offerFor(spec)?.names.includes('becomeLeader') === true;

@@ -9,7 +9,8 @@ import type { Measured } from '#packages/core/metrics/measure';
 import { plain } from '#reports/kit/text';
 import type { Focus } from '#reports/run/event-window';
 import type { Harm, Results } from '#reports/run/results';
-import type { RunEvent, RunEvents } from '#reports/run/types';
+import type { RunEvents } from '#reports/run/types';
+import { isPeerMessage } from '#reports/sequence/steps';
 import { harmOf, harmOfStall, worstChecker } from '#reports/verdict/harm';
 import { headlineText } from '#reports/verdict/headline';
 import { livenessSteps } from '#reports/verdict/liveness-steps';
@@ -69,23 +70,31 @@ function focusOf({ betweenMs }: Harm, { history }: Recorded, endMs: number): Foc
   return { atMs, calmUntilMs: Math.min(fromMs, (injection?.time ?? Infinity) / 1e6) };
 }
 
-/** The conflicting lines in the logs of a program. */
+/** The conflicting lines or messages of a program. A message marks its own arrow, if it has one. */
 function withLoggedWitness(events: RunEvents, witness: readonly LogEvent[]): RunEvents {
-  const lines = witness.flatMap(({ timeNs, node, ev, line }): RunEvent[] =>
-    line === undefined
-      ? []
-      : [
-          {
-            timeMs: timeNs / 1e6,
-            node: plain(node),
-            kind: 'protocol',
-            label: plain(ev),
-            text: plain(`logged “${logText(line)}”`),
-            isWitness: true,
-          },
-        ],
-  );
-  return { ...events, list: [...events.list, ...lines].sort((a, b) => a.timeMs - b.timeMs) };
+  const list = [...events.list];
+  for (const { timeNs, node, ev, line, message } of witness) {
+    if (line === undefined) continue;
+    const at = { timeMs: timeNs / 1e6, node: plain(node), isWitness: true } as const;
+    const sent = list.filter(
+      (one) =>
+        message &&
+        isPeerMessage(one) &&
+        one.timeMs === at.timeMs &&
+        one.node === at.node &&
+        one.to === message.to,
+    );
+    const alike = sent.length > 1 ? sent.filter(({ label }) => label === message?.label) : sent;
+    const arrow = alike.length > 1 ? alike.find(({ text }) => text === line) : alike[0];
+    if (arrow === undefined) {
+      const text = message ? `sent to ${message.to}: ${line}` : `logged “${logText(line)}”`;
+      list.push({ ...at, kind: 'protocol', label: plain(ev), text: plain(text) });
+    } else {
+      const { isHeartbeat: _, isRoutine: __, ...unfolded } = arrow;
+      list[list.indexOf(arrow)] = { ...unfolded, ...at };
+    }
+  }
+  return { ...events, list: list.sort((a, b) => a.timeMs - b.timeMs) };
 }
 
 /** Adds the protocol events around the harm and around the first violation of an invariant. */

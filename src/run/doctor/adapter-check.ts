@@ -11,6 +11,8 @@ import type { RunningSystem, Session } from '../../system-kind/system.ts';
 import { checkNativeClient, nativeWorkloadNamed } from './native-check.ts';
 
 export interface AdapterCheck {
+  /** YAML to add to the adapter. */
+  readonly proposal?: string;
   readonly name: string;
   /** Omitted if the check passed. */
   readonly problem?: string;

@@ -55,10 +55,10 @@ export const eventChecks = (
 
 export function invariantChecks(result: CheckResult | undefined): AdapterCheck[] {
   const names = (result?.['invariants'] ?? []) as readonly string[];
-  if (names.length === 0) return [];
+  if (names.length === 0 && result?.valid !== false) return [];
   const name = `the invariants hold: ${names.map(withoutInvariantId).join(', ')}`;
   const details = result?.anomalies?.[0]?.explanation.split('\n');
-  const problem = 'This is a bug, or a pattern also matches other lines, such as pre-votes.';
+  const problem = `This is a bug, or a ${result?.['messages'] ? 'mapping also matches other messages' : 'pattern also matches other lines'}, such as pre-votes.`;
   return [{ name, ...(details && { details, problem }) }];
 }
 

@@ -1,29 +1,48 @@
 /** Checks that an adapter's system can be simulated. */
 
+import { join } from 'node:path';
 import type { SystemKind } from '../../system-kind/system.ts';
+import type { Simulated } from '../execute/simulate.ts';
 import { unstampedLogs } from '../folder/node-logs.ts';
+import { liveFormatOf } from '../programs/message-watch.ts';
 import { simulatedTrial } from '../programs/simulate-program.ts';
 import { runInMemory } from '../run-in-memory.ts';
-import { buildSpec, type TestRequest } from '../spec/build-spec.ts';
+import { buildSpec, type TestRequest, withOptions } from '../spec/build-spec.ts';
 import { isExcluded } from '../spec/possible-faults.ts';
 import type { AdapterCheck } from './adapter-check.ts';
 import { deposeTimeouts, eventChecks, invariantChecks, powerLossChecks } from './event-check.ts';
 import { anomalyChecks, commonErrors } from './history-check.ts';
 import { exceptionChecks, logChecks } from './log-check.ts';
+import { mappingChecks, proposalChecks } from './message-check.ts';
 
-/** A restart and, if there are patterns to try, a pause that deposes the leader. */
-function faultsFor(kind: SystemKind, options: unknown, restarts: boolean) {
+/** A restart and, with `deposes`, a pause of the leader. */
+function faultsFor(kind: SystemKind, options: unknown, restarts: boolean, deposes: boolean) {
   const schedule = restarts ? [{ at: 1000, for: 500, target: 'n1', fault: { kind: 'kill' } }] : [];
-  if (!kind.events?.(options).declared.length || isExcluded('pause', [kind.name]))
-    return { time: 3, schedule };
+  if (!deposes || isExcluded('pause', [kind.name])) return { time: 3, schedule };
   const forMs = Math.ceil(deposeTimeouts * kind.electionTimeoutMs(options));
   const pause = {
     at: 2000,
     for: forMs,
-    target: kind.leaderless ? 'n1' : 'leader',
+    target: withOptions(kind, options, 'sim').leaderless ? 'n1' : 'leader',
     fault: { kind: 'pause' },
   };
   return { time: 3 + Math.ceil(forMs / 1000), schedule: [...schedule, pause] };
+}
+
+/** A cluster that others join holds its first election only in `deposing`. */
+async function proposedMappings(
+  { simulation, file }: SystemKind,
+  run: Simulated,
+  deposing: () => Promise<Simulated>,
+): Promise<AdapterCheck[]> {
+  if (file === undefined || simulation?.runs !== 'in-worker') return [];
+  const { proposalFor } = await import('../messages/propose/propose.ts');
+  // An adapter in code may have a `proto` that cannot be loaded, and then gRPC stays undecoded.
+  const format = await liveFormatOf(simulation).catch(() => ({}));
+  const propose = ({ captured }: Simulated) => proposalFor(captured?.writes ?? [], format);
+  const first = propose(run);
+  const lacksElection = first.mappings.appendEntries && !first.mappings.requestVote;
+  return proposalChecks(lacksElection ? propose(await deposing()) : first);
 }
 
 /**
@@ -41,7 +60,18 @@ export async function checkSimulation(
   const base = { ...request, system, world: 'sim', rate: 20 } as const;
   const options = buildSpec(base, 1).systemOptions;
   const nodes = request.nodes ?? kind.defaultNodes?.(options, 3) ?? 3;
-  const spec = buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts) }, 1);
+  const offer = kind.events?.(options, 'sim');
+  const specOf = (deposes: boolean) =>
+    buildSpec({ ...base, nodes, ...faultsFor(kind, options, restarts, deposes) }, 1);
+  const spec = specOf(Boolean(offer?.declared.length));
+  const deposing = async (): Promise<Simulated> =>
+    (
+      await runInMemory(specOf(true), {
+        by: [],
+        files: { folder: join(folder, 'election') },
+        signal,
+      })
+    ).run;
   const { isNative, supported } = await simulatedTrial(spec, signal);
   const workloads = supported?.workloads ?? declared;
   const { verdict, run } = await runInMemory(spec, {
@@ -69,8 +99,10 @@ export async function checkSimulation(
     ...anomalyChecks((await runInMemory(spec, { by: ['checker'], finished: run })).verdict),
     ...(await logChecks(logs, kind.logRules?.(options))),
     ...eventChecks(kind.events?.(options), run.matches),
+    ...mappingChecks(offer, run.invariants),
     ...invariantChecks(run.invariants),
     ...(writes ? powerLossChecks(kind) : []),
+    ...(offer?.readsMessages ? [] : await proposedMappings(kind, run, deposing)),
   ];
   return { checks, workloads };
 }

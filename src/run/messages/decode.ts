@@ -5,13 +5,14 @@
 
 import { byteSize, grouped } from '#reports/kit/text';
 import type { DecodedMessage, LoggedEvent } from '#reports/trace/event-log';
-import { isText, namedMessage } from '#reports/trace/message-text';
+import { fieldsOf } from '#reports/trace/message-fields';
+import { isText } from '#reports/trace/message-text';
 import { messageOf } from '../../adapter/mistakes.ts';
 import { type Captured, type CapturedWrite, captureLimits } from '../../sim/runtime/net/capture.ts';
 import type { DecodeGrpc, MessageFormat } from '../../system-kind/message-format.ts';
 import { applyDecoder } from './decoder-program.ts';
-import { fieldsOf } from './fields.ts';
 import type { Frame } from './frame.ts';
+import { labelled, unnamed } from './naming.ts';
 import { type Stream, streamsOf } from './streams.ts';
 import { decodeValue } from './values.ts';
 
@@ -46,12 +47,8 @@ function messageIn(frame: Frame, isResponse: boolean, decodeGrpc: DecodeGrpc): D
   const found = known === undefined ? decodeValue(payload) : { value: known };
   const name = frame.name ?? found?.name;
   const fields = fieldsOf(found ? found.value : payload);
-  const named = frame.isRpc ? undefined : namedMessage(fields);
-  // A method says more than a `type` field, and a failure more than its body.
-  const isSpecific = (isGrpc && frame.value === undefined) || /^HTTP [^2]/.test(name ?? '');
-  const fallback = found ? (isResponse ? 'reply' : 'message') : byteSize(payload.length);
   return {
-    ...(named && !isSpecific ? named : { label: name ?? fallback, fields }),
+    ...labelled(frame, name, fields, found ? unnamed(isResponse) : byteSize(payload.length)),
     ...(path !== '' && !isGrpc && !isResponse && { path }),
     ...(!found && !isText(payload) && { isRaw: true }),
     ...(isResponse && { isResponse }),

@@ -11,6 +11,10 @@ export interface Frame {
   readonly isGrpc?: true;
   /** The nth response on its connection belongs to the nth request. */
   readonly isRpc?: true;
+  /** An HTTP or gRPC request and its response have the same. */
+  readonly exchange?: number | undefined;
+  /** It was complete before the chunk in which it was found. */
+  readonly isLate?: boolean;
   /** If the payload had to be decoded to find its end. */
   readonly value?: unknown;
 }
@@ -19,6 +23,14 @@ export interface Frame {
 export interface Framed {
   /** In order. */
   readonly frames: readonly Frame[];
+  /** How much of the stream was understood. */
+  readonly end: number;
+}
+
+/** Splits one direction of a connection, as it arrives or all at once. */
+export interface Splitter {
+  /** Returns the frames that the chunk completes. With `isWhole`, it is the entire stream. */
+  split(chunk: Buffer, isWhole?: boolean): Frame[];
   /** How much of the stream was understood. */
   readonly end: number;
 }

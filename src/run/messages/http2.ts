@@ -9,22 +9,38 @@ import {
   headerBytes,
   preface,
   types,
+  type Frame as WireFrame,
 } from '../../sim/runtime/net/http2/frames.ts';
 import { FieldDecoder } from '../../sim/runtime/net/http2/hpack.ts';
-import { inflated, joined, routeOf, splitBody } from './body.ts';
-import { type Frame, type Framed, noBytes } from './frame.ts';
+import { Backlog, messageBytesMax } from './backlog.ts';
+import { inflated, joined, routeOf } from './body.ts';
+import { type Frame, noBytes, type Splitter } from './frame.ts';
 
 /** One direction of an HTTP/2 stream. */
 interface Half {
   /** With the trailers. */
   readonly headers: Map<string, string>;
+  /** Of a body other than gRPC's. */
   readonly parts: Frame[];
-  /** Of its last headers or data. */
-  end: number;
-  /** Of a reset that came before the end of the stream. */
-  resetEnd?: number;
+  partBytes: number;
+  /** Of a gRPC message. */
+  readonly backlog: Backlog;
   isEnded: boolean;
 }
+
+/** By ID: the request and the response. Both directions share it. */
+type Streams = Map<number, readonly [Half, Half]>;
+
+const newHalf = (): Half => ({
+  headers: new Map(),
+  parts: [],
+  partBytes: 0,
+  backlog: new Backlog(),
+  isEnded: false,
+});
+
+/** A response may cross the reset of its stream, so that many of the latest streams are kept. */
+const resetsKept = 256;
 
 /** A flag for compression, and the length. */
 const grpcPrefixBytes = 5;
@@ -36,85 +52,131 @@ export function isHttp2(sent: Buffer, received: Buffer): boolean {
   return first?.type === types.settings && first.id === 0 && first.bits === 0;
 }
 
-function readHalves(bytes: Buffer, start: number): { halves: Map<number, Half>; end: number } {
-  const halves = new Map<number, Half>();
-  const hpack = new FieldDecoder();
-  const block: Buffer[] = [];
-  let at = start;
-  try {
-    for (let frame = frameAt(bytes, at); frame !== undefined; frame = frameAt(bytes, at)) {
-      const { type, bits, id, payload } = frame;
-      const end = at + headerBytes + payload.length;
-      const half: Half = halves.get(id) ?? { headers: new Map(), parts: [], end, isEnded: false };
-      halves.set(id, half);
-      const hasHeaders = type === types.headers || type === types.continuation;
-      if (hasHeaders) block.push(contentOf(frame));
-      if (hasHeaders && bits & flags.endHeaders) {
-        for (const field of hpack.decode(Buffer.concat(block.splice(0))))
-          half.headers.set(...field);
-      }
-      if (type === types.data) half.parts.push({ end, payload: contentOf(frame) });
-      if (hasHeaders || type === types.data) {
-        half.end = end;
-        half.isEnded ||= (bits & flags.endStream) !== 0;
-      }
-      if (type === types.reset && !half.isEnded) half.resetEnd ??= end;
-      at = end;
-    }
-  } catch (error) {
-    // What follows a malformed frame is shown undecoded.
-    if (!(error instanceof RangeError)) throw error;
-  }
-  return { halves, end: at };
-}
-
-function splitGrpc(body: Buffer): Frame[] {
+/** `end` is that of the chunk in the connection. */
+function grpcMessages(backlog: Backlog, chunk: Buffer, end: number): Frame[] {
   const frames: Frame[] = [];
-  for (let at = 0; at + grpcPrefixBytes <= body.length; ) {
-    const end = at + grpcPrefixBytes + body.readUInt32BE(at + 1);
-    if (end > body.length) break;
-    frames.push({ end, payload: inflated(body.subarray(at + grpcPrefixBytes, end)), isGrpc: true });
-    at = end;
+  if (backlog.bytes.length <= messageBytesMax) backlog.add(chunk);
+  for (let { bytes } = backlog; bytes.length >= grpcPrefixBytes; { bytes } = backlog) {
+    const size = grpcPrefixBytes + bytes.readUInt32BE(1);
+    if (size > bytes.length) break;
+    const payload = inflated(bytes.subarray(grpcPrefixBytes, size));
+    frames.push({ end: end - (bytes.length - size), payload, isGrpc: true });
+    backlog.drop(size);
   }
   return frames;
 }
 
-function grpcFrames(half: Half, path: string, isResponse: boolean): Frame[] {
-  const { headers, parts, end, resetEnd } = half;
+function grpcFrames(
+  half: Half,
+  frame: WireFrame,
+  end: number,
+  path: string,
+  isResponse: boolean,
+): Frame[] {
   const method = path.slice(path.lastIndexOf('/') + 1);
-  const name = isResponse ? `${method} reply` : method;
-  const frames: Frame[] = splitBody(parts, splitGrpc).map((frame) => ({ ...frame, name, path }));
-  const status = headers.get('grpc-status') ?? '0';
-  if (status !== '0') {
-    const message = percentDecoded(headers.get('grpc-message') ?? '');
-    const value = `${grpcStatuses[Number(status)] ?? status} ${message}`.trim();
-    frames.push({ end, payload: noBytes, name: `${method} error`, value });
+  if (frame.type === types.reset) return [{ end, payload: noBytes, name: `${method} reset` }];
+  if (frame.type === types.data) {
+    const names = { name: isResponse ? `${method} reply` : method, path, exchange: frame.id };
+    return grpcMessages(half.backlog, contentOf(frame), end).map((one) => ({ ...one, ...names }));
   }
-  if (resetEnd) frames.push({ end: resetEnd, payload: noBytes, name: `${method} reset` });
-  return frames;
+  const status = half.headers.get('grpc-status') ?? '0';
+  if (status === '0') return [];
+  const message = percentDecoded(half.headers.get('grpc-message') ?? '');
+  const value = `${grpcStatuses[Number(status)] ?? status} ${message}`.trim();
+  return [{ end, payload: noBytes, name: `${method} error`, value }];
 }
 
-function framesOf(half: Half, request: Half | undefined): Frame[] {
-  const path = request?.headers.get(':path');
-  if (request === undefined || path === undefined) return [];
-  const isResponse = half !== request;
-  const status = half.headers.get(':status') ?? '200';
-  const isGrpc = request.headers.get('content-type')?.startsWith('application/grpc');
-  if (isGrpc && status === '200') return grpcFrames(half, path, isResponse);
-  if (half.headers.size === 0) return [];
-  const name = isResponse ? `HTTP ${status}` : routeOf(half.headers.get(':method') ?? '', path);
-  const bodies = half.isEnded
-    ? [{ end: half.end, payload: inflated(joined(half.parts)) }]
-    : half.parts;
-  return bodies.map((body) => ({ ...body, name, path }));
+class Http2Splitter implements Splitter {
+  readonly #backlog = new Backlog();
+  readonly #hpack = new FieldDecoder();
+  readonly #block: Buffer[] = [];
+  readonly #streams: Streams;
+  readonly #side: 0 | 1;
+  readonly #resets: number[] = [];
+  /** Whether the stream ends with the header block that is being read. */
+  #endsStream = false;
+  #isMalformed = false;
+
+  constructor(streams: Streams, side: 0 | 1) {
+    this.#streams = streams;
+    this.#side = side;
+  }
+
+  get end(): number {
+    return this.#backlog.offset;
+  }
+
+  split(chunk: Buffer, isWhole = false): Frame[] {
+    if (this.#isMalformed) return [];
+    const backlog = this.#backlog;
+    backlog.add(chunk);
+    if (this.#side === 0 && this.end === 0) {
+      if (backlog.bytes.length < preface.length) return [];
+      backlog.drop(preface.length);
+    }
+    const frames: Frame[] = [];
+    try {
+      for (let frame = frameAt(backlog.bytes, 0); frame; frame = frameAt(backlog.bytes, 0)) {
+        const size = headerBytes + frame.payload.length;
+        for (const one of this.#read(frame, this.end + size)) frames.push(one);
+        backlog.drop(size);
+      }
+    } catch (error) {
+      // What follows a malformed frame is shown undecoded.
+      if (!(error instanceof RangeError)) throw error;
+      this.#isMalformed = true;
+    }
+    if (!isWhole) {
+      while (this.#resets.length > resetsKept) this.#streams.delete(this.#resets.shift() as number);
+      return frames;
+    }
+    const unended = [...this.#streams.values()].flatMap((halves) =>
+      halves[this.#side].parts.splice(0),
+    );
+    return [...frames, ...unended].sort((a, b) => a.end - b.end);
+  }
+
+  #read(frame: WireFrame, end: number): Frame[] {
+    const { type, bits, id } = frame;
+    const hasHeaders = type === types.headers || type === types.continuation;
+    if (!hasHeaders && type !== types.data && type !== types.reset) return [];
+    if (type !== types.continuation) this.#endsStream = (bits & flags.endStream) !== 0;
+    if (hasHeaders && this.#side === 0 && !this.#streams.has(id))
+      this.#streams.set(id, [newHalf(), newHalf()]);
+    const halves = this.#streams.get(id);
+    if (hasHeaders) {
+      this.#block.push(contentOf(frame));
+      if (!(bits & flags.endHeaders)) return [];
+      for (const field of this.#hpack.decode(Buffer.concat(this.#block.splice(0))))
+        halves?.[this.#side].headers.set(...field);
+    }
+    if (type === types.reset) this.#resets.push(id);
+    if (halves === undefined || halves[this.#side].isEnded) return [];
+    halves[this.#side].isEnded = this.#endsStream || type === types.reset;
+    if (type !== types.reset && halves.every(({ isEnded }) => isEnded)) this.#streams.delete(id);
+    return this.#framesOf(halves[this.#side], halves[0], frame, end);
+  }
+
+  #framesOf(half: Half, request: Half, frame: WireFrame, end: number): Frame[] {
+    const path = request.headers.get(':path');
+    if (path === undefined) return [];
+    const isResponse = half !== request;
+    const status = half.headers.get(':status') ?? '200';
+    const isGrpc = request.headers.get('content-type')?.startsWith('application/grpc');
+    if (isGrpc && status === '200') return grpcFrames(half, frame, end, path, isResponse);
+    const name = isResponse ? `HTTP ${status}` : routeOf(half.headers.get(':method') ?? '', path);
+    const names = { name, path, exchange: frame.id };
+    if (frame.type === types.data && half.partBytes <= messageBytesMax) {
+      half.partBytes += frame.payload.length;
+      half.parts.push({ end, payload: contentOf(frame), ...names });
+    }
+    return this.#endsStream
+      ? [{ end, payload: inflated(joined(half.parts.splice(0))), ...names }]
+      : [];
+  }
 }
 
-export function splitHttp2(sent: Buffer, received: Buffer): Framed[] {
-  const requests = readHalves(sent, preface.length);
-  return [requests, readHalves(received, 0)].map(({ halves, end }) => ({
-    end,
-    frames: [...halves]
-      .flatMap(([id, half]) => framesOf(half, requests.halves.get(id)))
-      .sort((a, b) => a.end - b.end),
-  }));
+export function http2Splitters(): Splitter[] {
+  const streams: Streams = new Map();
+  return [new Http2Splitter(streams, 0), new Http2Splitter(streams, 1)];
 }

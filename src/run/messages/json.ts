@@ -11,14 +11,28 @@ const lead =
   /^[\s,]*(?:Content-Length: \d+\r\n\r\n|\d+[:#\s]{0,2}|([a-z][\w.-]*)[ :|\t])?(?=[{[])/i;
 const leadBytesMax = 64;
 
+/** Beyond this length, a native search is faster. */
+const shortString = 32;
+
+/** The offset of the closing quote, or else the end of the bytes. */
+function stringEnd(bytes: Buffer, start: number): number {
+  for (let at = start + 1; at < bytes.length; at += 1) {
+    if (at > start + shortString) at = bytes.indexOf(quote as number, at);
+    if (at === -1) break;
+    if (bytes[at] !== quote) continue;
+    let escapes = 0;
+    while (bytes[at - 1 - escapes] === backslash) escapes += 1;
+    if (escapes % 2 === 0) return at;
+  }
+  return bytes.length;
+}
+
 function valueEnd(bytes: Buffer, start: number): number | undefined {
   let depth = 0;
-  let isInString = false;
   for (let at = start; at < bytes.length; at += 1) {
     const byte = bytes[at] as number;
     if (byte < (tab as number)) return undefined;
-    if (byte === quote) isInString = !isInString;
-    else if (isInString) at += byte === backslash ? 1 : 0;
+    if (byte === quote) at = stringEnd(bytes, at);
     else if (byte === openBrace || byte === openBracket) depth += 1;
     else if ((byte === closeBrace || byte === closeBracket) && --depth === 0) return at + 1;
   }

@@ -1,12 +1,12 @@
 /** Reassembles captured writes into streams, and splits these into messages. */
 
 import type { CapturedWrite } from '../../sim/runtime/net/capture.ts';
+import { preface } from '../../sim/runtime/net/http2/frames.ts';
 import type { Framing } from '../../system-kind/message-format.ts';
-import { type Framed, framed, readFrames } from './frame.ts';
-import { isHttp1, splitHttp1 } from './http1.ts';
-import { isHttp2, splitHttp2 } from './http2.ts';
-import { prefixedAt } from './length-prefix.ts';
-import { splitValues } from './values.ts';
+import { type Framed, framed, type Splitter } from './frame.ts';
+import { http1Splitters, isHttp1 } from './http1.ts';
+import { http2Splitters, isHttp2 } from './http2.ts';
+import { ValueSplitter } from './value-splitter.ts';
 
 /** One direction of a TCP connection, or a datagram. */
 export interface Stream extends Framed, Pick<CapturedWrite, 'from' | 'to' | 'isResponse'> {
@@ -16,24 +16,40 @@ export interface Stream extends Framed, Pick<CapturedWrite, 'from' | 'to' | 'isR
   readonly isUnframed: boolean;
 }
 
-function splitByTransport(sent: Buffer, received: Buffer, framing?: Framing): Framed[] | undefined {
-  if (isHttp2(sent, received)) return splitHttp2(sent, received);
-  if (isHttp1(sent)) return splitHttp1(sent, received);
-  return (
-    framing &&
-    [sent, received].map((bytes) =>
-      framed(readFrames(bytes, (_, at) => prefixedAt(bytes, at, framing))),
-    )
-  );
+const requestLineMax = 4096;
+
+/** Whether the first bytes of a connection are too few to tell. */
+export function mayBecomeHttp(sent: Buffer): boolean {
+  if (sent.length > requestLineMax) return false;
+  const text = sent.toString('latin1');
+  return preface.slice(0, -1).startsWith(text) || /^[A-Z]{1,7}( ([/h][ -~]*\r?)?)?$/.test(text);
 }
 
-function splitByContent(sent: Buffer, received: Buffer): Framed[] {
-  const requests = splitValues(sent);
-  const responses = splitValues(received).map((frame, i) => {
+/** For the requests and the responses of a connection that begins with these bytes. */
+export function splittersFor(
+  sent: Buffer,
+  received: Buffer,
+  framing?: Framing,
+): { splitters: Splitter[]; isUnframed: boolean } {
+  if (isHttp2(sent, received)) return { splitters: http2Splitters(), isUnframed: false };
+  if (isHttp1(sent)) return { splitters: http1Splitters(), isUnframed: false };
+  const splitters = [new ValueSplitter(framing), new ValueSplitter(framing)];
+  return { splitters, isUnframed: framing === undefined };
+}
+
+function splitConnection(sent: Buffer, received: Buffer, framing: Framing | undefined) {
+  const { splitters, isUnframed } = splittersFor(sent, received, framing);
+  const split = splitters.map((one, i) => ({
+    frames: one.split(i === 0 ? sent : received, true),
+    end: one.end,
+    isUnframed,
+  }));
+  const [requests = [], responses = []] = split.map(({ frames }) => frames);
+  for (const [i, frame] of responses.entries()) {
     const name = frame.isRpc && requests[i]?.name;
-    return name ? { ...frame, name: `${name} reply` } : frame;
-  });
-  return [framed(requests), framed(responses)];
+    if (name) responses[i] = { ...frame, name: `${name} reply` };
+  }
+  return split;
 }
 
 function directionsOf(all: readonly CapturedWrite[], framing: Framing | undefined): Stream[] {
@@ -41,14 +57,14 @@ function directionsOf(all: readonly CapturedWrite[], framing: Framing | undefine
   const both = sides.map((writes) => Buffer.concat(writes.map(({ bytes }) => bytes)));
   const [sent, received] = both as [Buffer, Buffer];
   const isDatagram = all[0]?.connection === undefined;
-  const known = isDatagram
-    ? [framed([{ end: sent.length, payload: sent }])]
-    : splitByTransport(sent, received, framing);
-  return (known ?? splitByContent(sent, received)).flatMap((split, i) => {
+  const directions = isDatagram
+    ? [{ ...framed([{ end: sent.length, payload: sent }]), isUnframed: false }]
+    : splitConnection(sent, received, framing);
+  return directions.flatMap((split, i) => {
     const writes = sides[i] ?? [];
     if (writes[0] === undefined) return [];
     const { from, to, isResponse } = writes[0];
-    return { ...split, from, to, isResponse, writes, bytes: both[i] as Buffer, isUnframed: !known };
+    return { ...split, from, to, isResponse, writes, bytes: both[i] as Buffer };
   });
 }
 

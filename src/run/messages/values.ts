@@ -60,7 +60,7 @@ const fieldName = /^(?!null$|true$|false$)[a-z_]{3,}$/i;
 const isStruct = (value: unknown): boolean =>
   value?.constructor === Object && Object.keys(value).some((name) => fieldName.test(name));
 
-const hasFieldNames = ({ value }: Frame): boolean => [value].flat().some(isStruct);
+export const hasFieldNames = ({ value }: Frame): boolean => [value].flat().some(isStruct);
 
 /** Gives up unless an early frame has a value. Others may be keep-alives or scalars. */
 function attempt(bytes: Buffer, read: ReadFrame, start: number): Frame[] {
@@ -83,19 +83,25 @@ function attempt(bytes: Buffer, read: ReadFrame, start: number): Frame[] {
 const decodedCount = (frames: readonly Frame[]): number =>
   frames.filter(({ value }) => value !== undefined).length;
 
-/** Empty for a stream in any other format. */
-export function splitValues(bytes: Buffer): Frame[] {
-  let best: Frame[] = [];
+interface Detected {
+  /** Empty for a stream in any other format. */
+  readonly frames: Frame[];
+  readonly read?: ReadFrame;
+}
+
+export function detectValues(bytes: Buffer, mayHaveHandshake = true): Detected {
+  let best: Detected = { frames: [] };
   const lineEnd = bytes.subarray(0, handshakeLineMax).indexOf('\n') + 1;
-  for (const start of new Set([...handshakeBytes, lineEnd])) {
+  for (const start of mayHaveHandshake ? new Set([...handshakeBytes, lineEnd]) : [0]) {
     for (const read of readers) {
       const frames = attempt(bytes, read, start);
       if (frames.at(-1)?.end === bytes.length && decodedCount(frames) === frames.length) {
-        return frames.length >= decodedCount(best) ? frames : best;
+        return frames.length >= decodedCount(best.frames) ? { frames, read } : best;
       }
-      if (frames.length > 0 && decodedCount(frames) > decodedCount(best)) best = frames;
+      if (frames.length > 0 && decodedCount(frames) > decodedCount(best.frames))
+        best = { frames, read };
     }
-    if (best.length > 3) break;
+    if (best.frames.length > 3) break;
   }
   return best;
 }

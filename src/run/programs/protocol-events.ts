@@ -39,9 +39,11 @@ export function eventSummary(
   history: History,
   originNs: number,
 ): Pick<ProgramRun, 'electedNs' | 'invariants' | 'matches'> {
-  const events = system.protocolEvents;
+  const events = system.protocolEvents();
   return {
-    electedNs: events.flatMap(({ ev, timeNs }) => (ev === 'becomeLeader' ? timeNs - originNs : [])),
+    electedNs: events.flatMap(({ ev, timeNs, isSecondary }) =>
+      ev === 'becomeLeader' && !isSecondary ? timeNs - originNs : [],
+    ),
     invariants: checkEvents(events, logMonitor(history, originNs, storageEffectOf), Infinity),
     matches: system.patternMatches?.(),
   };

@@ -50,6 +50,7 @@ import { ProgramFeatures } from './features.ts';
 import { hostInputsOf } from './host-inputs.ts';
 import type { ProgramJob, ProgramRun } from './jobs.ts';
 import { withLeaderPolls } from './leader-polls.ts';
+import { loadMessageWatch } from './message-watch.ts';
 import { eventSummary, violationWatch } from './protocol-events.ts';
 import { largestShares } from './shares.ts';
 import { type SlowTest, slowTestMs } from './slow-tests.ts';
@@ -131,7 +132,7 @@ class ProgramTest {
     simulation.nodeEnv = job.spec.env;
     simulation.onUnsupportedCall = (process, call) => calls.record(this.#control, process, call);
     if (job.stopsAtCrash) simulation.onPanic = () => this.#onPanic();
-    this.#offer = systems.get(job.spec.system)?.events?.(job.spec.systemOptions);
+    this.#offer = systems.get(job.spec.system)?.events?.(job.spec.systemOptions, 'sim');
     this.#isViolated = job.spec.sim?.followsEvents ? violationWatch(job.spec) : undefined;
     this.features = job.findsFeatures ? new ProgramFeatures() : undefined;
     this.lines = job.coversLines ? new LineCoverage(simulation) : undefined;
@@ -298,7 +299,8 @@ class ProgramTest {
   #onProtocolEvent(event: LogEvent): void {
     const isViolated = this.#isViolated?.(event);
     if (this.#control.phase !== 'recording') return;
-    this.#triggers.emit({ node: event.node, source: 'event', text: event.ev });
+    if (!event.isSecondary)
+      this.#triggers.emit({ node: event.node, source: 'event', text: event.ev });
     if (isViolated)
       this.#simulation.harness.at(0, () => this.#control.stop('an invariant was violated'));
   }
@@ -361,6 +363,9 @@ async function loadTest(
     noted.add(text);
     print(`note: ${plainLines(text)}\n`);
   });
+  const { readsMessages } = systems.get(spec.system)?.events?.(spec.systemOptions, 'sim') ?? {};
+  const watchIn =
+    readsMessages && simulator.hasSockets ? await loadMessageWatch(simulator) : undefined;
   const [cwd, env] = [process.cwd(), { ...process.env }];
   return (context) => {
     const { simulation } = context;
@@ -371,7 +376,7 @@ async function loadTest(
         error === undefined ? `called process.exit(${code})` : `threw ${describeWithStack(error)}`;
       simulation.abort(new SeedFailure(`${spec.systemFile ?? spec.system}: the adapter ${what}`));
     };
-    return start(context);
+    return start({ ...context, watchMessages: watchIn?.(simulation) });
   };
 }
 

@@ -40,15 +40,19 @@ function allNodesServed(early: readonly Pair[], nodes: readonly string[]): boole
 }
 
 /** Only a consensus protocol has these events. */
-const electionEvents = ['candidate', 'vote', 'promise'];
+const electionEvents = ['candidate', 'vote', 'promise', 'messages.vote', 'messages.promise'];
 
 /** Undefined if it is unknown. */
-export function toleranceOf({ system, systemOptions }: TestSpec): DeclaredTraits['tolerance'] {
+export function toleranceOf({
+  system,
+  systemOptions,
+  world,
+}: TestSpec): DeclaredTraits['tolerance'] {
   const kind = systems.get(system);
   const value = kind?.algorithm === undefined ? kind?.tolerates?.(systemOptions) : 'minority';
   if (value !== undefined) return { value, isDeclared: true };
   const holdsElections = kind
-    ?.events?.(systemOptions)
+    ?.events?.(systemOptions, world)
     .declared.some(({ key, isPreset }) => isPreset || electionEvents.includes(key));
   return holdsElections ? { value: 'minority', isDeclared: false } : undefined;
 }

@@ -187,7 +187,7 @@ function systemOf(asked: TestRequest) {
     ...(asked.nemesis ?? []),
     ...(asked.schedule ?? []).map(({ fault }) => fault.kind),
   ]);
-  const system = withOptions(kind, systemOptions);
+  const system = withOptions(kind, systemOptions, asked.world);
   return { system, systemOptions };
 }
 
@@ -473,16 +473,20 @@ function refuseTooLate({ schedule, time }: TestSpec): void {
 }
 
 /** With the capabilities that depend on its options. */
-export const withOptions = (kind: SystemKind, options: unknown): SystemKind => ({
+export const withOptions = (
+  kind: SystemKind,
+  options: unknown,
+  world: string | undefined,
+): SystemKind => ({
   ...kind,
-  ...(kind.leaderless && kind.events?.(options).logsLeaders && { leaderless: false }),
+  ...(kind.leaderless && kind.events?.(options, world).logsLeaders && { leaderless: false }),
   ...kind.configured?.(options),
   ...kind.running?.(options),
 });
 
-export function isLeaderless({ system, systemOptions }: TestSpec): boolean {
+export function isLeaderless({ system, systemOptions, world }: TestSpec): boolean {
   const kind = systems.get(system);
-  return kind !== undefined && withOptions(kind, systemOptions).leaderless === true;
+  return kind !== undefined && withOptions(kind, systemOptions, world).leaderless === true;
 }
 
 /** The same entry for a leaderless system. */

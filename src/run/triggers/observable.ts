@@ -56,9 +56,9 @@ function whyUnobservable(
 }
 
 /** The protocol events of the test's system, built in or not. */
-export function eventNamesOf({ system, systemOptions }: TestSpec): readonly string[] {
+export function eventNamesOf({ system, systemOptions, world }: TestSpec): readonly string[] {
   const kind = systems.get(system);
-  return kind?.protocol?.eventNames() ?? kind?.events?.(systemOptions).names ?? [];
+  return kind?.protocol?.eventNames() ?? kind?.events?.(systemOptions, world).names ?? [];
 }
 
 function whyUnknown({ event }: Trigger, spec: TestSpec): string | undefined {

@@ -1,6 +1,7 @@
 /** The protocol events that a program's log can give, and how an adapter declares them. */
 
 import type { Captured } from '#checkers/invariants/log-event';
+import type { MessageMappings } from '../messages/mapping.ts';
 
 type Patterns = string | RegExp | readonly (string | RegExp)[];
 
@@ -36,6 +37,8 @@ export type EventKey =
 export interface Events extends Partial<Readonly<Record<EventKey, EventPattern>>> {
   /** The patterns for a library's own log. The other fields add to them or replace them. */
   readonly preset?: PresetName;
+  /** Reads events from the messages between simulated nodes, or between Maelstrom nodes. */
+  readonly messages?: MessageMappings;
   /** The keys of patterns that may match no line of a test, such as `vote` or `unique.NAME`. */
   readonly optional?: readonly string[];
   /** Custom invariants by name: a `key` has one `value`. */

@@ -99,7 +99,7 @@ export const hasPattern = (patterns: readonly Pattern[], key: EventKey): boolean
   patterns.some((pattern) => pattern.key === key);
 
 /** Equal texts stay equal. The checksum has no digits, so that it is never ordered as a number. */
-function abridged(text: string): string {
+export function abridged(text: string): string {
   if (text.length <= keptLength.capture) return text;
   const checksum = String(crc32(text)).replace(/\d/g, (digit) =>
     'abcdefghij'.charAt(Number(digit)),

@@ -1,9 +1,12 @@
-/** Records the protocol events of external nodes, from their logs and from status polls. */
+/** Records the protocol events of external nodes, from their logs, messages and statuses. */
 
 import { invariantName } from '#checkers/invariants/facts';
 import type { DeclaredPattern, LogEvent, Matched } from '#checkers/invariants/log-event';
 import { precedes } from '#checkers/invariants/rank';
 import type { TraceWriter } from '#packages/core/trace-writer';
+import { type Mapped, showsLeaders, yieldOf } from '../messages/mapping.ts';
+import type { MessageSink } from '../messages/message.ts';
+import { MessageReader } from '../messages/reader.ts';
 import type { PatternMatches } from '../protocol.ts';
 import { eventsIn, hasPattern, invariantsOf, type Pattern } from './patterns.ts';
 import { Splices } from './splices.ts';
@@ -21,10 +24,16 @@ export interface Role {
   readonly shard?: string | undefined;
 }
 
-export interface RecorderOptions {
+export interface EventSources {
   readonly patterns: readonly Pattern[];
+  readonly mapped?: readonly Mapped[];
+  /** Where they are declared. */
+  readonly file?: string | undefined;
   /** Whether leaders are reported through `changed`, so that polls record none. */
   readonly parsesRoles?: boolean;
+}
+
+export interface RecorderOptions extends EventSources {
   /** See `LogEvent`. */
   readonly persistMs?: number;
   openTrace(node: string, incarnation: number): TraceWriter;
@@ -55,6 +64,8 @@ export class EventRecorder {
   readonly #parsed = new Map<string, string>();
   readonly #splices = new Splices();
   #lastPolledTerm = 0;
+  #reader: MessageReader | undefined;
+  #sentElections = 0;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
@@ -63,11 +74,12 @@ export class EventRecorder {
 
   /** Returns the node's incarnation number. */
   started(node: string): number {
-    const { patterns, persistMs } = this.#options;
+    const { patterns, mapped = [], persistMs } = this.#options;
     const incarnation = (this.#starts.get(node) ?? 0) + 1;
     this.#starts.set(node, incarnation);
     this.#polled.delete(node);
     this.#parsed.delete(node);
+    this.#reader?.started(node);
     for (const group of this.#logged.keys()) this.#depose(group, (one) => one.node === node);
     this.#traces.get(node)?.close();
     const trace = this.#options.openTrace(node, incarnation);
@@ -80,7 +92,16 @@ export class EventRecorder {
         { invariants: invariantsOf(pattern, invariantName), isOptional, isPreset },
       ];
     });
-    trace.event({ ev: 'started', ...(patterns.length > 0 && { persistMs, declared }) });
+    for (const one of mapped) {
+      const invariants = yieldOf(one).invariants.map(invariantName);
+      declared.push([one.key, '', { invariants, isOptional: one.isOptional, isPreset: false }]);
+    }
+    trace.event({ ev: 'started', ...(declared.length > 0 && { persistMs, declared }) });
+    if (mapped.length > 0 && this.#reader === undefined)
+      trace.event({
+        ev: 'messagesRead',
+        summary: { mappings: {}, types: [], undecoded: [], isUnread: true },
+      });
     return incarnation;
   }
 
@@ -107,6 +128,50 @@ export class EventRecorder {
     }
   }
 
+  /** Call it before the nodes start. Undefined if no messages are mapped. */
+  readMessages(): MessageSink | undefined {
+    const { mapped = [] } = this.#options;
+    if (mapped.length === 0) return undefined;
+    const reader = new MessageReader(mapped, (node, event) => this.#sent(node, event));
+    this.#reader = reader;
+    return (message) => reader.read(message);
+  }
+
+  /** Records what the mappings matched, after the last message. */
+  endMessages(undecoded: readonly string[] = []): void {
+    const summary = this.#reader?.summary(undecoded, this.#options.file);
+    const [trace] = this.#traces.values();
+    if (summary !== undefined) trace?.event({ ev: 'messagesRead', summary });
+  }
+
+  /** Whether messages tell who leads. A leader without peers sends none. */
+  get readsLeaders(): boolean {
+    const { mapped = [], parsesRoles } = this.#options;
+    return (
+      this.#reader !== undefined && this.#starts.size > 1 && !parsesRoles && showsLeaders(mapped)
+    );
+  }
+
+  #sent(node: string, event: Matched): void {
+    const { ev, ballot = '', group } = event;
+    const { patterns, parsesRoles } = this.#options;
+    const trace = this.#traces.get(node);
+    const isRole = ev === roleEvents.leader || ev === roleEvents.candidate;
+    if ((isRole && parsesRoles) || patterns.some((one) => one.event.ev === ev))
+      return trace?.event({ ...event, isSecondary: true });
+    if (this.logsLeaders || !this.readsLeaders) return trace?.event({ ...event });
+    if (ev === 'voteGranted' || ev === 'termReported') {
+      const ended = this.#depose(
+        group,
+        (one) => one.node === node && precedes(one.lastBallot, ballot),
+      );
+      if (ended.length > 0) trace?.event({ ev: 'stepDown', group });
+    }
+    if (ev !== roleEvents.leader) return trace?.event({ ...event });
+    this.#lastBallots.set(`${node} ${group}`, ballot);
+    trace?.event({ ...event, ...this.#elect(node, event, ++this.#sentElections) });
+  }
+
   /** A role change from the adapter's `roleIn`. Patterns take precedence. */
   changed(node: string, { role, term, shard }: Role): void {
     const ev = roleEvents[role];
@@ -122,7 +187,9 @@ export class EventRecorder {
     const { leads, term, shard } = status;
     const known = this.#polled.get(node);
     const trace =
-      this.logsLeaders || this.#options.parsesRoles ? undefined : this.#traces.get(node);
+      this.logsLeaders || this.readsLeaders || this.#options.parsesRoles
+        ? undefined
+        : this.#traces.get(node);
     if (leads && (known === undefined || (term ?? known) !== known)) {
       this.#lastPolledTerm = term ?? this.#lastPolledTerm + 1;
       this.#polled.set(node, this.#lastPolledTerm);

@@ -1,33 +1,21 @@
 /** Validates `events` and `logs`. */
 
-import { existsSync } from 'node:fs';
 import { types } from 'node:util';
 import { messageOf } from '#packages/core/errors';
 import { aName, shown } from '#packages/core/shape';
-import { readUserText } from '#packages/core/user-files/text';
-import { lineOfField, parseUserYaml } from '#packages/core/user-files/yaml';
+import { mappedIn } from '../messages/mapping.ts';
+import { messageProblems } from '../messages/schema.ts';
 import { backtrackingProblem } from './backtracking.ts';
 import { customKinds, eventKinds, fieldOfGroup, type Groups } from './events.ts';
 import { patternsOf } from './patterns.ts';
 import { presets } from './presets.ts';
+import { isMapping, linesOf, type Path, type Problem, unknownField } from './problems.ts';
 import { foreignSyntax, groupNames, toRegExp } from './regex-syntax.ts';
-
-type Path = readonly (string | number)[];
-
-/** The text continues a sentence about the field. */
-type Problem = readonly [path: Path, text: string];
 
 const maxPatternLength = 1000;
 
-const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && !types.isRegExp(value);
-
 const oneOf = (path: Path, value: unknown, allowed: readonly unknown[]): Problem[] =>
   allowed.includes(value) ? [] : [[path, `is ${shown(value)}; allowed: ${allowed.join(', ')}`]];
-
-const unknownField = (path: Path, known: readonly string[]): Problem[] => [
-  [path, `is not known; there are: ${known.join(', ')}`],
-];
 
 /** The groups of a pattern in `logs` have no meaning. */
 const anyLine: Groups = { required: [], optional: [], example: 'checksum mismatch' };
@@ -140,19 +128,20 @@ function problemsOf(events: unknown): Problem[] {
   const problems = Object.entries(declared).flatMap(([key, given]) => {
     if (given === undefined) return [];
     if (key === 'preset') return oneOf([key], given, names);
+    if (key === 'messages') return messageProblems(given);
     if (key === 'unique' || key === 'monotonic') return customProblems(key, given, taken);
     const kind = kinds.get(key);
     const settings = { durable, ...(key === 'apply' && { ordered: [true, false] }) };
     if (kind !== undefined) return entryProblems([key], given, kind, settings);
     return unknownField(
       [key],
-      ['preset', ...kinds.keys(), ...Object.keys(customKinds), 'optional'],
+      ['preset', ...kinds.keys(), ...Object.keys(customKinds), 'optional', 'messages'],
     );
   });
   if (problems.length > 0) return problems;
   if (!Array.isArray(optional))
     return [[['optional'], `is ${shown(optional)}; allowed: a list of keys, such as [vote]`]];
-  const keys = patternsOf(declared).map(({ key }) => key);
+  const keys = [...patternsOf(declared), ...mappedIn(declared)].map(({ key }) => key);
   return optional.flatMap((key, i) => oneOf(['optional', i], key, keys));
 }
 
@@ -167,17 +156,4 @@ export function logProblems(logs: unknown, yamlFile = ''): string[] {
     return isEmpty ? [] : patternProblems([key], given, anyLine);
   });
   return linesOf('logs', problems, yamlFile);
-}
-
-/** One line per problem. If they are in the field `name` of a YAML file, each names its line. */
-function linesOf(name: string, problems: readonly Problem[], yamlFile: string): string[] {
-  const yaml =
-    problems.length > 0 &&
-    existsSync(yamlFile) &&
-    parseUserYaml(readUserText(yamlFile, `the ${name}`), yamlFile);
-  return problems.map(([path, text]) => {
-    const place = yaml ? `${yamlFile}:${lineOfField(yaml, [name, ...path])}: ` : '';
-    const field = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`));
-    return `${place}${name}${field.join('')} ${text}`;
-  });
 }

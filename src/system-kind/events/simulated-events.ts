@@ -4,10 +4,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogEvent } from '#checkers/invariants/log-event';
 import type { TraceWriter } from '#packages/core/trace-writer';
+import { outside } from '../../sim/runtime/kernel/running.ts';
 import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
+import type { MessageSink } from '../messages/message.ts';
 import type { SimulatedContext } from '../simulated-system.ts';
 import { hasPattern } from './patterns.ts';
-import { EventRecorder, type RecorderOptions } from './recorder.ts';
+import { EventRecorder, type EventSources } from './recorder.ts';
 import { SentVotes } from './sent-votes.ts';
 
 /** The mean of an injected scheduling delay, in ms. */
@@ -22,17 +24,16 @@ const batchGapNsOf = (simulation: Simulation): number =>
 
 export class SimulatedEvents {
   readonly recorder: EventRecorder;
-  readonly list: LogEvent[] = [];
+  readonly #list: LogEvent[] = [];
+  /** Undefined if no messages are mapped. */
+  readonly sink: MessageSink | undefined;
+  readonly #undecoded: (() => readonly string[]) | undefined;
   readonly #context: SimulatedContext;
   readonly #votes: SentVotes | undefined;
   readonly #stoppedNs = new Map<string, number>();
 
   /** Create it before the nodes start. */
-  constructor(
-    context: SimulatedContext,
-    options: Pick<RecorderOptions, 'patterns' | 'parsesRoles'>,
-    electionTimeoutMs: number,
-  ) {
+  constructor(context: SimulatedContext, options: EventSources, electionTimeoutMs: number) {
     const { simulation } = context;
     this.#context = context;
     const hasVotes =
@@ -44,6 +45,14 @@ export class SimulatedEvents {
       allowance.syncsToPersist * simulation.environment.disk.fsyncMs.mean;
     const openTrace = this.#openTrace.bind(this);
     this.recorder = new EventRecorder({ ...options, persistMs, openTrace });
+    this.sink = this.recorder.readMessages();
+    this.#undecoded = this.sink && context.watchMessages?.(this.sink);
+  }
+
+  /** Call it once, when the run has ended. */
+  finish(): readonly LogEvent[] {
+    outside(() => this.recorder.endMessages(this.#undecoded?.()));
+    return this.#list;
   }
 
   /** The node's process has ended. It last ran at `timeNs`. */
@@ -51,8 +60,15 @@ export class SimulatedEvents {
     this.#stoppedNs.set(node, timeNs);
   }
 
+  hasStoppedWithin(node: string, ms: number): boolean {
+    return (
+      this.#context.simulation.timeline.nowNs() <=
+      (this.#stoppedNs.get(node) ?? -Infinity) + ms * 1e6
+    );
+  }
+
   write(folder: string, originNs: number): void {
-    for (const [node, events] of Map.groupBy(this.list, (event) => event.node)) {
+    for (const [node, events] of Map.groupBy(this.#list, (event) => event.node)) {
       const lines = events.map(
         (one) => `${JSON.stringify({ ...one, timeNs: one.timeNs - originNs })}\n`,
       );
@@ -70,8 +86,8 @@ export class SimulatedEvents {
       seq += 1;
       const stamp = { timeNs: simulation.timeline.nowNs(), node, incarnation, seq, lateNs };
       const stamped = { ...stamp, ...fields, ...(seq === 1 && sent.length > 0 && { sent }) };
-      this.list.push(stamped);
-      this.#votes?.observe(stamped);
+      this.#list.push(stamped);
+      if (!('message' in fields)) this.#votes?.observe(stamped);
       onEvent?.(stamped);
     };
     return { event, close: () => undefined };

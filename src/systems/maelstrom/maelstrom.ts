@@ -15,7 +15,7 @@ import { BadInput } from '#packages/core/errors';
 import { writeEdn } from '#packages/core/history/write-edn';
 import { shellWord } from '#packages/core/shell-word';
 import { startCluster } from '../../maelstrom/cluster.ts';
-import { followEvents, logRulesIn, patternsIn } from '../../maelstrom/events.ts';
+import { eventSourcesIn, followEvents, logRulesIn } from '../../maelstrom/events.ts';
 import { figuresOf } from '../../maelstrom/figures.ts';
 import { realRuntime } from '../../maelstrom/node-process.ts';
 import {
@@ -75,7 +75,7 @@ async function start(context: StartContext<Options>): Promise<RunningSystem> {
   const { options, nodes, folder, seed, signal } = context;
   checkProgram(options.bin);
   await using starting = new AsyncDisposableStack();
-  const { leaders, onStart } = followEvents(context, starting);
+  const { leaders, onStart, messages } = followEvents(context, starting);
   const program = {
     ...options,
     bin: resolve(options.bin),
@@ -90,10 +90,14 @@ async function start(context: StartContext<Options>): Promise<RunningSystem> {
     signal,
     leaders,
     onStopped: (network) => writeRunFiles(folder, nodes, network),
-    ...(options.logNetSend ? { onSend: (message) => print('send', JSON.stringify(message)) } : {}),
-    ...(options.logNetRecv
-      ? { onReceive: (message) => print('recv', JSON.stringify(message)) }
-      : {}),
+    onSend(message, from) {
+      messages?.onSend(message, from);
+      if (options.logNetSend) print('send', JSON.stringify(message));
+    },
+    onReceive(message) {
+      messages?.onReceive(message);
+      if (options.logNetRecv) print('recv', JSON.stringify(message));
+    },
     onExit: context.onNodeExit,
     onBadInput: context.onBadInput,
   });
@@ -170,7 +174,10 @@ export const maelstrom: SystemKind<Options> = {
   cutStyle: 'drop',
   endsWithNode: true,
   electionTimeoutMs: electionTimeoutOf,
-  events: ({ events }) => offerOf(patternsIn(events)),
+  events({ events }) {
+    const { patterns = [], mapped } = eventSourcesIn(events) ?? {};
+    return offerOf(patterns, [], mapped);
+  },
   logRules: ({ events }) => logRulesIn(events),
   figures: figuresOf,
   files: (results, history) => ({

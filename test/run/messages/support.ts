@@ -1,5 +1,9 @@
 /** Decodes the bytes of one connection between n1 and n2, as a recorded run does. */
 
+import { once } from 'node:events';
+import { connect, performServerHandshake } from 'node:http2';
+import { duplexPair } from 'node:stream';
+import { gzipSync } from 'node:zlib';
 import { messageReader } from '#reports/trace/message-events';
 import { decodeMessages } from '#src/run/messages/decode';
 import { MessageCapture } from '#src/sim/runtime/net/capture';
@@ -43,4 +47,35 @@ export async function decoded(
   const stored = JSON.parse(JSON.stringify(log.events));
   const messages = stored.flatMap(messageReader()).filter(({ label }) => label !== 'framing');
   return { ...log, messages, texts: messages.map(({ text }) => text) };
+}
+
+/** Two calls between Node's own client and server, of which the second fails. */
+export async function grpcTraffic() {
+  const [[near, tapNear], [tapFar, far]] = [duplexPair(), duplexPair()];
+  const [sent, received] = [[], []];
+  tapNear.on('data', (chunk) => sent.push(Buffer.from(chunk))).pipe(tapFar);
+  tapFar.on('data', (chunk) => received.push(Buffer.from(chunk))).pipe(tapNear);
+  const server = performServerHandshake(far).on('stream', (stream) => {
+    stream.resume().on('end', () => {
+      stream.respond(stream.id === 1 ? {} : { 'grpc-status': 14, 'grpc-message': 'no%20leader' });
+      stream.end(stream.id === 1 ? Buffer.alloc(5) : undefined);
+    });
+  });
+  const client = connect('http://localhost', { createConnection: () => near });
+  const zipped = gzipSync(bytesOf([8, 6, 18, 7], '{"k":1}'));
+  const largest = [8, ...Array(9).fill(255), 1];
+  for (const body of [
+    bytesOf([0], u32(2), [8, 5], [1], u32(zipped.length), zipped),
+    bytesOf([0], u32(11), largest),
+  ]) {
+    const call = client.request({
+      ':method': 'POST',
+      ':path': '/peer.Peer/Append',
+      'content-type': 'application/grpc',
+    });
+    await once(call.end(body).resume(), 'close');
+  }
+  const both = [bytesOf(...sent), bytesOf(...received)];
+  for (const session of [client, server]) session.on('error', () => undefined).destroy();
+  return both;
 }

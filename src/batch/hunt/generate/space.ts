@@ -55,7 +55,7 @@ export function faultSpaceOf(
   const system = known(systems, 'system', spec.system);
   // Clock faults could add up to more than the drift that leases allow for.
   const isLeased = spec.systemOptions['reads'] === 'lease';
-  const { leaderless } = withOptions(system, spec.systemOptions);
+  const { leaderless } = withOptions(system, spec.systemOptions, spec.world);
   const adapter = adapterOf(spec.system);
   return {
     faults: faultsOf(kinds).filter(

@@ -21,6 +21,17 @@ export interface Captured {
   readonly isFull: boolean;
 }
 
+/**
+ * Sees each write between nodes. `dialler` is the end that connected, unless it is a datagram. The
+ * result is called whenever a part of the write arrives.
+ */
+export type WriteListener = (
+  route: Pick<CapturedWrite, 'from' | 'to'>,
+  bytes: Uint8Array,
+  dialler?: object,
+  isResponse?: boolean,
+) => (() => void) | undefined;
+
 export class MessageCapture implements Captured {
   readonly writes: CapturedWrite[] = [];
   isFull = false;

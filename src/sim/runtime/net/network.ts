@@ -25,7 +25,7 @@ import type { Machine } from '../kernel/machine.ts';
 import type { VirtualProcess } from '../kernel/process.ts';
 import { running } from '../kernel/running.ts';
 import type { Simulation } from '../kernel/simulation.ts';
-import type { MessageCapture } from './capture.ts';
+import type { MessageCapture, WriteListener } from './capture.ts';
 import { Endpoint } from './endpoint.ts';
 import { holdConnections } from './hold.ts';
 import { Route } from './route.ts';
@@ -57,6 +57,7 @@ export class TcpNetwork implements FaultyLinks {
   readonly traffic = { messages: 0, bytes: 0 };
   /** Set it before the nodes start. It needs an event log. */
   capture: MessageCapture | undefined;
+  onWrite: WriteListener | undefined;
   readonly #simulation: Simulation;
   readonly #key: number;
   readonly #hosts = new Map<string, Machine>();
@@ -206,23 +207,29 @@ export class TcpNetwork implements FaultyLinks {
     return endpoint;
   }
 
-  /** If the message is logged, returns a function to call with the size of each delivered part. */
+  /**
+   * If the message is observed, returns a function to call with the size of each delivered part.
+   */
   count(route: Route, bytes: Buffer, sender?: Endpoint): ((size: number) => void) | undefined {
     const { from, to } = route;
     route.sentBytes += bytes.length;
     if (from === monitorName || to === monitorName) return undefined;
     let write: number | undefined;
+    let onArrival: (() => void) | undefined;
     if (this.#hosts.has(from) && this.#hosts.has(to)) {
       this.traffic.messages += 1;
       this.traffic.bytes += bytes.length;
       const isResponse = sender?.wasAccepted;
-      write = this.capture?.add(route, bytes, isResponse ? sender?.peer : sender, isResponse);
+      const dialler = isResponse ? sender?.peer : sender;
+      write = this.capture?.add(route, bytes, dialler, isResponse);
+      onArrival = this.onWrite?.(route, bytes, dialler, isResponse);
     }
     const logDelivery = this.#simulation.record?.(from, 'message', printable(bytes), to, write);
-    if (write === undefined) return logDelivery;
+    if (write === undefined && onArrival === undefined) return logDelivery;
     return (size) => {
       logDelivery?.();
-      this.capture?.delivered(write, size);
+      onArrival?.();
+      if (write !== undefined) this.capture?.delivered(write, size);
     };
   }
 

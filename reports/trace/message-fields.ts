@@ -1,15 +1,19 @@
 /** Turns what a decoder returns into JSON of a limited size. */
 
-import { shorten } from '#reports/kit/text';
-import { bytesText, parseJson } from '#reports/trace/message-text';
+import { shorten } from '../kit/text.ts';
+import { bytesText, parseJson } from './message-text.ts';
 
-const limits = { depth: 12, values: 2000, characters: 2000 };
+const depthMax = 12;
+
+/** The 64-bit integers of protobufjs. */
+export const isLong = (value: unknown): value is { toNumber(): number; toString(): string } =>
+  typeof (value as { toNumber?: unknown } | undefined)?.toNumber === 'function';
 
 /** Beyond 2^53, as a string. */
 const integerOf = (digits: string): number | string =>
   Number.isSafeInteger(Number(digits)) ? Number(digits) : digits;
 
-export function fieldsOf(message: unknown): unknown {
+export function fieldsOf(message: unknown, limits = { values: 2000, characters: 2000 }): unknown {
   let left = limits.values;
   const convert = (value: unknown, depth: number): unknown => {
     left -= 1;
@@ -17,10 +21,8 @@ export function fieldsOf(message: unknown): unknown {
     if (typeof value === 'bigint') return integerOf(String(value));
     if (typeof value !== 'object' || value === null) return value;
     if (value instanceof Date) return value.toJSON();
-    // The 64-bit integers of protobufjs.
-    if ('toNumber' in value && typeof value.toNumber === 'function')
-      return integerOf((value as { toString(): string }).toString());
-    if (depth === limits.depth || left < 0) return '…';
+    if (isLong(value)) return integerOf(value.toString());
+    if (depth === depthMax || left < 0) return '…';
     if (value instanceof Uint8Array) {
       const text = bytesText(value);
       // The command in a log entry is often JSON.

@@ -1,0 +1,94 @@
+/** Shows what the mappings of `events.messages` matched, or proposes some. */
+
+import { Document, visit } from 'yaml';
+import type { CheckResult } from '#checkers/checker';
+import type { MessageSummary } from '#checkers/invariants/log-event';
+import {
+  isMessageKey,
+  mappingMiss,
+  undecodedMiss,
+} from '#checkers/invariants/message-observations';
+import { catalogue } from '#packages/core/invariant-catalogue';
+import { plain, plural } from '#reports/kit/text';
+import { type MessageMappings, mappedIn, yieldOf } from '../../system-kind/messages/mapping.ts';
+import type { EventOffer } from '../../system-kind/protocol.ts';
+import type { Proposal } from '../messages/propose/propose.ts';
+import type { AdapterCheck } from './adapter-check.ts';
+
+function undecodedChecks(summary: MessageSummary): AdapterCheck[] {
+  const miss = undecodedMiss(summary);
+  if (miss === undefined) return [];
+  return [
+    {
+      name: `${miss.cause}, so no invariant is checked on it`,
+      details: [`next: ${miss.remedy}`],
+      isOpen: true,
+    },
+  ];
+}
+
+export function mappingChecks(
+  offer: EventOffer | undefined,
+  invariants: CheckResult | undefined,
+): AdapterCheck[] {
+  const summary = invariants?.['messages'] as MessageSummary | undefined;
+  if (offer === undefined || summary === undefined) return [];
+  const checks = offer.declared
+    .filter(({ key }) => isMessageKey(key))
+    .map(({ key, isOptional = false }): AdapterCheck => {
+      const { count = 0, example } = summary.mappings[key] ?? {};
+      const miss = mappingMiss(key, isOptional, summary);
+      return {
+        name: `events.${key} matches ${plural(count, 'message')}`,
+        ...(example && { details: [plain(example)] }),
+        ...(miss?.isOptional
+          ? { isOpen: true }
+          : miss && { problem: `${miss.cause}; next: ${miss.remedy}` }),
+      };
+    });
+  return [...checks, ...undecodedChecks(summary)];
+}
+
+/** A mapping with more fields gets a line for each. */
+const inlineFieldsMax = 5;
+
+function yamlOf(messages: MessageMappings): string[] {
+  const document = new Document({ events: { messages } });
+  visit(document, {
+    Map(_, map, ancestors) {
+      map.flow = ancestors.length > 5 && map.items.length <= inlineFieldsMax;
+    },
+    Seq(_, list, ancestors) {
+      list.flow = ancestors.length > 7;
+    },
+  });
+  return document.toString({ lineWidth: 0, singleQuote: true }).trimEnd().split('\n').map(plain);
+}
+
+/** Never a failure: only a mapping in the adapter affects a verdict. */
+export function proposalChecks({ mappings, summary, conflict }: Proposal): AdapterCheck[] {
+  const mapped = mappedIn({ messages: mappings });
+  if (mapped.length === 0) {
+    if (summary.types.length === 0) return undecodedChecks(summary);
+    const name = plain(
+      `the messages were not recognized as Raft or Paxos: ${summary.types.join(', ')}`,
+    );
+    const details = ['next: if they are, map them as in docs/message-invariants.md'];
+    return [...undecodedChecks(summary), { name, details, isOpen: true }];
+  }
+  const names = new Set(
+    mapped.flatMap((one) => yieldOf(one).invariants).map((id) => catalogue[id].name),
+  );
+  const details = [
+    ...mapped.map(({ kind, key }) => `${kind}, ${summary.mappings[key]?.example}`),
+    ...(conflict
+      ? [`This run would already fail, through a bug or a wrong guess: ${conflict}.`]
+      : []),
+    'next: if these examples are what their names say, add these lines to the adapter',
+  ];
+  const name = `the messages look like ${(mappings.accept ?? mappings.prepare) ? 'Paxos' : 'Raft'}, and could be checked for ${[...names].join(', ')}`;
+  return [
+    ...undecodedChecks(summary),
+    { name, details: details.map(plain), isOpen: true, proposal: yamlOf(mappings).join('\n') },
+  ];
+}

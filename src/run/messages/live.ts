@@ -1,0 +1,177 @@
+/** Decodes the messages between nodes as they are sent, and keeps none that is complete. */
+
+import { isText } from '#reports/trace/message-text';
+import type { WriteListener } from '../../sim/runtime/net/capture.ts';
+import type { DecodeGrpc, Framing } from '../../system-kind/message-format.ts';
+import type { MessageSink, Receipt } from '../../system-kind/messages/message.ts';
+import { messageBytesMax } from './backlog.ts';
+import type { Frame, Splitter } from './frame.ts';
+import { messagesIn } from './naming.ts';
+import { Pairing } from './pairing.ts';
+import { mayBecomeHttp, splittersFor } from './streams.ts';
+import { decodeValue } from './values.ts';
+
+export interface LiveFormat {
+  readonly framing?: Framing | undefined;
+  readonly decodeGrpc?: DecodeGrpc | undefined;
+}
+
+/** One direction of a connection. It holds no bytes, since it may outlive the connection. */
+interface Progress {
+  bytes: number;
+  /** The writes since the last one that was understood. */
+  stuckWrites: number;
+  /** Whether those began like JSON, and so may be one long message. */
+  isJson: boolean;
+  isAbandoned: boolean;
+}
+
+interface Connection {
+  /** What the dialler wrote while the transport was unknown. */
+  opening: Buffer[];
+  splitters: (Splitter | undefined)[] | undefined;
+  /** What the other end wrote meanwhile. */
+  greeting: Buffer[];
+  readonly progress: readonly [Progress, Progress];
+  readonly pairing: Pairing;
+}
+
+const causes = {
+  tls: 'encrypted with TLS',
+  unknown: 'in an unknown format',
+  noProto: 'gRPC that `proto` does not describe',
+  long: `in a message of over ${messageBytesMax / 2 ** 20} MiB`,
+};
+
+/** Less may be a handshake or a length. */
+const unknownBytes = { least: 24, most: 2 ** 20 };
+
+const isTls = (bytes: Buffer): boolean =>
+  bytes[0] === 0x16 && bytes[1] === 3 && (bytes[2] ?? 9) <= 4 && bytes[5] === 1;
+
+const noProgress = (): Progress => ({
+  bytes: 0,
+  stuckWrites: 0,
+  isJson: false,
+  isAbandoned: false,
+});
+
+export class LiveDecoder {
+  readonly #format: LiveFormat;
+  readonly #sink: MessageSink;
+  readonly #connections = new WeakMap<object, Connection>();
+  readonly #stuck = new Set<Progress>();
+  readonly #undecoded = new Set<string>();
+
+  constructor(format: LiveFormat, sink: MessageSink) {
+    this.#format = format;
+    this.#sink = sink;
+  }
+
+  /** Each continues "some traffic is". */
+  undecoded(): string[] {
+    return [...new Set([...this.#undecoded, ...(this.#stuck.size > 0 ? [causes.unknown] : [])])];
+  }
+
+  readonly onWrite: WriteListener = ({ from, to }, written, dialler, isResponse = false) => {
+    // The receiver may change its buffer.
+    const bytes = Buffer.from(written);
+    const connection = dialler && this.#connectionOf(dialler);
+    const frames = connection
+      ? this.#split(connection, bytes, isResponse)
+      : [{ end: bytes.length, payload: bytes }];
+    const inFlight: Receipt[] = [];
+    for (const frame of frames) {
+      if (frame.payload.length === 0 && !frame.isGrpc) continue;
+      const { name, value } = this.#decode(frame, isResponse) ?? {};
+      const request = isResponse ? connection?.pairing.requestOf(frame, value) : undefined;
+      const batch = messagesIn(frame, name, value, isResponse);
+      const receipts = batch.map(({ label, fields }) =>
+        this.#sink({ from, to, label, fields, request: batch.length > 1 ? undefined : request }),
+      );
+      if (!isResponse)
+        connection?.pairing.add(frame, value, receipts.length > 1 ? undefined : receipts[0]);
+      for (const receipt of receipts) {
+        if (frame.isLate) receipt.arrive('earlier');
+        else inFlight.push(receipt);
+      }
+    }
+    if (inFlight.length === 0) return undefined;
+    return () => {
+      for (const receipt of inFlight.splice(0)) receipt.arrive('now');
+    };
+  };
+
+  #connectionOf(dialler: object): Connection {
+    const known = this.#connections.get(dialler);
+    if (known !== undefined) return known;
+    const progress = [noProgress(), noProgress()] as const;
+    const pairing = new Pairing();
+    const created = { opening: [], greeting: [], splitters: undefined, progress, pairing };
+    this.#connections.set(dialler, created);
+    return created;
+  }
+
+  #split(connection: Connection, bytes: Buffer, isResponse: boolean): Frame[] {
+    const side = isResponse ? 1 : 0;
+    const waiting = isResponse ? connection.greeting : connection.opening;
+    waiting.push(bytes);
+    connection.splitters ??= this.#recognize(connection);
+    if (connection.splitters === undefined) return [];
+    const chunks = waiting.splice(0);
+    const [splitter, progress] = [connection.splitters[side], connection.progress[side]];
+    if (splitter === undefined) return [];
+    const frames = chunks.flatMap((chunk) => this.#advance(splitter, progress, chunk));
+    if (progress.isAbandoned) connection.splitters[side] = undefined;
+    return frames;
+  }
+
+  #recognize({ opening, greeting }: Connection): Connection['splitters'] {
+    const [sent, received] = [Buffer.concat(opening), Buffer.concat(greeting)];
+    if (mayBecomeHttp(sent) && received.length < unknownBytes.least) return undefined;
+    if (!isTls(sent)) return splittersFor(sent, received, this.#format.framing).splitters;
+    this.#undecoded.add(causes.tls);
+    return [];
+  }
+
+  #advance(splitter: Splitter, progress: Progress, chunk: Buffer): Frame[] {
+    const before = splitter.end;
+    const frames = splitter.split(chunk);
+    progress.bytes += chunk.length;
+    const pending = progress.bytes - splitter.end;
+    if (splitter.end > before) {
+      progress.stuckWrites = 0;
+      this.#stuck.delete(progress);
+      return frames;
+    }
+    // Single bytes are keep-alives.
+    if (chunk.length > 1) progress.stuckWrites += 1;
+    if (before === 0 && progress.stuckWrites < 3)
+      progress.isJson ||= chunk.subarray(0, 16).includes('{"');
+    const isUnknown = before === 0 && !progress.isJson;
+    // A crash may cut a long message short, but that has few writes or large ones.
+    const isLost = progress.stuckWrites > 8 && pending < 1024 * progress.stuckWrites;
+    if (isLost || (isUnknown && progress.stuckWrites > 0 && pending >= unknownBytes.least))
+      this.#stuck.add(progress);
+    if (pending > messageBytesMax) this.#undecoded.add(causes.long);
+    progress.isAbandoned =
+      pending > (this.#stuck.has(progress) ? unknownBytes.most : messageBytesMax);
+    return frames;
+  }
+
+  #decode(frame: Frame, isResponse: boolean): Pick<Frame, 'name' | 'value'> | undefined {
+    const { value, isGrpc, path = '', payload } = frame;
+    if (value !== undefined) return frame;
+    try {
+      const known = isGrpc && this.#format.decodeGrpc?.(path, isResponse, payload);
+      if (known !== undefined) return { value: known };
+    } catch {
+      // It may be gRPC with another codec.
+    }
+    const found = decodeValue(payload);
+    // A response such as `OK`, or the text of an error, hides no message.
+    if (found === undefined && (isGrpc || !isResponse || !isText(payload)))
+      this.#undecoded.add(isGrpc ? causes.noProto : causes.unknown);
+    return found;
+  }
+}

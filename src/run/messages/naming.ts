@@ -1,0 +1,32 @@
+/** Names a decoded message, alike for diagrams and for `events.messages`. */
+
+import type { DecodedMessage } from '#reports/trace/event-log';
+import { namedMessage } from '#reports/trace/message-text';
+import { unbatched } from '../../system-kind/messages/message.ts';
+import type { Frame } from './frame.ts';
+
+/** `name` is what the transport or a tag calls it. */
+export function labelled(
+  frame: Frame,
+  name: string | undefined,
+  fields: unknown,
+  fallback: string,
+): DecodedMessage {
+  // A method says more than a `type` field, and a failure more than its body.
+  const isSpecific = (frame.isGrpc && frame.value === undefined) || /^HTTP [^2]/.test(name ?? '');
+  const named = frame.isRpc || isSpecific ? undefined : namedMessage(fields);
+  return named ?? { label: name ?? fallback, fields };
+}
+
+export const unnamed = (isResponse: boolean): string => (isResponse ? 'reply' : 'message');
+
+/** None if the frame has no value, and several if it is a batch. */
+export const messagesIn = (
+  frame: Frame,
+  tag: string | undefined,
+  value: unknown,
+  isResponse: boolean,
+): DecodedMessage[] =>
+  value === undefined
+    ? []
+    : unbatched(value).map((one) => labelled(frame, frame.name ?? tag, one, unnamed(isResponse)));

@@ -1,0 +1,173 @@
+/** Guesses the messages of Paxos from the names in its papers. */
+
+import type { MessageMapping, MessageMappings } from '../../../system-kind/messages/mapping.ts';
+import { scalarText } from '../../../system-kind/messages/values.ts';
+import {
+  commandIn,
+  consentIn,
+  fieldNamed,
+  groupIn,
+  isNumeric,
+  isScalar,
+  isStructure,
+  type MessageType,
+  normalized,
+  pairedWith,
+  refusalWord,
+  responseWord,
+  selected,
+  usualStatusIn,
+  valueIn,
+} from './samples.ts';
+
+type Paths = MessageMapping['ballot'];
+
+const names = {
+  ballot: [
+    /^(ballot|bal|b)(number|num|no|id)?$/,
+    /^(proposal|propose|prop|p)(number|num|no|id|n)$/,
+    /^(n|round|c?rnd|view|epoch|term|proposal)(number|num|no|id)?$/,
+    /^promised?(ballot|id|n)?$/,
+    /^(number|num)$/,
+  ],
+  slot: [
+    /^(log)?(slot|instance|inst|index|idx|position|pos)(number|num|no|id|index|idx)?$/,
+    /^(seq|sequence|ver|version|round|depth|decree)(number|num|no|id)?$/,
+  ],
+  round:
+    /^(n|num|number|round|rnd|seq|sequence|counter|count|ballot|proposal|epoch|term|time|timestamp)(number|num|no|id)?$/,
+  owner: /^(p|node|proposer|server|leader|replica|process|peer|u)?(id)?$/,
+  prepare: /prepare|(p|phase)1a?$/,
+  promise: /promise|prepared|(p|phase)1b/,
+  accept: /accept(?!or)|(p|phase)2a?$/,
+  accepted: /accepted|(p|phase)2b/,
+  decide: /deci(de|sion)|commit|chosen|learn(?!er)|success/,
+};
+
+/** A structure gives its round, and then its owner. */
+function ballotIn({ fields }: MessageType): Paths {
+  const fits = (value: unknown): boolean =>
+    isStructure(value) || [value].flat().some((one) => /\d/.test(scalarText(one) ?? ''));
+  const path = fieldNamed(fields, names.ballot, fits);
+  const value = fields.map((one) => valueIn(one, path)).find(isStructure);
+  if (path === undefined || value === undefined) return path;
+  const parts = Object.entries(value as object).filter(([, one]) => isScalar(one));
+  const round = parts.find(([name, one]) => isNumeric(one) && names.round.test(normalized(name)));
+  const owner = parts.find(
+    (part) => part !== round && (parts.length === 2 || names.owner.test(normalized(part[0]))),
+  );
+  return (
+    round &&
+    [round, ...(owner ? [owner] : [])].map(([name]) => `${path.replace(/\?$/, '')}.${name}`)
+  );
+}
+
+const overlaps = (path: string, taken: Paths): boolean =>
+  [taken ?? []].flat().some((one) => `${one.replace(/\?$/, '')}.`.startsWith(`${path}.`));
+
+function placeIn(type: MessageType, isPerKey: boolean): MessageMapping {
+  const ballot = ballotIn(type);
+  const group = groupIn(type) ?? (isPerKey ? keyIn(type) : undefined);
+  const slot = fieldNamed(
+    type.fields,
+    names.slot,
+    (value, path) => isScalar(value) && !overlaps(path, ballot),
+  );
+  return { group, ballot, slot };
+}
+
+/** A prepare that names a key begins an instance of Paxos for that key. */
+const keyIn = ({ fields }: MessageType): string | undefined =>
+  fieldNamed(fields, [/^(key|register)$/], (value) => Boolean(scalarText(value)));
+
+function withValue(type: MessageType, isPerKey: boolean): MessageMapping {
+  const place = placeIn(type, isPerKey);
+  const isTaken = (path: string): boolean =>
+    [place.group, place.ballot, place.slot].some((one) => overlaps(path, one));
+  return { ...type.selector, ...place, value: place.slot && commandIn(type.fields, isTaken) };
+}
+
+function responseTo(
+  request: MessageType,
+  types: readonly MessageType[],
+  isNamed: (name: string) => boolean,
+  isPerKey: boolean,
+): MessageMapping | undefined {
+  const paired = pairedWith(request, types).find(
+    (one) => consentIn(one) ?? usualStatusIn(one) ?? one.selector.type,
+  );
+  const separate = types.find(
+    (one) =>
+      isNamed(one.name) && ballotIn(one) && one.samples.some(({ message }) => !message.request),
+  );
+  if (separate)
+    return { ...selected(separate, consentIn(separate)), ...placeIn(separate, isPerKey) };
+  return paired && selected(paired, consentIn(paired) ?? usualStatusIn(paired));
+}
+
+/** Acceptors tell learners what they accepted, which is no decision. */
+function comesFromProposers(type: MessageType, accept: MessageType): boolean {
+  const sendersOf = (one: MessageType): Set<string> => {
+    const { slot } = placeIn(one, false);
+    return new Set(
+      one.samples.map(
+        ({ message, fields }) => `${message.from} ${scalarText(valueIn(fields, String(slot)))}`,
+      ),
+    );
+  };
+  const senders = sendersOf(type);
+  return senders.intersection(sendersOf(accept)).size > 0.7 * senders.size;
+}
+
+export function paxosMappings(all: readonly MessageType[]): MessageMappings {
+  const types = all.filter(({ name }) => !refusalWord.test(name));
+  const responds = (own: RegExp, request: RegExp) => (name: string) =>
+    own.test(name) || (request.test(name) && responseWord.test(name));
+  const [isPromise, isAccepted] = [
+    responds(names.promise, names.prepare),
+    responds(names.accepted, names.accept),
+  ];
+  const requests = types
+    .filter(({ name }) => !responseWord.test(name) && !isPromise(name) && !isAccepted(name))
+    .toSorted((a, b) => b.samples.length - a.samples.length);
+  const named = (word: RegExp) => requests.find((one) => word.test(one.name) && ballotIn(one));
+  // Types that are numbers appear in the order of the phases.
+  const [first, ...later] = types.filter(
+    (one) =>
+      /^\d+$/.test(one.name) &&
+      ballotIn(one) &&
+      !/term/i.test(String(ballotIn(one))) &&
+      pairedWith(one, types).length > 0,
+  );
+  // Either phase may be called a proposal.
+  const proposing = named(/propos(?!er)/);
+  const prepare = named(names.prepare) ?? (named(names.accept) && proposing) ?? first;
+  const accept =
+    named(names.accept) ?? proposing ?? later.find((one) => withValue(one, false).value);
+  if (prepare === undefined || accept === undefined) return {};
+  const isPerKey = keyIn(prepare) !== undefined;
+  const promise = responseTo(prepare, types, isPromise, isPerKey);
+  const asked = placeIn(prepare, isPerKey);
+  // Unless both name the slot, it only says where the sender's log ends.
+  const forAllSlots = promise?.ballot !== undefined &&
+    !(promise.slot && asked.slot) && { slot: undefined };
+  const proposal = withValue(accept, isPerKey);
+  const accepted = responseTo(accept, types, isAccepted, isPerKey);
+  const decide = requests
+    .filter(
+      (one) =>
+        one !== accept &&
+        names.decide.test(one.name) &&
+        (/deci|chosen/.test(one.name) || comesFromProposers(one, accept)),
+    )
+    .map((one) => withValue(one, isPerKey))
+    .find(({ slot, value, ballot }) => slot && (value ?? (ballot && proposal.value)));
+  return {
+    ...(promise && {
+      prepare: { ...prepare.selector, ...asked, ...forAllSlots },
+      promise: { ...promise, ...forAllSlots },
+    }),
+    ...((accepted ?? proposal.value) && { accept: proposal, accepted }),
+    decide: decide?.value ? { ...decide, ballot: undefined } : decide,
+  };
+}

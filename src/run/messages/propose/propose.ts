@@ -1,0 +1,66 @@
+/** Proposes `events.messages` from the captured traffic of a run, and tries the proposal on it. */
+
+import type { MessageSummary } from '#checkers/invariants/log-event';
+import { LogInvariants } from '#checkers/invariants/log-invariants';
+import type { CapturedWrite } from '../../../sim/runtime/net/capture.ts';
+import { type MessageMappings, mappedIn } from '../../../system-kind/messages/mapping.ts';
+import type { MessageSink } from '../../../system-kind/messages/message.ts';
+import { MessageReader } from '../../../system-kind/messages/reader.ts';
+import { messageProblems } from '../../../system-kind/messages/schema.ts';
+import { LiveDecoder, type LiveFormat } from '../live.ts';
+import { paxosMappings } from './paxos.ts';
+import { raftMappings } from './raft.ts';
+import { type Sample, sampleOf, typesOf } from './samples.ts';
+
+export interface Proposal {
+  /** Valid, or else empty. */
+  readonly mappings: MessageMappings;
+  readonly summary: MessageSummary;
+  /** The first invariant that this traffic would violate. */
+  readonly conflict: string | undefined;
+}
+
+const writesMax = 30_000;
+
+/** Every write arrives at once. Returns why some are not decoded. */
+function replay(writes: readonly CapturedWrite[], format: LiveFormat, sink: MessageSink): string[] {
+  const decoder = new LiveDecoder(format, sink);
+  const diallers = new Map(
+    writes.map(({ connection }) => [connection, connection === undefined ? undefined : {}]),
+  );
+  for (const write of writes.slice(0, writesMax))
+    decoder.onWrite(write, write.bytes, diallers.get(write.connection), write.isResponse)?.();
+  return decoder.undecoded();
+}
+
+function tried(
+  mappings: MessageMappings,
+  writes: readonly CapturedWrite[],
+  format: LiveFormat,
+): Proposal {
+  const invariants = new LogInvariants([]);
+  const mapped = mappedIn({ messages: mappings });
+  const reader = new MessageReader(mapped, (node, event) =>
+    invariants.observe({ ...event, node, incarnation: 1, seq: 0, timeNs: 0 }),
+  );
+  const summary = reader.summary(replay(writes, format, (message) => reader.read(message)));
+  const invalid = messageProblems(mappings).map(([[, kind]]) => kind);
+  const failed = mapped.find(({ kind, key }) => {
+    const { count, problems = [] } = summary.mappings[key] ?? {};
+    return invalid.includes(kind) || count === 0 || problems.length > 0;
+  });
+  if (failed === undefined)
+    return { mappings, summary, conflict: invariants.conflicts[0]?.explanation };
+  const { [failed.kind]: _, ...others } = mappings;
+  return tried(others, writes, format);
+}
+
+export function proposalFor(writes: readonly CapturedWrite[], format: LiveFormat): Proposal {
+  const samples: Sample[] = [];
+  replay(writes, format, (message) => samples[samples.push(sampleOf(message)) - 1] as Sample);
+  const types = typesOf(samples);
+  const paxos = paxosMappings(types);
+  const guess = (paxos.accept ?? paxos.prepare) ? paxos : raftMappings(types);
+  // Without the fields that were not found.
+  return tried(JSON.parse(JSON.stringify(guess)), writes, format);
+}

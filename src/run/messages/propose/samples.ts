@@ -1,0 +1,189 @@
+/** Sorts the messages of a run into types, and finds their fields by name. */
+
+import { isRecord } from '#reports/trace/message-text';
+import type { MessageMapping } from '../../../system-kind/messages/mapping.ts';
+import type { Receipt, SentMessage } from '../../../system-kind/messages/message.ts';
+import { fieldsIn, scalarText } from '../../../system-kind/messages/values.ts';
+
+export type Fields = ReadonlyMap<string, unknown>;
+
+export interface Sample extends Receipt {
+  readonly message: SentMessage;
+  readonly fields: Fields;
+}
+
+export interface MessageType {
+  /** Its label and its tag, as `normalized` gives them. */
+  readonly name: string;
+  readonly selector: Pick<MessageMapping, 'type' | 'when'>;
+  readonly samples: readonly Sample[];
+  readonly fields: readonly Fields[];
+}
+
+export const sampleOf = (message: SentMessage): Sample => ({
+  message,
+  fields: fieldsIn(message.fields),
+  arrive: () => undefined,
+});
+
+export const normalized = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, '');
+export const isScalar = (value: unknown): boolean => scalarText(value) !== undefined;
+export const isNumeric = (value: unknown): boolean =>
+  /^-?\d+(\.\d+)?$/.test(scalarText(value) ?? '');
+export const isStructure = (value: unknown): boolean => isRecord(value) && !isScalar(value);
+
+/** Within a list or a command, a name means something else. */
+const payload = /(?<!params|args)\.\d+(\.|$)|(^|\.)(command|cmd|value|op|operation)\./i;
+
+/**
+ * The path of a field that matches by its name, or by that and its parent's. Earlier patterns and
+ * outer fields are preferred. It ends with `?` if some messages omit it.
+ */
+export function fieldNamed(
+  all: readonly Fields[],
+  patterns: readonly RegExp[],
+  fits: (value: unknown, path: string) => boolean = isNumeric,
+): string | undefined {
+  const paths = new Set(
+    all.flatMap((one) => [...one].flatMap(([path, value]) => (fits(value, path) ? path : []))),
+  );
+  const candidates = [...paths]
+    .filter((path) => !payload.test(path))
+    .map((path) => path.split('.'))
+    .sort((a, b) => a.length - b.length);
+  for (const pattern of patterns) {
+    const path = candidates
+      .find((steps) =>
+        [-1, -2].some((from) => pattern.test(normalized(steps.slice(from).join('')))),
+      )
+      ?.join('.');
+    if (path === undefined) continue;
+    return all.every((one) => (one.get(path) ?? undefined) !== undefined) ? path : `${path}?`;
+  }
+  return undefined;
+}
+
+export const valueIn = (fields: Fields, path = ''): unknown => fields.get(path.replace(/\?$/, ''));
+
+const protocolWord = /vote|append|heartbeat|prepare|promise|accept|decide|learn|commit/;
+const tagField = /^((msg|message|rpc)?(type|kind)|method|rpc)$/;
+const telltales = [/^(lastlogindex|prevlogindex|votegranted)$/, /^(candidateid|leaderid|success)$/];
+
+/** Where one label stands for several types: a tag, the variant of a oneof, or a telltale field. */
+function conditionOf({ message, fields }: Sample): [string, string | number] | undefined {
+  if (protocolWord.test(normalized(message.label))) return undefined;
+  const tag = fieldNamed([fields], [tagField], isScalar);
+  const text = scalarText(valueIn(fields, tag)) ?? '';
+  if (tag !== undefined) return [tag, isNumeric(text) ? Number(text) : text];
+  const variant =
+    fieldNamed([fields], [protocolWord], isStructure) ?? fieldNamed([fields], telltales, isScalar);
+  return variant === undefined ? undefined : [variant, '*'];
+}
+
+const typeOf = (
+  name: string,
+  selector: MessageType['selector'],
+  samples: readonly Sample[],
+): MessageType => ({
+  name: normalized(name),
+  selector,
+  samples,
+  fields: samples.map(({ fields }) => fields),
+});
+
+export function typesOf(samples: readonly Sample[]): MessageType[] {
+  const groups = Map.groupBy(samples, (one) => `${one.message.label} ${conditionOf(one)?.join()}`);
+  return [...groups.values()].map((own) => {
+    const first = own[0] as Sample;
+    const [type, condition] = [first.message.label, conditionOf(first)];
+    if (condition === undefined) return typeOf(type, { type }, own);
+    const [field, value] = condition;
+    return typeOf(
+      `${value === '*' ? field.split('.').at(-1) : value}`,
+      { type, when: { [field]: value } },
+      own,
+    );
+  });
+}
+
+export const responseWord = /repl(y|ied)|resp|res$|result|answer|ack|ok$/;
+export const refusalWord = /reject|nack|refus|denied|deny|fail|error|preempt/;
+
+/** What the transport pairs with these requests, as the types that the responses have. */
+export function pairedWith(requests: MessageType, types: readonly MessageType[]): MessageType[] {
+  const asked = new Set<Receipt | undefined>(requests.samples);
+  return types.flatMap(({ name, selector, samples }) => {
+    const own = samples.filter(({ message }) => asked.has(message.request));
+    const isNamed =
+      protocolWord.test(normalized(selector.type ?? '')) && !selector.type?.endsWith(' reply');
+    const isTagged = Object.values(selector.when ?? {}).some((value) => value !== '*');
+    const isUseful = own.length > 0 && !refusalWord.test(name) && !/^http[^2]/.test(name);
+    return isUseful ? typeOf(name, isNamed || isTagged ? selector : {}, own) : [];
+  });
+}
+
+const consent = [
+  /grant/,
+  /^(is|was)?(promised?|prepared|voted?)$/,
+  /^(is|was)?(ok(ay)?|success(ful)?|succeeded|agreed?|approved?|ack(nowledged)?)$/,
+  /^(is|was)?accept(ed)?$/,
+  /^(result|status|response|reply|answer|code|err|value|type)$/,
+];
+const consentWord = /^(\w+_)?(ok|success|true|yes|ack|granted|promised?|accept(ed)?)$/i;
+const isBoolean = (value: unknown): boolean => typeof value === 'boolean';
+
+/** The condition under which a response is no refusal. */
+export function consentIn({ fields }: MessageType): MessageMapping['when'] {
+  const says = (value: unknown): boolean =>
+    value === true || consentWord.test(scalarText(value) ?? '');
+  const field =
+    fieldNamed(fields, consent, says) ??
+    fieldNamed(fields, consent.slice(0, 1), (value) => value === 1);
+  if (field !== undefined) {
+    const value = fields.map((one) => valueIn(one, field)).find(says) ?? 1;
+    return {
+      [field.replace(/\?$/, '')]: value === true || value === 1 ? value : String(scalarText(value)),
+    };
+  }
+  const refusal = fieldNamed(fields, [refusalWord], isBoolean);
+  return refusal === undefined ? undefined : { [refusal]: false };
+}
+
+/** A numeric status, with the value that most responses of a calm run have. */
+export function usualStatusIn({ fields, selector }: MessageType): MessageMapping['when'] {
+  const field = fieldNamed(
+    fields,
+    [/^(status|code|result|type)$/],
+    (value, path) => typeof value === 'number' && selector.when?.[path] === undefined,
+  );
+  if (field === undefined) return undefined;
+  const values = fields.map((one) => Number(valueIn(one, field) ?? 0)).sort((a, b) => a - b);
+  return { [field]: values[values.length >> 1] ?? 0 };
+}
+
+export function selected({ selector }: MessageType, more: MessageMapping['when']): MessageMapping {
+  return more === undefined ? selector : { ...selector, when: { ...selector.when, ...more } };
+}
+
+const groupField =
+  /^(raft|paxos)?(group|shard|region|partition|range|tablet)(id|name|idx|index|no)?$|^gid$/;
+
+export const groupIn = ({ fields }: MessageType): string | undefined =>
+  fieldNamed(fields, [groupField], isScalar);
+
+/** The outermost fields that hold a command. Others, such as `committed`, may change. */
+export function commandIn(
+  all: readonly Fields[],
+  isTaken: (path: string) => boolean = () => false,
+): string | string[] | undefined {
+  const names = [
+    /^(log|client|proposed|proposal|accept(ed)?|chosen|decided)?(commands?|cmds?|values?|val|v)$/,
+    /^(op|operation|request|req|transaction|txn?|action)$/,
+    /^key$/,
+    /^(data|payload|entry|content|msg|message|item|body|proposal|decree|block)$/,
+  ];
+  const paths = names.flatMap((name) => fieldNamed(all, [name], (_, path) => !isTaken(path)) ?? []);
+  const depthOf = (path: string): number => path.split('.').length;
+  const outermost = paths.filter((path) => depthOf(path) === Math.min(...paths.map(depthOf)));
+  return outermost.length > 1 ? outermost : outermost[0];
+}

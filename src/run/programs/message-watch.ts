@@ -1,0 +1,31 @@
+/** Connects the simulated network to the reader of `events.messages`. */
+
+import { outside } from '../../sim/runtime/kernel/running.ts';
+import type { Simulation } from '../../sim/runtime/kernel/simulation.ts';
+import type { SimulatedContext } from '../../system-kind/simulated-system.ts';
+import type { ProgramSimulator } from '../../system-kind/simulator.ts';
+import type { LiveFormat } from '../messages/live.ts';
+
+const formats = new WeakMap<ProgramSimulator, LiveFormat>();
+
+export async function liveFormatOf(simulator: ProgramSimulator): Promise<LiveFormat> {
+  if (!formats.has(simulator)) {
+    const { framing, loadProto } = (await simulator.messageFormat?.()) ?? {};
+    formats.set(simulator, { framing, decodeGrpc: loadProto?.() });
+  }
+  return formats.get(simulator) as LiveFormat;
+}
+
+/** Call it outside a run. */
+export async function loadMessageWatch(
+  simulator: ProgramSimulator,
+): Promise<(simulation: Simulation) => SimulatedContext['watchMessages']> {
+  const format = await liveFormatOf(simulator);
+  const { LiveDecoder } = await import('../messages/live.ts');
+  return ({ network }) =>
+    (sink) => {
+      const decoder = new LiveDecoder(format, sink);
+      network.onWrite = (...write) => outside(() => decoder.onWrite(...write));
+      return () => decoder.undecoded();
+    };
+}

@@ -1,0 +1,159 @@
+/** `events.messages`: which messages are those of Raft or Paxos, and where their fields are. */
+
+import type { InvariantId } from '#packages/core/invariant-catalogue';
+
+export type MessageKey =
+  | 'requestVote'
+  | 'vote'
+  | 'appendEntries'
+  | 'appended'
+  | 'prepare'
+  | 'promise'
+  | 'accept'
+  | 'accepted'
+  | 'decide';
+
+export type FieldRole =
+  | 'group'
+  | 'term'
+  | 'prevIndex'
+  | 'prevTerm'
+  | 'commit'
+  | 'entries'
+  | 'entryIndex'
+  | 'entryTerm'
+  | 'entryValue'
+  | 'ballot'
+  | 'slot'
+  | 'value';
+
+/** A field is a path such as `body.term`. With a final `?`, a message may omit its zero value. */
+export interface MessageMapping
+  extends Partial<Readonly<Record<FieldRole, string | readonly string[] | undefined>>> {
+  /** As diagrams name it. Omit it for a response that its transport pairs with the request. */
+  readonly type?: string;
+  /** The values that fields must have. `*` is any value. */
+  readonly when?: Readonly<Record<string, string | number | boolean>>;
+}
+
+export type MessageMappings = Partial<
+  Readonly<Record<MessageKey, MessageMapping | readonly MessageMapping[] | undefined>>
+>;
+
+interface MessageKind {
+  readonly required: readonly FieldRole[];
+  /** Besides `group`. */
+  readonly optional: readonly FieldRole[];
+  readonly respondsTo?: MessageKey;
+}
+
+export const messageKinds: Readonly<Record<MessageKey, MessageKind>> = {
+  requestVote: { required: ['term'], optional: [] },
+  vote: { required: [], optional: ['term'], respondsTo: 'requestVote' },
+  appendEntries: {
+    required: ['term'],
+    optional: [
+      'prevIndex',
+      'prevTerm',
+      'commit',
+      'entries',
+      'entryIndex',
+      'entryTerm',
+      'entryValue',
+    ],
+  },
+  appended: { required: ['term'], optional: [], respondsTo: 'appendEntries' },
+  prepare: { required: ['ballot'], optional: ['slot'] },
+  promise: { required: [], optional: ['ballot', 'slot'], respondsTo: 'prepare' },
+  accept: { required: ['ballot'], optional: ['slot', 'value', 'commit'] },
+  accepted: { required: [], optional: ['ballot', 'slot'], respondsTo: 'accept' },
+  decide: { required: ['slot'], optional: ['value', 'ballot'] },
+};
+
+export const rolesOf = (kind: MessageKey): FieldRole[] => [
+  'group',
+  ...messageKinds[kind].required,
+  ...messageKinds[kind].optional,
+];
+
+/** These may consist of several fields. */
+export const compoundRoles: readonly FieldRole[] = [
+  'group',
+  'term',
+  'ballot',
+  'slot',
+  'value',
+  'entryValue',
+];
+
+/** Their paths begin at an item of `entries`. */
+export const isOfEntry = (role: string): boolean => role.startsWith('entry');
+
+export interface Mapped {
+  readonly kind: MessageKey;
+  /** Its place below `events`. */
+  readonly path: readonly (string | number)[];
+  /** The same as text, such as `messages.vote`. */
+  readonly key: string;
+  readonly mapping: MessageMapping;
+  /** Whether a sound test may have no such message. */
+  readonly isOptional: boolean;
+}
+
+/** The later mappings of a list are for variants, which may be rare. */
+export function mappedIn(
+  events:
+    | string
+    | { readonly messages?: MessageMappings; readonly optional?: readonly string[] } = {},
+): Mapped[] {
+  const { messages = {}, optional = [] } = typeof events === 'string' ? {} : events;
+  return (Object.keys(messageKinds) as MessageKey[]).flatMap((kind) =>
+    [messages[kind] ?? []].flat().map((mapping, i) => ({
+      kind,
+      path: ['messages', kind, ...(Array.isArray(messages[kind]) ? [i] : [])],
+      key: `messages.${kind}${i > 0 ? `[${i}]` : ''}`,
+      mapping,
+      isOptional: i > 0 || optional.includes(`messages.${kind}`),
+    })),
+  );
+}
+
+/** The events of a mapping that can trigger faults, and the invariants that depend on it. */
+export function yieldOf({ kind, mapping }: Mapped): {
+  events: string[];
+  invariants: InvariantId[];
+} {
+  const { slot, value, commit, entries, entryValue, prevTerm } = mapping;
+  const given = <const T>(condition: unknown, ...items: T[]): T[] => (condition ? items : []);
+  switch (kind) {
+    case 'requestVote':
+      return { events: ['becomeCandidate'], invariants: ['I8'] };
+    case 'vote':
+      return { events: ['voteGranted'], invariants: ['I26', 'I8'] };
+    case 'appendEntries': {
+      const commits = commit && (entries ?? prevTerm);
+      return {
+        events: ['becomeLeader', ...given(commits, 'commit')],
+        invariants: ['I1', ...given(entryValue, 'I3'), ...given(commits, 'I4', 'I5')],
+      };
+    }
+    case 'appended':
+      return { events: [], invariants: ['I8'] };
+    case 'prepare':
+      return { events: given(!slot, 'becomeCandidate'), invariants: [] };
+    case 'promise':
+      return { events: ['promised'], invariants: ['I8'] };
+    case 'accept':
+      return {
+        events: given(commit, 'chosen'),
+        invariants: [...given(value, 'I27'), ...given(commit, 'I24')],
+      };
+    case 'accepted':
+      return { events: ['accepted'], invariants: ['I26'] };
+    case 'decide':
+      return { events: ['chosen'], invariants: ['I24'] };
+  }
+}
+
+export const showsLeaders = (all: readonly Mapped[]): boolean =>
+  all.some(({ kind }) => kind === 'appendEntries');

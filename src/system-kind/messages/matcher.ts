@@ -1,0 +1,168 @@
+/** Applies one mapping to messages, and notices the fields that none of them has. */
+
+import { shorten } from '#reports/kit/text';
+import { abridged } from '../events/patterns.ts';
+import type { Problem } from '../events/problems.ts';
+import { type FieldRole, type Mapped, rolesOf } from './mapping.ts';
+import { checksumOf, fieldsIn, integerOf, opened, scalarText, stepsOf, valueAt } from './values.ts';
+
+export interface Entry {
+  readonly index: number;
+  readonly term: number;
+  readonly value: string | undefined;
+}
+
+/** What a message says, in the protocol's terms. */
+export interface Content {
+  readonly group: string | undefined;
+  /** Or the term. */
+  readonly ballot: string | undefined;
+  readonly slot: string | undefined;
+  /** A checksum. */
+  readonly value?: string | undefined;
+  readonly commit?: number | undefined;
+  /** With the one before those that it carries, which has no value. */
+  readonly entries?: readonly Entry[];
+}
+
+interface Field {
+  /** Within the mapping. */
+  readonly place: readonly string[];
+  readonly path: string;
+  readonly steps: readonly string[];
+  readonly mayBeOmitted: boolean;
+  /** Any other field that every message omits is probably misspelt. */
+  readonly mayStayZero: boolean;
+  wasRead: boolean;
+  /** Why the first attempt to read it failed. */
+  failure?: string;
+}
+
+const fieldAt = (path: string, mayStayZero: boolean, ...place: string[]): Field => ({
+  place,
+  path,
+  steps: stepsOf(path),
+  mayBeOmitted: path.endsWith('?'),
+  mayStayZero,
+  wasRead: false,
+});
+
+/** The order of a structure's fields says nothing about how ballots are compared. */
+function identifierOf(value: unknown): string | undefined {
+  if (!Array.isArray(value)) return scalarText(value);
+  const parts = value.map(scalarText);
+  return parts.includes(undefined) ? undefined : `(${parts.join(', ')})`;
+}
+
+function listOf(value: unknown): readonly unknown[] | undefined {
+  const list = opened(value) || [];
+  if (Array.isArray(list)) return list;
+  // Some implementations send one entry at a time.
+  return scalarText(list) === undefined ? [list] : undefined;
+}
+
+function failureOf(root: unknown, value: unknown): string {
+  const names = shorten([...fieldsIn(root).keys()].join(', '), 300) || 'none';
+  const what = value === undefined ? 'no such message has' : 'has a value of the wrong type';
+  return `which ${what}; there are: ${names}`;
+}
+
+export class Matcher {
+  readonly mapped: Mapped;
+  readonly #fields: Partial<Record<FieldRole, Field[]>> = {};
+  readonly #conditions: readonly (readonly [Field, (value: unknown) => boolean | undefined])[];
+  /** The last embedded message, which the paths of all fields may lead through. */
+  #embedded: readonly [encoded: unknown, value: unknown] | undefined;
+
+  constructor(mapped: Mapped) {
+    const { kind, mapping } = mapped;
+    this.mapped = mapped;
+    for (const role of rolesOf(kind)) {
+      const paths = mapping[role];
+      const mayStayZero = role === 'group' || role === 'ballot' || Array.isArray(paths);
+      if (paths !== undefined)
+        this.#fields[role] = [paths].flat().map((one) => fieldAt(one, mayStayZero, role));
+    }
+    this.#conditions = Object.entries(mapping.when ?? {}).map(([path, wanted]) => [
+      fieldAt(path, true, 'when', path),
+      (value) =>
+        wanted === '*'
+          ? value !== null
+          : (!wanted && !value) || scalarText(value) === String(wanted),
+    ]);
+  }
+
+  /** Undefined unless the conditions hold, and the message has every field that identifies it. */
+  match(message: unknown): Content | undefined {
+    for (const [field, holds] of this.#conditions)
+      if (!this.#read(field, message, holds)) return undefined;
+    const fields = this.#fields;
+    const group = this.#identifier(fields.group, message);
+    const ballot = this.#identifier(fields.term ?? fields.ballot, message);
+    const slot = this.#identifier(fields.slot, message);
+    if (group === null || ballot === null || slot === null) return undefined;
+    const value = this.#checksum(fields.value, message);
+    const commit = this.#read(fields.commit?.[0], message, integerOf);
+    return { group, ballot, slot, value, commit, entries: this.#entries(message) };
+  }
+
+  /** The fields that were looked for, and never found. */
+  problems(): Problem[] {
+    return [...this.#conditions.map(([field]) => field), ...Object.values(this.#fields).flat()]
+      .filter(({ wasRead, failure }) => !wasRead && failure !== undefined)
+      .map(({ place, path, failure }) => [
+        [...this.mapped.path, ...place],
+        `names the field ${path}, ${failure}`,
+      ]);
+  }
+
+  #entries(message: unknown): Entry[] {
+    const { prevIndex, prevTerm, entries, entryIndex, entryTerm, entryValue } = this.#fields;
+    const found: Entry[] = [];
+    // Zero and below stand for no entry, or for a field that was not set.
+    const add = (index = -1, term = 0, value?: string): void => {
+      if (term > 0 && index >= (value === undefined ? 1 : 0)) found.push({ index, term, value });
+    };
+    const before = this.#read(prevIndex?.[0], message, integerOf);
+    add(before, this.#read(prevTerm?.[0], message, integerOf));
+    this.#read(entries?.[0], message, listOf)?.forEach((entry, i) => {
+      const counted = before === undefined ? undefined : before + 1 + i;
+      add(
+        entryIndex ? this.#read(entryIndex[0], entry, integerOf) : counted,
+        this.#read(entryTerm?.[0], entry, integerOf),
+        this.#checksum(entryValue, entry),
+      );
+    });
+    return found;
+  }
+
+  /** Undefined if it is not mapped, and null if the message lacks it. */
+  #identifier(fields: readonly Field[] | undefined, root: unknown): string | undefined | null {
+    if (fields === undefined) return undefined;
+    const parts = fields.map((field) => this.#read(field, root, identifierOf));
+    const text = parts.length === 1 ? parts[0] : identifierOf(parts);
+    return text === undefined ? null : abridged(text);
+  }
+
+  #checksum(fields: readonly Field[] | undefined, root: unknown): string | undefined {
+    const parts = fields?.map((field) => this.#read(field, root, checksumOf));
+    if (parts === undefined || parts.every((part) => part === undefined)) return undefined;
+    return `#${checksumOf(parts).toString(16).padStart(8, '0')}`;
+  }
+
+  #read<T>(field: Field | undefined, root: unknown, convert: (value: unknown) => T): T | undefined {
+    if (field === undefined) return undefined;
+    const found = valueAt(root, field.steps, this.#open);
+    const value = field.mayBeOmitted ? (found ?? 0) : found;
+    const converted = value === undefined ? undefined : convert(value);
+    if (converted !== undefined && (found !== undefined || field.mayStayZero)) field.wasRead = true;
+    else if (!field.wasRead) field.failure ??= failureOf(root, found);
+    return converted;
+  }
+
+  readonly #open = (value: unknown): unknown => {
+    if (typeof value !== 'string' && !(value instanceof Uint8Array)) return value;
+    if (this.#embedded?.[0] !== value) this.#embedded = [value, opened(value)];
+    return this.#embedded[1];
+  };
+}

@@ -1,0 +1,125 @@
+/** Validates `events.messages`. */
+
+import { shown } from '#packages/core/shape';
+import { isMapping, type Path, type Problem, unknownField } from '../events/problems.ts';
+import {
+  compoundRoles,
+  type FieldRole,
+  type Mapped,
+  mappedIn,
+  messageKinds,
+  rolesOf,
+} from './mapping.ts';
+
+const isPath = (value: unknown): boolean =>
+  typeof value === 'string' && /^[^.?]+(\.[^.?]+)*\??$/.test(value);
+
+const unless = (isValid: unknown, path: Path, value: unknown, allowed: string): Problem[] =>
+  isValid ? [] : [[path, `is ${shown(value)}; allowed: ${allowed}`]];
+
+const isCondition = ([field, value]: [string, unknown]): boolean =>
+  isPath(field) && ['string', 'number', 'boolean'].includes(typeof value);
+
+function formProblems({ kind, path, mapping }: Mapped): Problem[] {
+  if (!isMapping(mapping))
+    return unless(
+      false,
+      path,
+      mapping,
+      'a type and fields, such as {type: RequestVote, term: term}',
+    );
+  return Object.entries(mapping).flatMap(([name, value]: [string, unknown]) => {
+    const at = [...path, name];
+    if (name === 'type')
+      return unless(
+        typeof value === 'string' && value,
+        at,
+        value,
+        'a name; test a number with `when`',
+      );
+    if (name === 'when') {
+      const isValid = isMapping(value) && Object.entries(value).every(isCondition);
+      return unless(isValid, at, value, 'fields with values, such as {granted: true}');
+    }
+    const role = rolesOf(kind).find((one) => one === name);
+    if (role === undefined) return unknownField(at, ['type', 'when', ...rolesOf(kind)]);
+    const isList = compoundRoles.includes(role) && Array.isArray(value) && value.length > 0;
+    return unless(
+      isList ? value.every(isPath) : isPath(value),
+      at,
+      value,
+      'the path of a field, such as body.term',
+    );
+  });
+}
+
+/** A field is of no use without one of these others. */
+const companions: readonly (readonly [FieldRole, ...FieldRole[]])[] = [
+  ['prevTerm', 'prevIndex'],
+  ['entries', 'entryTerm'],
+  ['entries', 'prevIndex', 'entryIndex'],
+  ['entryIndex', 'entries'],
+  ['entryTerm', 'entries'],
+  ['entryValue', 'entries'],
+  ['value', 'slot'],
+];
+
+function omissions({ kind, path, mapping }: Mapped, all: readonly Mapped[]): Problem[] {
+  const { required, respondsTo } = messageKinds[kind];
+  const proposesValues = all.some((one) => one.kind === 'accept' && one.mapping.value);
+  return [
+    ...required.map((role) => !mapping[role] && `lacks \`${role}\``),
+    ...companions.map(
+      ([role, ...others]) =>
+        mapping[role] &&
+        !others.some((one) => mapping[one]) &&
+        `has \`${role}\`, which needs \`${others.join('` or `')}\``,
+    ),
+    !respondsTo && !mapping.type && 'lacks `type`',
+    !respondsTo &&
+      !mapping.group &&
+      all.some((one) => one.mapping.group) &&
+      'lacks `group`, which other messages have',
+    respondsTo &&
+      !all.some((one) => one.kind === respondsTo) &&
+      `needs its request, \`${respondsTo}\``,
+    respondsTo &&
+      !mapping.type &&
+      !mapping.when &&
+      !mapping.ballot &&
+      kind !== 'appended' &&
+      'would also match a refusal; add a condition, such as `when: {granted: true}`',
+    kind === 'prepare' &&
+      !all.some((one) => one.kind === 'promise') &&
+      'needs its response, `promise`',
+    kind === 'accept' &&
+      !mapping.value &&
+      (mapping.commit || !all.some((one) => one.kind === 'accepted')) &&
+      'lacks `value`',
+    kind === 'decide' &&
+      !mapping.value &&
+      !(mapping.ballot && proposesValues) &&
+      'needs `value`, or else `ballot` and the `value` of `accept`',
+  ].flatMap((text): Problem[] => (typeof text === 'string' ? [[path, text]] : []));
+}
+
+export function messageProblems(messages: unknown): Problem[] {
+  const kinds = Object.keys(messageKinds);
+  if (!isMapping(messages) || Object.keys(messages).length === 0)
+    return unless(false, ['messages'], messages, `mappings of ${kinds.join(', ')}`);
+  const all = mappedIn({ messages });
+  const problems = [
+    ...Object.entries(messages).flatMap(([key, given]) =>
+      kinds.includes(key)
+        ? unless(
+            all.some(({ kind }) => kind === key),
+            ['messages', key],
+            given,
+            'a type and fields',
+          )
+        : unknownField(['messages', key], kinds),
+    ),
+    ...all.flatMap(formProblems),
+  ];
+  return problems.length > 0 ? problems : all.flatMap((one) => omissions(one, all));
+}

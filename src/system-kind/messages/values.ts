@@ -1,0 +1,88 @@
+/** Reads the fields of decoded messages, whichever of JSON, MessagePack and protobuf they were. */
+
+import { crc32 } from 'node:zlib';
+import { isLong } from '#reports/trace/message-fields';
+import { parseJson } from '#reports/trace/message-text';
+
+const textOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, length).toString();
+
+/** An envelope may hold its message as JSON in a string, in bytes or, from Go, in base64. */
+export function opened(value: unknown): unknown {
+  if (value instanceof Uint8Array)
+    return value[0] === 0x7b || value[0] === 0x5b ? opened(textOf(value)) : value;
+  if (typeof value !== 'string') return value;
+  const text = value.startsWith('eyJ') ? Buffer.from(value, 'base64').toString() : value;
+  return ((text[0] === '{' || text[0] === '[') && parseJson(text)) || value;
+}
+
+export const stepsOf = (path: string): string[] => path.replace(/\?$/, '').split('.');
+
+/** Undefined if there is no such field. */
+export function valueAt(root: unknown, steps: readonly string[], open = opened): unknown {
+  let value = root;
+  for (const step of steps) {
+    const parent = open(value);
+    if (typeof parent !== 'object' || parent === null || !Object.hasOwn(parent, step))
+      return undefined;
+    value = (parent as Record<string, unknown>)[step];
+  }
+  return value;
+}
+
+/** Undefined for a list, a structure or null. */
+export function scalarText(value: unknown): string | undefined {
+  // With a fixed number of digits, fractions are ordered by their two integers.
+  if (typeof value === 'number') return Number.isInteger(value) ? String(value) : value.toFixed(9);
+  if (typeof value === 'string') return value;
+  if (typeof value === 'boolean' || typeof value === 'bigint' || isLong(value))
+    return value.toString();
+  return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
+}
+
+export function integerOf(value: unknown): number | undefined {
+  const number = typeof value === 'number' ? value : Number(scalarText(value) || Number.NaN);
+  return Number.isSafeInteger(number) ? number : undefined;
+}
+
+const depthMax = 32;
+
+/**
+ * A value that was stored and read back may differ in the order of its fields, and in whether it
+ * omits those that are empty or zero. Neither changes its checksum.
+ */
+export function checksumOf(given: unknown, depth = 0): number {
+  const value = opened(given);
+  if (!value || depth > depthMax) return 0;
+  if (value instanceof Uint8Array) return crc32(value);
+  if (typeof value === 'number' && value === value >>> 0) return value;
+  const text = scalarText(value);
+  if (text !== undefined) return /^\d{1,9}$/.test(text) ? Number(text) : crc32(text);
+  let sum = 0;
+  if (Array.isArray(value)) {
+    for (const item of value) sum = Math.imul(sum + 1, 0x01000193) ^ checksumOf(item, depth + 1);
+    return sum >>> 0;
+  }
+  for (const [name, field] of Object.entries(value)) {
+    const own = checksumOf(field, depth + 1);
+    if (own !== 0) sum += crc32(name, own);
+  }
+  return sum >>> 0;
+}
+
+/** The paths of a message's fields with their values, the outermost first. */
+export function fieldsIn(root: unknown): Map<string, unknown> {
+  const found = new Map<string, unknown>();
+  const queue: [prefix: string, value: unknown, depth: number][] = [['', opened(root), 0]];
+  for (const [prefix, value, depth] of queue) {
+    if (!value || scalarText(value) !== undefined || depth > 5) continue;
+    const fields = Array.isArray(value) ? value.slice(0, 4) : value;
+    for (const [name, field] of Object.entries(fields).slice(0, 64)) {
+      if (found.size > 500) return found;
+      const inner = opened(field);
+      found.set(prefix + name, inner);
+      queue.push([`${prefix}${name}.`, inner, depth + 1]);
+    }
+  }
+  return found;
+}

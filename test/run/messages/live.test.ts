@@ -1,0 +1,187 @@
+/** Decoding and pairing during a run, and the mappings that are proposed from that. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { duplexPair } from 'node:stream';
+import { connect } from 'node:tls';
+import { encode } from '@msgpack/msgpack';
+import fc from 'fast-check';
+import { fieldsOf } from '#reports/trace/message-fields';
+import { fieldsText } from '#reports/trace/message-text';
+import { grpcDecoder } from '#src/adapter/yaml/proto';
+import { LiveDecoder } from '#src/run/messages/live';
+import { proposalFor } from '#src/run/messages/propose/propose';
+import { preface } from '#src/sim/runtime/net/http2/frames';
+import { bytesOf, grpcTraffic, u32 } from './support.ts';
+
+const json = (value) => JSON.stringify(value);
+
+/** The ends of a connection write in turns. A response is shown with its request. */
+function read(turns, size = Infinity, format = {}) {
+  const texts = [];
+  const decoder = new LiveDecoder(format, ({ label, fields, request }) => {
+    const text = `${label} ${fieldsText(fieldsOf(fields), 40)}`;
+    texts.push(request ? `${text} to ${Object(request).text}` : text);
+    return { text, arrive: () => undefined };
+  });
+  for (const [i, bytes] of turns.map((one) => Buffer.from(one)).entries()) {
+    for (let at = 0; at < bytes.length; at += size)
+      decoder.onWrite({ from: 'a', to: 'b' }, bytes.subarray(at, at + size), turns, i % 2 === 1);
+  }
+  return [...texts, ...decoder.undecoded()];
+}
+
+function assertReads(turns, expected, format = {}, sizes = [Infinity, 1, 7]) {
+  for (const size of sizes) assert.deepEqual(read(turns, size, format), expected, `${size}`);
+}
+
+describe('decoding during a run', () => {
+  it('pairs pipelined HTTP requests, however the bodies are delimited', () => {
+    const post = (term) => `POST /vote HTTP/1.1\r\nContent-Length: 10\r\n\r\n${json({ term })}`;
+    const responses = bytesOf(
+      'HTTP/1.1 503 No\r\nContent-Length: 0\r\n\r\nHTTP/1.1 100 Continue\r\n\r\n',
+      'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{"\r\n6\r\nok":2}\r\n0\r\n\r\n',
+      'HTTP/1.0 200 OK\r\n\r\n{"ok":3}',
+    );
+    assertReads(
+      [[1, 2, 3].map(post).join(''), responses],
+      [
+        ...[1, 2, 3].map((n) => `POST /vote term=${n}`),
+        ...[2, 3].map((n) => `HTTP 200 ok=${n} to POST /vote term=${n}`),
+      ],
+    );
+  });
+
+  it('pairs plain messages only while one request is open, and JSON-RPC by its IDs', () => {
+    assertReads(
+      ['{"a":1}', '{"b":1}', '{"a":2}{"a":3}', '{"b":3}{"b":2}'],
+      [
+        'message a=1',
+        'reply b=1 to message a=1',
+        'message a=2',
+        'message a=3',
+        'reply b=3',
+        'reply b=2',
+      ],
+    );
+    assertReads(
+      ['{"method":"A","id":1}\n{"method":"B","id":2}\n', '{"id":2}\n'],
+      ['A id=1', 'B id=2', 'reply id=2 to B id=2'],
+    );
+  });
+
+  it('follows length prefixes and batches, and takes no inner object for a message', () => {
+    const values = [
+      { body: { type: 'a' }, n: 1 },
+      { shard: 1, msgs: [{ type: 'b' }, { type: 'c' }] },
+    ];
+    const expected = ['a n=1 body={}', 'b shard=1', 'c shard=1'];
+    const prefixed = (format) =>
+      values.map(format).flatMap((one: string) => [u32(one.length), one]);
+    assertReads([values.map(json).join('\n')], expected);
+    assertReads([bytesOf(...prefixed(json))], expected);
+    assertReads([bytesOf(...prefixed((one) => encode(one)))], expected, {}, [Infinity, 7]);
+  });
+
+  it('survives any bytes', () => {
+    const start = fc.constantFrom(
+      '',
+      preface,
+      '{"a":1}',
+      'PUT / HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n',
+    );
+    const tail = fc.oneof(
+      fc.json(),
+      fc.array(fc.oneof(fc.nat(9), fc.nat(255)), { size: 'medium' }),
+    );
+    fc.assert(
+      fc.property(start, tail, tail, (first, sent, received) => {
+        assert.doesNotThrow(() => read([bytesOf(first, sent), received], 9));
+      }),
+    );
+  });
+
+  it('reads gRPC, and names what it cannot decode', async () => {
+    const turns = await grpcTraffic();
+    const format = { decodeGrpc: grpcDecoder(['peer.proto'], import.meta.filename) };
+    assert.deepEqual(read(turns, 1, format).slice(2), [
+      'Append index="18446744073709551615" command=""',
+      'Append reply success=false',
+    ]);
+    assertReads(turns, ['gRPC that `proto` does not describe']);
+    assert.deepEqual(read([Buffer.alloc(60, 0xc1)]), ['in an unknown format']);
+    const [socket, tap] = duplexPair();
+    const client = connect({ socket });
+    assert.deepEqual(read(await once(tap, 'data')), ['encrypted with TLS']);
+    client.destroy();
+  });
+});
+
+describe('proposed mappings', () => {
+  /** Each pair is a request of n1, and a separate response of n2. */
+  const propose = (...pairs) =>
+    proposalFor(
+      pairs.flatMap((pair) =>
+        pair.map((body, i) => ({
+          from: `n${1 + i}`,
+          to: `n${2 - i}`,
+          bytes: Buffer.from(json(body)),
+        })),
+      ),
+      {},
+    ).mappings;
+
+  it('exclude pre-votes and refusals, and allow for omitted zeros', () => {
+    const entries = [{ Term: 1, Command: 'x', Applied: false }];
+    assert.deepEqual(
+      propose(
+        [{ type: 'RequestVote', Term: 1, PreVote: true }],
+        [
+          { type: 'RequestVote', Term: 1 },
+          { type: 'VoteReply', Term: 1, VoteGranted: true },
+        ],
+        [{ type: 'Append', Term: 1, Entries: entries }],
+        [{ type: 'Append', Term: 1, PrevLogIndex: 1, LeaderCommit: 1, Entries: entries }],
+      ),
+      {
+        requestVote: { type: 'RequestVote', when: { 'PreVote?': false }, term: 'Term' },
+        vote: { type: 'VoteReply', when: { VoteGranted: true }, term: 'Term' },
+        appendEntries: {
+          type: 'Append',
+          term: 'Term',
+          prevIndex: 'PrevLogIndex?',
+          commit: 'LeaderCommit?',
+          entries: 'Entries',
+          entryTerm: 'Term',
+          entryValue: 'Command',
+        },
+      },
+    );
+  });
+
+  it("order a ballot by its round, and take no acceptor's notice for a decision", () => {
+    const of = (type) => ({ type, ballot: { node: 1, round: 2 }, slot: 3, value: 'x' });
+    const phases = [
+      [of('prepare'), of('promise')],
+      [of('accept'), of('accepted')],
+    ];
+    const { promise, decide } = propose(...phases, [of('learn')]);
+    assert.deepEqual(promise, {
+      type: 'promise',
+      ballot: ['ballot.round', 'ballot.node'],
+      slot: 'slot',
+    });
+    assert.deepEqual(decide, { type: 'learn', slot: 'slot', value: 'value' });
+    assert.equal(propose(...phases, [of('learn'), of('learn')]).decide, undefined);
+  });
+
+  it('are none for another protocol', () => {
+    assert.deepEqual(
+      propose([
+        { type: 'heartbeat', term: 1 },
+        { type: 'heartbeat', term: 1 },
+      ]),
+      {},
+    );
+  });
+});
