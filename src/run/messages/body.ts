@@ -1,6 +1,7 @@
 /** An HTTP body, whose parts lie scattered in a stream. */
 
-import { gunzipSync } from 'node:zlib';
+// A default import: Node 20 lacks zstd, and must load far enough to report that it is too old.
+import zlib from 'node:zlib';
 import { partitionPoint } from '#packages/core/search';
 import type { Frame } from './frame.ts';
 
@@ -23,11 +24,15 @@ export function splitBody(
 export const joined = (parts: readonly Frame[]): Buffer =>
   Buffer.concat(parts.map(({ payload }) => payload));
 
-/** Returns anything but gzip as it is. */
+/** Recognizes gzip, deflate and zstd by their first bytes, and returns anything else as it is. */
 export function inflated(bytes: Buffer): Buffer {
-  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
+  const magic = bytes.toString('hex', 0, 4);
+  const options = { maxOutputLength: bytes.length * inflationMax };
   try {
-    return gunzipSync(bytes, { maxOutputLength: bytes.length * inflationMax });
+    if (/^(?:1f8b|78(?:01|5e|9c|da))/.test(magic)) return zlib.unzipSync(bytes, options);
+    const whole = magic === '28b52ffd' ? zlib.zstdDecompressSync(bytes, options) : bytes;
+    // A truncated zstd frame gives no error.
+    return whole.length > 0 ? whole : bytes;
   } catch {
     return bytes;
   }
