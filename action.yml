@@ -40,7 +40,7 @@ runs:
       shell: bash
       env:
         DISSENT_ARCHIVE: ${{ inputs.archive }}
-        DISSENT_RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases/download
+        DISSENT_REPOSITORY: ${{ github.action_repository }}
       run: bash "$GITHUB_ACTION_PATH/tools/action/install.sh"
     - name: Restore the corpus
       id: corpus

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Unpacks an archive for the GitHub Action, and adds it to the PATH of later steps: DISSENT_ARCHIVE,
-# or else this version's download below DISSENT_RELEASES, once its checksum matches.
+# or else this version's download from the Action's repository, once its checksum matches.
 set -euo pipefail
 
 fail() {
@@ -20,8 +20,11 @@ if [ -z "$archive" ]; then
   esac
   version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$(dirname "$0")/../../package.json")
   name=dissent-$version-$platform.tar.gz
+  # Inside another composite action, the context names the outer repository, but the path is right.
+  repository=${DISSENT_REPOSITORY:-}
+  if [[ ${GITHUB_ACTION_PATH:-} =~ /_actions/([^/]+/[^/]+)/ ]]; then repository=${BASH_REMATCH[1]}; fi
   for file in SHA256SUMS "$name"; do
-    url=${DISSENT_RELEASES:?}/v$version/$file
+    url=${GITHUB_SERVER_URL:?}/$repository/releases/download/v$version/$file
     curl --fail --silent --show-error --location --retry 3 --output "$folder/$file" --url "$url" ||
       fail "cannot download $url; use the tag of a public release, or the input 'archive'"
   done

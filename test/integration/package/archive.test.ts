@@ -33,7 +33,14 @@ describe('the archive', function () {
 
   const install = () =>
     execa('bash', ['tools/action/install.sh'], {
-      env: { RUNNER_TEMP: top, GITHUB_PATH: at('path'), DISSENT_RELEASES: pathToFileURL(top).href },
+      env: {
+        RUNNER_TEMP: top,
+        GITHUB_PATH: at('path'),
+        GITHUB_SERVER_URL: pathToFileURL(top).href,
+        // As inside another composite action.
+        DISSENT_REPOSITORY: 'outer/action',
+        GITHUB_ACTION_PATH: '/runner/_actions/owner/dissent/v1',
+      },
     });
 
   async function run(expected: number, program: string, args: readonly string[], env = {}) {
@@ -78,7 +85,7 @@ describe('the archive', function () {
       platform,
       '--level=0',
       '--out',
-      at(`v${dissentVersion}`),
+      at(`owner/dissent/releases/download/v${dissentVersion}`),
     ]);
     await install();
     bin = read('path').trim();
