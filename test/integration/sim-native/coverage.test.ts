@@ -13,6 +13,8 @@ import { skip } from '#test/support/skip';
 import { needCompiler, sharedDirectory, simulate } from './support.ts';
 
 const snapshot = ['kv::Log::install_snapshot'];
+const detachDebugInfo =
+  'objcopy --only-keep-debug $out $out.debug && objcopy -S --add-gnu-debuglink=$out.debug $out';
 
 /** By compiler and flags: the unreached functions, or why there is no coverage. */
 const builds = {
@@ -20,7 +22,9 @@ const builds = {
     '-gdwarf-4 -gz=zlib-gnu -no-pie main.cc': snapshot,
     '-gdwarf-5 -gdwarf64 -gz main.cc': snapshot,
     '-g -O2 main.cc': /main.cc is optimized.*-O0 -g/,
-    '-g -gsplit-dwarf main.cc': /without -gsplit-dwarf/,
+    '-g -gsplit-dwarf main.cc': /main\.cc has split.*without -gsplit-dwarf/,
+    [`-g main.cc && ${detachDebugInfo}`]: snapshot,
+    [`-g main.cc && ${detachDebugInfo} && echo stale >>$out.debug`]: /no debug information/,
     '-s main.cc': /no debug information.*-O0 -g/,
   },
   rustc: {
@@ -68,7 +72,7 @@ describe('line coverage', function () {
       if (!executableIn(process.env['PATH'] ?? '', name)) skip(this, `${name} is not installed`);
       const programs = [];
       for (const [i, flags] of Object.keys(cases).entries()) {
-        await sh(`${compiler} -o ${name}${i} ${flags}`);
+        await sh(`out=${name}${i}; ${compiler} -o $out ${flags}`);
         programs.push({ words: [at(name + i)], goroutines: { yields: 0.5 } });
       }
       const [plain, ...runs] = await simulate([

@@ -42,9 +42,12 @@ function ownUnits(units: readonly Unit[], cwd: string): UnitWithLines[] {
     .filter(({ files }) => files.some(Boolean));
 }
 
-/** The units of a Rust crate are called `src/lib.rs/@/ID`, and share their settings. */
-const rootFileOf = ({ unit }: OwnUnit): string =>
-  (unit.root.string(AT.name) ?? '').replace(/\/@\/.*/, '');
+/**
+ * The units of a Rust crate are called `src/lib.rs/@/ID`, and share their settings. The skeleton of
+ * a split unit has no name.
+ */
+const rootFileOf = ({ unit, files }: OwnUnit): string =>
+  (unit.root.string(AT.name) ?? files.find(Boolean)?.path ?? '').replace(/\/@\/.*/, '');
 
 /** Undefined unless readable debug information shows that the user's code is not optimized. */
 export function optimizationFor(elf: ElfFile, cwd: string): string | undefined {

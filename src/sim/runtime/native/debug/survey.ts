@@ -1,6 +1,7 @@
 /** What a first run tells about the native nodes, so that later runs know where to stop. */
 
 import { basename } from 'node:path';
+import { debugFileOf } from '../dwarf/debug-link.ts';
 import type { Image } from '../elf/executable.ts';
 import type { Guest } from '../guest.ts';
 import type { ProcessTree } from '../tree.ts';
@@ -32,7 +33,7 @@ function languageOf({ elf, file }: Image): ProgramFile['language'] {
 }
 
 export function programFileOf(image: Image): ProgramFile {
-  const { sections } = image.elf;
+  const { sections } = debugFileOf(image.elf);
   const hasDebugInfo = sections.has('.debug_info') || sections.has('.zdebug_info');
   const symbols = hasDebugInfo ? 'debug' : sections.has('.symtab') ? 'functions' : 'none';
   return { path: image.file.path, language: languageOf(image), symbols };

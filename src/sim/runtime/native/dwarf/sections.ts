@@ -4,6 +4,7 @@
 import zlib from 'node:zlib';
 import { Elf64_Chdr } from '#packages/struct-layout/elf';
 import type { ElfFile } from '../elf/file.ts';
+import { debugFileOf } from './debug-link.ts';
 
 type Name = 'info' | 'abbrev' | 'line' | 'str' | 'line_str' | 'str_offsets' | 'addr';
 
@@ -38,7 +39,8 @@ function read(elf: ElfFile, name: Name): Buffer {
     : zlib.inflateSync(data);
 }
 
-export function sectionsOf(elf: ElfFile): Sections {
+export function sectionsOf(program: ElfFile): Sections {
+  const elf = debugFileOf(program);
   const loaded: { [name in Name]?: Buffer } = {};
   return (name) => {
     loaded[name] ??= read(elf, name);
