@@ -60,6 +60,16 @@ export const stacks: readonly Stack[] = [
     isNightly: true,
   },
   {
+    name: 'netty',
+    title: 'Java: Netty 4.2',
+    uses: 'HTTP/1.1 over its native epoll transport',
+    source: 'netty',
+    tool: 'mvn',
+    build: "mvn -B -q dependency:copy-dependencies && javac -cp 'target/dependency/*' Store.java",
+    command: "java -cp '{home}:{home}/target/dependency/*' Store",
+    isNightly: true,
+  },
+  {
     name: 'erlang',
     title: 'Erlang/OTP 25',
     uses: '`gen_tcp`, but not distributed Erlang',
